@@ -59,6 +59,7 @@ static int look_at_endpoints(const MrProtocolArgs *args, const MrProbe *probe _u
                 endpoints[i] = (TlsEndpoint){
                         .node = mr_tree_get_string(address, "node"),
                         .endpoint = mr_tree_get_string(address, "endpoint"),
+                        .server_name = mr_tree_get_string(address, "server_name"),
                         .host = mr_tree_get_string(address, "host"),
                         .port = (uint16_t) mr_tree_get_int(address, "port", 0),
                 };

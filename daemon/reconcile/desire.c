@@ -177,7 +177,7 @@ static void select_found(Desire *desire, const MrFacts *facts, const MrManifests
                 add_unwanted(desire, facts, one);
 }
 
-/* A restart is not urgent if the node would present the same expired certificate. */
+/* A restart is not urgent if the node would present the same refused certificate. */
 static void settle_health(const Loading *loading, MrHealth *health) {
         for (size_t i = 0; i < health->n; i++)
                 health->items[i].has_expired = health->items[i].has_expired &&

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "crypto/certificate-memo.h"
+#include "crypto/certificate.h"
 #include "model/facts.h"
 #include "references.h"
 #include "sdk/adoption.h"
@@ -155,7 +156,7 @@ const char *loaded_waits(const Loading *loading, const MrFile *file) {
         return mr_arena_strf(loading->arena, "%s does not have its %s yet", file->node, file->name);
 }
 
-static bool refers_to(const MrFile *file, const char *secret, const char *key) {
+bool loaded_refers_to(const MrFile *file, const char *secret, const char *key) {
         _cleanup_free_ char *reference =
                 mr_strf("@{secret:%s/%s%s", secret, key ? key : "", key ? "}" : "");
         return strstr(file->content, reference) != NULL;
@@ -165,7 +166,7 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
         for (size_t i = 0; i < mr_parts_size(loading->parts); i++) {
                 const MrPart *part = mr_parts_at(loading->parts, i);
                 const char *waits =
-                        part->kind == MR_PART_FILE && refers_to(&part->file, secret, key)
+                        part->kind == MR_PART_FILE && loaded_refers_to(&part->file, secret, key)
                                 ? loaded_waits(loading, &part->file)
                                 : NULL;
                 if (waits)
@@ -176,7 +177,7 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
 
 bool loaded_is_replaced(const Loading *loading, const MrTrust *trust) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
-                if (refers_to(&part->file, trust->name, trust->key) &&
+                if (loaded_refers_to(&part->file, trust->name, trust->key) &&
                     find_file(loading->observed, &part->file) && !is_written(loading, &part->file))
                         return true;
         return false;
@@ -204,7 +205,7 @@ static bool shows_more(const Loading *loading, const MrFile *file) {
 bool loaded_trusts_more(const Loading *loading, const MrTrust *trust) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
                 if (part->file.shows == MR_SHOWS_TRUST &&
-                    refers_to(&part->file, trust->name, trust->key) &&
+                    loaded_refers_to(&part->file, trust->name, trust->key) &&
                     shows_more(loading, &part->file))
                         return true;
         return false;
@@ -255,13 +256,25 @@ static CertificateBrief brief_of(const Loading *loading, const MrFile *file) {
         return briefs.n > 0 ? briefs.items[0] : (CertificateBrief){};
 }
 
-static bool shows_what_ended(const Loading *loading, const MrFile *file) {
+static bool has_name(const Loading *loading, const MrFile *file, const char *name) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+        const char *content;
+
+        return name &&
+               reference_text(file->content, loading->wanted, loading->facts, loading->arena,
+                              &content, NULL) == 0 &&
+               certificate_facts_read(content, &facts, NULL) >= 0 &&
+               certificate_facts_has_name(&facts, name);
+}
+
+static bool shows_worse(const Loading *loading, const MrFile *file) {
         const MrTree *node = mr_tree_get(mr_facts_view(loading->facts, "tls"), file->node);
 
         for (size_t i = 0; i < file->shown_at.n; i++) {
                 const MrTree *entry = mr_tree_get(node, file->shown_at.items[i]);
                 int64_t end = mr_tree_get_int(entry, "not_after", 0);
-                if (end > 0 && end <= mr_facts_now(loading->facts))
+                if ((end > 0 && end <= mr_facts_now(loading->facts)) ||
+                    has_name(loading, file, mr_tree_get_string(entry, "lacks")))
                         return true;
         }
         return false;
@@ -270,7 +283,7 @@ static bool shows_what_ended(const Loading *loading, const MrFile *file) {
 bool loaded_outlives(const Loading *loading, const char *node) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
                 if (mr_streq(part->file.node, node) && part->file.shows == MR_SHOWS_CERTIFICATE &&
-                    shows_what_ended(loading, &part->file) &&
+                    shows_worse(loading, &part->file) &&
                     brief_of(loading, &part->file).not_after > mr_facts_now(loading->facts))
                         return true;
         return false;

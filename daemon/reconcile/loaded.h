@@ -22,6 +22,7 @@ typedef struct Loading {
 const char *loaded_waits(const Loading *loading, const MrFile *file);
 /* The same for every file that refers to this key of a secret. A NULL `key` means any key. */
 const char *loaded_waits_for(const Loading *loading, const char *secret, const char *key);
+bool loaded_refers_to(const MrFile *file, const char *secret, const char *key);
 /* Whether the file NODE/NAME needs a reload: it is up to date on the host, but its running node is
  * seen to use other content. */
 bool loaded_is_late(const Loading *loading, const char *name);
@@ -33,8 +34,8 @@ bool loaded_is_replaced(const Loading *loading, const MrTrust *trust);
 bool loaded_trusts_more(const Loading *loading, const MrTrust *trust);
 /* Whether the probe cannot tell if a running node has read a file that it should reload. */
 bool loaded_is_any_unknown(const Loading *loading);
-/* Whether the node presents an expired certificate that a restart would replace with a valid
- * one. */
+/* Whether the node presents a certificate that has expired or lacks its name, and a restart
+ * would replace it with a valid one. */
 bool loaded_outlives(const Loading *loading, const char *node);
 /* Whether a node has lacked its renewed certificate for `sec` seconds, or for a twentieth of that
  * certificate's life. */

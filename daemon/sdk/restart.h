@@ -19,3 +19,7 @@ const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);
  * itself. Data may move before a restart that waits, because that can be the cure. */
 #define MR_HEALTH_DAMAGED "Damaged"   /* its last start may be the cause, so a roll stops */
 #define MR_HEALTH_IMPAIRED "Impaired" /* it is not, so other nodes go by `may_stop` alone */
+/* It would be ready, but still runs with the former address of its machine. */
+#define MR_HEALTH_READDRESSED "Readdressed"
+/* Several nodes do not catch up with it, so it may be the cause. Its data outlasts a stop. */
+#define MR_HEALTH_UNFOLLOWED "Unfollowed"

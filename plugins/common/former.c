@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "environment.h"
+#include "restart.h"
 #include "str.h"
 
 /* NULL for a node with an address of its own, such as a pod. Settings never have that one. */
@@ -46,6 +47,8 @@ void former_add_to_probe(MrArena *arena, const char *node, const char *former, M
 void former_mark_unready(MrArena *arena, const char *former, MrNodeHealth *health) {
         if (!former)
                 return;
+        if (health->is_ready)
+                health->reason = MR_HEALTH_READDRESSED;
         health->is_ready = false;
         health->waits = mr_arena_strf(arena, "still runs with its former address %s", former);
 }

@@ -36,6 +36,16 @@ static const char *former_of(const Ensemble *ensemble, int64_t i) {
                               line && mr_ends_with(line, ENSEMBLE_OBSERVER) ? 3 : 2);
 }
 
+/* The probe expects the address that the member has after its next restart. */
+static bool lacks_name(const Ensemble *ensemble, int64_t i) {
+        const char *node = ensemble_node(ensemble, i);
+        const MrTree *shown = mr_tree_get(mr_facts_view(ensemble->facts, "tls"), node);
+
+        return mr_tree_get(mr_tree_get(shown, ZOOKEEPER_CLIENTS), "lacks") &&
+               !former_of(ensemble, i) && !ensemble_inherited_server(ensemble, i) &&
+               !mr_node_is_foreign(ensemble->facts, node) && !ensemble_serves(ensemble, node);
+}
+
 bool ensemble_serves(const Ensemble *ensemble, const char *node) {
         return member_serves(ensemble_state(ensemble, node));
 }
@@ -154,7 +164,8 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
         for (size_t i = 0; i < ret->n; i++) {
                 MrNodeHealth *health = &ret->items[i];
                 health->node = ensemble_node(ensemble, (int64_t) i);
-                health->has_expired = has_ended(ensemble, health->node);
+                health->has_expired =
+                        has_ended(ensemble, health->node) || lacks_name(ensemble, (int64_t) i);
                 judge_readiness(ensemble, health);
                 judge_stop(ensemble, health);
                 ensemble_judge_foreign(ensemble, health);

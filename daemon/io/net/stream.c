@@ -53,7 +53,7 @@ struct Stream {
 static void stream_attend(Stream *stream);
 
 MrTree *stream_shown(const Stream *stream) {
-        return stream->session ? tls_session_shown(stream->session) : NULL;
+        return stream->session ? tls_session_shown(stream->session, stream->server_name) : NULL;
 }
 
 const char *stream_peer(const Stream *stream) {

@@ -11,12 +11,13 @@ typedef struct TlsEndpoint {
         const char *node, *endpoint; /* keys in the answer */
         const char *host;
         uint16_t port;
+        const char *server_name; /* expected in the certificate; NULL: host */
 } TlsEndpoint;
 
 typedef struct TlsLook TlsLook;
 
-/* The result is {NODE: {ENDPOINT: {"certificate", "not_after", "authorities", "error"}}}; see
- * tls_session_shown(). The callback owns it, and may free the TlsLook. */
+/* The result is {NODE: {ENDPOINT: {"certificate", "not_after", "lacks", "authorities", "error"}}};
+ * see tls_session_shown(). The callback owns it, and may free the TlsLook. */
 typedef void (*TlsSeen)(void *userdata, MrTree *take_view);
 
 /* Probes all endpoints in parallel, each for at most `timeout_usec`. Copies its arguments. */

@@ -296,7 +296,12 @@ static void add_end(const X509 *certificate, MrTree *map) {
                 mr_tree_set_int(map, "not_after", (int64_t) timegm(&tm));
 }
 
-MrTree *tls_session_shown(const TlsSession *session) {
+static bool has_name(X509 *certificate, const char *name) {
+        return X509_check_ip_asc(certificate, name, 0) == 1 ||
+               X509_check_host(certificate, name, 0, 0, NULL) == 1;
+}
+
+MrTree *tls_session_shown(const TlsSession *session, const char *name) {
         _cleanup_(X509_freep) X509 *certificate = SSL_get1_peer_certificate(session->ssl);
         MrTree *map = mr_tree_new_map();
         unsigned char *der = NULL;
@@ -307,6 +312,8 @@ MrTree *tls_session_shown(const TlsSession *session) {
                 mr_digest(der, (size_t) size, digest);
                 mr_tree_set_string(map, "certificate", digest);
                 add_end(certificate, map);
+                if (!has_name(certificate, name))
+                        mr_tree_set_string(map, "lacks", name);
         }
         OPENSSL_free(der);
         if (SSL_want_x509_lookup(session->ssl))

@@ -39,8 +39,8 @@ TlsSession *tls_session_free(TlsSession *session);
 /* Returns what the peer presented in a finished handshake: {certificate, not_after, authorities}.
  * `certificate` is the SHA-256 of its certificate, and `not_after` the expiry time. `authorities`
  * lists the SHA-256 of the name of each CA it accepts, and is absent if the peer requests no
- * certificate. */
-MrTree *tls_session_shown(const TlsSession *session);
+ * certificate. If its certificate is not valid for `name`, the key `lacks` has that name. */
+MrTree *tls_session_shown(const TlsSession *session, const char *name);
 
 /* 0 when done, -EAGAIN when the socket must become ready first. */
 int tls_session_handshake(TlsSession *session, MrError *err) _must_check_;

@@ -45,14 +45,16 @@ static bool blocks(const Partition *partition, bool is_in_sync) {
         return (int64_t) partition->n_in_sync == partition->minimum && is_in_sync;
 }
 
-static void name_blocking(MrTree *partitions, const char *id, const Partition *partition) {
+static void name_blocking(MrTree *partitions, const char *id, const Partition *partition,
+                          bool is_in_sync) {
         MrTree *list = mr_tree_need_list(mr_tree_need_map(partitions, "blocking"), id);
 
         _cleanup_free_ char *leader =
                 mr_strf("%lld", (long long) mr_tree_get_int(partition->tree, "leader_id", -1));
 
         count(mr_tree_need_map(partitions, "blocked_counts"), id);
-        count(mr_tree_need_map(mr_tree_need_map(partitions, "blocked_led_by"), id), leader);
+        count(mr_tree_need_map(mr_tree_need_map(partitions, "blocked_led_by"), id),
+              is_in_sync ? leader : "-1");
         if (mr_tree_size(list) >= NAMED_MAX)
                 return;
         _cleanup_free_ char *text =
@@ -99,7 +101,7 @@ static void add_replica(MrTree *partitions, const Partition *partition, int64_t 
                 count(mr_tree_need_map(partitions, "unfollowed"), text);
         if (!blocks(partition, is_in_sync))
                 return;
-        name_blocking(partitions, text, partition);
+        name_blocking(partitions, text, partition, is_in_sync);
         if (!is_in_sync || mr_tree_get_int(partition->tree, "leader_id", -1) < 0)
                 count(mr_tree_need_map(partitions, "blocked_unserved"), text);
 }

@@ -14,7 +14,7 @@
  *                   only_here: {ID: n}, those on ID that no other broker leads or could take over
  *                   only_here_names: {ID: {"topic-0": 1}}, the first of them
  *                   blocked_counts: {ID: n}, blocking: {ID: ["topic-0: 2 of 3 in sync, …", …]},
- *                   blocked_led_by: {ID: {LEADER: n}}, where leader -1 means none
+ *                   blocked_led_by: {ID: {LEADER: n}}, with those of blocked_unserved under -1
  *                   blocked_unserved: {ID: n}, those with no leader, or with ID out of sync
  *                   factors: {TOPIC: the fewest replicas}, for names that begin with "__"
  *                   racks: {ID: NAME}, in_one_rack: {" ID ID…": n}, brokers of one rack that

@@ -6,6 +6,7 @@
 #include "plugins/kafka/config/ciphers.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/config/metrics.h"
+#include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/relocation/outer.h"
 
@@ -367,7 +368,17 @@ void certificates_add_probe(const KafkaCluster *cluster, bool is_anybody_late, M
                 probes->items[probes->n++] = probe;
 }
 
-bool certificates_have_ended(const KafkaCluster *cluster, const KafkaNode *node) {
+/* The probe expects the wanted address, which the process may not use yet. */
+const char *certificates_lacked_name(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *shown = mr_tree_get(mr_facts_view(cluster->facts, "tls"), node->name);
+        const char *name = mr_tree_get_string(
+                mr_tree_get(shown, node->is_broker ? ENDPOINT_REPLICATION : ENDPOINT_CONTROL),
+                "lacks");
+
+        return name && look_runs_under(cluster, node, name) ? name : NULL;
+}
+
+bool certificates_are_refused(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrTree *shown = mr_tree_get(mr_facts_view(cluster->facts, "tls"), node->name);
         MrStrings endpoints = own_endpoints(cluster, node);
 
@@ -377,5 +388,5 @@ bool certificates_have_ended(const KafkaCluster *cluster, const KafkaNode *node)
                 if (end > 0 && end <= mr_facts_now(cluster->facts))
                         return true;
         }
-        return false;
+        return certificates_lacked_name(cluster, node);
 }

@@ -15,6 +15,8 @@ void certificates_check(const KafkaCluster *cluster, MrParts *parts);
 /* Adds a TLS probe of the listeners that can reload. If a node is late to become ready, also probes
  * the internal ports of all nodes. `probes` must have room for one more. */
 void certificates_add_probe(const KafkaCluster *cluster, bool is_anybody_late, MrProbes *probes);
-/* Whether the node presented an expired certificate. It then needs a restart, because millrace
- * cannot connect to request a reload. */
-bool certificates_have_ended(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether the node presented a certificate that has expired or lacks its name. It then needs a
+ * restart, because millrace cannot connect to request a reload. */
+bool certificates_are_refused(const KafkaCluster *cluster, const KafkaNode *node);
+/* The address that the node runs under, if the certificate that it presents lacks it. Or NULL. */
+const char *certificates_lacked_name(const KafkaCluster *cluster, const KafkaNode *node);

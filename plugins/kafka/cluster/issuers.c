@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "certificates.h"
 #include "issuer.h"
+#include "plugins/kafka/health/look.h"
 
 #define COMMON_SUBJECT "CN=cluster-operator,O=" CLUSTER_ORGANIZATION
 #define OPEN_OPTION "allow.everyone.if.no.acl.found"
@@ -177,13 +179,25 @@ static bool refuses(const KafkaCluster *cluster, const KafkaNode *node, const ch
         return all && !strstr(all, mr_arena_strf(cluster->arena, ";User:%s;", principal));
 }
 
+/* A node with a new address cannot restart before it has its certificate, whose subject may name
+ * that address. It accepts the subject with the same restart, if other nodes serve meanwhile. */
+static bool learns_it_later(const KafkaCluster *cluster, const KafkaNode *node) {
+        bool others_stay = cluster->n_nodes == 1;
+
+        for (size_t i = 0; !others_stay && i < cluster->n_nodes; i++)
+                others_stay = !look_former_address(cluster, &cluster->nodes[i]);
+        return (others_stay && look_former_address(cluster, node)) ||
+               certificates_lacked_name(cluster, node);
+}
+
 void issuers_await_principals(const KafkaCluster *cluster, MrParts *parts) {
         MrStrings principals = issuers_principals(cluster);
 
         /* Inherited listeners do not use these certificates. */
         for (size_t i = 0; cluster->traffic > TRAFFIC_INHERITED && i < principals.n; i++)
                 for (size_t k = 0; k < cluster->n_nodes; k++)
-                        if (refuses(cluster, &cluster->nodes[k], principals.items[i]))
+                        if (refuses(cluster, &cluster->nodes[k], principals.items[i]) &&
+                            !learns_it_later(cluster, &cluster->nodes[k]))
                                 mr_parts_await_subject(parts, principals.items[i],
                                                        cluster->nodes[k].name);
 }

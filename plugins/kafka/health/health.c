@@ -105,6 +105,10 @@ static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
                         cluster->arena,
                         "has lost its metadata log, and runs only on its open files%s",
                         way_to_log(cluster, node));
+        else if (certificates_lacked_name(cluster, node))
+                health->waits = mr_arena_strf(cluster->arena,
+                                              "presents a certificate that lacks its name %s",
+                                              certificates_lacked_name(cluster, node));
         else if (cluster->view->error)
                 health->waits = waits_without_view(cluster, node);
         else if (node->is_broker)
@@ -202,11 +206,13 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNod
                 mr_parts_refuse_restart(cluster->parts, node->name, health->in_the_way);
         }
         health->may_stop = !health->in_the_way;
+        if (!health->may_stop && stop_may_cure_followers(cluster, node))
+                health->reason = MR_HEALTH_UNFOLLOWED;
         if (node->kept_because && is_stopped_unchecked(cluster, node))
                 health->reason = MR_HEALTH_UNCHECKED;
         judge_data(cluster, node, health);
         health->start_waits = conflict ?: health->start_waits;
-        health->has_expired = certificates_have_ended(cluster, node);
+        health->has_expired = certificates_are_refused(cluster, node);
         health->leads = node->id == active_controller(cluster);
         health->order = former              ? ORDER_FORMER_ADDRESS
                         : !health->is_ready ? ORDER_NOT_READY

@@ -26,7 +26,7 @@ static const char *item_after(const char *list, const char *prefix) {
 }
 
 /* Before Kafka 3.9, a controller has its address only in the list of voters. */
-const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node) {
+static const char *own_setting(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         /* Inherited addresses do not follow the host's. */
@@ -41,7 +41,19 @@ const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *no
         if (!setting && node->is_controller)
                 setting = item_after(mr_tree_get_string(fact->settings, "controller.quorum.voters"),
                                      mr_arena_strf(cluster->arena, "%" PRId64 "@", node->id));
-        return former_address(cluster->arena, cluster->facts, node->name, setting, 1);
+        return setting;
+}
+
+const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node) {
+        return former_address(cluster->arena, cluster->facts, node->name,
+                              own_setting(cluster, node), 1);
+}
+
+bool look_runs_under(const KafkaCluster *cluster, const KafkaNode *node, const char *address) {
+        return look_node_runs(cluster, node) &&
+               mr_starts_with(own_setting(cluster, node) ?: "",
+                              mr_arena_strf(cluster->arena,
+                                            strchr(address, ':') ? "[%s]:" : "%s:", address));
 }
 
 /* --- controllers */

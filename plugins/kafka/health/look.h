@@ -8,6 +8,8 @@
 bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node);
 /* See former.h. */
 const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether the process tells other nodes this address. */
+bool look_runs_under(const KafkaCluster *cluster, const KafkaNode *node, const char *address);
 /* Whether the disk of a controller has lost the metadata log. */
 bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether it runs without that log, but with the rest of its disk. A restart then copies the log.

@@ -113,7 +113,7 @@ const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node) {
         KafkaNode other;
 
         /* The restart of such a node is a repair, and the others may need it. */
-        if (has_lapsed(cluster, znodes, node) || certificates_have_ended(cluster, node) ||
+        if (has_lapsed(cluster, znodes, node) || certificates_are_refused(cluster, node) ||
             look_former_address(cluster, node))
                 return NULL;
         if (!mr_facts_view(cluster->facts, PROBE) && member_to_ask(cluster))

@@ -29,12 +29,12 @@ static const char *stop_of_starting(const KafkaCluster *cluster, const KafkaNode
                              fact->message ? fact->message : "");
 }
 
-/* A replica cannot connect to a leader with an expired certificate. Waiting does not help its
- * partitions, or those without a leader. */
+/* A replica cannot connect to a leader whose certificate it refuses. Waiting does not help its
+ * partitions, or those that the node does not serve. */
 static bool is_hopeless_leader(const KafkaCluster *cluster, const char *leader) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (mr_streq(kafka_id_text(cluster, cluster->nodes[i].id), leader))
-                        return certificates_have_ended(cluster, &cluster->nodes[i]);
+                        return certificates_are_refused(cluster, &cluster->nodes[i]);
         return mr_streq(leader, "-1");
 }
 
@@ -43,19 +43,40 @@ static int64_t blocked(const KafkaCluster *cluster, const KafkaNode *node) {
         const SeenPartitions *partitions = &cluster->view->partitions;
         SeenNumbers leaders = MR_GET(partitions->blocked_led_by, ID_KEY(node->id)).numbers;
         int64_t n = mr_number_or(view_count(partitions->blocked, node->id), 1);
+        const int64_t unserved =
+                mr_number_or(view_count(partitions->blocked_unserved, node->id), 0);
 
+        /* Followers may be unable to reach a former address, and then never catch up. That includes
+         * this node, if a leader shares its machine. */
+        if (look_former_address(cluster, node) && !certificates_are_refused(cluster, node))
+                return n - unserved - mr_number_or(view_count(partitions->unfollowed, node->id), 0);
         /* Replicas on an offline volume catch up only after the restart. */
-        if (faults_is_offline(cluster, node, -1))
-                return n - mr_number_or(view_count(partitions->blocked_unserved, node->id), 0);
-        /* Followers may be unable to reach a former address, and then never catch up. */
-        if (!certificates_have_ended(cluster, node))
-                return look_former_address(cluster, node)
-                               ? n - mr_number_or(view_count(partitions->unfollowed, node->id), 0)
-                               : n;
+        if (!certificates_are_refused(cluster, node))
+                return faults_is_offline(cluster, node, -1) ? n - unserved : n;
         MR_EACH (leader, leaders)
                 if (is_hopeless_leader(cluster, leader->key))
                         n -= mr_number_or(leader->n, 0);
         return n;
+}
+
+/* One broker that lags is no sign: that is so after each restart. */
+bool stop_may_cure_followers(const KafkaCluster *cluster, const KafkaNode *node) {
+        const SeenPartitions *partitions = &cluster->view->partitions;
+        size_t n_behind = 0;
+
+        if (!look_node_runs(cluster, node) ||
+            mr_number_or(view_count(partitions->unfollowed, node->id), 0) == 0)
+                return false;
+        for (size_t i = 0; i < storage_volumes(node->storage); i++)
+                if (storage_volume_at(node->storage, i)->type == STORAGE_EPHEMERAL)
+                        return false;
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *other = &cluster->nodes[i];
+                n_behind += other != node && view_lists_broker(cluster->view, other->id) &&
+                            cluster_node_is_late(cluster->facts, other->name) &&
+                            mr_number_or(view_count(partitions->not_in_sync, other->id), 0) > 0;
+        }
+        return n_behind > 1;
 }
 
 /* Whether the node is the only one of its role, in the spec and in the cluster. Nodes that left the
@@ -156,8 +177,8 @@ static const char *stop_of_broker(const KafkaCluster *cluster, const KafkaNode *
         /* A single broker cannot hand over its partitions, so there is nothing to wait for. */
         if (is_alone(cluster, false, cluster->view->brokers.n))
                 return NULL;
-        /* The expired certificate may be why the probe failed. */
-        if (!partitions->are_known && certificates_have_ended(cluster, node))
+        /* The refused certificate may be why the probe failed. */
+        if (!partitions->are_known && certificates_are_refused(cluster, node))
                 return NULL;
         if (cluster->view->error)
                 return mr_arena_strf(cluster->arena, "the state of the partitions is unknown: %s",
@@ -172,7 +193,7 @@ static const char *stop_of_broker(const KafkaCluster *cluster, const KafkaNode *
         const char *first =
                 mr_tree_string(mr_tree_at(view_tree(partitions->blocking, ID_KEY(node->id)), 0));
         int64_t n = blocked(cluster, node);
-        if (n <= 0 && certificates_have_ended(cluster, node))
+        if (n <= 0 && certificates_are_refused(cluster, node))
                 return NULL;
         if (n <= 0)
                 return sessions_lapse(cluster, node)
@@ -187,7 +208,7 @@ static bool is_up(const KafkaCluster *cluster, const KafkaNode *node) {
         return fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_STARTING);
 }
 
-/* A controller with an expired certificate keeps the others from catching up and may hide their
+/* A controller with a refused certificate keeps the others from catching up and may hide their
  * lag. So check only that they run. */
 static const char *stop_of_ended_controller(const KafkaCluster *cluster, const KafkaNode *node) {
         int64_t total = 0, n = 0;
@@ -225,7 +246,7 @@ static const char *stop_of_controller(const KafkaCluster *cluster, const KafkaNo
                 return look_has_lost_only_log(cluster, node)
                                ? "its open files are the only copy of the metadata"
                                : NULL;
-        if (certificates_have_ended(cluster, node))
+        if (certificates_are_refused(cluster, node))
                 return stop_of_ended_controller(cluster, node);
         if (cluster->view->error || total == 0)
                 return mr_arena_strf(arena, "the state of the controller quorum is unknown: %s",

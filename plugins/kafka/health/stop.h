@@ -9,3 +9,5 @@
 const char *stop_waits(const KafkaCluster *cluster, const KafkaNode *node, int64_t *ret_passes_sec);
 /* Says which other broker is down but still registered, or returns NULL. */
 const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *node);
+/* See MR_HEALTH_UNFOLLOWED. */
+bool stop_may_cure_followers(const KafkaCluster *cluster, const KafkaNode *node);

@@ -42,6 +42,17 @@ static void a_broker_that_followers_cannot_reach_restarts_first(void **state _un
         assert_null(probe_expects(c, "kafka", "c-kafka-0"));
 }
 
+/* The leader of the third partition may share its machine, and wait for it in turn. */
+static void a_partition_that_it_cannot_follow_does_not_hold_it(void **state _unused_) {
+        _cleanup_(case_freep) Case *c =
+                judge(ZOOKEEPER_CLUSTER("3", "1"), BROKERS(MOVED) "}",
+                      VIEW("\"unfollowed\": {\"2\": 2}, \"blocked_unserved\": {\"2\": 1}, "
+                           "\"blocked_counts\": {\"2\": 3}"),
+                      NULL);
+
+        assert_true(of(c, "c-kafka-2")->may_stop);
+}
+
 static void other_obstacles_still_count(void **state _unused_) {
         static const char *const views[] = {UNFOLLOWED("3"), "{\"error\": \"refused\"}", NULL};
 
@@ -98,6 +109,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_broker_that_followers_cannot_reach_restarts_first),
                 cmocka_unit_test(other_obstacles_still_count),
+                cmocka_unit_test(a_partition_that_it_cannot_follow_does_not_hold_it),
                 cmocka_unit_test(an_address_that_is_only_written_differently_is_not_new),
                 cmocka_unit_test(a_member_is_probed_by_its_former_name),
                 cmocka_unit_test(a_controller_of_an_old_release_is_known_by_the_voters),

@@ -56,7 +56,7 @@ static void each_endpoint_is_looked_at(void **state) {
         TestPeer *silent = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_SILENT});
         TestPeer *dead = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_ECHO});
         TlsEndpoint endpoints[] = {
-                {"node-0", "clients", "127.0.0.1", test_peer_port(with_clients)},
+                {"node-0", "clients", "127.0.0.1", test_peer_port(with_clients), "Elsewhere"},
                 {"node-0", "open", "127.0.0.1", test_peer_port(without)},
                 {"node-0", "silent", "127.0.0.1", test_peer_port(silent)},
                 {"node-0", "dead", "127.0.0.1", test_peer_port(dead)},
@@ -74,6 +74,8 @@ static void each_endpoint_is_looked_at(void **state) {
         expect_certificate(&seen, "clients", node.certificate);
         assert_int_equal(mr_tree_size(mr_tree_get(shown(&seen, "clients"), "authorities")), 1);
         expect_authority(&seen, "clients", 0, authority.certificate);
+        assert_null(mr_tree_get(shown(&seen, "clients"), "lacks"));
+        assert_string_equal(mr_tree_get_string(shown(&seen, "open"), "lacks"), "127.0.0.1");
         expect_certificate(&seen, "open", authority.certificate);
         assert_null(mr_tree_get(shown(&seen, "open"), "authorities"));
         assert_non_null(strstr(mr_tree_get_string(shown(&seen, "silent"), "error"), "in time"));

@@ -99,6 +99,19 @@ static void the_ends_of_stranded_copies_are_read(void **state _unused_) {
                               "\"replicas\":[0,1,2]}}}");
 }
 
+/* Two followers with expired certificates would otherwise wait for each other. */
+static void a_replica_out_of_sync_is_not_counted_under_its_leader(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree
+                *metadata =
+                        json("{\"topics\":[{\"name\":\"a\",\"partitions\":[{\"partition_index\":0,"
+                             "\"leader_id\":0,\"replica_nodes\":[0,1,2],\"isr_nodes\":[0]}]}]}"),
+                *minimums = json("{\"a\":2}"),
+                *partitions = kafka_view_partitions(metadata, minimums, NULL);
+
+        expect_text(mr_tree_get(partitions, "blocked_led_by"),
+                    "{\"0\":{\"0\":1},\"1\":{\"-1\":1},\"2\":{\"-1\":1}}");
+}
+
 static void partitions_are_counted(void **state) {
         _cleanup_(mr_tree_freep) MrTree *metadata =
                 json("{\"topics\":[{\"name\":\"a\",\"partitions\":["
@@ -203,6 +216,7 @@ int main(void) {
                 cmocka_unit_test(a_partition_without_a_leader_depends_on_each_replica),
                 cmocka_unit_test(the_ends_of_stranded_copies_are_read),
                 cmocka_unit_test(partitions_are_counted),
+                cmocka_unit_test(a_replica_out_of_sync_is_not_counted_under_its_leader),
                 cmocka_unit_test(only_ten_partitions_are_named),
                 cmocka_unit_test(a_quorum_knows_how_far_its_voters_are),
                 cmocka_unit_test(fenced_brokers_are_registered_still),

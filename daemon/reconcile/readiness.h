@@ -27,3 +27,6 @@ bool plan_has_ready(const Plan *plan, unsigned verbs, unsigned carriers);
 bool facts_entities_have(const MrFacts *facts, const char *key);
 /* The progress of its procedure in words. NULL if none is at work. */
 const char *desire_progress(const Desire *desire);
+
+/* The reason of a wait that only the user may be able to end. The status shows it first. */
+#define WAIT_DEADLOCK "Deadlock"

@@ -9,6 +9,9 @@
 /* A host that is reserved for an endpoint's name with this suffix goes into certificates beside the
  * endpoint's own. So both work while the host changes. */
 #define MR_SECOND_HOST "/second"
+/* In place of an endpoint: the address that a node gets with its move. Its certificate is prepared.
+ */
+#define MR_NEXT_ADDRESS "/next"
 
 /* A NULL `host` says that the endpoint may have one that cannot be read. Certificates then wait. */
 static inline void mr_manifests_reserve_host(MrManifests *manifests, const char *node,

@@ -550,6 +550,19 @@ static void a_certificate_is_renewed_before_its_chain_expires(void **state _unus
         "authentication: {type: tls}, configuration: {brokers: [{broker: 0, advertisedHost: "      \
         "new.example.com}]}}]}}"
 
+static void a_host_asks_for_real_names_that_look_like_those_of_services(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
+
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "
+                  "configuration: {bootstrap: {alternativeNames: [kafka, kafka.svc.example.com, "
+                  "c-all.default.svc.example.com, kafka.default.svc]}}}]}}");
+        settle(sim);
+        assert_string_equal(sim_issuer(sim, "nodes")->last_names,
+                            "DNS:h1.example.com, DNS:kafka, DNS:kafka.svc.example.com, "
+                            "DNS:c-all.default.svc.example.com, DNS:kafka.default.svc");
+}
+
 static void a_node_advertises_no_name_that_its_certificate_lacks(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
 
@@ -775,6 +788,7 @@ int main(void) {
                 cmocka_unit_test(an_issuer_that_signs_nothing_can_be_taken_back_after_the_grace),
                 cmocka_unit_test(a_certificate_is_renewed_before_its_chain_expires),
                 cmocka_unit_test(a_node_advertises_no_name_that_its_certificate_lacks),
+                cmocka_unit_test(a_host_asks_for_real_names_that_look_like_those_of_services),
                 cmocka_unit_test(a_new_name_does_not_end_the_grace_period),
                 cmocka_unit_test(the_way_back_from_a_root_of_version_1_leaves_clients_their_time),
                 cmocka_unit_test(a_deleted_cluster_leaves_no_request),

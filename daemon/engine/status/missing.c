@@ -53,6 +53,10 @@ static char *what_waits(const Plan *plan) {
         _cleanup_buf_ MrBuf text = {};
         size_t n = 0;
 
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (step_wait(plan_at(plan, i), WAIT_DEADLOCK))
+                        return mr_strf("restart %s waits: %s", plan_at(plan, i)->subject,
+                                       plan_at(plan, i)->waits);
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
                 if (!is_kept_waiting(step) || !is_first_to_wait_so(plan, i) || n++ >= REASONS_MAX)

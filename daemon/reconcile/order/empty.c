@@ -1,6 +1,7 @@
 #include "empty.h"
 
 #include "gates.h"
+#include "naming.h"
 #include "records.h"
 #include "sdk/empty.h"
 #include "sdk/retained.h"
@@ -176,7 +177,7 @@ void empty_add_renewal(Order *order, const MrNodeWanted *wanted) {
                          .ns = wanted->ns,
                          .node = wanted->node,
                          .reason = "it starts again without the disk that it has lost",
-                         .waits = wanted->pending ?: gates_turn(order->input, order->plan, wanted),
+                         .waits = wanted->pending ?: naming_waits(order->input, order->plan, wanted->node) ?: gates_turn(order->input, order->plan, wanted),
                          .is_gated = true,
                  });
 }

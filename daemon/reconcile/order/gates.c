@@ -4,9 +4,9 @@
 
 #include "claim-fact.h"
 #include "model/facts-unready.h"
+#include "naming.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
-#include "reconcile/secrets/request.h"
 #include "records.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
@@ -188,32 +188,6 @@ static bool is_postponed(const PlanInput *input, const char *node) {
                mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
 }
 
-/* The manifest of the node's certificate, if its body has this flag. */
-static const MrManifest *certificate_with(const PlanInput *input, const char *node,
-                                          const char *flag) {
-        const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, node);
-        const MrManifest *secret =
-                wanted ? mr_manifests_find(input->wanted, "Secret", wanted->ns, node) : NULL;
-
-        return secret && mr_tree_get(secret->body, flag) ? secret : NULL;
-}
-
-/* A new node may wait for an issuer for long, and the issuer's answer may wait for a roll. */
-static bool awaits_issuer(const PlanInput *input, const char *node) {
-        return gates_state(input, node) == MR_NODE_ABSENT &&
-               certificate_with(input, node, AWAITS_ISSUER);
-}
-
-const char *gates_name(const PlanInput *input, Plan *plan, const char *node) {
-        const MrManifest *secret = certificate_with(input, node, AWAITS_NAME);
-        const MrNodeHealth *health = gates_health(input, node);
-
-        if (!secret || !health || !health->is_ready)
-                return NULL;
-        return plan_waitf(plan, (Wait){WAIT_DEPENDENCY, "Pending", node},
-                          "its certificate lacks a new name, and waits for %s", secret->pending);
-}
-
 /* Whether the node does its work, and only its platform calls it unready. */
 static bool works_unready(const PlanInput *input, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
@@ -233,7 +207,7 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                 const MrNodeHealth *health = gates_health(input, node);
                 MrNodeState state = gates_state(input, node);
                 if (mr_streq(node, except) || gates_hold(input, node) ||
-                    is_postponed(input, node) || awaits_issuer(input, node))
+                    is_postponed(input, node) || naming_excuses(input, node))
                         continue;
                 if (gates_has_reason(input, node, MR_HEALTH_IMPAIRED))
                         continue;
@@ -287,7 +261,8 @@ const char *gates_who_stops(const PlanInput *input, const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
                 if ((step->verb == MR_VERB_RESTART && !gates_hold(input, step->node) &&
-                     !pace_is_distant(step) && !(step->waits && is_any_impaired(input))) ||
+                     !pace_is_distant(step) && !step_wait(step, WAIT_NAME) &&
+                     !(step->waits && is_any_impaired(input))) ||
                     (step->verb == MR_VERB_STOP && !step->waits))
                         return step->node;
         }

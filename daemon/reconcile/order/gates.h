@@ -17,7 +17,8 @@ const char *gates_hold(const PlanInput *input, const char *node);
 const char *gates_held(const PlanInput *input, Plan *plan, const char *node);
 /* The wait for a step on another node. `does` is "comes", "restarts" or "ends". */
 const char *gates_after(Plan *plan, const char *node, const char *does);
-/* Peers reject an expired certificate, so they may not become ready until this node restarts. */
+/* Peers reject a certificate that has expired or lacks the name of its node, so they may not become
+ * ready until this node restarts. */
 bool gates_has_expired(const PlanInput *input, const char *node);
 /* Other nodes may depend on this restart: the node's certificate has expired, or it serves no
  * clients and all nodes may share its bad configuration. */
@@ -38,6 +39,3 @@ const char *gates_discard(const PlanInput *input, Plan *plan, const char *node);
 const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* A node that is due to restart or about to stop, or NULL. It has the disruption lock. */
 const char *gates_who_stops(const PlanInput *input, const Plan *plan);
-/* Why a ready node keeps its configuration: clients would refuse its certificate under a new name.
- * NULL: it need not. */
-const char *gates_name(const PlanInput *input, Plan *plan, const char *node);

@@ -7,7 +7,7 @@
 #include "claim.h"
 #include "empty.h"
 #include "gates.h"
-#include "order.h"
+#include "naming.h"
 #include "records.h"
 #include "str.h"
 
@@ -120,6 +120,11 @@ static const char *move_waits(Order *order, const MrNodeWanted *wanted) {
 static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
         if (order->leaving)
                 return gates_after(order->plan, order->leaving, "comes");
+        const char *name = wanted->leaves || discards
+                                   ? naming_leave_waits(order->input, order->plan, wanted)
+                                   : NULL;
+        if (name)
+                return name;
         if (wanted->leaves)
                 return move_waits(order, wanted);
         return discards ? gates_discard(order->input, order->plan, wanted->node)

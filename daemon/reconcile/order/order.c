@@ -7,7 +7,7 @@
  *    the operand's order. Each waits until all nodes are ready and the operand allows the stop,
  *    so the first failure halts the roll. Nodes that fail to start do not wait for others.
  *    An operand may ask for batches, pauses and windows; see pace.c.
- * 5. A node with an expired certificate restarts first, because others may depend on it. It waits
+ * 5. A node with a refused certificate restarts first, because others may depend on it. It waits
  *    for them only as long as a start takes.
  * 6. A node's objects change with its restart, except its claims. Its ways (services, routes) are
  *    created before and removed after. Shared ways and policies serve old and new nodes during the
@@ -22,6 +22,7 @@
 #include "drain.h"
 #include "empty.h"
 #include "gates.h"
+#include "naming.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
 #include "sdk/adoption.h"
@@ -288,7 +289,8 @@ static const char *roll_reason(Order *order, const MrNodeWanted *wanted) {
 
         return gates_has_expired(order->input, wanted->node)
                        ? mr_arena_strf(plan_arena(order->plan),
-                                       "%s; the certificate it uses has expired", reason)
+                                       "%s; the certificate it uses has expired or lacks its name",
+                                       reason)
                        : reason;
 }
 
@@ -320,8 +322,7 @@ static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted,
 
 static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
         bool is_for_config = restarts_for_config(order, wanted);
-        const char *name =
-                is_for_config ? gates_name(order->input, order->plan, wanted->node) : NULL;
+        const char *name = naming_restart_waits(order->input, order->plan, wanted->node);
         Delay window = name ? (Delay){name}
                             : pace_window(order->input, order->plan, wanted->node, is_for_config),
               turn = window.waits ? window : turn_of(order, roll, wanted, weight);
@@ -482,6 +483,8 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         if (what_all_lacks(&order))
                 plan_lack(&order);
         order_removals(&order);
+        naming_hold_steps(&order);
+        order_name_way_out(&order);
         gates_spare_foreign(input, plan);
         gates_keep_held(input, plan);
         if (input->unsaved)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "gates.h"
-#include "order.h"
+#include "naming.h"
 #include "reconcile/loaded.h"
 #include "str.h"
 
@@ -100,9 +100,12 @@ static const char *who_has_old_certificate(const Order *order) {
                 return NULL;
         PART_EACH (part, input->parts, MR_PART_FILE) {
                 const MrFile *file = &part->file;
-                if (file->shows == MR_SHOWS_CERTIFICATE && file->effect != MR_EFFECT_RESTART &&
-                    gates_state(input, file->node) == MR_NODE_RUNNING &&
-                    (is_being_issued(order, file) || loaded_shows_other(&loading, file)))
+                if (file->shows != MR_SHOWS_CERTIFICATE ||
+                    gates_state(input, file->node) != MR_NODE_RUNNING)
+                        continue;
+                if (file->effect == MR_EFFECT_RESTART
+                            ? naming_lacks_any(input, file->node)
+                            : is_being_issued(order, file) || loaded_shows_other(&loading, file))
                         return file->node;
         }
         return NULL;

@@ -20,6 +20,19 @@ const char *advice_to_restart(MrArena *arena, const MrPlatformOps *platform, con
                        : mr_arena_strf(arena, "'millctl restart %s' restarts it anyway", node);
 }
 
+const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const MrNodeFact *node) {
+        const char *command =
+                has_annotations(platform)
+                        ? mr_arena_strf(arena, "'kubectl scale --replicas=0 statefulset %s'",
+                                        node->node)
+                        : mr_arena_strf(arena, "'systemctl stop %s' on its host",
+                                        node->where ?: node->node);
+
+        return mr_arena_strf(arena,
+                             "run %s, which interrupts clients until millrace has started it again",
+                             command);
+}
+
 const char *advice_to_resume(const MrPlatformOps *platform) {
         return has_annotations(platform)
                        ? "its reconciliation is paused; removing the annotation " ANNOTATION_PAUSE

@@ -76,7 +76,7 @@ static Leaf leaf_of(Lowering *lowering, const MrCertificate *certificate,
         if (!authority->issuer && !subjects_are_listed(lowering, authority) &&
             !leaf_is_from_issuer(lowering, certificate->name))
                 return leaf;
-        leaf.wanted.names = request_names(lowering, &certificate->names);
+        leaf.wanted.names = names_to_request(lowering, certificate);
         leaf.present = leaf_brief(lowering, authority_leaf(&lowering->loading, certificate));
         if (leaf.present) {
                 int64_t left = leaf.present->not_after - mr_facts_now(lowering->facts);
@@ -139,23 +139,40 @@ static const char *reason_of(Lowering *lowering, const MrCertificate *certificat
                 return NULL;
         }
         leaf->lacks_name = verdict.lacks_name;
-        leaf->is_urgent |= verdict.need == CERTIFICATE_MAKE && !verdict.lacks_name;
+        if (verdict.need == CERTIFICATE_MAKE)
+                leaf->lack = names_lack(lowering, &leaf->wanted);
+        /* A node that cannot serve without the name is like a new one. */
+        leaf->is_urgent |= (verdict.need == CERTIFICATE_MAKE && !verdict.lacks_name) ||
+                           (leaf->lack.name && !leaf->lack.has_former);
         if (!reason && leaf->requested)
                 return "requested by the annotation " RENEW_ANNOTATION;
         return mr_arena_strdup(lowering->arena, reason);
 }
 
 /* Tells the order of steps what the certificate waits for. */
-static void mark_waiting(Lowering *lowering, const Leaf *leaf, const CertificateTerms *terms) {
-        const MrManifest *manifest =
-                mr_manifests_find(lowering->wanted, "Secret", lowering->ns, leaf->wanted.name);
-        const Authority *authority = leaf->authority;
+static void mark_waiting(Lowering *lowering, const Leaf *leaf, const CertificateTerms *terms,
+                         bool is_of_issuer) {
+        MrTree *body =
+                mr_manifests_find(lowering->wanted, "Secret", lowering->ns, leaf->wanted.name)
+                        ->body;
 
-        mr_tree_set_bool(manifest->body, AWAITS_ISSUER, true);
-        if (leaf->lacks_name &&
-            ((terms->is_from_issuer && !terms->answer) ||
-             (authority->grace_ends && mr_streq(manifest->pending, authority->waits))))
-                mr_tree_set_bool(manifest->body, AWAITS_NAME, true);
+        if (is_of_issuer)
+                mr_tree_set_bool(body, AWAITS_ISSUER, true);
+        if (terms->answer || (!terms->is_from_issuer && (is_of_issuer || leaf->authority->waits)))
+                mr_tree_set_bool(body, AWAITS_PEERS, true);
+        if (leaf->lacks_name)
+                mr_tree_set_bool(body, LACKS_ANY_NAME, true);
+        mr_tree_set_string(body, AWAITS_NAME, leaf->lack.name);
+        if (leaf->lack.has_former)
+                mr_tree_set_bool(body, HAS_FORMER_NAME, true);
+}
+
+/* A node gives up its data for a move, so its next certificate is asked for before that. The answer
+ * stays in the request until the node has left. Returns what the certificate would wait for. */
+static const char *prepare_move(Lowering *lowering, Leaf leaf, MrStrings names) {
+        leaf.wanted.names = names;
+        leaf.is_only_due = false;
+        return choose_signer(lowering, &leaf, &(CertificateTerms){}, &(bool){false});
 }
 
 /* A request that is no longer needed holds a key. */
@@ -178,6 +195,7 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
                 .done = leaf.requested,
         };
         const char *reason = reason_of(lowering, certificate, &leaf, &terms);
+        const MrStrings next = names_after_move(lowering, &leaf.wanted);
         bool is_of_issuer = false;
 
         if (terms.is_from_issuer)
@@ -189,16 +207,20 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
                 (void) request_lower(lowering, &leaf);
         if (reason && !terms.is_kept && !manifest.pending)
                 manifest.pending = choose_signer(lowering, &leaf, &terms, &is_of_issuer);
+        if (!reason && !manifest.pending && next.n > 0) {
+                manifest.pending = prepare_move(lowering, leaf, next);
+                reason = manifest.pending ? "its node moves to another host" : NULL;
+        }
         /* A renewal that waits is no step, so the cluster stays ready and other work goes on. */
-        if (is_of_issuer && manifest.pending && leaf.is_only_due) {
+        if (is_of_issuer && manifest.pending && leaf.is_only_due && next.n == 0) {
                 if (terms.answer || !terms.is_from_issuer)
                         certificate_warn_of_delay(lowering, certificate->name, reason,
                                                   manifest.pending);
                 reason = manifest.pending = NULL;
         }
         int r = certificate_add(lowering, certificate, &terms, manifest, reason, err);
-        if (r >= 0 && is_of_issuer && manifest.pending)
-                mark_waiting(lowering, &leaf, &terms);
+        if (r >= 0 && reason && manifest.pending)
+                mark_waiting(lowering, &leaf, &terms, is_of_issuer);
         if (!manifest.pending)
                 retire_request(lowering, certificate->name);
         return r;

@@ -18,6 +18,11 @@ typedef struct Lowering {
         const char *short_lived; /* an authority whose issuer grants only days */
 } Lowering;
 
+typedef struct NameLack {
+        const char *name; /* the node would start under it, and the stored certificate lacks it */
+        bool has_former;  /* the node can still run as it was set up before */
+} NameLack;
+
 /* A certificate that an authority signs, and how soon it is needed. */
 typedef struct Leaf {
         MrCertificate wanted;
@@ -28,7 +33,8 @@ typedef struct Leaf {
         bool is_only_due;                /* the present one still serves */
         bool is_urgent;                  /* it does not, or is in the last tenth of its life */
         bool has_ended;
-        bool lacks_name;
+        bool lacks_name; /* any, also one that only clients use */
+        NameLack lack;
 } Leaf;
 
 typedef struct Answered {
@@ -73,8 +79,12 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
 Answered request_lower(Lowering *lowering, const Leaf *leaf);
 /* The secret that holds the request for the certificate in `secret`. */
 const char *request_secret(const Lowering *lowering, const char *secret);
-/* The names to ask an issuer for. Hosts have no services, and an issuer would refuse theirs. */
-MrStrings request_names(const Lowering *lowering, const MrStrings *names);
+/* names.c: the names to ask an issuer for. Hosts have no services, and an issuer would refuse
+ * theirs. */
+MrStrings names_to_request(const Lowering *lowering, const MrCertificate *certificate);
+/* None unless the certificate's node is about to move. */
+MrStrings names_after_move(const Lowering *lowering, const MrCertificate *certificate);
+NameLack names_lack(const Lowering *lowering, const MrCertificate *certificate);
 void request_note_lifetime(Lowering *lowering, const Leaf *leaf);
 /* Call it after all certificates. */
 void request_warn(Lowering *lowering);

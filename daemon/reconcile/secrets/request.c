@@ -2,12 +2,9 @@
 
 #include "private.h"
 
-#include <string.h>
-
 #include "authority-private.h"
 #include "crypto/answer.h"
 #include "crypto/certificate.h"
-#include "environment.h"
 #include "issuer-profile.h"
 #include "model/facts.h"
 #include "str.h"
@@ -21,28 +18,6 @@ const char *request_secret(const Lowering *lowering, const char *secret) {
 }
 
 /* --- the question */
-
-static bool is_of_service(const MrStrings *names, const char *name) {
-        for (size_t i = 0; i < names->n; i++) {
-                const char *other = names->items[i];
-                size_t size = strlen(name);
-                if (strncmp(other, name, size) == 0 && (other[size] == '.' || !other[size]) &&
-                    (mr_ends_with(other, ".svc") || strstr(other, ".svc.")))
-                        return true;
-        }
-        return false;
-}
-
-MrStrings request_names(const Lowering *lowering, const MrStrings *names) {
-        MrStrings real = {};
-
-        if (mr_environment(lowering->facts)->has_services)
-                return *names;
-        for (size_t i = 0; i < names->n; i++)
-                if (!is_of_service(names, names->items[i]))
-                        mr_strings_add(lowering->arena, &real, names->items[i]);
-        return real;
-}
 
 static const char *common_name_of(const Lowering *lowering, const Leaf *leaf, const char *issuer) {
         const char *host = facts_issuer(lowering->facts, issuer, MR_ISSUER_HOST);

@@ -27,8 +27,14 @@
 #define REQUEST_ASKS "asks"
 /* In the body of a certificate's manifest: it waits for an issuer or for a new subject. */
 #define AWAITS_ISSUER "awaits_issuer"
-/* Likewise: it waits for a name, and no restart would bring that nearer. */
+/* Likewise: it could be issued, but the other nodes would not accept it yet. */
+#define AWAITS_PEERS "awaits_peers"
+/* Likewise: the stored one lacks a name. */
+#define LACKS_ANY_NAME "lacks_any_name"
+/* Likewise: a name that it lacks, and that its node would start under. */
 #define AWAITS_NAME "awaits_name"
+/* With that: the node can still run as it was set up before. */
+#define HAS_FORMER_NAME "has_former_name"
 
 /* Of the requests that their issuer does not serve, the one whose certificate expires first. */
 typedef struct RequestTrouble {

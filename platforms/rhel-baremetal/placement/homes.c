@@ -8,6 +8,7 @@
 #include "claim.h"
 #include "homes-private.h"
 #include "records.h"
+#include "reserved.h"
 #include "str.h"
 
 #define RETURN_SEC 30
@@ -358,6 +359,9 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
                         mr_arena_strf(housing->arena, "it moves from %s to %s%s%s", home->machine,
                                       moved.machine, why ? ", because " : "", why ? why : "");
                 board->nodes[at].machine = moved.machine;
+                const MrMachine *next = homes_machine(housing, moved.machine);
+                mr_manifests_reserve_host(out, moved.name, MR_NEXT_ADDRESS,
+                                          next->address ?: next->fqdn);
                 return;
         }
         home->rests = why;

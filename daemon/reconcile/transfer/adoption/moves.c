@@ -4,6 +4,7 @@
 #include "private.h"
 #include "reconcile/diff.h"
 #include "reconcile/order/gates.h"
+#include "reconcile/order/naming.h"
 #include "reconcile/readiness.h"
 
 #define RECHECK_SEC 10
@@ -89,7 +90,8 @@ static const char *take_waits(const Adoption *adoption, const PlanInput *input, 
                         return plan_waitf(plan, (Wait){WAIT_STEP, "Phase"}, "%s comes first",
                                           step->subject);
         }
-        return turn_waits(adoption, input, plan, adoption->node);
+        return naming_waits(input, plan, adoption->node)
+                       ?: turn_waits(adoption, input, plan, adoption->node);
 }
 
 static void take(const Adoption *adoption, const PlanInput *input, Plan *plan) {

@@ -97,7 +97,7 @@ static void whoever_has_expired_waits_for_nobody(void **state _unused_) {
         assert_plan(w, "update unit b, restart b, update unit zk?, restart zk?, update unit a?, "
                        "restart a?");
         assert_string_equal(step_of(w, MR_VERB_RESTART, "b")->reason,
-                            "old → new; the certificate it uses has expired");
+                            "old → new; the certificate it uses has expired or lacks its name");
         assert_string_equal(step_of(w, MR_VERB_RESTART, "zk")->waits, "b comes first");
         w->health[1].has_expired = true;
         assert_plan(w, "update unit a, restart a, update unit b?, restart b?, update unit zk?, "
@@ -127,9 +127,9 @@ static void whoever_has_expired_restarts_with_the_configuration_it_has(void **st
         w->health[2].has_expired = true;
         w->health[0].is_ready = w->health[1].is_ready = false;
         assert_plan(w, "restart b");
-        assert_string_equal(
-                step_of(w, MR_VERB_RESTART, "b")->reason,
-                "it cannot be reached to reload its files; the certificate it uses has expired");
+        assert_string_equal(step_of(w, MR_VERB_RESTART, "b")->reason,
+                            "it cannot be reached to reload its files; the certificate it uses has "
+                            "expired or lacks its name");
         w->health[1].has_expired = true;
         assert_plan(w, "restart a, restart b?");
         assert_string_equal(step_of(w, MR_VERB_RESTART, "b")->waits, "a comes first");

@@ -4,6 +4,7 @@
 #include "crypto/certificate.h"
 #include "crypto/key.h"
 #include "crypto/secret.h"
+#include "reconcile/secrets/request.h"
 #include "world.h"
 
 static void way(MrManifests *manifests, const char *node, const char *value) {
@@ -192,6 +193,33 @@ static void what_all_share_serves_both_until_the_last_certificate_is_loaded(void
         assert_non_null(step_of(w, MR_VERB_REMOVE, "spare s")->waits);
 }
 
+/* The node has no reason to restart before the issuer has answered. */
+static void a_way_to_all_stays_while_a_certificate_lacks_a_name(void **state _unused_) {
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_world_ *w = running("");
+        MrTree *body = body_of("new");
+
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_FILE,
+                                     .file = {.node = "b",
+                                              .name = "b.pem",
+                                              .content = "@{secret:b/b.pem}",
+                                              .effect = MR_EFFECT_RESTART,
+                                              .shows = MR_SHOWS_CERTIFICATE}});
+        w->parts = parts;
+        shared(w->found, "Spare", "old");
+        assert_plan(w, "remove spare s");
+        mr_tree_set_bool(body, LACKS_ANY_NAME, true);
+        mr_manifests_add(w->wanted, (MrManifest){.carrier = MR_CARRIER_STORE,
+                                                 .kind = "Secret",
+                                                 .ns = "default",
+                                                 .name = "b",
+                                                 .pending = "the issuer",
+                                                 .body = body});
+        make(w);
+        assert_string_equal(step_of(w, MR_VERB_REMOVE, "spare s")->waits,
+                            "b loads its new certificate first");
+}
+
 /* --- what only one can have */
 
 static bool has_the_same(const MrManifest *found, const MrManifest *wanted) {
@@ -279,6 +307,7 @@ int main(void) {
                 cmocka_unit_test(a_way_to_all_goes_after_the_last_restart),
                 cmocka_unit_test(a_way_takes_the_place_of_another_in_the_turn_of_its_node),
                 cmocka_unit_test(one_to_all_nodes_does_so_at_once),
+                cmocka_unit_test(a_way_to_all_stays_while_a_certificate_lacks_a_name),
                 cmocka_unit_test(so_does_one_that_is_there_already),
         };
 

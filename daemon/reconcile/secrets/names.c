@@ -1,0 +1,125 @@
+/* The names of a node's certificate: which an issuer is asked for, and which the node needs before
+ * it starts. A node's certificate is called like the node, and its first name is the address. */
+
+#include "private.h"
+
+#include <string.h>
+
+#include "authority-private.h"
+#include "crypto/certificate.h"
+#include "environment.h"
+#include "model/manifests.h"
+#include "sdk/reserved.h"
+#include "str.h"
+
+/* Whether the name is [POD.]SERVICE.NAMESPACE.svc[.DOMAIN] or short for that. An operand calls its
+ * Services after their resource. */
+static bool is_of_service(const Lowering *lowering, const MrCertificate *certificate,
+                          const char *name) {
+        MrArena *arena = lowering->arena;
+        const MrResource *owner = certificate->tags.owner;
+        const char *zone = mr_arena_strf(arena, ".%s.svc", lowering->ns),
+                   *domain = mr_arena_strf(arena, "%s.%s", zone, mr_facts_domain(lowering->facts));
+
+        if (owner &&
+            !mr_starts_with(name + strspn(name, "*."), mr_arena_strf(arena, "%s-", owner->name)))
+                return false;
+        for (size_t i = 0; i < certificate->names.n; i++) {
+                const char *full = certificate->names.items[i];
+                if (mr_starts_with(full, name) && strchr(".", full[strlen(name)]) &&
+                    (mr_ends_with(full, zone) || mr_ends_with(full, domain)))
+                        return true;
+        }
+        return false;
+}
+
+MrStrings names_to_request(const Lowering *lowering, const MrCertificate *certificate) {
+        const MrAddress *own = mr_manifests_find_address(lowering->wanted, certificate->name, NULL);
+        MrStrings real = {};
+
+        if (mr_environment(lowering->facts)->has_services)
+                return certificate->names;
+        for (size_t i = 0; i < certificate->names.n; i++) {
+                const char *name = certificate->names.items[i];
+                if ((own && mr_streq(name, own->host)) ||
+                    !is_of_service(lowering, certificate, name))
+                        mr_strings_add(lowering->arena, &real, name);
+        }
+        return real;
+}
+
+/* An adopted node may use only certificates of its own. */
+static bool is_shown(const Lowering *lowering, const MrCertificate *certificate) {
+        PART_EACH (part, lowering->loading.parts, MR_PART_FILE)
+                if (mr_streq(part->file.node, certificate->name) &&
+                    loaded_refers_to(&part->file, certificate->name, NULL))
+                        return true;
+        return false;
+}
+
+MrStrings names_after_move(const Lowering *lowering, const MrCertificate *certificate) {
+        const MrAddress *next =
+                manifests_find_reserved(lowering->wanted, certificate->name, MR_NEXT_ADDRESS);
+        MrStrings names = {};
+
+        if (!next || !next->host || !is_shown(lowering, certificate))
+                return names;
+        for (size_t i = 0; i < certificate->names.n; i++)
+                mr_strings_add(lowering->arena, &names,
+                               i == 0 ? next->host : certificate->names.items[i]);
+        return names;
+}
+
+/* Whether the tree has HOST:PORT after one of the characters in `before`. */
+static bool has_host(const MrTree *tree, const char *before, const char *host) {
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
+
+        if (tree)
+                mr_json_write(tree, 0, &text);
+        for (const char *c = before; *c; c++) {
+                _cleanup_free_ char *word =
+                        mr_strf(strchr(host, ':') ? "%c[%s]:" : "%c%s:", *c, host);
+                if (strstr(mr_buf_text(&text), word))
+                        return true;
+        }
+        return false;
+}
+
+static bool will_advertise(const Lowering *lowering, const char *node, const char *name) {
+        const MrNodeWanted *wanted = mr_manifests_find_node(lowering->wanted, node);
+        const MrManifest *one;
+
+        for (size_t i = 0; (one = mr_manifests_at(lowering->wanted, i)); i++)
+                if (mr_streq(one->node, node) && has_host(one->body, "/", name))
+                        return true;
+        /* Its configuration is not known before its turn, which takes its old route away. */
+        return wanted && wanted->is_moving;
+}
+
+/* Whether the node is set up on its machine, and not for this address. `address` may be NULL. */
+static bool has_former_setup(const Lowering *lowering, const char *node, const char *address) {
+        const MrNodeWanted *wanted = mr_manifests_find_node(lowering->wanted, node);
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        return wanted && fact && mr_node_told(fact) && mr_streq(fact->host, wanted->machine) &&
+               !wanted->replaces_lost &&
+               !(address && has_host(mr_node_told(fact), "/@\"", address));
+}
+
+NameLack names_lack(const Lowering *lowering, const MrCertificate *certificate) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+        const char *stored = authority_leaf(&lowering->loading, certificate),
+                   *node = certificate->name;
+
+        if (!stored || !is_shown(lowering, certificate) ||
+            certificate_facts_read(stored, &facts, NULL) < 0)
+                return (NameLack){};
+        for (size_t i = 0; i < certificate->names.n; i++) {
+                const char *name = certificate->names.items[i];
+                if (!certificate_facts_has_name(&facts, name) &&
+                    (i == 0 || will_advertise(lowering, node, name)))
+                        return (NameLack){name,
+                                          has_former_setup(lowering, node, i == 0 ? name : NULL)};
+        }
+        return (NameLack){};
+}

@@ -110,6 +110,22 @@ static const Case cases[] = {
         {"a pod that never got its certificate can be scaled away",
          "pods-dual; use-issuer; issuer down; set KafkaNodePool/dual spec.replicas=4; "
          "set KafkaNodePool/dual spec.replicas=3; wait 10; issuer well"},
+        {"a node on a new host waits for its certificate, also after a boot",
+         "machines-dual; use-issuer; issuer down; replace c-dual-1; boot; issuer well"},
+        {"a move waits for the certificate and its subject before the node stops",
+         "machines-dual; issuer names-hosts; use-issuer; issuer down; move c-dual-1; "
+         "expect-running c-dual-1; issuer well"},
+        {"nodes start under their old names while the issuer is down",
+         "machines-dual; use-issuer; issuer down; readdress c-dual-1; "
+         "restart c-dual-1 & expect-start c-dual-1; restart c-dual-2 & expect-start c-dual-2; "
+         "stop c-dual-1 & expect-start c-dual-1; issuer well"},
+        {"a leader whose certificate lacks its name restarts although nobody follows it",
+         "machines-dual; misname c-dual-2 c-dual-0 & wait 1 & reissue c-dual-2 & expect-start "
+         "c-dual-2"},
+        {"the restart of a leader that nobody can follow names a way out",
+         "pods-dual; stuck c-dual-2 & wait 1 & restart c-dual-2"},
+        {"a broker outside an own listener certificate gets a warning",
+         "machines-dual; own-certificate; move c-dual-1; elect"},
 };
 
 typedef struct Result {

@@ -12,6 +12,7 @@ static const struct {
         const char *command, *step;
 } commands[] = {
         {"ca-grace-period of Kafka ", "end-grace"},
+        {"take the name back", "old-addresses"},
         {"millctl release ", "release"},
         {"millctl undelete ", "undelete"},
         {"millctl restart ", "restart"},
@@ -19,6 +20,9 @@ static const struct {
         {"millctl procedure finish kafka ", "finish"},
         {"restart the broker", "restart"},
         {"on its pod restarts it", "restart"},
+        {"run 'systemctl stop kafka@", "stop"},
+        {"run 'systemctl stop zookeeper@", "stop"},
+        {"--replicas=0 statefulset ", "stop"},
         {"millctl approve kafka c ", "approve Kafka/c"},
         {"kafka c millrace.io/approve=", "approve Kafka/c"},
         {"-n default kafkatopic ", "approve KafkaTopic/"},
@@ -35,7 +39,7 @@ static const struct {
 static char *subject_of(const char *text, const char *end) {
         const char *start = end;
 
-        if (!strchr(" =", end[-1])) {
+        if (!strchr(" =@", end[-1])) {
                 while (start > text && start[-1] != '\n')
                         start--;
                 start = strstr(start, "c-") ?: end;

@@ -84,6 +84,8 @@ const SlipCluster slip_clusters[] = {
         {"machines-dual", SIM_HOSTS, 4, DUAL("4.3.1", KEPT), NODES("dual")},
         {"machines-split", SIM_HOSTS, 6, SPLIT("4.3.1", KEPT), NODES("brokers"), VOTERS,
          .is_special = true},
+        {"machines-zookeeper", SIM_HOSTS, 4, ZOOKEEPER(KEPT), NODES("kafka"), NODES("zookeeper"),
+         .is_special = true},
         {"machines-adopted", SIM_HOSTS, 4, ADOPTED, NODES("dual"), .n_adopted = 3,
          .is_special = true},
         {"pods-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual")},

@@ -86,6 +86,15 @@ static void reassign(Slip *slip, const char *node, char *rest _unused_) {
         sim_kafka_move_singles(slip->sim, node);
 }
 
+static void stop_by_hand(Slip *slip, const char *name, char *rest _unused_) {
+        _cleanup_free_ char *node = mr_strndup(name, strcspn(name, "."));
+
+        sim_kafka_take_down(slip->sim, node, true);
+        if (slip->sim->kafka->kubernetes)
+                sim_kubernetes_scale_down(slip->sim, node);
+        sim_kafka_heal(slip->sim, node);
+}
+
 static void delete_pod(Slip *slip, const char *pod, char *rest _unused_) {
         sim_kubernetes_delete_pod(slip->sim, pod);
 }
@@ -194,6 +203,7 @@ const SlipStep slip_commands[] = {
         {"drain", drain},            /* NODE: its host */
         {"ok-to-stop", stop_if_ok},  /* NODE: if its host may stop, the user stops its nodes */
         {"reassign", reassign},      /* NODE: its partitions with one replica go elsewhere */
+        {"stop", stop_by_hand},      /* NODE: with systemctl, or by scaling its StatefulSet */
         {"delete-pod", delete_pod},  /* POD */
         {"annotate", annotate},      /* NODE: its StatefulSet, with delete-pod-and-pvc */
         {"await", await},            /* millctl wait, for 20 seconds */

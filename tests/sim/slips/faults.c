@@ -87,6 +87,14 @@ static void lose_files(Slip *slip, const char *node, char *rest _unused_) {
         sim_kafka_lose_files(slip->sim, node);
 }
 
+static void make_stuck(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_make_stuck(slip->sim, node);
+}
+
+static void misname(Slip *slip, const char *node, char *other) {
+        sim_kafka_misname(slip->sim, node, other);
+}
+
 /* --- neighbours */
 
 static void sidecar(Slip *slip, const char *node, char *rest _unused_) {
@@ -162,6 +170,8 @@ const SlipStep slip_faults[] = {
         {"fill", fill},             /* NODE: a disk is full */
         {"lose-files", lose_files}, /* NODE: its disks lose their data while it runs */
         {"freeze", freeze},         /* NODE: it runs, and answers nobody */
+        {"stuck", make_stuck},      /* NODE: no follower can fetch from its process */
+        {"misname", misname},       /* NODE OTHER: its process presents the other's certificate */
         {"stale", make_stale},      /* NODE: its metadata stays as it is */
         {"expire", expire},         /* NODE: the same, and it loses its session */
         {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */

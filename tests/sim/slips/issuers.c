@@ -36,6 +36,7 @@ static void set_issuer(Slip *slip, const char *state, char *rest _unused_) {
                          : mr_streq(state, "mangles") ? SIM_DROPS_CLIENT_USAGE
                                                       : SIM_ISSUES;
         issuer->names_secret |= mr_streq(state, "renames");
+        issuer->names_host |= mr_streq(state, "names-hosts");
 }
 
 static void new_ca(Slip *slip, const char *first _unused_, char *rest _unused_) {
@@ -57,7 +58,7 @@ static void end_grace(Slip *slip, const char *first _unused_, char *rest _unused
 
 const SlipStep slip_issuers[] = {
         {"use-issuer", use_issuer}, /* for the cluster CA; it replaces the organization */
-        {"issuer", set_issuer},     /* down, denies, mangles, renames or well */
+        {"issuer", set_issuer},     /* down, denies, mangles, renames, names-hosts or well */
         {"new-ca", new_ca},         /* at the issuer, and in the Secret of caCertRef */
         {"reissue", reissue},       /* NODE */
         {"end-grace", end_grace},   {},

@@ -6,6 +6,7 @@ sim_sources += files(
   'fields.c',
   'generate.c',
   'issuers.c',
+  'names.c',
   'progress.c',
   'run.c',
   'steps.c',

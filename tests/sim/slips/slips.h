@@ -4,9 +4,9 @@
  *
  *      hosts-dual; down c-dual-2; discard c-dual-2; revert
  *
- * clusters.c has the clusters. The steps are in steps.c, faults.c, commands.c and issuers.c. After
- * each step the world runs until it is calm. A slip fails if it breaks an invariant of
- * tests/README.md, or if the cluster in the end neither is ready nor says what it waits for. */
+ * clusters.c has the clusters. The steps are in steps.c, faults.c, commands.c, issuers.c and
+ * names.c. After each step the world runs until it is calm. A slip fails if it breaks an invariant
+ * of tests/README.md, or if the cluster in the end neither is ready nor says what it waits for. */
 
 #include "sim/world/messages/kafka.h"
 
@@ -47,7 +47,8 @@ typedef struct SlipStep {
         void (*run)(Slip *slip, const char *first, char *rest);
 } SlipStep;
 
-extern const SlipStep slip_faults[], slip_commands[], slip_issuers[]; /* up to one without a name */
+/* Each ends with a step without a name. */
+extern const SlipStep slip_faults[], slip_commands[], slip_issuers[], slip_names[];
 
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);

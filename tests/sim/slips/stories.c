@@ -14,6 +14,8 @@ enum {
         BROKERS = 1 << 5, /* A, B and C are brokers */
         ONCE = 1 << 6,    /* A has the topic with one replica */
         ROUTES = 1 << 7,
+        NATIVE = 1 << 8,   /* it was never adopted, so it uses the certificates of millrace */
+        MACHINES = 1 << 9, /* the same, on several hosts */
 };
 
 #define CONFIG(key, value) "set Kafka/c spec.kafka.config[\"" key "\"]=" value
@@ -24,6 +26,9 @@ enum {
 #define SAFE SLIP_SAFE_DRAIN "; "
 #define EVICT_ALL "evict $A & evict $B & evict $C"
 #define APPROVE "approve Kafka/c"
+#define NO_ISSUER(steps)                                                                           \
+        "use-issuer; follow-advice; issuer down; " steps "; issuer well; follow-advice"
+#define BY_HOST(steps) "issuer names-hosts; use-issuer; " steps "; follow-advice"
 
 /* $A is the node, and $B and $C are its peers. $R is a request that stops $A. $S sets the number of
  * brokers, and $D deletes the cluster. */
@@ -110,6 +115,29 @@ static const struct {
         {OWN | ONCE, "use-issuer; issuer down; reissue $B; $S=4; $R; crash $C; issuer well"},
         {OWN | ONCE, "use-issuer; issuer mangles; new-ca; crash $B"},
         {OWN | ONCE, "hold $B; use-issuer; daemon"},
+        /* New names. $B has no partition with one replica if $A has. */
+        {MACHINES, NO_ISSUER("replace $B; wait 30; boot; elect")},
+        {MACHINES, NO_ISSUER("move $B; wait 30; expect-running $B")},
+        {MACHINES, NO_ISSUER("drain $B; wait 30")},
+        {MACHINES, NO_ISSUER("readdress $B; wait 40; restart $C & expect-start $C")},
+        {MACHINES, NO_ISSUER("readdress $B; stop $B & expect-start $B")},
+        {MACHINES, "use-issuer; issuer down; replace $B"},
+        {MACHINES, "use-issuer; issuer down; readdress $B"},
+        {MACHINES, BY_HOST("replace $B")},
+        {MACHINES, BY_HOST("move $B")},
+        {MACHINES, BY_HOST("readdress $B")},
+        {NATIVE | ONCE, NO_ISSUER("advertise $B; restart $B & expect-start $B")},
+        {NATIVE | ONCE, NO_ISSUER("advertise $B; stop $B & expect-start $B; crash $B")},
+        {NATIVE | ONCE, NO_ISSUER("advertise $B; discard $B; wait 40; expect-running $B")},
+        {NATIVE | ONCE, NO_ISSUER("alternative & " ROLL " & expect-start $B")},
+        {MACHINES | ONCE, "own-certificate; move $B; elect"},
+        {MACHINES | ONCE, "own-certificate; $S=4; create-topic fresh 1"},
+        {MACHINES | ONCE, "own-certificate; readdress $B; elect"},
+        {NATIVE | HOSTS | ONCE, "own-certificate; advertise $B; elect"},
+        /* Only a restart cures it. */
+        {MACHINES, "misname $A $C; reissue $A"},
+        {MACHINES | BROKERS, "misname $A $C & misname $B $C; " ROLL},
+        {NATIVE | BROKERS, "stuck $A & wait 1 & restart $A"},
         /* Adoptions */
         {ADOPTING, "finish; $R"},
         {ADOPTING, "finish & wait 0.5 & $R"},
@@ -167,6 +195,7 @@ static unsigned traits_of(const Cast *cast) {
                (is_on_hosts && cluster->n_machines == 0 ? ONE_HOST : 0) |
                (cluster->n_adopted > 0 && cluster->n_machines == 0 ? ADOPTING : OWN) |
                (are_brokers ? BROKERS : 0) | (are_brokers && cast->node == 0 ? ONCE : 0) |
+               (cluster->n_adopted > 0 ? 0 : NATIVE | (cluster->n_machines > 0 ? MACHINES : 0)) |
                (cluster->platform == SIM_OPENSHIFT ? ROUTES : 0);
 }
 

@@ -156,6 +156,8 @@ static void set_subject(X509 *certificate, X509_REQ *asked, const SimIssuer *ter
                           terms->organization
                                   ?: *organization ? organization
                                                    : NULL);
+        if (terms->names_host && X509_get_ext_by_NID(certificate, NID_subject_alt_name, -1) >= 0)
+                (void) sscanf(terms->last_names, "DNS:%63[^,]", common);
         add_entry(certificate, "CN", terms->names_secret ? secret : common);
 }
 
@@ -205,8 +207,8 @@ static char *issue(Sim *sim, size_t at, const MrSignRequest *request) {
         X509 *certificate = begin_certificate(
                 sim, terms->answer == SIM_TAKES_OTHER_KEY ? by->key : X509_REQ_get0_pubkey(asked),
                 terms->lifetime_sec ?: request->duration_sec);
-        set_subject(certificate, asked, terms, request->secret);
         copy_extensions(certificate, asked, terms);
+        set_subject(certificate, asked, terms, request->secret);
         _cleanup_free_ char *own = finish(certificate, by);
         X509_free(certificate);
         X509_REQ_free(asked);

@@ -23,6 +23,7 @@ typedef struct SimIssuer {
         SimAnswer answer;
         const char *organization; /* replaces the requested one; NULL: none */
         bool names_secret;        /* each certificate gets its secret's name as its common name */
+        bool names_host;          /* or its first name, as with IdM */
         bool has_intermediate;    /* which only its answers have */
         bool has_old_root;        /* new roots are of version 1, without extensions */
         int64_t lifetime_sec;     /* 0: as requested */

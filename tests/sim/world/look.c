@@ -12,6 +12,7 @@
 #include "replicas.h"
 #include "sdk/str.h"
 #include "sim.h"
+#include "tls.h"
 #include "workers.h"
 
 const char sim_replaces_look = 1;
@@ -125,7 +126,7 @@ int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wa
         }
         if (!look->tree)
                 look->tree = mr_streq(probe->protocol, "kafka") ? sim_see_kafka(sim)
-                             : mr_streq(probe->protocol, "tls") ? sim_see_tls(sim, probe)
+                             : mr_streq(probe->protocol, "tls") ? sim_see_tls(sim, probe, wanted)
                                                                 : sim_see_zookeeper(sim);
         if (mr_streq(probe->protocol, "kafka")) {
                 sim_see_replicas(sim, probe, look->tree);

@@ -40,14 +40,16 @@ void sim_machines_free(Sim *sim) {
 /* --- what a user does */
 
 void sim_machine_enrol(Sim *sim, SimMachine *machine) {
+        _cleanup_free_ char *address = mr_strf(", nodeAddress: %s.new.example.com", machine->name);
         _cleanup_free_ char *text = mr_strf(
                 "apiVersion: millrace.io/v1alpha1\nkind: Host\n"
                 "metadata: {name: %s, labels: {topology.kubernetes.io/zone: %c}}\n"
-                "spec: {address: %s, hostKey: ssh-ed25519 %s, machineId: '%s', drain: %s%s%s}\n",
+                "spec: {address: %s, hostKey: ssh-ed25519 %s, machineId: '%s', drain: %s%s%s%s}\n",
                 machine->name, "abc"[machine->index % 3], machine -> name, machine -> id,
                 machine -> id, machine -> is_drained ? "true" : "false",
                 machine->replaces ? ", replaces: " : "",
-                machine->replaces ? machine->replaces->name : "");
+                machine->replaces ? machine->replaces->name : "",
+                machine->is_readdressed ? address : "");
 
         machine->is_enrolled = true;
         sim_apply(sim, text);

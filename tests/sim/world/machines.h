@@ -14,7 +14,7 @@ struct SimMachine {
         bool is_off;
         bool is_cut;      /* from the daemon only */
         bool is_isolated; /* from all others */
-        bool is_drained, is_replaced;
+        bool is_drained, is_replaced, is_readdressed;
         uint64_t undrained_usec; /* when the last drain ended */
         uint64_t step_usec;      /* how much longer each step of a batch takes */
         const SimMachine *replaces;

@@ -275,7 +275,6 @@ void sim_tls_reload(Sim *sim, SimNode *node); /* it was told to read its files a
 void sim_tls_check(Sim *sim);
 /* Whether nobody may connect to it any more: what it shows has ended. */
 bool sim_tls_is_shut(Sim *sim, const SimNode *node);
-MrTree *sim_see_tls(Sim *sim, const MrProbe *probe);
 
 /* host.c: the host's service, and its platform. */
 void sim_host_init(Sim *sim);

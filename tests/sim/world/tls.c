@@ -2,6 +2,7 @@
  * all who have to talk to each other trust each other. */
 
 #include <openssl/pem.h>
+#include <openssl/x509v3.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -77,7 +78,9 @@ static void add_names(Sim *sim, const char *bundle, MrTree *list) {
 
 /* A listener may have a certificate of its own. */
 static const char *shown_at(const SimNode *node, const char *endpoint) {
-        _cleanup_free_ char *prefix = mr_strf("listener-%s-", endpoint + strlen("tcp-"));
+        _cleanup_free_ char *prefix =
+                mr_strf("listener-%s-",
+                        mr_streq(endpoint, "tcp-clients") ? "plain" : endpoint + strlen("tcp-"));
 
         for (size_t i = 0; i < mr_tree_size(node->loaded); i++)
                 if (mr_starts_with(mr_tree_key(node->loaded, i), prefix))
@@ -85,7 +88,26 @@ static const char *shown_at(const SimNode *node, const char *endpoint) {
         return own_certificate(node);
 }
 
-static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint) {
+/* Parsing takes long, so the answers are kept. */
+bool sim_tls_has_name(const char *pem, const char *name) {
+        _cleanup_free_ char *both = mr_strf("%s %s", name, pem);
+        char digest[MR_DIGEST_MAX];
+
+        mr_digest(both, strlen(both), digest);
+        if (!mr_tree_get(sim_now->verdicts, digest)) {
+                BIO *in = BIO_new_mem_buf(pem, -1);
+                X509 *own = PEM_read_bio_X509(in, NULL, NULL, NULL);
+                mr_tree_set_bool(sim_now->verdicts, digest,
+                                 own && (X509_check_host(own, name, 0, 0, NULL) == 1 ||
+                                         X509_check_ip_asc(own, name, 0) == 1));
+                X509_free(own);
+                BIO_free(in);
+        }
+        return mr_tree_get_bool(sim_now->verdicts, digest, false);
+}
+
+static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint,
+                            const MrAddress *address) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         CertificateBriefs briefs =
                 certificate_memo_briefs(sim->memo, shown_at(node, endpoint), arena);
@@ -97,6 +119,8 @@ static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint)
         }
         mr_tree_set_string(shown, "certificate", briefs.items[0].digest);
         mr_tree_set_int(shown, "not_after", briefs.items[0].not_after);
+        if (address && !sim_tls_has_name(shown_at(node, endpoint), address->host))
+                mr_tree_set_string(shown, "lacks", address->host);
         add_names(sim,
                   mr_tree_get_string(node->loaded, mr_streq(endpoint, "tcp-replication")
                                                            ? "cluster-ca.crt"
@@ -105,7 +129,7 @@ static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint)
         return shown;
 }
 
-MrTree *sim_see_tls(Sim *sim, const MrProbe *probe) {
+MrTree *sim_see_tls(Sim *sim, const MrProbe *probe, const MrManifests *wanted) {
         MrTree *view = mr_tree_new_map();
 
         for (size_t i = 0; i < probe->endpoints.n; i++) {
@@ -113,8 +137,10 @@ MrTree *sim_see_tls(Sim *sim, const MrProbe *probe) {
                 _cleanup_free_ char *name = mr_strndup(pair, (size_t) (slash - pair));
                 const SimNode *node = sim_node(sim, name);
                 if (node)
-                        mr_tree_set(mr_tree_need_map(view, node->instance), slash + 1,
-                                    see_endpoint(sim, node, slash + 1));
+                        mr_tree_set(
+                                mr_tree_need_map(view, node->instance), slash + 1,
+                                see_endpoint(sim, node, slash + 1,
+                                             mr_manifests_find_address(wanted, name, slash + 1)));
         }
         return view;
 }

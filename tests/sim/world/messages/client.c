@@ -100,7 +100,7 @@ static SimProcess *first_answering(const SimKafka *kafka, const KafkaClient *cli
         TREE_EACH (address, client->addresses)
                 RUNNING_EACH (process, kafka)
                         if (process->is_ready && process->cluster && !process->is_frozen &&
-                            !is_beyond_split(client, process) &&
+                            !process->is_refused && !is_beyond_split(client, process) &&
                             process_listens(process, mr_tree_string(address)))
                                 return process;
         return NULL;
@@ -137,12 +137,12 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
         if (!read && !write)
                 sim_violated(sim, "the simulated Kafka does not know the request %s",
                              kafka_message(request->api)->name);
-        if (!process || process->is_frozen || process->is_out_of_reach ||
+        if (!process || process->is_frozen || process->is_out_of_reach || process->is_refused ||
             is_beyond_split(call->client, process) ||
             (!read && (!write || !process->cluster->leader || process->is_cut_off)) ||
             sim_chance(sim, sim->look_fails)) {
                 (void) mr_fail(&call->failure.err, MR_TRANSIENT, NULL, "no broker answers");
-                return process ? TIMEOUT_USEC : 0;
+                return process && !process->is_refused ? TIMEOUT_USEC : 0;
         }
         if (request->api == KAFKA_DESCRIBE_QUORUM && process->uses_zookeeper)
                 return 0;

@@ -83,7 +83,9 @@ static bool can_bootstrap(const SimKafka *kafka, const SimCluster *cluster, cons
         return false;
 }
 
-static const char *obstacle_of(const SimKafka *kafka, const SimPartition *partition) {
+/* A user who is warned of an own certificate has clients that verify no names. */
+static const char *obstacle_of(const SimKafka *kafka, const SimPartition *partition,
+                               const MrTree *status) {
         const SimAssignment *a = &partition->assignment;
         const SimProcess *leader = broker_process(partition->topic->cluster, a->leader);
 
@@ -91,6 +93,10 @@ static const char *obstacle_of(const SimKafka *kafka, const SimPartition *partit
                 return "has no leader";
         if (!is_found(kafka, leader))
                 return "has a leader whose advertised address leads elsewhere";
+        if (leader->fails_clients ||
+            (leader->has_bad_listener && !mr_tree_element(mr_tree_get(status, "conditions"),
+                                                          "reason", "ListenerCertificateNames")))
+                return "has a leader whose certificate lacks its advertised name";
         return partition_count_copies(partition) < a->isr.n ||
                                partition_service(partition) < SIM_SERVES_WRITES
                        ? "takes no writes"
@@ -111,7 +117,7 @@ char *sim_clients_obstacle(const Sim *sim, const MrTree *status) {
                         return mr_strf("no broker is at the bootstrap address of %s",
                                        mr_tree_get_string(listener, "name"));
         PARTITION_EACH (partition, cluster) {
-                const char *why = obstacle_of(kafka, partition);
+                const char *why = obstacle_of(kafka, partition, status);
                 if (why)
                         return mr_strf("%s-%d %s", partition->topic->name, partition->index, why);
         }

@@ -111,3 +111,12 @@ void process_check_files(const SimKafka *kafka, SimProcess *process) {
                                          process->cluster->epoch != process->lost_files_epoch)
                 process->failure = "its files are gone";
 }
+
+void sim_kafka_make_stuck(Sim *sim, const char *node) {
+        SimProcess *process = process_find(sim->kafka, node);
+
+        if (!process)
+                return;
+        process->is_stuck = true;
+        model_fault(sim->kafka, "%s serves no follower", node);
+}

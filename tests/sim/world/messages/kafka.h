@@ -130,7 +130,12 @@ struct SimProcess {
         bool has_ended;
         int64_t fetched_ms;  /* when it last fetched the metadata */
         const char *failure; /* why it exits by itself; its platform then ends it */
+        /* Its certificate lacks a name; see names.c: */
+        bool is_refused;       /* by other nodes and the daemon */
+        bool fails_clients;    /* on a listener */
+        bool has_bad_listener; /* the same with a certificate of the user */
         /* See faults.c: */
+        bool is_stuck;        /* no follower can fetch from it */
         bool is_out_of_reach; /* for the daemon only */
         bool is_frozen, is_cut_off;
         SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
@@ -219,6 +224,9 @@ void sim_kafka_make_stale(Sim *sim, const char *node); /* it answers with today'
 void sim_kafka_expire(Sim *sim, const char *node);     /* the same, and it loses its session */
 void sim_kafka_freeze(Sim *sim, const char *node);     /* as with SIGSTOP */
 void sim_kafka_lose_files(Sim *sim, const char *node);
+/* Both last until the process ends. */
+void sim_kafka_make_stuck(Sim *sim, const char *node);
+void sim_kafka_misname(Sim *sim, const char *node, const char *other); /* names.c; on hosts */
 
 /* consent.c. Call these when the daemon has accepted the command. */
 void sim_consent_approve(Sim *sim, const MrTree *approval); /* an entry of status.approvals */
@@ -249,6 +257,7 @@ void sim_kubernetes_prune(Sim *sim);
 void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation); /* its set */
 /* pods.c: the user deletes a pod, and so gives up its claims that are being deleted. */
 void sim_kubernetes_delete_pod(Sim *sim, const char *name);
+void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
 /* A neighbour begins to act on a node, or with NULL on all. sim_kafka_heal() ends that.
  *
  *      sidecar   another container of the pod crashes

@@ -12,6 +12,7 @@ sim_sources += files(
   'kafka.c',
   'kubernetes.c',
   'ledger.c',
+  'names.c',
   'options.c',
   'origins.c',
   'pods.c',

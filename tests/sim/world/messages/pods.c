@@ -371,3 +371,10 @@ void sim_kubernetes_delete_pod(Sim *sim, const char *name) {
         mr_tree_remove(kafka->kubernetes->broken, node_of(pod));
         object_delete(kafka, POD, name);
 }
+
+void sim_kubernetes_scale_down(Sim *sim, const char *node) {
+        MrTree *set = mr_tree_get(objects_of(sim->kafka, SET), node);
+
+        mr_tree_set_int(mr_tree_get(set, "spec"), "replicas", 0);
+        object_changed(sim->kafka, SET, set, NULL);
+}

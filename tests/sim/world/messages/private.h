@@ -51,6 +51,10 @@ SimCluster *process_metadata(const SimProcess *process, KafkaApi api); /* for it
 void process_check_files(const SimKafka *kafka, SimProcess *process);
 void process_heal(SimKafka *kafka, SimProcess *process);
 
+/* names.c. Call one of them whenever a process has read its certificates. */
+void names_review(SimKafka *kafka, SimProcess *process);
+void names_check_start(SimKafka *kafka, SimProcess *process);
+
 /* quorum.c */
 void quorum_review(SimKafka *kafka);
 /* The number of all its voters, or 0 if those that run and have their log are no majority. */

@@ -253,6 +253,8 @@ SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch) {
         process->is_ready = !process->is_broker && !process->failure;
         if (!process->failure)
                 model_changed(kafka, "%s runs with id %d", process->name, process->id);
+        if (!process->failure)
+                names_check_start(kafka, process);
         return process;
 }
 

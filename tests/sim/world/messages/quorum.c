@@ -55,6 +55,9 @@ static bool has_majority(const SimKafka *kafka, const SimProcess *candidate, boo
 }
 
 static bool can_lead(const SimKafka *kafka, const SimProcess *process) {
+        /* The servers of ZooKeeper do not verify each other's names. */
+        if (process->is_refused && !process->uses_zookeeper)
+                return false;
         return is_up(process) && has_vote(process, process) && !abstains(process) &&
                has_majority(kafka, process, false);
 }
@@ -222,6 +225,8 @@ MrTree *sim_kafka_see_zookeeper(SimKafka *kafka, const MrProbe *probe) {
                 MrTree *member = mr_tree_need_map(members, probe->nodes.items[i]);
                 if (process && process->is_frozen)
                         mr_tree_set_string(member, "error", "it does not answer");
+                else if (process && process->is_refused)
+                        mr_tree_set_string(member, "error", "hostname mismatch");
                 else if (process && process->is_ready)
                         mr_tree_set_string(member, "state", state_of(process));
                 else

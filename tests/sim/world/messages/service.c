@@ -55,11 +55,11 @@ void service_before(SimKafka *kafka) {
         }
 }
 
-static bool has_offline_volume(const SimProcess *process) {
+static bool needs_restart(const SimProcess *process) {
         for (size_t i = 0; process && i < process->n_dirs; i++)
                 if (process->dirs[i].is_offline)
                         return true;
-        return false;
+        return process && process->is_refused;
 }
 
 static bool is_stopped_by_hand(const SimKafka *kafka, const SimProcess *process) {
@@ -86,7 +86,7 @@ static void check_partition(SimKafka *kafka, SimPartition *partition, const SimP
         if (now >= partition->served || partition->is_given_up || partition->topic->is_given_up ||
             wishes_skip_check(kafka))
                 return;
-        if (has_choice(partition, now) && !has_offline_volume(stopped) && !is_fault_unseen(kafka))
+        if (has_choice(partition, now) && !needs_restart(stopped) && !is_fault_unseen(kafka))
                 sim_violated(kafka->sim, "Service: after %s, %s-%d %s", step,
                              partition->topic->name, partition->index,
                              now == SIM_SERVES_READS ? "takes no writes" : "has no leader");

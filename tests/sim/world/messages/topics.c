@@ -201,12 +201,29 @@ static void fetch(SimKafka *kafka, SimPartition *partition, const SimLog *leadin
         partition_change(kafka, partition, change);
 }
 
+/* Returns whether no follower can fetch. The leader then drops them from the in-sync set. */
+static bool shed_followers(SimKafka *kafka, SimPartition *partition) {
+        const SimCluster *cluster = partition->topic->cluster;
+        const SimProcess *leader = broker_process(cluster, partition->assignment.leader);
+
+        if (!leader || (!leader->is_refused && !leader->is_stuck))
+                return false;
+        SimChange change = partition_unchanged(partition);
+        change.isr = (SimIds){};
+        sim_ids_add(&change.isr, leader->id);
+        if (cluster->leader && partition->assignment.isr.n > 1)
+                partition_change(kafka, partition, change);
+        return true;
+}
+
 void partition_review(SimKafka *kafka, SimPartition *partition) {
         const SimCluster *cluster = partition->topic->cluster;
 
         SIM_EACH (broker, cluster->brokers)
                 if (!broker->is_fenced && broker_process(cluster, broker->id))
                         keep_log(kafka, partition, broker->process);
+        if (shed_followers(kafka, partition))
+                return;
         for (size_t i = 0; i < partition->assignment.replicas.n; i++) {
                 const SimLog *leading = log_of_leader(partition);
                 const int id = partition->assignment.replicas.items[i];

@@ -71,8 +71,10 @@ static void alter_configs(const SimRequest *r) {
                 /* Setting the location of a key store makes a broker read it again. */
                 SimNode *node = sim_node(r->kafka->sim, r->process->name);
                 if (node && !topic &&
-                    mr_ends_with(text(mr_tree_at(changes, 0), "name") ?: "", "store.location"))
+                    mr_ends_with(text(mr_tree_at(changes, 0), "name") ?: "", "store.location")) {
                         sim_tls_reload(r->kafka->sim, node);
+                        names_review(r->kafka, r->process);
+                }
         }
 }
 

@@ -7,6 +7,7 @@
 #include "annotations.h"
 #include "overrides.h"
 #include "sdk/protection.h"
+#include "sdk/spelling.h"
 
 #define DELETE_CLAIM "deleteClaim"
 #define CLAIM_PREFIX "data-"
@@ -21,11 +22,11 @@ const MrPair protecting_annotations[] = {
         {},
 };
 
-/* Wrong quotes around the value may be why the resource is refused. */
+/* Wrong quotes around the value may be why the resource is refused. Strimzi ignores the case. */
 static bool says(const MrTree *value, const char *word) {
         _cleanup_buf_ MrBuf text = {};
 
-        return value && mr_tree_text(value, &text) && mr_streq(mr_buf_text(&text), word);
+        return value && mr_tree_text(value, &text) && mr_is_word(mr_buf_text(&text), word);
 }
 
 static MrTree *metadata_of(const MrTree *resource, const char *field) {
@@ -62,6 +63,13 @@ static bool add_annotations(MrTree *resource, const MrTree *from) {
         return any;
 }
 
+static bool is_protected_by(const MrTree *resource, const char *key) {
+        for (const MrPair *row = protecting_annotations; row->key; row++)
+                if (mr_streq(row->key, key))
+                        return protection_is_set(resource, row);
+        return false;
+}
+
 /* A switch that is misspelled, or among the labels, makes the deletion of a tenant wait. */
 static bool add_missed(const Registry *registry, const MrKind *kind, const char *field,
                        MrTree *resource, const MrTree *from) {
@@ -73,8 +81,9 @@ static bool add_missed(const Registry *registry, const MrKind *kind, const char 
                 MrResource alone = {.kind = kind};
                 *(mr_streq(field, "labels") ? &alone.labels : &alone.annotations) =
                         (MrPairs){.items = &tag, .n = 1};
-                if (!tag.value || mr_tree_get(metadata_of(resource, field), tag.key) ||
-                    !registry_missed_switch(registry, &alone))
+                if (!tag.value ||
+                    says(mr_tree_get(metadata_of(resource, field), tag.key), tag.value) ||
+                    is_protected_by(resource, tag.key) || !registry_missed_switch(registry, &alone))
                         continue;
                 set_tag(resource, field, &tag);
                 any = true;

@@ -59,6 +59,30 @@ static void each_volume_has_its_own_protection(void **state _unused_) {
         }
 }
 
+static MrTree *topic_with(const char *managed) {
+        _cleanup_free_ char *yaml = mr_strf(
+                "{kind: KafkaTopic, metadata: {annotations: {strimzi.io/managed: '%s'}}}", managed);
+
+        return parse(yaml);
+}
+
+/* A valid topic is not deleted with any of these values, so a refused one is not either. */
+static void a_switch_protects_in_any_spelling(void **state _unused_) {
+        static const struct {
+                const char *valid, *refused, *result;
+        } cases[] = {{"true", "False", "false"}, {"true", "no", "no"}, {"false", "no", "false"}};
+        _cleanup_(world_freep) World *world = world_new();
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(mr_tree_freep) MrTree *valid = topic_with(cases[i].valid);
+                _cleanup_(mr_tree_freep) MrTree *refused = topic_with(cases[i].refused);
+                (void) protections_add(world->registry, valid, refused);
+                const MrTree *annotations = mr_tree_find(valid, "metadata.annotations", false);
+                assert_string_equal(mr_tree_string(mr_tree_at(annotations, 0)), cases[i].result);
+                assert_false(protections_add(world->registry, valid, refused));
+        }
+}
+
 #define NODE(id, more)                                                                             \
         "\"c-v-" #id                                                                               \
         "\":{\"state\":\"running\",\"settings\":{\"metadata.log.dir\":\"/d/log\"}" more "}"
@@ -110,6 +134,7 @@ static void a_voter_that_alone_fails_its_check_does_not_count(void **state _unus
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_volume_has_its_own_protection),
+                cmocka_unit_test(a_switch_protects_in_any_spelling),
                 cmocka_unit_test(a_voter_without_its_log_does_not_count),
                 cmocka_unit_test(a_voter_that_alone_fails_its_check_does_not_count),
         };

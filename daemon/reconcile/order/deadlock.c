@@ -17,12 +17,12 @@ static const char *way_out(Order *order, const Step *step, const MrNodeWanted *w
         if (naming_needs_roll(input, wanted->node) &&
             (!unready || mr_streq(unready->subject, wanted->node)))
                 return mr_arena_strf(arena, "%s cannot serve before this restart; %s", wanted->node,
-                                     advice_to_force(arena, input->platform,
+                                     advice_to_force(arena, input->platform, step->ns,
                                                      mr_facts_node(input->facts, step->node)));
         if (gates_has_reason(input, wanted->node, MR_HEALTH_UNFOLLOWED) &&
             order_restart_reason(order, wanted) && !naming_lacks_any(input, wanted->node))
                 return mr_arena_strf(arena, "if no node can catch up with %s, %s", wanted->node,
-                                     advice_to_force(arena, input->platform,
+                                     advice_to_force(arena, input->platform, step->ns,
                                                      mr_facts_node(input->facts, wanted->node)));
         return NULL;
 }

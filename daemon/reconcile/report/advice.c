@@ -20,11 +20,12 @@ const char *advice_to_restart(MrArena *arena, const MrPlatformOps *platform, con
                        : mr_arena_strf(arena, "'millctl restart %s' restarts it anyway", node);
 }
 
-const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const MrNodeFact *node) {
+const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const char *ns,
+                            const MrNodeFact *node) {
         const char *command =
                 has_annotations(platform)
-                        ? mr_arena_strf(arena, "'kubectl scale --replicas=0 statefulset %s'",
-                                        node->node)
+                        ? mr_arena_strf(arena, "'kubectl scale -n %s --replicas=0 statefulset %s'",
+                                        ns, node->node)
                         : mr_arena_strf(arena, "'systemctl stop %s' on its host",
                                         node->where ?: node->node);
 

@@ -10,6 +10,7 @@
 const char *advice_to_hold(MrArena *arena, const MrPlatformOps *platform, const char *node);
 const char *advice_to_restart(MrArena *arena, const MrPlatformOps *platform, const char *node);
 /* How to restart a node with its new configuration against the safety rules. */
-const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const MrNodeFact *node);
+const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const char *ns,
+                            const MrNodeFact *node);
 /* Says that a resource is paused, and how that ends. The text is static. */
 const char *advice_to_resume(const MrPlatformOps *platform);

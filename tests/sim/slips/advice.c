@@ -22,7 +22,7 @@ static const struct {
         {"on its pod restarts it", "restart"},
         {"run 'systemctl stop kafka@", "stop"},
         {"run 'systemctl stop zookeeper@", "stop"},
-        {"--replicas=0 statefulset ", "stop"},
+        {"-n default --replicas=0 statefulset ", "stop"},
         {"millctl approve kafka c ", "approve Kafka/c"},
         {"kafka c millrace.io/approve=", "approve Kafka/c"},
         {"-n default kafkatopic ", "approve KafkaTopic/"},

@@ -115,6 +115,9 @@ static const Case cases[] = {
         {"a move waits for the certificate and its subject before the node stops",
          "machines-dual; issuer names-hosts; use-issuer; issuer down; move c-dual-1; "
          "expect-running c-dual-1; issuer well"},
+        {"a node that stops while its move waits for the issuer starts where it is",
+         "machines-dual; use-issuer; issuer down; move c-dual-1; "
+         "stop c-dual-1 & expect-start c-dual-1; issuer well"},
         {"nodes start under their old names while the issuer is down",
          "machines-dual; use-issuer; issuer down; readdress c-dual-1; "
          "restart c-dual-1 & expect-start c-dual-1; restart c-dual-2 & expect-start c-dual-2; "

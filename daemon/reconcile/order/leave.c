@@ -120,9 +120,7 @@ static const char *move_waits(Order *order, const MrNodeWanted *wanted) {
 static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
         if (order->leaving)
                 return gates_after(order->plan, order->leaving, "comes");
-        const char *name = wanted->leaves || discards
-                                   ? naming_leave_waits(order->input, order->plan, wanted)
-                                   : NULL;
+        const char *name = wanted->leaves || discards ? naming_leave_waits(order, wanted) : NULL;
         if (name)
                 return name;
         if (wanted->leaves)

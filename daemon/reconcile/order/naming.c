@@ -41,14 +41,26 @@ const char *naming_restart_waits(const PlanInput *input, Plan *plan, const char 
                                                                  : naming_waits(input, plan, node);
 }
 
-const char *naming_leave_waits(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
+/* A crash or a reboot does not begin a move. But a node that is down does not wait for a roll,
+ * because the roll would wait for it. */
+static bool serves_meanwhile(const Order *order, const MrNodeWanted *wanted) {
+        const PlanInput *input = order->input;
+
+        return gates_is_up(gates_state(input, wanted->node)) ||
+               (wanted->leaves && order_has_data(order, wanted->node) &&
+                mark_of(input, wanted->node, AWAITS_ISSUER) &&
+                !mark_of(input, wanted->node, AWAITS_PEERS));
+}
+
+const char *naming_leave_waits(const Order *order, const MrNodeWanted *wanted) {
+        const PlanInput *input = order->input;
         const MrManifest *secret = certificate_of(input, wanted->node);
 
-        if (!secret || !secret->pending || !gates_is_up(gates_state(input, wanted->node)))
+        if (!secret || !secret->pending || !serves_meanwhile(order, wanted))
                 return NULL;
         if (!wanted->leaves)
-                return naming_waits(input, plan, wanted->node);
-        return plan_waitf(plan, (Wait){WAIT_DEPENDENCY, WAIT_NAME, wanted->node},
+                return naming_waits(input, order->plan, wanted->node);
+        return plan_waitf(order->plan, (Wait){WAIT_DEPENDENCY, WAIT_NAME, wanted->node},
                           "its certificate for the new host is pending (%s)", secret->pending);
 }
 

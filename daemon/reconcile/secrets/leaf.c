@@ -169,10 +169,15 @@ static void mark_waiting(Lowering *lowering, const Leaf *leaf, const Certificate
 
 /* A node gives up its data for a move, so its next certificate is asked for before that. The answer
  * stays in the request until the node has left. Returns what the certificate would wait for. */
-static const char *prepare_move(Lowering *lowering, Leaf leaf, MrStrings names) {
+static const char *prepare_move(Lowering *lowering, Leaf leaf, MrStrings names,
+                                bool *ret_is_unanswered) {
+        CertificateTerms terms = {};
+
         leaf.wanted.names = names;
         leaf.is_only_due = false;
-        return choose_signer(lowering, &leaf, &(CertificateTerms){}, &(bool){false});
+        const char *waits = choose_signer(lowering, &leaf, &terms, &(bool){false});
+        *ret_is_unanswered = terms.is_from_issuer && !terms.answer;
+        return waits;
 }
 
 /* A request that is no longer needed holds a key. */
@@ -208,7 +213,7 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
         if (reason && !terms.is_kept && !manifest.pending)
                 manifest.pending = choose_signer(lowering, &leaf, &terms, &is_of_issuer);
         if (!reason && !manifest.pending && next.n > 0) {
-                manifest.pending = prepare_move(lowering, leaf, next);
+                manifest.pending = prepare_move(lowering, leaf, next, &is_of_issuer);
                 reason = manifest.pending ? "its node moves to another host" : NULL;
         }
         /* A renewal that waits is no step, so the cluster stays ready and other work goes on. */

@@ -234,18 +234,20 @@ void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {
 
 /* TLS handshakes are expensive for a JVM that just started, and it has just read its certificates.
  * So probe only when all nodes are ready, or when one is late and a peer's certificate may be the
- * cause. */
+ * cause. A node that does not exist may itself wait for the result, to get its certificate. */
 static void add_probe_of_certificates(const KafkaCluster *cluster, MrProbes *probes) {
-        bool is_any_unready = false, is_any_late = false;
+        bool is_any_ready = false, is_any_unready = false, is_any_late = false;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 MrNodeHealth health = {};
                 judge_readiness(cluster, &cluster->nodes[i], &health);
-                is_any_unready |= !health.is_ready;
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                is_any_ready |= health.is_ready;
+                is_any_unready |= !health.is_ready && fact && fact->state != MR_NODE_ABSENT;
                 is_any_late |= !health.is_ready &&
                                cluster_node_is_late(cluster->facts, cluster->nodes[i].name);
         }
-        if (!is_any_unready || is_any_late)
+        if ((is_any_ready && !is_any_unready) || is_any_late)
                 certificates_add_probe(cluster, is_any_late, probes);
 }
 

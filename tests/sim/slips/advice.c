@@ -12,7 +12,7 @@ static const struct {
         const char *command, *step;
 } commands[] = {
         {"ca-grace-period of Kafka ", "end-grace"},
-        {"take the name back", "old-addresses"},
+        {"take the name back", "old-names"},
         {"millctl release ", "release"},
         {"millctl undelete ", "undelete"},
         {"millctl restart ", "restart"},

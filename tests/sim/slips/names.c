@@ -59,13 +59,22 @@ static void readdress(Slip *slip, const char *node, char *rest _unused_) {
         sim_machine_enrol(slip->sim, machine);
 }
 
-static void old_addresses(Slip *slip, const char *first _unused_, char *rest _unused_) {
+static void old_names(Slip *slip, const char *first _unused_, char *rest _unused_) {
         Sim *sim = slip->sim;
 
         /* The user first sees whether the certificate comes. */
         sim_run(sim, 60 * SIM_SEC);
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
-        for (size_t i = 0; !slip_is_ready(status) && i < sim->n_machines; i++) {
+        if (slip_is_ready(status))
+                return;
+        _cleanup_(mr_tree_freep) MrTree *kafka =
+                mr_tree_copy(mr_tree_get(slip->documents, "Kafka/c"));
+        TREE_EACH (edit, slip->edits)
+                if (mr_tree_find(edit, "spec.kafka.listeners[0].configuration", false))
+                        tree_carry(mr_tree_find(kafka, "spec.kafka", false), "listeners",
+                                   mr_tree_find(edit, "spec.kafka", false), "listeners");
+        slip_apply(slip, kafka);
+        for (size_t i = 0; i < sim->n_machines; i++) {
                 sim->machines[i]->is_readdressed = false;
                 sim_machine_enrol(sim, sim->machines[i]);
         }
@@ -131,7 +140,7 @@ const SlipStep slip_names[] = {
         {"alternative", add_alternative},     /* a name that no node advertises */
         {"own-certificate", own_certificate}, /* for the listener; it names the hosts in use */
         {"readdress", readdress},             /* NODE: its host; the old address still works */
-        {"old-addresses", old_addresses},     /* unless the cluster gets ready */
+        {"old-names", old_names},             /* unless the cluster gets ready */
         {"replace", replace},                 /* NODE: its host is lost, and gets a successor */
         {"boot", boot_spare},                 /* the newest host */
         {"expect-start", expect_start},       /* NODE */

@@ -137,7 +137,7 @@ static const struct {
         /* Only a restart cures it. */
         {MACHINES, "misname $A $C; reissue $A"},
         {MACHINES | BROKERS, "misname $A $C & misname $B $C; " ROLL},
-        {NATIVE | BROKERS, "stuck $A & wait 1 & restart $A"},
+        {NATIVE | ONCE, "stuck $A & wait 1 & restart $A"},
         /* Adoptions */
         {ADOPTING, "finish; $R"},
         {ADOPTING, "finish & wait 0.5 & $R"},

@@ -102,10 +102,13 @@ static const char *authorities_of(const KafkaCluster *cluster, const char *secre
 
         if (!chain || !declared)
                 return NULL;
+        const char *both = mr_arena_strf(arena, "%s\n%s", chain, declared);
         size_t n_served = mr_chain_read(arena, chain).n;
-        MrChain all = mr_chain_read(arena, mr_arena_strf(arena, "%s\n%s", chain, declared));
+        MrChain all = mr_chain_read(arena, both),
+                path = mr_chain_read(arena, mr_chain_path(arena, both));
         for (size_t i = 1; i < all.n; i++) {
-                has_issuer = has_issuer || (i >= n_served && all.items[i].is_issuer);
+                for (size_t k = 1; i >= n_served && k < path.n; k++)
+                        has_issuer |= mr_streq(all.items[i].digest, path.items[k].digest);
                 if (!strstr(text, all.items[i].text))
                         text = mr_arena_strf(arena, "%s%s", text, all.items[i].text);
         }

@@ -7,18 +7,14 @@
 #include "facts-private.h"
 #include "sdk/relocation.h"
 #include "str.h"
-#include "strays.h"
-#include "tenant.h"
 
 #define CURRENT_KEY "ca.key"
 
 /* The name counts even without its resource, which may come later. */
 static bool is_named_as_authority(const MrFacts *facts, const char *secret) {
-        const MrTree *view = facts ? mr_facts_view(facts, MR_SYSTEM_VIEW) : NULL;
-
         return mr_ends_with(secret, "-cluster-ca") || mr_ends_with(secret, "-clients-ca") ||
                mr_ends_with(secret, "-rest-ca") ||
-               mr_streq(secret, mr_tree_get_string(mr_tree_get(view, "standalone"), "clients_ca"));
+               (facts && mr_streq(secret, mr_facts_remembered(facts, MR_STANDALONE_CA_FACT)));
 }
 
 static bool is_generated_authority(const MrFacts *facts, const char *secret) {
@@ -65,7 +61,7 @@ void mr_parts_warn_of_ca_key(MrParts *parts, const char *secret) {
                 if (mr_streq(message, text))
                         return;
         }
-        mr_parts_block(parts, "AuthorityKey", "%s", text);
+        mr_parts_block(parts, MR_REASON_CA_KEY, "%s", text);
 }
 
 /* A reference has its keys beside the Secret's name, or in a list of items. */

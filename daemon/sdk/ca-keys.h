@@ -8,6 +8,10 @@
 
 /* Every private key in PEM has this text. */
 #define MR_PRIVATE_KEY_MARK "PRIVATE KEY-----"
+/* The reason of each warning about such a key. */
+#define MR_REASON_CA_KEY "AuthorityKey"
+/* A remembered fact: the Secret of the CA in the daemon's settings, which may have any name. */
+#define MR_STANDALONE_CA_FACT "standalone-ca"
 
 /* Whether this entry of a secret is a current or former key of such a CA, or would be once the CA
  * exists. Without `facts`, only the names decide. */

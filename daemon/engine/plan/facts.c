@@ -10,6 +10,7 @@
 #include "reconcile/order/stops.h"
 #include "reconcile/transfer/take-over/take-over.h"
 #include "sdk/adoption.h"
+#include "sdk/ca-keys.h"
 #include "sdk/claim.h"
 #include "sdk/stored.h"
 #include "sdk/strays.h"
@@ -291,6 +292,9 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         const char *behind = tracked->tenant ? NULL : planner_binding_behind(planner, tracked->key);
         if (behind)
                 facts_remember(facts, BINDING_BEHIND_FACT, behind);
+        const char *authority = mr_tree_get_string(planner->args->standalone, "clients_ca");
+        if (authority)
+                facts_remember(facts, MR_STANDALONE_CA_FACT, authority);
         planner_add_approvals(planner, tracked, facts);
         planner_add_users(tracked, facts);
         system_add_facts(planner->tenants, &tracked->document->resource, facts);

@@ -11,7 +11,8 @@ typedef struct Standing {
         const char *progress; /* its progress; NULL if idle or without nodes */
         bool is_served;       /* clients are served meanwhile */
         bool has_nodes;
-        bool is_of_steps; /* see Failure */
+        bool is_of_steps;      /* see Failure */
+        const MrParts *paused; /* what a paused tenant would do; otherwise NULL */
         /* Of a cluster whose pass has not failed; otherwise NULL. */
         const Desire *desire;
         const Plan *plan;

@@ -14,6 +14,7 @@
 #include "private.h"
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
+#include "sdk/ca-keys.h"
 #include "sdk/name-check.h"
 
 #define HELD_UP "RestartHeldUp"
@@ -203,6 +204,17 @@ static void add_drainable(MrTree *status, const MrTree *old, const Standing *sta
                 mr_tree_append(mr_tree_need_list(status, "conditions"), mr_tree_copy(last));
 }
 
+/* A pause hides other new warnings, but not that the key of a CA was copied. */
+static void add_key_warnings(Reporter *reporter, const Tracked *tracked, MrTree *status,
+                             const MrTree *old, const MrParts *parts) {
+        for (size_t i = 0; parts && i < mr_parts_warnings(parts); i++) {
+                const char *reason, *message;
+                mr_parts_warning_at(parts, i, &reason, &message);
+                if (mr_streq(reason, MR_REASON_CA_KEY))
+                        add_warning(reporter, tracked, status, old, reason, message);
+        }
+}
+
 static void report_status(Reporter *reporter, Tracked *tracked, const Desire *desire,
                           const Standing *standing, const MrTree *old) {
         _cleanup_(mr_tree_freep) MrTree *status = what_is_known(desire, old);
@@ -220,6 +232,7 @@ static void report_status(Reporter *reporter, Tracked *tracked, const Desire *de
         if (desire && desire->condition)
                 add_condition(status, old, desire->condition, "True", NULL, NULL);
         add_warnings(reporter, tracked, status, old, desire);
+        add_key_warnings(reporter, tracked, status, old, standing->paused);
         if (desire && system_strays(tracked->system))
                 add_warning(reporter, tracked, status, old, REASON_STRAYS,
                             system_strays(tracked->system));
@@ -430,8 +443,8 @@ void status_report_tenant(Reporter *reporter, Tracked *tracked, const Desire *de
         else if (lack)
                 standing = (Standing){.missing = lack->waits,
                                       .reason = lack->reason ? lack->reason : NOT_READY};
-        report_status(reporter, tracked, resource_is_paused(resource) ? NULL : desire, &standing,
-                      old);
+        standing.paused = resource_is_paused(resource) ? desire->parts : NULL;
+        report_status(reporter, tracked, standing.paused ? NULL : desire, &standing, old);
 }
 
 /* Decoding fails if a newer version wrote the resource, or a rule has changed. */

@@ -7,6 +7,7 @@
 #include "naming.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
+#include "reconcile/secrets/withhold.h"
 #include "records.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
@@ -105,7 +106,10 @@ void gates_keep_paused(const PlanInput *input, Plan *plan) {
         if (!waits)
                 return;
         for (size_t i = 0; i < plan_size(plan); i++)
-                if (!protects_data(input, plan_at(plan, i)))
+                if (!protects_data(input, plan_at(plan, i)) &&
+                    !(input->parts && !input->is_deleted &&
+                      withhold_removes_copy(input->parts, input->facts,
+                                            plan_at(plan, i)->manifest)))
                         plan_hold_step(plan, i, waits);
         plan_set_recheck(plan, 0);
 }

@@ -5,7 +5,10 @@
 #include <string.h>
 
 #include "artifacts.h"
+#include "environment.h"
 #include "model/ca-key-rule.h"
+#include "model/facts.h"
+#include "secret-notes.h"
 #include "str.h"
 
 #define REFERENCE "@{secret:"
@@ -16,6 +19,7 @@ typedef struct Guard {
         MrParts *parts;
         const MrFacts *facts;
         MrArena *arena;
+        const char **awaited; /* gets a missing Secret that a node waits for; may be NULL */
 } Guard;
 
 /* --- references in texts */
@@ -85,6 +89,13 @@ static bool keep_other_items(const Guard *guard, MrTree *source, const char *sec
         return false;
 }
 
+/* It may come back with only a certificate, so a node must not restart without it. */
+static bool is_awaited(const Guard *guard, const MrTree *source, const char *secret) {
+        return guard->awaited && mr_environment(guard->facts)->stores_secrets &&
+               mr_is_object_name(secret) && !mr_tree_get_bool(source, "optional", false) &&
+               mr_facts_secret_keys(guard->facts, secret, guard->arena).n == 0;
+}
+
 static void guard_source(const Guard *guard, MrTree *parent, const char *member,
                          const char *field) {
         MrTree *source = mr_tree_get(parent, member);
@@ -92,7 +103,10 @@ static void guard_source(const Guard *guard, MrTree *parent, const char *member,
 
         if (!secret || !yields_key(guard, source, secret, member))
                 return;
-        mr_parts_warn_of_ca_key(guard->parts, secret);
+        if (is_awaited(guard, source, secret))
+                *guard->awaited = mr_arena_strdup(guard->arena, secret);
+        else
+                mr_parts_warn_of_ca_key(guard->parts, secret);
         if (mr_streq(member, "nodePublishSecretRef")) {
                 mr_tree_remove(parent, member);
         } else if (!mr_streq(member, "secret") || !keep_other_items(guard, source, secret)) {
@@ -121,15 +135,29 @@ static void guard_template(const Guard *guard, const MrTree **template) {
 
 /* --- parts */
 
+/* A node is not changed while a file of it refers to a missing value. */
+static void await_secret(const Guard *guard, const char *node, const char *secret) {
+        MrFile file = {.node = node,
+                       .name = "awaited",
+                       .content = mr_arena_strf(guard->arena, REFERENCE "%s/any}", secret)};
+
+        mr_parts_add(guard->parts, (MrPart){.kind = MR_PART_FILE, .file = file});
+}
+
 static void guard_workload(const Guard *guard, MrWorkload *workload) {
+        const char *awaited = NULL;
+        const Guard of_pod = {guard->parts, guard->facts, guard->arena, &awaited};
+
         guard_strings(guard, &workload->arguments);
         guard_strings(guard, &workload->jvm_options);
         guard_strings(guard, &workload->prepare_arguments);
         guard_pairs(guard, &workload->contents);
         guard_pairs(guard, &workload->settings);
-        guard_template(guard, &workload->pod);
+        guard_template(&of_pod, &workload->pod);
         guard_template(guard, &workload->container);
         guard_template(guard, &workload->init);
+        if (awaited)
+                await_secret(guard, workload->node, awaited);
 }
 
 /* A builder may mount all of a registry's Secret. */
@@ -165,4 +193,20 @@ void withhold_ca_keys(MrParts *parts, const MrFacts *facts) {
                 else if (part->kind == MR_PART_ARTIFACTS && part->artifacts.image)
                         guard_build(&guard, &part->artifacts);
         }
+}
+
+/* The note is stored when the key is overwritten. After that only the platform's copy may have it.
+ */
+bool withhold_removes_copy(const MrParts *parts, const MrFacts *facts, const MrManifest *manifest) {
+        if (!manifest || !(mr_streq(manifest->kind, MR_SECRET_COPY) ||
+                           (mr_streq(manifest->kind, "Secret") &&
+                            !facts_annotation(facts, manifest->name, MR_COPIED_KEY_NOTE))))
+                return false;
+        for (size_t i = 0; i < mr_parts_size(parts); i++) {
+                const MrPart *part = mr_parts_at(parts, i);
+                if ((part->kind == MR_PART_SECRET || part->kind == MR_PART_RETIRED_SECRET) &&
+                    mr_streq(part->secret.name, manifest->name))
+                        return mr_pairs_get(&part->secret.tags.annotations, MR_COPIED_KEY_NOTE);
+        }
+        return false;
 }

@@ -39,7 +39,7 @@ static const char *authority_of(const User *user, const char *id) {
                                         {"Kafka", "clients-ca"},
                                         {"KafkaConnect", "connect-rest-ca"},
                                         {"KafkaMirrorMaker2", "mirrormaker2-rest-ca"}};
-        const char *own = user->policy.authority;
+        const char *own = mr_facts_remembered(user->facts, MR_STANDALONE_CA_FACT);
 
         for (size_t k = 0; id && k < MR_ELEMENTS(owners); k++) {
                 const MrResource *const *all;
@@ -70,7 +70,7 @@ void user_warn_of_copied_key(User *user) {
                 return;
         user->copied_key = id;
         user->out->recheck_sec = RECHECK_SEC;
-        mr_parts_warn(user->out->parts, "AuthorityKey",
+        mr_parts_warn(user->out->parts, MR_REASON_CA_KEY,
                       "the password in the Secret %s was the key of the CA %s, so its readers can "
                       "sign certificates; give that CA a new key",
                       user->secret, authority);

@@ -14,6 +14,7 @@
         "---\napiVersion: v1\nkind: Secret\nmetadata: {name: " name ", annotations: {" annotations \
         "}}\nstringData: {" values "}\n"
 #define FOR(namespaces) "millrace.io/access-namespaces: " namespaces
+#define PAUSED "annotations: {strimzi.io/pause-reconciliation: 'true'}"
 #define COPY ACCESS(IN_SHOP, OF("") AS("s"))
 
 static bool says(Sim *sim, const char *kind, const char *name, const char *part) {
@@ -28,14 +29,17 @@ static bool says(Sim *sim, const char *kind, const char *name, const char *part)
 
 static void put_password(Sim *sim, const char *ns, const char *name, const char *password) {
         StoreSecretValue value = {"password", password, strlen(password)};
+        MrPair no_source = {"millrace.io/copied-from"};
 
-        assert_true(store_secrets_put(sim->store, ns, &(StoreSecretPut){name, &value, 1}, 1,
-                                      NULL) >= 0);
+        assert_true(store_secrets_put(sim->store, ns,
+                                      &(StoreSecretPut){name, &value, 1, .notes = {&no_source, 1}},
+                                      1, NULL) >= 0);
 }
 
 /* Starts the daemon on what 0.4 left: copies of the password, and no record of their source. */
 static void upgrade(Sim *sim, const char *yaml, const char *password) {
-        _cleanup_(mr_tree_freep) MrTree *status = mr_json_parse("{\"binding\": {\"name\": \"a\"}}");
+        _cleanup_(mr_tree_freep) MrTree *status =
+                mr_json_parse("{\"binding\": {\"name\": \"a\"}, \"observedGeneration\": 1}");
 
         sim_apply(sim, yaml);
         put_password(sim, "default", "s", password);
@@ -70,6 +74,28 @@ static void a_copied_ca_key_goes_and_its_warning_lasts_until_a_new_key(void **st
                 sim_run(sim, 120 * SIM_SEC);
                 assert_false(says(sim, "KafkaUser", "s", "AuthorityKey"));
         }
+}
+
+static void a_pause_keeps_no_copy_of_a_ca_key(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+        _cleanup_free_ char *key = value_of(sim, "c-cluster-ca", "ca.key");
+
+        sim_patch(sim, "KafkaUser", "s", "metadata: {" PAUSED "}");
+        upgrade(sim, ACCESS(IN_SHOP ", " PAUSED, OF("") AS("s")), key);
+        assert_true(store_secret_each(sim->store, NULL, NULL, refuse_value, key, NULL) >= 0);
+        assert_true(says(sim, "KafkaUser", "s", "give that CA a new key"));
+}
+
+static void no_user_of_another_cluster_gets_the_key_of_the_standalone_ca(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *settings =
+                mr_json_parse("{\"bootstrap_servers\": \"k:9092\", \"clients_ca\": \"signer\"}");
+        _cleanup_(sim_freep) Sim *sim = begin(CLUSTER);
+
+        sim->standalone = settings;
+        sim_crash(sim);
+        change(sim, OWN("signer", "", "ca.key: canary") FROM("signer", "ca.key"));
+        assert_null(value_of(sim, "s", "password"));
+        assert_true(says(sim, "KafkaUser", "s", "the key of a CA cannot be a password"));
 }
 
 static void a_ca_key_is_no_password_under_another_name(void **state _unused_) {
@@ -163,6 +189,15 @@ static void a_reference_that_changed_during_the_upgrade_needs_consent(void **sta
         assert_not_shared(sim);
 }
 
+static void an_old_copy_follows_a_password_that_changed_during_the_upgrade(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim =
+                begin(CLUSTER OWN("db", FOR("shop"), "k: one") FROM("db", "k") COPY);
+
+        upgrade(sim, OWN("db", "", "k: two"), "one");
+        assert_value(sim, "password", "two");
+        assert_true(says(sim, "KafkaAccess", "a", "older than that rule"));
+}
+
 static void a_secret_with_the_users_name_consents_and_gives_a_jaas_line(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(CLUSTER OWN("s", "", "password: one") SCRAM("shop"));
 
@@ -193,6 +228,10 @@ static void an_own_certificate_is_trusted_by_its_ca(void **state _unused_) {
         assert_false(says(sim, "Kafka", "c", "PRIVATE KEY"));
         assert_value(sim, "ssl.truststore.crt", leaf.crt);
         assert_true(says(sim, "KafkaAccess", "a", "UnknownAuthority"));
+        const char *unrelated =
+                mr_arena_strf(arena, "%s%s", pki_ca(&pki, "clients", &other).crt, other.crt);
+        change(sim, pki_secret(&pki, "served", "pem", both, "ca.crt", unrelated));
+        assert_value(sim, "ssl.truststore.crt", leaf.crt);
         change(sim, pki_secret(&pki, "served", "pem", both, "ca.crt", root.crt));
         assert_value(sim, "ssl.truststore.crt", root.crt);
         assert_false(says(sim, "KafkaAccess", "a", "UnknownAuthority"));
@@ -201,12 +240,15 @@ static void an_own_certificate_is_trusted_by_its_ca(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_copied_ca_key_goes_and_its_warning_lasts_until_a_new_key),
+                cmocka_unit_test(a_pause_keeps_no_copy_of_a_ca_key),
+                cmocka_unit_test(no_user_of_another_cluster_gets_the_key_of_the_standalone_ca),
                 cmocka_unit_test(a_ca_key_is_no_password_under_another_name),
                 cmocka_unit_test(nodes_lose_their_copy_of_a_ca_key),
                 cmocka_unit_test(a_password_crosses_only_while_its_secret_consents),
                 cmocka_unit_test(a_password_keeps_its_source_when_the_reference_goes),
                 cmocka_unit_test(an_old_copy_follows_only_its_own_secret_and_key),
                 cmocka_unit_test(a_reference_that_changed_during_the_upgrade_needs_consent),
+                cmocka_unit_test(an_old_copy_follows_a_password_that_changed_during_the_upgrade),
                 cmocka_unit_test(a_secret_with_the_users_name_consents_and_gives_a_jaas_line),
                 cmocka_unit_test(an_own_certificate_is_trusted_by_its_ca),
         };

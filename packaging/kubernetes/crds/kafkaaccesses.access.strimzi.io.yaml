@@ -191,7 +191,7 @@ spec:
                 format: int64
                 type: integer
               sourceWithoutConsent:
-                description: NAMESPACE/SECRET/KEY that a copy from before millrace 0.5 follows without the consent of that Secret, or none.
+                description: NAMESPACE/SECRET/KEY that a copy from before millrace 0.5 follows without the consent of that Secret; or none, or unknown.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "approval.h"
+#include "binding.h"
 #include "pruned.h"
 #include "str.h"
 
@@ -18,7 +19,8 @@
 #define APPROVAL_RECORD "approvalRecord"
 
 static bool is_kept(const Watched *watched) {
-        return !watched->of->kind->about_kind || mr_tree_get(watched->sending, MR_APPROVALS_KEY) ||
+        return !watched->of->kind->about_kind || mr_kind_is_binding(watched->of->kind) ||
+               mr_tree_get(watched->sending, MR_APPROVALS_KEY) ||
                mr_tree_get(watched->sending, APPROVAL_RECORD);
 }
 

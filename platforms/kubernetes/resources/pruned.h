@@ -9,7 +9,8 @@
  * after another operator has written that status. The ConfigMap's name has the resource's uid.
  *
  * Which fields are pruned is learned from each answer to a status write. Tenants are many, so one
- * has a ConfigMap only if it needs an approval, or has had one. */
+ * has a ConfigMap only if it needs an approval, or has had one. A binding always has one, because
+ * its status records what it may copy. */
 
 #include "follow.h"
 

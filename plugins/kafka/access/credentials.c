@@ -9,13 +9,14 @@
 #include "secret-notes.h"
 
 #define NO_EXEMPTION "none"
+#define UNKNOWN_SOURCE "unknown"
 
 typedef struct Credential {
         const MrResource *user;
         const char *copy_key; /* in the Secret of the KafkaAccess */
         const char *value;
         const char *source; /* "SECRET/KEY"; NULL: it was generated for the user */
-        bool is_guess;      /* the value may have another source */
+        const char *guess;  /* the spec's source, if the value may have another one */
 } Credential;
 
 static MrBoundFact secret_of(const KafkaAccess *access, const MrResource *user, const char *name) {
@@ -54,7 +55,7 @@ static void follow_reference(const KafkaAccess *access, bool is_written, Credent
                 credential->source = source;
         } else if (!credential->source) {
                 credential->source = mr_tree_get_bool(given, "optional", false) ? NULL : source;
-                credential->is_guess = true;
+                credential->guess = source;
         }
 }
 
@@ -82,18 +83,42 @@ void kafka_access_end_exemption(KafkaAccess *access) {
         mr_tree_set_string(access->out->status, EXEMPTION_KEY, NO_EXEMPTION);
 }
 
-/* A copy from before 0.5 has no record yet. The record is in the status, because the application's
- * team can write anything into its Secret. */
-static bool keep_exemption(KafkaAccess *access, const Credential *credential, bool is_copied) {
-        const char *source = mr_arena_strf(access->arena, "%s/%s", credential->user->ns,
-                                           credential->source),
-                   *exempt = mr_tree_get_string(mr_tree_get(access->resource->tree, "status"),
-                                                EXEMPTION_KEY);
+static bool is_unedited(const MrResource *resource) {
+        const MrTree *status = mr_tree_get(resource->tree, "status");
 
-        if (exempt ? !mr_streq(exempt, source) : !is_copied)
-                return false;
-        mr_tree_set_string(access->out->status, EXEMPTION_KEY, source);
-        return true;
+        return mr_tree_get_int(status, "observedGeneration", -1) == resource->generation &&
+               !mr_tree_element(mr_tree_get(status, "conditions"), "type", "ReconciliationPaused");
+}
+
+static const char *with_namespace(const KafkaAccess *access, const Credential *credential,
+                                  const char *source) {
+        return mr_arena_strf(access->arena, "%s/%s", credential->user->ns, source);
+}
+
+/* A copy from before 0.5 has no record yet. If no spec was edited since, the specs tell its source.
+ * Otherwise only an equal value does. The record is in the status, because the application's team
+ * can write anything into its Secret. */
+static const char *find_exemption(const KafkaAccess *access, const Credential *credential,
+                                  bool is_copied) {
+        const MrTree *status = mr_tree_get(access->resource->tree, "status");
+        const char *recorded = mr_tree_get_string(status, EXEMPTION_KEY),
+                   *source = credential->guess ?: credential->source;
+        bool is_unchanged = !recorded && mr_tree_get(status, "binding") &&
+                            copied(access, credential->copy_key) && is_unedited(access->resource) &&
+                            is_unedited(credential->user);
+
+        if (!source || mr_streq(credential->user->ns, access->resource->ns))
+                return NO_EXEMPTION;
+        if (recorded && !mr_streq(recorded, UNKNOWN_SOURCE))
+                return recorded;
+        if (is_unchanged || (is_copied && !credential->guess))
+                return with_namespace(access, credential, source);
+        return is_copied ? UNKNOWN_SOURCE : NO_EXEMPTION;
+}
+
+static bool is_exempt(const KafkaAccess *access, const Credential *credential) {
+        return mr_streq(mr_tree_get_string(access->out->status, EXEMPTION_KEY),
+                        with_namespace(access, credential, credential->source));
 }
 
 static AccessState ask_source(KafkaAccess *access, const Credential *credential, bool is_copied) {
@@ -111,7 +136,7 @@ static AccessState ask_source(KafkaAccess *access, const Credential *credential,
                                          credential->user->ns, name, ns, ns);
 
         /* After a start, the Secret may not have been read yet. */
-        if (secret.values.n == 0 || credential->is_guess)
+        if (secret.values.n == 0 || credential->guess)
                 return is_copied ? ACCESS_COMPLETE
                                  : kafka_access_lacks(
                                            access, ACCESS_WAITS, REASON_MISSING,
@@ -122,7 +147,7 @@ static AccessState ask_source(KafkaAccess *access, const Credential *credential,
                                                          credential->user->ns, name));
         if (policy_list_has(consent, ns))
                 kafka_access_end_exemption(access);
-        else if (!consent && keep_exemption(access, credential, is_copied))
+        else if (!consent && is_exempt(access, credential))
                 mr_parts_warn(access->out->parts, "NotShared",
                               "%s. This copy is older than that rule, and is still kept current",
                               text);
@@ -134,10 +159,10 @@ static AccessState ask_source(KafkaAccess *access, const Credential *credential,
 static AccessState check_consent(KafkaAccess *access, const Credential *credential) {
         bool is_copied = mr_streq(copied(access, credential->copy_key), credential->value);
 
+        mr_tree_set_string(access->out->status, EXEMPTION_KEY,
+                           find_exemption(access, credential, is_copied));
         if (credential->source && !mr_streq(credential->user->ns, access->resource->ns))
                 return ask_source(access, credential, is_copied);
-        if (!credential->is_guess || !is_copied)
-                kafka_access_end_exemption(access);
         return ACCESS_COMPLETE;
 }
 
@@ -173,10 +198,9 @@ AccessState kafka_access_add_credentials(KafkaAccess *access, const MrResource *
                 return ACCESS_COMPLETE;
         Credential credential =
                 secret && name ? find_credential(access, user, secret) : (Credential){};
-        /* A paused user still has the key that an earlier version copied. */
-        if (!is_tls &&
-            strstr(credential.value ?: copied(access, PASSWORD_KEY) ?: "", MR_PRIVATE_KEY_MARK))
-                return lacks(access, user, ACCESS_REVOKED, "AuthorityKey",
+        /* The user may still have the key that an earlier version copied. */
+        if (!is_tls && strstr(credential.value ?: "", MR_PRIVATE_KEY_MARK))
+                return lacks(access, user, ACCESS_REVOKED, MR_REASON_CA_KEY,
                              "a private key as its password; give it another password");
         if (!credential.value) {
                 /* After a start, a Secret that a user wrote may not have been read yet. */

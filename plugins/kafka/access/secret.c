@@ -4,6 +4,9 @@
 
 #include <string.h>
 
+#include "ca-keys.h"
+#include "secret-notes.h"
+
 static MrBoundFact stored(const KafkaAccess *access, const char *name) {
         return mr_facts_bound(access->facts, "Secret", (MrBoundName){access->resource->ns, name});
 }
@@ -29,18 +32,31 @@ static void add_secret(const KafkaAccess *access, const char *name, MrPairs valu
         mr_parts_add(access->out->parts, (MrPart){.kind = MR_PART_SECRET, .secret = secret});
 }
 
+/* Before 0.5, the key of a CA could become a password. */
+static bool has_copied_key(const KafkaAccess *access, const char *name) {
+        MrPairs values = stored(access, name).values;
+
+        return is_own(access, name) &&
+               strstr(mr_pairs_get(&values, PASSWORD_KEY) ?: "", MR_PRIVATE_KEY_MARK);
+}
+
 /* Returns false if it has no such Secret. */
 static bool retire(const KafkaAccess *access, const char *name) {
+        MrSecretPart secret = {.name = name};
+
         if (!is_own(access, name))
                 return false;
+        /* With this note, a pause does not hold the removal. */
+        if (has_copied_key(access, name))
+                mr_pairs_set(access->arena, &secret.tags.annotations, MR_COPIED_KEY_NOTE, "true");
         mr_parts_add(access->out->parts,
-                     (MrPart){.kind = MR_PART_RETIRED_SECRET, .secret = {.name = name}});
+                     (MrPart){.kind = MR_PART_RETIRED_SECRET, .secret = secret});
         return true;
 }
 
 /* The status names a renamed Secret until it is gone. A Secret that another operator made for this
  * resource has no owner yet, and neither has one of an early version of millrace. */
-static int publish(const KafkaAccess *access, const char *name, const char *former, MrError *err) {
+static int publish(KafkaAccess *access, const char *name, const char *former, MrError *err) {
         MrBoundFact found = stored(access, name);
 
         if (found.values.n > 0 && !is_own(access, name) &&
@@ -50,6 +66,9 @@ static int publish(const KafkaAccess *access, const char *name, const char *form
                                "another name",
                                name);
         add_secret(access, name, access->values);
+        /* Without a record, this Secret would pass as one from before 0.5. */
+        if (!mr_tree_get(access->out->status, EXEMPTION_KEY))
+                kafka_access_end_exemption(access);
         if (!retire(access, former))
                 mr_tree_set_string(mr_tree_need_map(access->out->status, "binding"), "name", name);
         return 0;
@@ -75,6 +94,8 @@ int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesi
         access.published = last ?: name;
         AccessState state = resource->is_deleted ? ACCESS_REVOKED : kafka_access_collect(&access);
         desired_keep_status(ret, resource);
+        if (has_copied_key(&access, access.published))
+                state = ACCESS_REVOKED;
         if (state == ACCESS_COMPLETE)
                 return publish(&access, name, former, err);
         if (state == ACCESS_REVOKED) {

@@ -74,7 +74,7 @@ static const MrField status_fields[] = {
                   .doc = "The Secret, as the Service Binding specification names it."),
         MR_STRING(EXEMPTION_KEY, MrUnread, text,
                   .doc = "NAMESPACE/SECRET/KEY that a copy from before millrace 0.5 follows "
-                         "without the consent of that Secret, or none."),
+                         "without the consent of that Secret; or none, or unknown."),
         {},
 };
 

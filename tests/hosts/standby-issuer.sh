@@ -29,7 +29,7 @@ load_begin_with_tls() {
         done
         CREDENTIALS=/root REPLICATION=3 KEYS=30 DELIVERY_TIMEOUT=90000 producer start client h2.millrace.test:9094,h3.millrace.test:9094 load
 }
-start_waits() { plans | grep -i 'certificate.*h4\|h4.*certificate' && warning IssuerWaits; }
+start_waits() { own describe | contains 'its certificate lacks the name h4' && warning IssuerWaits; }
 serves_as() { on client openssl s_client -connect "$1:9093" -CAfile /root/ca.crt -verify_hostname "$1" -verify_return_error </dev/null; } # HOST
 
 hosts_fresh h1 h2 h3
@@ -59,7 +59,7 @@ host_fresh h4
 check "a preview of the replacement names the missing issuer" wait_for 60 "the brokers to notice" \
         host_says "the control host h2 lacks the issuer nodes" h2 millctl host replace h1 root@h4 --dry-run
 check "the lost host is replaced" ctl host replace h1 root@h4
-check "the plan says that the node waits for a certificate with its new name" wait_for 90 "the wait" start_waits
+check "the status says that the node waits for a certificate with its new name" wait_for 90 "the wait" start_waits
 check "the new host boots again" eval 'host poweroff h4 && host boot h4 && becomes h4 Online'
 sleep 20 # a start would have begun by now
 check "the node does not run on the new host without its certificate" prints_nothing units_on h4

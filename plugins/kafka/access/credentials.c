@@ -20,8 +20,7 @@ typedef struct Credential {
 } Credential;
 
 static MrBoundFact secret_of(const KafkaAccess *access, const MrResource *user, const char *name) {
-        return name ? mr_facts_bound(access->facts, "Secret", (MrBoundName){user->ns, name})
-                    : (MrBoundFact){};
+        return mr_facts_bound(access->facts, "Secret", (MrBoundName){user->ns, name});
 }
 
 static const char *copied(const KafkaAccess *access, const char *key) {

@@ -563,6 +563,42 @@ static void a_host_asks_for_real_names_that_look_like_those_of_services(void **s
                             "DNS:c-all.default.svc.example.com, DNS:kafka.default.svc");
 }
 
+#define LISTENER_WITH(configuration)                                                               \
+        "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "           \
+        "authentication: {type: tls}, configuration: {" configuration "}}]}}"
+
+static Sim *begin_with_certificates_of_0_4(void) {
+        Sim *sim = begin_with(KRAFT(BOTH));
+
+        sim_stop(sim);
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                assert_true(store_secret_annotate(sim->store, "default", sim->nodes[i]->instance,
+                                                  "all-names", NULL, NULL) >= 0);
+        sim_start(sim);
+        return sim;
+}
+
+static void a_name_that_0_4_left_out_waits_for_the_renewal(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with_certificates_of_0_4();
+        const SimIssuer *issuer = sim_issuer(sim, "nodes");
+        size_t before = issuer->n_issued;
+
+        sim_patch(sim, "Kafka", "c",
+                  LISTENER_WITH("bootstrap: {alternativeNames: [kafka, kafka.svc.example.com]}"));
+        settle(sim);
+        assert_int_equal(issuer->n_issued, before);
+        assert_int_equal(most_starts(sim), 1);
+        assert_says(sim, "lacks the name kafka");
+        sim_apply(sim, ASK("c-p-0", "force-renew", "true"));
+        settle(sim);
+        assert_int_equal(issuer->n_issued, before + 1);
+        assert_has(issuer->last_names, "DNS:kafka, DNS:kafka.svc.example.com");
+        sim_patch(sim, "Kafka", "c",
+                  LISTENER_WITH("brokers: [{broker: 1, advertisedHost: new.svc.example.com}]"));
+        settle(sim);
+        assert_has(issuer->last_names, "DNS:new.svc.example.com");
+}
+
 static void a_node_advertises_no_name_that_its_certificate_lacks(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
 
@@ -787,6 +823,7 @@ int main(void) {
                 cmocka_unit_test(a_renewal_waits_for_clients_until_its_last_tenth),
                 cmocka_unit_test(an_issuer_that_signs_nothing_can_be_taken_back_after_the_grace),
                 cmocka_unit_test(a_certificate_is_renewed_before_its_chain_expires),
+                cmocka_unit_test(a_name_that_0_4_left_out_waits_for_the_renewal),
                 cmocka_unit_test(a_node_advertises_no_name_that_its_certificate_lacks),
                 cmocka_unit_test(a_host_asks_for_real_names_that_look_like_those_of_services),
                 cmocka_unit_test(a_new_name_does_not_end_the_grace_period),

@@ -78,6 +78,9 @@ static void add_issuer_notes(const Batch *batch, const MrCertificate *certificat
                 mr_pairs_set(arena, notes, ANSWER_NOTE, NULL);
         } else if (certificate->authority) {
                 mr_pairs_set(arena, notes, ISSUED_NOTE, terms->is_from_issuer ? "true" : NULL);
+                if (!terms->is_kept)
+                        mr_pairs_set(arena, notes, ALL_NAMES_NOTE,
+                                     terms->is_from_issuer ? "true" : NULL);
         } else {
                 mr_pairs_set(arena, notes, ISSUER_NOTE, terms->declared ? terms->issuer : NULL);
         }

@@ -126,8 +126,11 @@ static const char *choose_signer(Lowering *lowering, const Leaf *leaf, Certifica
 /* Why the leaf is issued, or NULL. */
 static const char *reason_of(Lowering *lowering, const MrCertificate *certificate, Leaf *leaf,
                              CertificateTerms *terms) {
-        CertificateVerdict verdict = certificate_judge(
-                lowering, terms->is_from_issuer ? &leaf->wanted : certificate, terms);
+        MrCertificate required = terms->is_from_issuer ? leaf->wanted : *certificate;
+
+        if (terms->is_from_issuer)
+                required.names = names_required(lowering, certificate, required.names);
+        CertificateVerdict verdict = certificate_judge(lowering, &required, terms);
         _cleanup_free_ char *reason = verdict.reason;
 
         terms->is_kept = verdict.need == CERTIFICATE_COPY && !leaf->requested;

@@ -8,6 +8,7 @@
 #include "authority-private.h"
 #include "crypto/certificate.h"
 #include "environment.h"
+#include "model/facts.h"
 #include "model/manifests.h"
 #include "sdk/reserved.h"
 #include "str.h"
@@ -122,4 +123,51 @@ NameLack names_lack(const Lowering *lowering, const MrCertificate *certificate) 
                                           has_former_setup(lowering, node, i == 0 ? name : NULL)};
         }
         return (NameLack){};
+}
+
+/* Whether 0.4.0 took the name for that of a Service. */
+static bool was_left_out(const MrStrings *names, const char *name) {
+        for (size_t i = 0; i < names->n; i++) {
+                const char *full = names->items[i];
+                if (mr_starts_with(full, name) && strchr(".", full[strlen(name)]) &&
+                    (mr_ends_with(full, ".svc") || strstr(full, ".svc.")))
+                        return true;
+        }
+        return false;
+}
+
+static bool is_newly_advertised(const Lowering *lowering, const char *node, const char *name) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        return will_advertise(lowering, node, name) &&
+               !(fact && has_host(mr_node_told(fact), "/", name));
+}
+
+/* A new certificate restarts its node, which an upgrade must not do. Only the node's address and a
+ * name that it is about to advertise cannot wait. */
+MrStrings names_required(Lowering *lowering, const MrCertificate *asked, MrStrings requested) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+        const char *stored = authority_leaf(&lowering->loading, asked), *lacked = NULL;
+        MrStrings required = {};
+
+        if (!stored || requested.n < 2 || mr_environment(lowering->facts)->has_services ||
+            facts_annotation(lowering->facts, asked->name, ALL_NAMES_NOTE) ||
+            certificate_facts_read(stored, &facts, NULL) < 0)
+                return requested;
+        for (size_t i = 0; i < requested.n; i++) {
+                const char *name = requested.items[i];
+                if (i > 0 && was_left_out(&asked->names, name) &&
+                    !certificate_facts_has_name(&facts, name) &&
+                    !is_newly_advertised(lowering, asked->name, name))
+                        lacked = name;
+                else
+                        mr_strings_add(lowering->arena, &required, name);
+        }
+        if (lacked)
+                certificate_warn_of_delay(
+                        lowering, asked->name,
+                        mr_arena_strf(lowering->arena, "lacks the name %s", lacked),
+                        "its next renewal adds it and restarts the node; to renew now, annotate "
+                        "its Secret with " RENEW_ANNOTATION "=true");
+        return required;
 }

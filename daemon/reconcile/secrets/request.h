@@ -22,6 +22,8 @@
 #define ISSUER_NOTE "issuer"
 /* A note of a certificate's secret: "true" if an issuer has signed it. */
 #define ISSUED_NOTE "issued"
+/* With that, since 0.5.0: the issuer was also asked for real names with ".svc". */
+#define ALL_NAMES_NOTE "all-names"
 
 /* In the body of a request's manifest, if the engine shall ask: the issuer's note. */
 #define REQUEST_ASKS "asks"

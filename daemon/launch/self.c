@@ -87,7 +87,8 @@ static int check_metadata_log(const Launch *launch, const char *run_directory, F
         return failure_set(failure, LAUNCH_NOT_READY,
                            "the node has lost its metadata log, and runs only on its open files; "
                            "if most controllers are ready, the annotation "
-                           "strimzi.io/manual-rolling-update=true on its pod makes it copy theirs");
+                           "strimzi.io/manual-rolling-update=true on its pod makes it copy theirs; "
+                           "otherwise see 'millctl recover-quorum'");
 }
 
 void self_forget_metadata_log(const char *run_directory) {

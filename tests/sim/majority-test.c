@@ -75,6 +75,24 @@ static void empty_voters_never_outvote_a_survivor(void **state _unused_) {
                                 check_loss(voters, n_lost, i & 1, i & 2);
 }
 
+static void a_majority_without_its_logs_is_told_to_recover(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_of(3, false);
+        int pid = sim->nodes[2]->pid;
+
+        for (int i = 0; i < 2; i++)
+                mr_tree_set_bool(mr_tree_at(sim->claims, i), "no_log", true);
+        sim_crash(sim);
+        sim_run(sim, 90 * SIM_SEC);
+        assert_status_has(sim, "QuorumLost");
+        assert_status_has(sim, "open files; see 'millctl recover-quorum c -n default'");
+        assert_int_equal(sim->nodes[2]->pid, pid);
+        assert_int_equal(sim_quorum_size(sim), 3);
+        mr_tree_set_bool(mr_tree_at(sim->claims, 2), "no_log", true);
+        sim_crash(sim);
+        sim_run(sim, 90 * SIM_SEC);
+        assert_status_has(sim, "copy the topics to another cluster");
+}
+
 static void renew_forms_a_new_quorum_when_no_node_survives(void **state _unused_) {
         check_loss(3, 3, false, false);
         check_loss(3, 3, true, true);
@@ -188,6 +206,7 @@ static void a_spec_that_changes_back_and_forth_is_not_slowed(void **state _unuse
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(empty_voters_never_outvote_a_survivor),
+                cmocka_unit_test(a_majority_without_its_logs_is_told_to_recover),
                 cmocka_unit_test(renew_forms_a_new_quorum_when_no_node_survives),
                 cmocka_unit_test(a_controller_that_outlives_its_disk_restarts_on_the_new_one),
                 cmocka_unit_test(the_status_alone_remembers_the_current_voters),

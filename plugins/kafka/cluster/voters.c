@@ -146,12 +146,18 @@ static void recall_voters(const KafkaCluster *cluster, KafkaVoters *voters) {
                 *voters = (KafkaVoters){.items = items, .n = n};
 }
 
+/* One of two controllers may restart without a majority, and then copies the log. */
+static bool is_lost(const KafkaCluster *cluster, const KafkaNode *node) {
+        return is_emptied(cluster, node) ||
+               (look_has_lost_only_log(cluster, node) && kafka_controllers(cluster) > 2);
+}
+
 static void note_loss(KafkaCluster *cluster) {
         size_t n_lost = 0, n = count_voters(cluster);
 
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                n_lost += votes(cluster, &cluster->nodes[i]) &&
-                          is_emptied(cluster, &cluster->nodes[i]);
+                n_lost +=
+                        votes(cluster, &cluster->nodes[i]) && is_lost(cluster, &cluster->nodes[i]);
         if (n_lost == 0 || 2 * n_lost < n || !cluster->voters.has_survivor)
                 return;
         /* A recovery reads only the nodes of the spec. */

@@ -80,13 +80,23 @@ static const char *waits_without_view(const KafkaCluster *cluster, const KafkaNo
         return "waits for the first broker";
 }
 
+static bool have_all_lost_log(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (!look_has_lost_log(cluster, &cluster->nodes[i]))
+                        return false;
+        return true;
+}
+
 /* For a whole disk, the platform names the way out. */
 static const char *way_to_log(const KafkaCluster *cluster, const KafkaNode *node) {
         if (!look_has_lost_only_log(cluster, node))
                 return "";
-        if (kafka_controllers(cluster) == 1)
-                return "; it has the only copy, so copy the topics to another cluster before it "
-                       "stops";
+        if (kafka_controllers(cluster) == 1 || have_all_lost_log(cluster))
+                return "; no controller has it on disk, so copy the topics to another cluster "
+                       "before it stops";
+        if (cluster->voters.loss)
+                return mr_arena_strf(cluster->arena, "; see 'millctl recover-quorum %s -n %s'",
+                                     cluster->resource->name, cluster->resource->ns);
         return mr_arena_strf(cluster->arena,
                              "; 'millctl restart %s' copies it from the other controllers",
                              node->name);

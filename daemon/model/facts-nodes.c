@@ -202,6 +202,12 @@ bool mr_node_fails_check(const MrFacts *facts, const char *node) {
                                 false);
 }
 
+bool mr_node_passed_check(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node) &&
+               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_PASSED_CHECK_KEY,
+                                false);
+}
+
 void facts_set_all_nodes(MrFacts *facts, const MrTree *nodes) {
         facts->all_nodes = nodes;
 }

@@ -10,6 +10,9 @@
 #define MR_NO_LOG_KEY "no_log"
 /* Of a node that runs where the platform sees no files: it fails the launcher's readiness check. */
 #define MR_FAILS_CHECK_KEY "fails_check"
+/* With that: its process has passed the check before, so the probe's settings are not the cause. */
+#define MR_PASSED_CHECK_KEY "passed_check"
 
 bool mr_claim_lacks_log(const MrFacts *facts, const char *claim);
 bool mr_node_fails_check(const MrFacts *facts, const char *node);
+bool mr_node_passed_check(const MrFacts *facts, const char *node);

@@ -128,6 +128,8 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
         if (pod && mr_tree_get(pod->state, "fails_check"))
                 mr_tree_set_bool(node, MR_FAILS_CHECK_KEY, true);
+        if (pod && mr_tree_get(pod->state, "passed_check"))
+                mr_tree_set_bool(node, MR_PASSED_CHECK_KEY, true);
         mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), node);
         if (pod)
                 add_pod(seen, name, pod);

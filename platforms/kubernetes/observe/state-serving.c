@@ -12,6 +12,8 @@
 /* The launcher's termination message; see storage_describe_full(). */
 #define FULL_START "the volume of "
 #define FULL_MIDDLE " is full: "
+/* With less than the default of set_check(), a busy machine alone may fail the probe. */
+#define AMPLE_TIMEOUT_SEC 5
 
 static const MrTree *condition_of(const MrTree *status, const char *type) {
         return mr_tree_element(mr_tree_get(status, "conditions"), "type", type);
@@ -43,6 +45,16 @@ static char *unready_cause(const MrTree *status) {
                                  ?: "see 'kubectl describe pod'");
 }
 
+/* With a wrong delay or threshold in its probe, a container is unready from its start. */
+static bool has_passed_check(const MrTree *status, const MrTree *container, int64_t started) {
+        const MrTree *ready = condition_of(status, "ContainersReady"),
+                     *probe = mr_tree_get(container, "readinessProbe");
+
+        return started > 0 &&
+               seconds_of(mr_tree_get_string(ready, "lastTransitionTime")) > started &&
+               mr_tree_get_int(probe, "timeoutSeconds", 0) >= AMPLE_TIMEOUT_SEC;
+}
+
 void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container) {
         const MrTree *status = mr_tree_get(pod, "status"),
                      *own = mr_tree_element(mr_tree_get(status, "containerStatuses"), "name",
@@ -67,6 +79,8 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
         mr_tree_set_string(state, "unready", cause);
         if (!mr_tree_get_bool(own, "ready", false))
                 mr_tree_set_bool(state, "fails_check", true);
+        if (mr_tree_get(state, "fails_check") && has_passed_check(status, container, since))
+                mr_tree_set_bool(state, "passed_check", true);
         if (since > 0)
                 mr_tree_set_int(state, "since", since);
 }

@@ -113,9 +113,11 @@ bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node) {
         return mr_claim_is_lost(cluster->facts, cluster->resource->ns, &volume);
 }
 
-/* If both fail the check, they may share a wrong probe, which only their restarts replace. */
+/* If both fail the check, they may share a wrong probe, which only their restarts replace. A probe
+ * that the voter has passed before is not wrong. */
 bool look_may_lack_log(const KafkaCluster *cluster, const KafkaNode *voter, const KafkaNode *node) {
         return look_has_lost_log(cluster, voter) ||
+               mr_node_passed_check(cluster->facts, voter->name) ||
                (mr_node_fails_check(cluster->facts, voter->name) &&
                 !(node->name && mr_node_fails_check(cluster->facts, node->name)));
 }

@@ -88,6 +88,7 @@ static void a_switch_protects_in_any_spelling(void **state _unused_) {
         "\":{\"state\":\"running\",\"settings\":{\"metadata.log.dir\":\"/d/log\"}" more "}"
 #define NODES(first, second) "{" NODE(0, first) "," NODE(1, second) "," NODE(2, "") "}"
 #define FAILS ",\"fails_check\":true"
+#define LAPSED FAILS ",\"passed_check\":true"
 #define NO_LOG(directory)                                                                          \
         "{\"default/data-c-v-0\":{\"prepared\":true,\"no_log\":true,\"directory\":\"" directory    \
         "\"}}"
@@ -103,8 +104,7 @@ static const char cluster[] =
                 POOL("w", "replicas: 1, roles: [broker]");
 
 /* The leader sees all three voters caught up. */
-static void assert_second_voter(const char *nodes, const char *claims, bool may_stop) {
-        _cleanup_(world_freep) World *world = world_new();
+static MrHealth health_of(World *world, const char *nodes, const char *claims) {
         MrHealth health;
 
         assert_true(world_read(world, cluster, NULL) >= 0);
@@ -114,6 +114,13 @@ static void assert_second_voter(const char *nodes, const char *claims, bool may_
                        "{\"quorum\":{\"leader\":2,\"voters\":{\"0\":{\"lag\":0},\"1\":{\"lag\":0},"
                        "\"2\":{\"lag\":0}}}}");
         assert_true(world_health(world, world_find(world, "Kafka", "c"), &health, NULL) >= 0);
+        return health;
+}
+
+static void assert_second_voter(const char *nodes, const char *claims, bool may_stop) {
+        _cleanup_(world_freep) World *world = world_new();
+        MrHealth health = health_of(world, nodes, claims);
+
         assert_string_equal(health.items[0].in_the_way ?: "", "");
         assert_string_equal(
                 health.items[1].in_the_way ?: "",
@@ -126,6 +133,20 @@ static void a_voter_without_its_log_does_not_count(void **state _unused_) {
         assert_second_voter(NODES("", ""), NO_LOG("/another-volume"), true);
 }
 
+static void no_voter_stops_when_two_fail_a_check_that_they_passed(void **state _unused_) {
+        static const char *const cases[] = {
+                NODES(LAPSED, LAPSED),
+                "{" NODE(0, LAPSED) "," NODE(1, LAPSED) "," NODE(2, FAILS) "}"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(world_freep) World *world = world_new();
+                MrHealth health = health_of(world, cases[i], "{}");
+                for (size_t k = 0; k < 3; k++)
+                        assert_non_null(
+                                strstr(health.items[k].in_the_way ?: "", "the quorum needs 2"));
+        }
+}
+
 static void a_voter_that_alone_fails_its_check_does_not_count(void **state _unused_) {
         assert_second_voter(NODES(FAILS, ""), "{}", false);
         assert_second_voter(NODES(FAILS, FAILS), "{}", true);
@@ -136,6 +157,7 @@ int main(void) {
                 cmocka_unit_test(each_volume_has_its_own_protection),
                 cmocka_unit_test(a_switch_protects_in_any_spelling),
                 cmocka_unit_test(a_voter_without_its_log_does_not_count),
+                cmocka_unit_test(no_voter_stops_when_two_fail_a_check_that_they_passed),
                 cmocka_unit_test(a_voter_that_alone_fails_its_check_does_not_count),
         };
 

@@ -372,6 +372,30 @@ static void a_node_runs_once_its_startup_probe_has_passed(void **state _unused_)
         assert_state(&cache, "running");
 }
 
+static void a_check_that_has_passed_is_told_from_a_wrong_probe(void **state _unused_) {
+        static const struct {
+                int timeout, unready_since;
+                bool has_passed;
+        } cases[] = {{5, 3, true}, {5, 1, false}, {1, 3, false}};
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(cache_done) Cache cache = {};
+                _cleanup_(mr_observation_done) MrObservation seen = {};
+                _cleanup_free_ char *pod = mr_strf(
+                        "\"spec\": {\"containers\": [{\"name\": \"fish\", \"startupProbe\": {}, "
+                        "\"readinessProbe\": {\"timeoutSeconds\": %d}}]}, \"status\": "
+                        "{\"conditions\": [{\"type\": \"ContainersReady\", \"status\": \"False\", "
+                        "\"lastTransitionTime\": \"2026-01-0%dT00:00:00Z\"}], "
+                        "\"containerStatuses\": [{\"name\": \"fish\", \"started\": true, "
+                        "\"state\": {\"running\": {\"startedAt\": \"2026-01-02T00:00:00Z\"}}}]}",
+                        cases[i].timeout, cases[i].unready_since);
+                put_set(&cache, 1);
+                assert_true(put(&cache, "Pod", "1", "\"name\": \"n-0\"", pod));
+                assert_int_equal(mr_tree_get_bool(look(&cache, &seen), "passed_check", false),
+                                 cases[i].has_passed);
+        }
+}
+
 static void a_pod_that_cannot_end_on_a_lost_machine_names_the_way_out(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         _cleanup_(mr_observation_done) MrObservation seen = {};
@@ -432,6 +456,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_node_runs_whatever_else_keeps_its_pod_unready),
                 cmocka_unit_test(a_node_runs_once_its_startup_probe_has_passed),
+                cmocka_unit_test(a_check_that_has_passed_is_told_from_a_wrong_probe),
                 cmocka_unit_test(a_pod_that_cannot_end_on_a_lost_machine_names_the_way_out),
                 cmocka_unit_test(a_stuck_resize_of_an_autoscaler_is_no_reason_to_restart),
                 cmocka_unit_test(a_claim_is_full_while_its_node_keeps_exiting_on_it),

@@ -294,6 +294,28 @@ static void replace_generated_ca(Company *c, const char *user_patch) {
         sim_run(c->sim, 30 * SIM_SEC);
 }
 
+static void a_request_on_the_wrong_secret_of_a_ca_only_warns(void **state) {
+        Company *c = *state;
+
+        /* An earlier request with the same value must not hide the slip. */
+        replace_generated_ca(c, "{}");
+        assert_string_equal(warning(c, "MisplacedAnnotation"), "");
+        sim_apply(c->sim, ASK("c-clients-ca", "force-renew", "true"));
+        sim_run(c->sim, 30 * SIM_SEC);
+        assert_has(warning(c, "MisplacedAnnotation"),
+                   "force-renew has no effect on the Secret c-clients-ca; move it to the Secret "
+                   "c-clients-ca-cert,");
+        sim_apply(c->sim, ASK("c-clients-ca", "force-renew", "false"));
+        sim_apply(c->sim, ASK("c-clients-ca-cert", "force-replace", "true"));
+        assert_trust(c, "cluster-ca v0", "clients-ca v1 clients-ca v0");
+        assert_has(warning(c, "MisplacedAnnotation"),
+                   "force-replace has no effect on the Secret c-clients-ca-cert; move it to the "
+                   "Secret c-clients-ca,");
+        sim_apply(c->sim, ASK("c-clients-ca-cert", "force-renew", "true"));
+        sim_run(c->sim, 30 * SIM_SEC);
+        assert_string_equal(warning(c, "MisplacedAnnotation"), "");
+}
+
 static void a_former_ca_is_named_and_holds_nothing_up(void **state) {
         Company *c = *state;
 
@@ -430,6 +452,7 @@ int main(void) {
                 TEST(a_cluster_without_a_bundle_trusts_the_first_of_each_key),
                 TEST(an_unusable_ca_reaches_no_node),
                 TEST(a_clients_ca_needs_no_key_to_be_trusted),
+                TEST(a_request_on_the_wrong_secret_of_a_ca_only_warns),
                 TEST(a_former_ca_is_named_and_holds_nothing_up),
                 TEST(a_former_ca_names_its_users_and_is_dropped_without_a_restart),
                 TEST(a_former_ca_with_the_same_name_names_its_users),

@@ -284,15 +284,32 @@ static int reinstate(Lowering *lowering, const MrCertificate *certificate,
                                err);
 }
 
+/* It only warns, because a leftover annotation must not replace a key at an upgrade.
+ * pending_request() would take it for done after the other request with the same value. */
+static void warn_of_misplaced(Lowering *lowering, const char *annotation, const char *wrong,
+                              const char *right) {
+        const MrResource *secret = mr_facts_resource(lowering->facts, "Secret", wrong);
+        const char *value = secret ? mr_pairs_get(&secret->annotations, annotation) : NULL;
+
+        if (!mr_is_empty(value) && !mr_streq(value, "false"))
+                mr_manifests_warn(lowering->wanted, "MisplacedAnnotation",
+                                  "the annotation %s has no effect on the Secret %s; move it to "
+                                  "the Secret %s, with a value not used there before, or remove it",
+                                  annotation, wrong, right);
+}
+
 static char *reason_of_own(Lowering *lowering, const MrCertificate *certificate,
                            const Authority *authority, CertificateTerms *terms) {
+        const char *public = certificate_public_secret(lowering->arena, certificate->name);
         Requested requested = {
-                .renewal = pending_request(
-                        lowering, certificate_public_secret(lowering->arena, certificate->name),
-                        RENEW_ANNOTATION),
+                .renewal = pending_request(lowering, public, RENEW_ANNOTATION),
                 .replacement = pending_request(lowering, certificate->name, REPLACE_ANNOTATION),
         };
 
+        if (!is_written(lowering, certificate)) {
+                warn_of_misplaced(lowering, REPLACE_ANNOTATION, public, certificate->name);
+                warn_of_misplaced(lowering, RENEW_ANNOTATION, certificate->name, public);
+        }
         return reason_to_issue(lowering, certificate, authority, &requested, terms);
 }
 

@@ -292,7 +292,8 @@ static void a_review_names_the_downgrade_and_the_old_ca_with_zookeeper(void **st
         assert_int_equal(consent(sim, "[Kafka/default/c]"), 0);
         sweep(sim);
         _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
-        assert_has(text_at(plan, "losses[1].message"), "stop trusting another CA");
+        assert_has(text_at(plan, "losses[1].message"),
+                   "keep the present c-cluster-ca (cluster-ca v0), but stop trusting another CA");
 }
 
 static void a_review_names_the_downgrade_and_the_old_ca_with_kraft(void **state) {
@@ -303,6 +304,29 @@ static void a_review_names_the_downgrade_and_the_old_ca_with_kraft(void **state)
         assert_has(
                 text_at(mr_tree_element(mr_tree_get(plan, "steps"), "verb", "restart"), "reason"),
                 "version 4.4.0 → 4.3.1, a 1 → not set");
+}
+
+static void the_state_from_before_a_restore_keeps_the_new_ca(void **state) {
+        Sim *sim = *state;
+
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "
+                  "authentication: {type: tls}}]}}");
+        settle(sim);
+        Store *backup = back_up(sim);
+        sim_apply(sim, NEW_KEY("c-clients-ca"));
+        sweep(sim);
+        settle(sim);
+        Store *before = back_up(sim);
+        restore(sim, backup);
+        assert_string_equal(reviewed(sim, "items[0].losses[0].reason"), "Trust");
+        sim_stop(sim);
+        copy_database(before->db, sim->store->db);
+        start_without_effect(sim);
+        assert_string_equal(reviewed(sim, "items[0]"), "");
+        /* So does a newer backup. */
+        restore(sim, before);
+        assert_string_equal(reviewed(sim, "items[0]"), "");
 }
 
 static void many_added_rules_hide_no_removed_one(void **state) {
@@ -321,6 +345,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_review_names_the_downgrade_and_the_old_ca_with_zookeeper),
                 TEST_EMPTY(a_review_names_the_downgrade_and_the_old_ca_with_kraft),
+                TEST(the_state_from_before_a_restore_keeps_the_new_ca),
                 TENANT_TEST(many_added_rules_hide_no_removed_one),
                 TENANT_TEST(a_backup_that_matches_needs_no_consent),
                 TENANT_TEST(an_old_retention_waits_for_consent),

@@ -79,13 +79,27 @@ static void print_item(Ctl *ctl, const MrTree *item) {
         ctl_print(ctl, &text);
 }
 
+static bool changes_trust(const MrTree *review) {
+        const MrTree *items = mr_tree_get(review, "items");
+
+        for (size_t i = 0; i < mr_tree_size(items); i++)
+                if (mr_tree_element(mr_tree_get(mr_tree_at(items, i), "losses"), "reason", "Trust"))
+                        return true;
+        return false;
+}
+
 static void print_advice(Ctl *ctl, const MrTree *review) {
         char code[MR_DIGEST_MAX];
         _cleanup_(mr_tree_freep) MrTree *keys = complete_plans(review, code);
 
-        fputs("\nTo keep what runs, apply a spec that matches it.\n"
-              "To carry out one plan: millctl review accept KIND/NAME\n",
-              ctl->out);
+        fputs("\nTo keep what runs, apply a spec that matches it.\n", ctl->out);
+        if (changes_trust(review))
+                fputs("But no spec brings back a CA key that millrace made after the backup.\n"
+                      "To keep that key, put back state.db.before-restore, or restore a newer "
+                      "backup.\n"
+                      "See \"Undoing a restore\" in /usr/share/doc/millrace/manual/recovery.md.\n",
+                      ctl->out);
+        fputs("To carry out one plan: millctl review accept KIND/NAME\n", ctl->out);
         if (mr_tree_size(keys) > 0)
                 fprintf(ctl->out, "To carry out all%s: millctl review accept %s\n",
                         why_incomplete(review) ? " that are fully compared" : "", code);

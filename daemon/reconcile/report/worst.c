@@ -123,8 +123,8 @@ static const char *trust_loss(const Loading *loading, const MrTrust *trust, bool
                                      trust->authority, need);
         if (loaded_trusts_more(loading, trust))
                 return mr_arena_strf(loading->arena,
-                                     "the nodes stop trusting another CA than the present %s "
-                                     "(%s), and clients that depend on it cannot connect",
+                                     "the nodes keep the present %s (%s), but stop trusting "
+                                     "another CA, whose clients then cannot connect",
                                      trust->authority, name);
         return NULL;
 }

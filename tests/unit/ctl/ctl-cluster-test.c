@@ -278,6 +278,18 @@ static void review_begins_with_the_worst(void **state) {
         put(fixture, "review", "items: [{resource: mild}, {resource: grave, " WORST "}]");
         assert_int_equal(type(fixture, "review"), CTL_OK);
         assert_says(fixture->out, "# grave\n" WORST_LINES "# mild\n");
+        assert_says(fixture->out, "apply a spec that matches it.\nTo carry out one plan");
+}
+
+static void review_says_how_to_keep_a_newer_ca(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "review",
+            "items: [{resource: a}, {resource: b, losses: [{reason: Downgrade, message: back}, "
+            "{reason: Trust, message: CA}]}]");
+        assert_int_equal(type(fixture, "review"), CTL_OK);
+        assert_says(fixture->out, "restore a newer backup");
+        assert_says(fixture->out, "state.db.before-restore");
 }
 
 static void wait_warns_of_the_worst_once_also_if_it_times_out(void **state) {
@@ -325,6 +337,7 @@ int main(void) {
                 TEST(plan_begins_with_the_worst),
                 TEST(other_waits_hide_no_approval),
                 TEST(review_begins_with_the_worst),
+                TEST(review_says_how_to_keep_a_newer_ca),
                 TEST(wait_warns_of_the_worst_once_also_if_it_times_out),
                 TEST(describe_draws_a_tree),
                 TEST(get_and_describe_show_the_verdict),

@@ -612,6 +612,27 @@ static void a_node_advertises_no_name_that_its_certificate_lacks(void **state _u
         assert_has(sim_issuer(sim, "nodes")->last_names, "new.example.com");
 }
 
+#define ACCESS                                                                                     \
+        "apiVersion: access.strimzi.io/v1alpha1\nkind: KafkaAccess\n"                              \
+        "metadata: {name: a}\nspec: {kafka: {name: c, listener: tls}}\n"
+
+static void clients_get_a_new_name_only_when_its_broker_has_it(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH) "---\n" ACCESS);
+        _cleanup_free_ char *before = value_of(sim, "a", "bootstrap.servers");
+
+        assert_non_null(before);
+        sim_issuer(sim, "nodes")->answer = SIM_DENIES;
+        sim_patch(sim, "Kafka", "c",
+                  LISTENER_WITH("advertisedHostTemplate: 'b{nodeId}.example.com'"));
+        sim_run(sim, MINUTE);
+        _cleanup_free_ char *held = value_of(sim, "a", "bootstrap.servers");
+        assert_string_equal(held, before);
+        sim_issuer(sim, "nodes")->answer = SIM_ISSUES;
+        settle(sim);
+        _cleanup_free_ char *after = value_of(sim, "a", "bootstrap.servers");
+        assert_true(mr_matches(after, "(b[012]\\.example\\.com:[0-9]+,?){3}"));
+}
+
 static void a_new_name_does_not_end_the_grace_period(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin_with(PATIENT_KRAFT(BOTH));
 
@@ -826,6 +847,7 @@ int main(void) {
                 cmocka_unit_test(a_name_that_0_4_left_out_waits_for_the_renewal),
                 cmocka_unit_test(a_node_advertises_no_name_that_its_certificate_lacks),
                 cmocka_unit_test(a_host_asks_for_real_names_that_look_like_those_of_services),
+                cmocka_unit_test(clients_get_a_new_name_only_when_its_broker_has_it),
                 cmocka_unit_test(a_new_name_does_not_end_the_grace_period),
                 cmocka_unit_test(the_way_back_from_a_root_of_version_1_leaves_clients_their_time),
                 cmocka_unit_test(a_deleted_cluster_leaves_no_request),

@@ -436,6 +436,42 @@ static void brokers_keep_a_listener_pair_that_works(void **state) {
         assert_string_equal(running(c), before);
 }
 
+#define ACCESS                                                                                     \
+        "apiVersion: access.strimzi.io/v1alpha1\nkind: KafkaAccess\n"                              \
+        "metadata: {name: a}\nspec: {kafka: {name: c, listener: tls}}\n"
+
+static void assert_access_trusts(Company *c, const char *names) {
+        sim_run(c->sim, 60 * SIM_SEC);
+        _cleanup_free_ char *pem = value_of(c->sim, "a", "ssl.truststore.crt");
+        assert_non_null(pem);
+        assert_string_equal(pki_names(&c->pki, pem), names);
+}
+
+static void clients_get_no_certificate_of_a_refused_pair(void **state) {
+        Company *c = *state;
+        Pem first = pki_make(&c->pki, (PkiOrder){"first", &c->root, PKI_LEAF}),
+            next = pki_make(&c->pki, (PkiOrder){"next", NULL, PKI_LEAF});
+
+        begin_with_listener_pair(c, first);
+        sim_apply(c->sim, ACCESS);
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", first.key));
+        assert_access_trusts(c, "first");
+        assert_has(warning(c, "UnusableKey"), "key does not match");
+        /* Only a CA of the pair in use is published meanwhile. */
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", first.key, "ca.crt",
+                                     c->root.crt));
+        assert_access_trusts(c, "root");
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", first.key, "ca.crt",
+                                     next.crt));
+        assert_access_trusts(c, "root");
+        sim_crash(c->sim);
+        assert_access_trusts(c, "root");
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", next.key));
+        assert_access_trusts(c, "next");
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", first.crt));
+        assert_access_trusts(c, "next");
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int main(void) {
@@ -460,6 +496,7 @@ int main(void) {
                 TEST(a_dropped_ca_returns_only_if_it_is_declared_again),
                 TEST(a_listener_pair_is_reloaded_soon_after_a_failed_handshake),
                 TEST(brokers_keep_a_listener_pair_that_works),
+                TEST(clients_get_no_certificate_of_a_refused_pair),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

@@ -31,6 +31,20 @@ static void replace_files(MrParts *parts, const char *name, const char *content)
 }
 
 /* If brokers show the certificate already, there is no better one to keep, and rolls must go on. */
+static bool is_refused(const KafkaCluster *cluster, const Listener *listener,
+                       MrPairVerdict verdict) {
+        return verdict.faults && !(verdict.is_loadable && is_shown(cluster, listener));
+}
+
+bool certificates_hold_pair(const KafkaCluster *cluster, const Listener *listener) {
+        const KeyPairSecret *pair = listener->configuration->key_pair;
+
+        return !mr_facts_secret(cluster->facts, pair->secret, pair->certificate) ||
+               !mr_facts_secret(cluster->facts, pair->secret, pair->key) ||
+               is_refused(cluster, listener,
+                          key_pair_check(cluster->arena, cluster->facts, pair, MR_TLS_SERVER));
+}
+
 static void check_pair(const KafkaCluster *cluster, const Listener *listener, size_t i,
                        MrParts *parts) {
         MrArena *arena = cluster->arena;
@@ -39,7 +53,7 @@ static void check_pair(const KafkaCluster *cluster, const Listener *listener, si
         const char *where = mr_arena_strf(
                 arena, "spec.kafka.listeners[%zu].configuration.brokerCertChainAndKey", i);
 
-        if (verdict.faults && verdict.is_loadable && is_shown(cluster, listener))
+        if (verdict.faults && !is_refused(cluster, listener, verdict))
                 mr_parts_warn(parts, "UnusableKey",
                               "%s: clients refuse %s of the Secret %s, because %s; write a new one",
                               where, pair->certificate, pair->secret, verdict.faults);

@@ -1,5 +1,5 @@
 /* What the status of a cluster says beside its conditions. Addresses are references: the platform
- * knows them. */
+ * knows them. Clients follow a listener's entry, so it leaves out a change that is held back. */
 
 #include "plugins/kafka/listeners/listener.h"
 
@@ -7,10 +7,12 @@
 #include <string.h>
 
 #include "ca-keys.h"
+#include "certificates.h"
 #include "chain.h"
 #include "environment.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/migration/migration.h"
+#include "stored.h"
 
 /* "HOST" and "PORT", where a reference stands for what the platform knows. */
 static const char *add_address(const KafkaCluster *cluster, MrTree *addresses, const char *servers,
@@ -38,6 +40,23 @@ static const char *add_service(const KafkaCluster *cluster, const Listener *list
         return add_address(cluster, addresses, NULL, host, port);
 }
 
+/* A broker keeps its address until it restarts, and that may wait long for a certificate. */
+static const char *add_broker(const KafkaCluster *cluster, const Listener *listener,
+                              const KafkaNode *node, MrTree *addresses, const char *servers) {
+        MrArena *arena = cluster->arena;
+        const char *host;
+        int64_t port;
+
+        if (mr_facts_node(cluster->facts, node->name) &&
+            kafka_leftover_address(cluster, &(KafkaLeftover){.name = node->name},
+                                   listener_id(arena, listener), &host, &port) &&
+            !mr_is_empty(host))
+                return add_address(cluster, addresses, servers, host,
+                                   mr_arena_strf(arena, "%" PRId64, port));
+        return add_address(cluster, addresses, servers, listener_host(arena, listener, node),
+                           listener_advertised_port(arena, listener, node));
+}
+
 /* Lists every broker, at the service's port if there is one. A declared bootstrap host comes first.
  * It is not enough alone, because its DNS record may not exist yet. */
 static const char *add_brokers(const KafkaCluster *cluster, const Listener *listener,
@@ -51,9 +70,9 @@ static const char *add_brokers(const KafkaCluster *cluster, const Listener *list
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 if (node->is_broker)
-                        servers = add_address(
-                                cluster, addresses, servers, listener_host(arena, listener, node),
-                                port ? port : listener_advertised_port(arena, listener, node));
+                        servers = port ? add_address(cluster, addresses, servers,
+                                                     listener_host(arena, listener, node), port)
+                                       : add_broker(cluster, listener, node, addresses, servers);
         }
         for (size_t i = 0; kafka_brokers(cluster) == 0 && i < cluster->n_leftovers; i++) {
                 int64_t own;
@@ -120,12 +139,27 @@ static void add_certificate(MrTree *entry, const char *pem) {
                 mr_tree_append(mr_tree_need_list(entry, "certificates"), mr_tree_new_string(pem));
 }
 
+static const char *last_published(const KafkaCluster *cluster, const Listener *listener, size_t i) {
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
+                     *entry = mr_tree_element(mr_tree_get(status, "listeners"), "name",
+                                              listener->name);
+        const char *pem = mr_tree_string(mr_tree_at(mr_tree_get(entry, "certificates"), i));
+
+        /* The status of an earlier release may hold a private key. */
+        return pem && !strstr(pem, MR_PRIVATE_KEY_MARK) ? pem : NULL;
+}
+
 /* What clients need to trust: the listener's own certificate and its CA, or the cluster's CA. */
 static void add_certificates(const KafkaCluster *cluster, const Listener *listener, MrTree *entry) {
         const KeyPairSecret *pair =
                 listener->configuration ? listener->configuration->key_pair : NULL;
+        const char *last = last_published(cluster, listener, 0);
 
-        if (pair) {
+        if (pair && last && certificates_hold_pair(cluster, listener)) {
+                add_certificate(entry, last);
+                add_certificate(entry, authorities_of(cluster, pair->secret, last)
+                                               ?: last_published(cluster, listener, 1));
+        } else if (pair) {
                 const char *chain = public_part(cluster, pair->secret, pair->certificate);
                 add_certificate(entry, chain);
                 add_certificate(entry, authorities_of(cluster, pair->secret, chain));

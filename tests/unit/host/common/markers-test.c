@@ -177,7 +177,7 @@ static void a_missing_metadata_log_is_reported(void **state) {
                 _cleanup_(mr_tree_freep) MrTree *claims = mr_tree_new_map();
                 _cleanup_free_ char *command =
                         mr_strf("log=" CLAIM "/data/log/__cluster_metadata-0; %s", steps[i]);
-                shell(f, command);
+                shell(f, "%s", command);
                 assert_int_equal(host_claims_observe(f->root, f->config, usage, claims, NULL), 0);
                 assert_int_equal(mr_tree_get_bool(mr_tree_get(claims, "data-a-0"), "no_log", false),
                                  i > 0);

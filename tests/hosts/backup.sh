@@ -101,7 +101,9 @@ same_as_before "after a restore with the host's key"
 # --- what is there is not lost by a restore
 
 h1 systemctl stop millraced
+h1 sh -c "echo stale-log >/var/lib/millrace/state.db.before-restore-wal"
 check "a restore moves an existing state to state.db.before-restore" eval 'ctl restore /root/backup.host | contains "moved to /var/lib/millrace/state.db.before-restore"'
+check "the state that is moved aside gets no log of an earlier one" lacks -a stale-log -- h1 sh -c 'cat /var/lib/millrace/state.db.before-restore*'
 h1 systemctl start millraced
 calm "the cluster settles after a restore over an existing state"
 same_as_before "after a restore over an existing state"

@@ -176,10 +176,12 @@ static int put_aside(Ctl *ctl, const char *path, MrError *err) {
                             *log = mr_strf("%s-wal", path), *copy = mr_strf("%s.backup", path),
                             *old_log = mr_strf("%s-wal", aside);
 
-        if (rename(path, aside) < 0 && errno != ENOENT)
-                return mr_fail_errno(err, errno, NULL, "cannot move %s aside", path);
-        else if (access(aside, F_OK) == 0)
+        if (rename(path, aside) == 0) {
                 fprintf(ctl->out, "%s: the previous file was moved to %s.\n", path, aside);
+                /* SQLite would apply the log of an earlier restore's file to this one. */
+                (void) unlink(old_log);
+        } else if (errno != ENOENT)
+                return mr_fail_errno(err, errno, NULL, "cannot move %s aside", path);
         (void) rename(log, old_log);
         (void) unlink(copy);
         return 0;

@@ -10,7 +10,7 @@
  * NULL. */
 int reference_text(const char *text, const MrManifests *manifests, const MrFacts *facts,
                    MrArena *arena, const char **ret, MrError *err) _must_check_;
-/* The host that clients are told now, even a temporary one. NULL if it is not known yet. */
+/* The host that is advertised now, even a temporary one. NULL if it is not known yet. */
 const char *reference_host(const char *text, const MrManifests *manifests, MrArena *arena);
 /* Resolves every string of a tree in place. Unknown values are omitted, also within a text "A,B".
  * List elements with nothing else left are dropped, and so are duplicates. */

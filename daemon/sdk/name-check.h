@@ -1,6 +1,6 @@
 #pragma once
 
-/* A user's certificate needs the hosts that clients are told. Only the platform knows them, so the
+/* A user's certificate needs the advertised hosts. Only the platform knows them, so the
  * core compares the two after lowering. A missing name gives a warning, and blocks nothing. */
 
 #include "part.h"

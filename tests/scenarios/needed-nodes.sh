@@ -32,7 +32,7 @@ test_lost_log() {
         must "a voter's host is ok to stop" ctl host ok-to-stop "$second" --wait
         must "a running voter loses only its metadata log" in_claim "data-$lost" 'rm -r "$(find . -name __cluster_metadata-0)"'
         check "no voter's host is ok to stop while another voter lacks its metadata log" stop_waits "$second" "'millctl restart $lost' copies it"
-        must "the voter without its metadata log is told to restart" ctl restart "$lost"
+        must "a restart of the voter without its metadata log is requested" ctl restart "$lost"
         must "a voter's host is ok to stop when the restarted voter has the log again" ctl host ok-to-stop "$second" --wait --timeout 3m
         before=$(processes_of "${lost#my-cluster-}")
         in_claim "data-$lost" "rm -r ./*"

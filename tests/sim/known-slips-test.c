@@ -122,10 +122,10 @@ static const Case cases[] = {
          "machines-dual; use-issuer; issuer down; readdress c-dual-1; "
          "restart c-dual-1 & expect-start c-dual-1; restart c-dual-2 & expect-start c-dual-2; "
          "stop c-dual-1 & expect-start c-dual-1; issuer well"},
-        {"a leader whose certificate lacks its name restarts although nobody follows it",
+        {"a leader whose certificate lacks its name restarts although no broker follows it",
          "machines-dual; misname c-dual-2 c-dual-0 & wait 1 & reissue c-dual-2 & expect-start "
          "c-dual-2"},
-        {"the restart of a leader that nobody can follow names a way out",
+        {"the restart of a leader that no broker can follow names a way out",
          "pods-dual; stuck c-dual-2 & wait 1 & restart c-dual-2"},
         {"a broker outside an own listener certificate gets a warning",
          "machines-dual; own-certificate; move c-dual-1; elect"},

@@ -122,7 +122,7 @@ static MrApproval approval_of(const Tenant *tenant, Plan *plan) {
                         why_protected(tenant, arena) ?: "many resources were deleted at once")};
 }
 
-/* Without a finalizer the resource is gone from the API server, and nobody sees its status. */
+/* Without a finalizer the resource is gone from the API server, and so is its status. */
 static void log_held(const Tracked *tracked, const char *loss) {
         LogScope scope = tracked_scope(tracked, "report", NULL);
 

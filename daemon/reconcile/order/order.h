@@ -49,5 +49,5 @@ bool order_has_data(const Order *order, const char *node);
 /* Any object of the node that exists, or NULL. */
 const MrManifest *order_object_of(const Order *order, const char *node);
 
-/* deadlock.c: adds advice to a restart that may wait for ever. */
+/* deadlock.c: adds advice to a restart whose wait may never end. */
 void order_name_way_out(Order *order);

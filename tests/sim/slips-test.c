@@ -6,6 +6,7 @@
  *      MILLRACE_SLIPS=list            prints it
  *      MILLRACE_SLIPS=-               plays the lines of the standard input
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
+ *      MILLRACE_PROFILE=large         plays them in the large profile
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
 
 #include <regex.h>
@@ -60,6 +61,15 @@ static void draw(const MrTree *slips, size_t n, MrTree *drawn) {
         }
 }
 
+static void add_large(const MrTree *slips, MrTree *large) {
+        TREE_EACH (slip, slips) {
+                const char *text = mr_tree_string(slip), *steps = strchr(text, ';');
+                _cleanup_free_ char *line =
+                        mr_strf("%.*s; large%s", (int) (steps - text), text, steps);
+                mr_tree_append(large, mr_tree_new_string(line));
+        }
+}
+
 static MrTree *choose(const char *amount) {
         _cleanup_(sim_freep) Sim *sim = sim_new(seed());
         _cleanup_(mr_tree_freep) MrTree *core = mr_tree_new_list(), *rest = mr_tree_new_list();
@@ -76,6 +86,10 @@ static MrTree *choose(const char *amount) {
         draw(rest, mr_streq(amount, "core") ? 0 : n / 3, slips);
         print_message("%zu slips of %zu common and %zu other ones\n", mr_tree_size(slips),
                       mr_tree_size(core), mr_tree_size(rest));
+        if (mr_streq(getenv("MILLRACE_PROFILE"), "large")) {
+                _cleanup_(mr_tree_freep) MrTree *small = slips;
+                add_large(small, slips = mr_tree_new_list());
+        }
         return slips;
 }
 

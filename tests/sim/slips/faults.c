@@ -136,7 +136,7 @@ static void evict(Slip *slip, const char *node, char *rest _unused_) {
 static void expect_evicted(Slip *slip, const char *first _unused_, char *rest _unused_) {
         Sim *sim = slip->sim;
 
-        for (int i = 0; i < SLIP_PATIENCE_SEC && sim_kubernetes_held_drain(sim); i++)
+        for (int i = 0; i < slip_patience_sec(sim) && sim_kubernetes_held_drain(sim); i++)
                 sim_run(sim, SIM_SEC);
         if (sim_kubernetes_held_drain(sim))
                 sim_violated(sim, "Progress: the drain of %s does not end",

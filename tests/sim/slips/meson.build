@@ -7,6 +7,7 @@ sim_sources += files(
   'generate.c',
   'issuers.c',
   'names.c',
+  'patience.c',
   'progress.c',
   'run.c',
   'steps.c',

@@ -118,7 +118,7 @@ static void expect_start(Slip *slip, const char *node, char *rest _unused_) {
         Sim *sim = slip->sim;
         const size_t before = count_starts(sim, node);
 
-        for (int i = 0; i < SLIP_PATIENCE_SEC && count_starts(sim, node) == before; i++)
+        for (int i = 0; i < slip_patience_sec(sim) && count_starts(sim, node) == before; i++)
                 sim_run(sim, SIM_SEC);
         if (count_starts(sim, node) == before)
                 sim_violated(sim, "Progress: %s gets no new process", node);

@@ -86,10 +86,12 @@ void slip_check_progress(Slip *slip) {
                         mr_tree_set_bool(taken, step, true);
                         sim_note(sim, "the user reads: %s", text);
                         slip_step(slip, step);
-                        (void) sim_kafka_calm(sim, SLIP_LAST_CALM_SEC, SLIP_PATIENCE_SEC);
+                        (void) slip_calm(sim, true);
                         waited = 0;
                 } else if ((waited += LOOK_SEC) <= SLIP_PATIENCE_SEC) {
                         sim_run(sim, LOOK_SEC * SIM_SEC);
+                        if (sim->now - sim->kafka->busy_usec < LOOK_SEC * SIM_SEC)
+                                (void) slip_calm(sim, true);
                 } else {
                         text[strlen(text) - 1] = '\0';
                         sim_violated(sim, "Progress: %s. The user reads: %s",

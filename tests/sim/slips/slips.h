@@ -4,9 +4,10 @@
  *
  *      hosts-dual; down c-dual-2; discard c-dual-2; revert
  *
- * clusters.c has the clusters. The steps are in steps.c, faults.c, commands.c, issuers.c and
- * names.c. After each step the world runs until it is calm. A slip fails if it breaks an invariant
- * of tests/README.md, or if the cluster in the end neither is ready nor says what it waits for. */
+ * clusters.c has the clusters. The steps are in steps.c, faults.c, commands.c, issuers.c,
+ * names.c and patience.c. After each step the world runs until it is calm. A slip fails if it
+ * breaks an invariant of tests/README.md, or if the cluster in the end neither is ready nor says
+ * what it waits for. */
 
 #include "sim/world/messages/kafka.h"
 
@@ -48,7 +49,7 @@ typedef struct SlipStep {
 } SlipStep;
 
 /* Each ends with a step without a name. */
-extern const SlipStep slip_faults[], slip_commands[], slip_issuers[], slip_names[];
+extern const SlipStep slip_faults[], slip_commands[], slip_issuers[], slip_names[], slip_sizes[];
 
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);
@@ -79,6 +80,10 @@ void slip_play(Slip *slip, const char *steps);
  * Even a cluster that is well has warnings, so only their commands count. */
 char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits);
 bool advice_is_beyond_model(const char *text); /* it names a tool that is not simulated */
+
+/* patience.c. The times depend on the profile. */
+int slip_patience_sec(const Sim *sim);
+bool slip_calm(Sim *sim, bool is_last); /* after a step; false: the world is still busy */
 
 /* progress.c */
 bool slip_is_ready(const MrTree *status); /* as `millctl wait` reads it */

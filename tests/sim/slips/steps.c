@@ -209,14 +209,16 @@ static const SlipStep own_steps[] = {
 /* The daemon must know of every fault that came before a request. */
 static void run_step(Slip *slip, const SlipStep *row, bool is_request, const char *first,
                      char *rest) {
-        if (is_request)
+        if (is_request) {
                 slip->sim->kafka->fault_usec = 0;
+                slip->sim->kafka->request_usec = slip->sim->now;
+        }
         row->run(slip, first, rest);
 }
 
 void slip_step(Slip *slip, char *step) {
-        static const SlipStep *const tables[] = {own_steps, slip_faults, slip_commands,
-                                                 slip_issuers, slip_names};
+        static const SlipStep *const tables[] = {own_steps,    slip_faults, slip_commands,
+                                                 slip_issuers, slip_names,  slip_sizes};
 
         sim_note(slip->sim, "=== %s", step);
 
@@ -225,7 +227,9 @@ void slip_step(Slip *slip, char *step) {
                 for (const SlipStep *row = tables[i]; row->name; row++)
                         if (mr_streq(row->name, name))
                                 return run_step(slip, row,
-                                                tables[i] != slip_faults && row->run != pass_time,
+                                                tables[i] != slip_faults &&
+                                                        tables[i] != slip_sizes &&
+                                                        row->run != pass_time,
                                                 first, step);
         sim_violated(slip->sim, "there is no step \"%s\"", name);
 }
@@ -278,8 +282,7 @@ void slip_play(Slip *slip, const char *steps) {
                                 step[strlen(step) - 1] = '\0';
                         slip_step(slip, step);
                 }
-                is_calm = sim_kafka_calm(sim, rest ? SLIP_CALM_SEC : SLIP_LAST_CALM_SEC,
-                                         SLIP_PATIENCE_SEC);
+                is_calm = slip_calm(sim, !rest);
         }
         if (!is_calm)
                 sim_violated(sim, "the cluster does not come to rest");

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "ensemble.h"
 #include "host/common/batch.h"
+#include "large.h"
 #include "machines.h"
 #include "messages/origins.h"
 #include "migration.h"
@@ -424,6 +425,9 @@ static void apply_next(Sim *sim, void *data) {
                 end_apply(sim, call);
                 return;
         }
+        const uint64_t usec = sim_large_wait(sim, mr_tree_at(steps, call->at));
+        if (usec > 0)
+                return sim_at(sim, usec, apply_next, call);
         const char *why = refusal(sim, mr_tree_at(steps, call->at));
         if (why) {
                 call->why = why;

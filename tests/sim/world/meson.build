@@ -1,4 +1,5 @@
 sim_sources += files(
+  'alerts.c',
   'batch.c',
   'copies.c',
   'disk.c',
@@ -7,6 +8,7 @@ sim_sources += files(
   'fleet.c',
   'host.c',
   'issuer.c',
+  'large.c',
   'link.c',
   'look.c',
   'machine.c',

@@ -5,6 +5,7 @@
 
 #include "ensemble.h"
 #include "kafka/view/view.h"
+#include "large.h"
 #include "messages/kafka.h"
 #include "migration.h"
 #include "sdk/str.h"
@@ -13,6 +14,8 @@
 #define PARTITIONS 12
 /* Room for the clock of systemd, which tells whole seconds. */
 #define PATIENCE_USEC (119 * SIM_SEC)
+/* TimeoutStopSec of a user's own unit. */
+#define FOREIGN_STOP_SEC 1800
 
 typedef struct Life {
         SimNode *node;
@@ -175,7 +178,7 @@ static void caught_up(Sim *sim, void *data) {
         if (sim->is_ending || life->epoch != node->epoch)
                 return;
         if (!has_quorum(sim, node)) {
-                after(sim, node, 300 * SIM_MSEC, caught_up);
+                after(sim, node, sim->is_large ? SIM_SEC : 300 * SIM_MSEC, caught_up);
                 return;
         }
         node->has_caught_up = true;
@@ -253,6 +256,13 @@ static bool may_run(Sim *sim, SimNode *node) {
                 count(sim, "zookeeper", false) == 0);
 }
 
+/* In a world with messages, the partitions say when a broker has caught up. */
+static uint64_t catch_up_usec(Sim *sim, const SimNode *node) {
+        if (sim->is_large && !sim->kafka && sim_node_has_role(sim, node, "broker"))
+                return SIM_CATCH_UP_USEC;
+        return sim->catch_up_usec / 2 + sim_random(sim, sim->catch_up_usec);
+}
+
 static void started(Sim *sim, void *data) {
         _cleanup_free_ Life *life = data;
         SimNode *node = life->node;
@@ -270,11 +280,14 @@ static void started(Sim *sim, void *data) {
         read_configs(sim, node);
         set_state(sim, node, SIM_RUNNING);
         sim_note(sim, "%s runs", node->instance);
-        after(sim, node, sim->catch_up_usec / 2 + sim_random(sim, sim->catch_up_usec), caught_up);
+        after(sim, node, catch_up_usec(sim, node), caught_up);
 }
 
 static void begin_start(Sim *sim, SimNode *node) {
         const MrTree *unit = mr_tree_get(mr_tree_get(sim->instances, node->instance), "unit");
+        /* Hours of quick failures would be costly. */
+        const uint64_t usec =
+                sim->is_large && node->state == SIM_FAILED ? SIM_MINUTE : sim->start_usec;
 
         node->epoch++;
         node->pid = 1000 + (int) sim->n_events;
@@ -288,13 +301,16 @@ static void begin_start(Sim *sim, SimNode *node) {
         sim_tls_load(sim, node);
         sim_workers_check(sim);
         sim_note(sim, "%s starts", node->instance);
-        after(sim, node, sim->start_usec / 2 + sim_random(sim, sim->start_usec), started);
+        after(sim, node, usec / 2 + sim_random(sim, usec), started);
 }
 
 void sim_node_start(Sim *sim, SimNode *node) {
         if (node->is_masked || sim_node_is_up(node))
                 return;
-        begin_start(sim, node);
+        if (sim->now < node->exits_usec)
+                sim_node_restart(sim, node, 0);
+        else
+                begin_start(sim, node);
 }
 
 static void end_process(Sim *sim, SimNode *node, SimState state) {
@@ -302,6 +318,7 @@ static void end_process(Sim *sim, SimNode *node, SimState state) {
                 sim_hosts_end(sim, node, state != SIM_FAILED);
         node->epoch++;
         node->pid = 0;
+        node->exits_usec = 0;
         node->running = mr_tree_free(node->running);
         node->configs = mr_tree_free(node->configs);
         node->loaded = mr_tree_free(node->loaded);
@@ -324,10 +341,40 @@ static void start_again(Sim *sim, void *data) {
                 begin_start(sim, life->node);
 }
 
+static void exited(Sim *sim, void *data) {
+        _cleanup_free_ Life *life = data;
+
+        if (!sim->is_ending && life->epoch == life->node->epoch)
+                sim_node_down(sim, life->node, SIM_DOWN);
+}
+
+uint64_t sim_node_stop_slowly(Sim *sim, SimNode *node) {
+        const MrTree *unit = mr_tree_get(mr_tree_get(sim->instances, node->instance), "unit");
+        const uint64_t usec = sim_large_stop(
+                sim, node->instance, mr_tree_get_int(unit, "stop_timeout_sec", FOREIGN_STOP_SEC));
+
+        if (usec > 0) {
+                if (sim->kafka)
+                        sim_hosts_end(sim, node, true);
+                node->exits_usec = sim->now + usec;
+                set_state(sim, node, SIM_STOPPING);
+        }
+        if (sim->now >= node->exits_usec)
+                return 0;
+        node->epoch++;
+        after(sim, node, node->exits_usec - sim->now, exited);
+        return node->exits_usec - sim->now;
+}
+
 void sim_node_restart(Sim *sim, SimNode *node, uint64_t down_usec) {
-        end_process(sim, node, SIM_STOPPING);
+        const uint64_t stop_usec = sim_node_stop_slowly(sim, node);
+
+        if (stop_usec > 0)
+                node->epoch++; /* systemd does not report it as down in between */
+        else
+                end_process(sim, node, SIM_STOPPING);
         sim_note(sim, "%s stops, and starts again", node->instance);
-        after(sim, node, down_usec, start_again);
+        after(sim, node, stop_usec + down_usec, start_again);
 }
 
 /* --- the rules */
@@ -415,6 +462,14 @@ static size_t count_brokers(const Sim *sim, bool well_only) {
         return n;
 }
 
+static int64_t count_behind(const Sim *sim, const SimNode *node) {
+        const uint64_t usec = sim->now - node->state_usec;
+
+        if (!sim->is_large || node->state != SIM_RUNNING || usec >= SIM_CATCH_UP_USEC)
+                return PARTITIONS;
+        return PARTITIONS - (int64_t) (PARTITIONS * usec / SIM_CATCH_UP_USEC);
+}
+
 static void see_broker(const Sim *sim, const SimNode *node, MrTree *partitions, size_t in_sync,
                        size_t min) {
         _cleanup_free_ char *id = mr_strf("%d", node->id);
@@ -427,7 +482,8 @@ static void see_broker(const Sim *sim, const SimNode *node, MrTree *partitions, 
         mr_tree_set_int(mr_tree_need_map(mr_tree_need_map(partitions, "topics"), id), "orders",
                         PARTITIONS);
         if (!is_in_sync)
-                mr_tree_set_int(mr_tree_need_map(partitions, "not_in_sync"), id, PARTITIONS);
+                mr_tree_set_int(mr_tree_need_map(partitions, "not_in_sync"), id,
+                                count_behind(sim, node));
         if (is_in_sync && in_sync == 1)
                 mr_tree_set_int(mr_tree_need_map(partitions, "only_here"), id, PARTITIONS);
         if (!is_in_sync || in_sync - 1 >= min)

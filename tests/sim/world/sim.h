@@ -40,6 +40,7 @@ typedef struct SimNode {
         uint64_t unwell_since;        /* 0: it is well */
         uint64_t ill_from, ill_until; /* the last time that it was not well */
         uint64_t state_usec;          /* when the state began */
+        uint64_t exits_usec;          /* when its slow stop ends */
         int64_t since;                /* as systemd tells it; 0: never ran */
         unsigned epoch;               /* what was to happen to an earlier life of it does not */
         unsigned restarts;
@@ -160,6 +161,8 @@ struct Sim {
         /* JSON with more facts of the host, such as its problems; NULL: none. */
         const char *host_facts;
         uint64_t start_usec, catch_up_usec;
+        bool is_large;      /* see large.h */
+        MrBuf scrapes;      /* see alerts.c */
         int64_t resync_sec; /* 0: 30 */
         /* Who has to talk to each other must trust each other, whenever something changes. */
         bool checks_trust;

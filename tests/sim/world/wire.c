@@ -2,6 +2,7 @@
  * delivers late what was sent during a short cut. After a long one the keepalive ends it, and calls
  * fail whether or not the machine has carried them out. */
 
+#include "large.h"
 #include "machines.h"
 
 #include "fleet.h"
@@ -181,6 +182,12 @@ static void next_step(Sim *sim, void *data) {
                 post(sim, message, result_arrives);
         } else {
                 sim->batch_seen_usec = message->seen_usec;
+                const uint64_t usec =
+                        sim_home_of(sim, mr_tree_get_string(step, "instance") ?: "") == machine
+                                ? sim_large_wait(sim, step)
+                                : 0;
+                if (usec > 0)
+                        return sim_at(sim, usec, next_step, message);
                 sim_step(sim, machine, step);
                 message->n_done++;
                 sim_at(sim, SIM_MSEC + machine->step_usec, next_step, message);

@@ -10,6 +10,7 @@
 #include "engine/status/private.h"
 #include "issuer.h"
 #include "kafka/view/view.h"
+#include "large.h"
 #include "messages/kafka.h"
 #include "reconcile/report/record.h"
 #include "sdk/str.h"
@@ -158,7 +159,7 @@ static uint64_t timer_at(const Sim *sim) {
                 return UINT64_MAX;
         (void) sd_event_source_get_enabled(sim->engine->timer, &enabled);
         (void) sd_event_source_get_time(sim->engine->timer, &at);
-        return enabled == SD_EVENT_OFF || at < base ? UINT64_MAX : at - base;
+        return enabled == SD_EVENT_OFF || at < base ? UINT64_MAX : sim_large_timer(sim, at - base);
 }
 
 /* One thing more happens, at `limit` at the latest. */

@@ -17,7 +17,8 @@ SimBroker *broker_find(const SimCluster *cluster, int id) {
 static bool sends_heartbeats(const SimBroker *broker) {
         const SimProcess *process = broker->process;
 
-        return process && !process->has_ended && !process->is_frozen && !process->is_cut_off;
+        return process && process->is_ready && !process->has_ended && !process->is_frozen &&
+               !process->is_cut_off;
 }
 
 SimProcess *broker_process(const SimCluster *cluster, int id) {
@@ -128,11 +129,15 @@ static bool take_clean_marks(const SimProcess *process, int64_t epoch) {
         return is_clean;
 }
 
-/* Kafka gives an id to any process that asks, as soon as no other has a session for it. */
+/* Kafka gives an id to any process that asks, as soon as no other has a session for it. While it
+ * recovers its logs, its ports are closed. With KRaft it is registered and fenced by then. */
 static void enrol(SimKafka *kafka, SimCluster *cluster, SimProcess *process) {
         SimBroker *broker = broker_find(cluster, process->id);
 
-        if (broker && !broker->is_fenced)
+        if ((broker && !broker->is_fenced) || (cluster->is_zookeeper && process_recovers(process)))
+                return;
+        process->is_ready = !process_recovers(process);
+        if (broker && broker->process == process)
                 return;
         if (!take_clean_marks(process, broker ? broker->epoch : -1) && cluster_has_elr(cluster))
                 PARTITION_EACH (partition, cluster)
@@ -141,9 +146,9 @@ static void enrol(SimKafka *kafka, SimCluster *cluster, SimProcess *process) {
         broker = broker ?: SIM_APPEND(cluster->brokers, SimBroker);
         *broker = (SimBroker){.id = process->id,
                               .process = process,
+                              .is_fenced = !process->is_ready,
                               .epoch = ++kafka->n_serials,
                               .heard_usec = kafka->sim->now};
-        process->is_ready = true;
         model_changed(kafka, "%s registers as broker %d", process->name, process->id);
 }
 

@@ -157,6 +157,8 @@ void hosts_heal(Sim *sim, const char *name) {
         if (!node)
                 return;
         node->is_broken = false;
+        if (sim->is_large && node->state == SIM_STARTING && !process_find(sim->kafka, name))
+                sim_node_restart(sim, node, 0); /* without the delay after a failure */
         if (node->state == SIM_FAILED || (node->state == SIM_DOWN && sim_origin_running(sim, name)))
                 sim_node_start(sim, node);
 }

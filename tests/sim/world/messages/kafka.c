@@ -59,7 +59,10 @@ static void tick(Sim *sim, void *data _unused_) {
         ledger_check(kafka);
         service_review(kafka);
         truth_review(kafka);
-        sim_at(sim, TICK_USEC, tick, NULL);
+        load_review(kafka);
+        sim_at(sim,
+               kafka->busy_usec > kafka->changed_usec + LONG_TICK_USEC ? LONG_TICK_USEC : TICK_USEC,
+               tick, NULL);
 }
 
 void sim_kafka_init(Sim *sim, SimPlatform platform) {
@@ -99,7 +102,8 @@ bool sim_kafka_calm(Sim *sim, int64_t calm_sec, int64_t sec) {
         sim->kafka->changed_usec = sim->now;
         while (!sim->violation && sim->now < limit) {
                 sim_run(sim, SIM_SEC);
-                if (sim->now - sim->kafka->changed_usec >= (uint64_t) calm_sec * SIM_SEC)
+                if (sim->now - sim->kafka->changed_usec >= (uint64_t) calm_sec * SIM_SEC &&
+                    sim->now - sim->kafka->busy_usec >= (uint64_t) calm_sec * SIM_SEC)
                         return !sim->violation;
         }
         return false;

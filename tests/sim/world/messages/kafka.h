@@ -67,6 +67,7 @@ typedef struct SimDisk {
         SimCluster *cluster; /* whose metadata it has */
         bool is_of_voter;    /* a controller or a ZooKeeper server wrote that */
         int64_t clean_epoch; /* of the broker that shut down cleanly on it; 0: none */
+        bool needs_recovery; /* see load.c */
 } SimDisk;
 
 typedef struct SimLog {
@@ -77,6 +78,10 @@ typedef struct SimLog {
         int epoch;                    /* of the leader that wrote its last message */
         unsigned n_fetches, n_copies; /* progress towards the leader, and towards `future` */
         uint64_t used_usec;
+        /* See load.c: */
+        uint64_t behind_usec,
+                in_sync_usec; /* the span of its catch-up; the second is 0 without one */
+        bool lags;            /* it fell behind while its broker ran */
 } SimLog;
 
 typedef struct SimPartition {
@@ -105,6 +110,7 @@ struct SimKafkaTopic {
         MrTree *config;
         SIM_ARRAY(SimPartition) partitions;
         bool is_deleted;
+        bool is_passing;   /* its client deletes it within minutes */
         bool is_given_up;  /* the user has deleted its resource */
         int64_t wished_ms; /* the shortest retention that the user has asked for */
 };
@@ -141,6 +147,10 @@ struct SimProcess {
         SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
         uint64_t lost_files_usec; /* 0: it has them */
         int lost_files_epoch;
+        /* In the large profile, it serves nobody from its end to its exit: */
+        uint64_t ended_usec, exits_usec;
+        bool is_killed;          /* at the timeout of its stop */
+        uint64_t recovered_usec; /* when it has loaded its logs after a kill, or 0 */
 };
 
 typedef struct SimBroker {
@@ -185,6 +195,8 @@ struct SimKafka {
         bool is_slow;      /* no new replica catches up, nor any that its leader throttles */
         bool has_producer; /* it sends to every partition after each change */
         uint64_t n_changes, changed_usec;
+        uint64_t busy_usec;    /* when a large broker last stopped, recovered or caught up */
+        uint64_t request_usec; /* when the user last asked for something */
         int64_t n_serials;
         size_t n_acknowledged;
         bool checks_service, checks_truth;

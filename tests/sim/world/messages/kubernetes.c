@@ -233,6 +233,20 @@ static const char *start(SimKafka *kafka, const char *node) {
         return NULL;
 }
 
+/* The daemon's request has the grace period that it has noted on the set. */
+static void restart(SimKafka *kafka, const char *node) {
+        MrTree *pod = pod_of(kafka, node);
+        const char *grace =
+                mr_tree_get_string(mr_tree_find(mr_tree_get(objects_of(kafka, SET), node),
+                                                "metadata.annotations", false),
+                                   "millrace.io/stop-seconds");
+
+        if (pod && grace && !object_is_deleted(pod))
+                mr_tree_set_int(mr_tree_get(pod, "metadata"), "deletionGracePeriodSeconds",
+                                atoi(grace));
+        object_delete(kafka, POD, object_name(pod) ?: "");
+}
+
 /* Returns why it fails, or NULL. */
 static const char *act(SimKafka *kafka, const Call *call, const MrAction *action) {
         const MrManifest *manifest = action->manifest;
@@ -252,7 +266,7 @@ static const char *act(SimKafka *kafka, const Call *call, const MrAction *action
         if (action->verb == MR_VERB_STOP)
                 return scale(kafka, action->node, 0);
         if (!manifest)
-                object_delete(kafka, POD, object_name(pod_of(kafka, action->node)) ?: "");
+                restart(kafka, action->node);
         else if (action->verb == MR_VERB_REMOVE)
                 object_delete(kafka, manifest->kind, manifest->name);
         else if (mr_streq(manifest->kind, POD) &&

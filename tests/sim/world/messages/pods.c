@@ -1,6 +1,7 @@
 /* The controllers of sets and claims, and the kubelet. */
 
 #include "objects.h"
+#include "sim/world/large.h"
 
 #define BAD_STORAGE_EXIT 65
 #define BACK_OFF_USEC (10 * SIM_SEC)
@@ -317,9 +318,26 @@ static void end_pod(SimKafka *kafka, const MrTree *pod) {
         object_drop(kafka, POD, object_name(pod));
 }
 
+static void terminate(SimKafka *kafka, MrTree *pod) {
+        const int64_t grace =
+                mr_tree_int(find(pod, "metadata.deletionGracePeriodSeconds")
+                                    ?: find(pod, "spec.terminationGracePeriodSeconds"),
+                            30);
+        const uint64_t usec = sim_large_stop(kafka->sim, node_of(pod), grace);
+
+        if (usec > 0) {
+                mr_tree_set_int(hidden(pod), "exits", (int64_t) (kafka->sim->now + usec));
+                process_end(kafka, process_find(kafka, node_of(pod)), true);
+                quorum_review(kafka);
+                report(kafka, pod, false, 0);
+        }
+        if ((int64_t) kafka->sim->now >= mr_tree_get_int(hidden(pod), "exits", 0))
+                end_pod(kafka, pod);
+}
+
 static void review_pod(SimKafka *kafka, MrTree *pod) {
         if (object_is_deleted(pod))
-                end_pod(kafka, pod);
+                terminate(kafka, pod);
         else if (find(pod, "sim.disks"))
                 (node_of(pod) ? run_node : run_reader)(kafka, pod);
         else

@@ -11,6 +11,8 @@
 #define MINIMUM "min.insync.replicas"
 #define UNCLEAN "unclean.leader.election.enable"
 #define FOREVER INT64_MAX
+/* While only the slow work of large brokers goes on. It is shorter than any calm. */
+#define LONG_TICK_USEC (3 * SIM_SEC)
 
 #define RUNNING_EACH(process, kafka)                                                               \
         SIM_EACH (process, (kafka)->processes)                                                     \
@@ -102,6 +104,22 @@ void service_after(SimKafka *kafka, const SimProcess *stopped, const char *step)
 void service_review(SimKafka *kafka);
 size_t partition_count_copies(const SimPartition *partition); /* that are in sync and alive */
 SimService partition_service(const SimPartition *partition);  /* once Kafka knows who is alive */
+
+/* load.c */
+void load_begin(SimKafka *kafka);
+bool load_is_on(const SimKafka *kafka, const SimProcess *process); /* it is a large broker */
+void load_start(SimKafka *kafka, SimProcess *process);
+void load_end(SimKafka *kafka, const SimProcess *process, bool is_clean);
+void load_review(SimKafka *kafka);
+/* A follower that is out of sync fetches. Returns whether it stays behind. */
+bool load_holds_back(SimKafka *kafka, const SimPartition *partition, SimLog *log);
+void log_end_catch_up(SimLog *log);
+int64_t log_bytes(const SimPartition *partition, const SimLog *log);
+bool process_recovers(const SimProcess *process);
+bool process_catches_up(const SimKafka *kafka, const SimProcess *process);
+
+/* patience.c. Call it before a large broker ends. It also works in a world without messages. */
+void patience_check_stop(Sim *sim, const char *node, bool is_killed);
 
 /* truth.c */
 void truth_review(SimKafka *kafka);

@@ -251,10 +251,11 @@ SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch) {
         kafka->changed_usec = changed;
         kafka->n_changes = n_changes;
         process->is_ready = !process->is_broker && !process->failure;
-        if (!process->failure)
-                model_changed(kafka, "%s runs with id %d", process->name, process->id);
-        if (!process->failure)
-                names_check_start(kafka, process);
+        if (process->failure)
+                return process;
+        model_changed(kafka, "%s runs with id %d", process->name, process->id);
+        names_check_start(kafka, process);
+        load_start(kafka, process);
         return process;
 }
 
@@ -270,7 +271,9 @@ static void end(SimKafka *kafka, SimProcess *process, bool is_clean) {
                         if (!process->dirs[i].is_offline)
                                 process->dirs[i].disk->clean_epoch = broker->epoch;
         }
+        load_end(kafka, process, is_clean);
         process->has_ended = true;
+        process->ended_usec = kafka->sim->now;
         if (cluster && cluster->leader == process)
                 cluster->leader = NULL;
         if (process->is_ready || !process->failure)

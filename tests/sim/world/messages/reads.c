@@ -186,8 +186,7 @@ static void describe_dir(const SimRequest *r, const SimDir *dir) {
                     (log->disk != dir->disk && log->future != dir->disk))
                         continue;
                 MrTree *entry = add_entry(result, partition);
-                mr_tree_set_int(entry, "partition_size",
-                                messages_count(&log->messages) * SIM_MESSAGE_BYTES);
+                mr_tree_set_int(entry, "partition_size", log_bytes(partition, log));
                 mr_tree_set_bool(entry, "is_future_key", log->disk != dir->disk);
         }
 }

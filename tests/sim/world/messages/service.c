@@ -131,6 +131,10 @@ static bool is_to_run(const SimKafka *kafka, const char *name) {
 static void review_partition(SimKafka *kafka, SimPartition *partition) {
         const char *name = partition->stopped->name;
 
+        if (kafka->sim->now < partition->stopped->exits_usec) {
+                partition->stopped_usec = kafka->sim->now;
+                return;
+        }
         if (is_to_run(kafka, name) || partition->is_given_up || partition->topic->is_given_up ||
             partition_service(partition) == SIM_SERVES_WRITES ||
             wishes_delete(kafka, partition->topic->cluster) || wishes_hold(kafka, name)) {

@@ -184,11 +184,16 @@ static void fetch(SimKafka *kafka, SimPartition *partition, const SimLog *leadin
         SimLog *log = online_log(partition, id);
         const bool is_in_sync = sim_ids_has(&assignment->isr, id);
 
+        if (!log)
+                return;
         if (!is_in_sync && is_starved(kafka, partition, id))
+                return log_end_catch_up(log);
+        if (!is_in_sync &&
+            ++log->n_fetches < (sim_ids_has(&assignment->adding, id) ? COPY : CATCH_UP))
                 return;
-        if (!log || (!is_in_sync &&
-                     ++log->n_fetches < (sim_ids_has(&assignment->adding, id) ? COPY : CATCH_UP)))
+        if (!is_in_sync && load_holds_back(kafka, partition, log))
                 return;
+        log_end_catch_up(log);
         log->messages = leading->messages;
         log->end = leading->end;
         log->epoch = leading->epoch;

@@ -1,0 +1,66 @@
+#include "large.h"
+
+#include "messages/private.h"
+
+#define ON_TIME_USEC (10 * SIM_SEC)
+
+void sim_large_begin(Sim *sim) {
+        sim->is_large = true;
+        if (sim->kafka)
+                load_begin(sim->kafka);
+}
+
+static bool has_much_data(Sim *sim, const char *name) {
+        if (sim->kafka)
+                return load_is_on(sim->kafka, process_find(sim->kafka, name));
+        const SimNode *node = sim_node(sim, name);
+
+        return sim_node_is_up(node) && !node->is_drained && sim_node_has_role(sim, node, "broker");
+}
+
+uint64_t sim_large_stop(Sim *sim, const char *node, int64_t timeout_sec) {
+        if (!sim->is_large || sim->is_fault || !has_much_data(sim, node))
+                return 0;
+        SimProcess *process = sim->kafka ? process_find(sim->kafka, node) : NULL;
+        const uint64_t allowed = (uint64_t) timeout_sec * SIM_SEC,
+                       needed = process && process->is_frozen
+                                        ? UINT64_MAX
+                                        : SIM_STOP_MIN_USEC +
+                                                  sim_random(sim,
+                                                             SIM_STOP_MAX_USEC - SIM_STOP_MIN_USEC),
+                       usec = needed < allowed ? needed : allowed;
+
+        sim_note(sim, "%s %s in %" PRIu64 " s", node, needed > allowed ? "is killed" : "exits",
+                 usec / SIM_SEC);
+        if (process) {
+                process->exits_usec = sim->now + usec;
+                process->is_killed = needed > allowed;
+        }
+        patience_check_stop(sim, node, needed > allowed);
+        return usec;
+}
+
+uint64_t sim_large_wait(Sim *sim, const MrTree *step) {
+        static const char *const stops[] = {"stop", "unit.remove", "origin.take",
+                                            "origin.withdraw"};
+        SimNode *node = sim_node(sim, mr_tree_get_string(step, "instance"));
+
+        for (size_t i = 0; node && i < MR_ELEMENTS(stops); i++)
+                if (mr_streq(mr_tree_get_string(step, "op"), stops[i]))
+                        return sim_node_stop_slowly(sim, node);
+        return 0;
+}
+
+static bool is_on_time(const SimKafka *kafka, uint64_t at) {
+        return kafka->sim->now > kafka->busy_usec + LONG_TICK_USEC ||
+               at <= kafka->changed_usec + 300 * SIM_MSEC ||
+               at <= kafka->request_usec + ON_TIME_USEC;
+}
+
+/* Nearly all the cost of a simulated hour is in passes that see nothing new. So while only slow
+ * work goes on, a timer waits for the next change or the next full minute. */
+uint64_t sim_large_timer(const Sim *sim, uint64_t at) {
+        if (!sim->is_large || (sim->kafka && is_on_time(sim->kafka, at)))
+                return at;
+        return (at + SIM_MINUTE - 1) / SIM_MINUTE * SIM_MINUTE;
+}

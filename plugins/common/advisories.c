@@ -36,34 +36,35 @@ static const struct Advisory {
         /* clang-format on */
 };
 
-static bool affects(const struct Advisory *advisory, const KafkaVersion *version,
-                    unsigned exposures) {
+/* The next release that has the fix. NULL if this one is not affected. */
+static const char *fix_for(const struct Advisory *advisory, const char *release,
+                           unsigned exposures) {
         if (!(advisory->exposure & exposures) ||
-            (advisory->first && version < kafka_version(advisory->first, false)))
-                return false;
-        for (const char *const *name = advisory->fixes; *name; name++) {
-                const KafkaVersion *fix = kafka_version(*name, false);
-                if (version >= fix &&
-                    (!name[1] || (version->major == fix->major && version->minor == fix->minor)))
-                        return false;
+            (advisory->first && kafka_version_compare(release, advisory->first) < 0))
+                return NULL;
+        for (const char *const *fix = advisory->fixes; *fix; fix++) {
+                if (kafka_version_compare(release, *fix) < 0)
+                        return *fix;
+                if (kafka_version_shares_minor(release, *fix))
+                        break;
         }
-        return true;
+        return NULL;
 }
 
 const char *advisories_find(const KafkaVersion *version, unsigned exposures) {
         for (size_t i = 0; i < MR_ELEMENTS(advisories); i++)
-                if (affects(&advisories[i], version, exposures))
+                if (fix_for(&advisories[i], version->name, exposures))
                         return advisories[i].id;
         return NULL;
 }
 
-/* There is one, because the last fix of each row is a known release. */
-static const KafkaVersion *nearest_fixed(const Exposed *exposed) {
-        const KafkaVersion *version = exposed->version;
-
-        while (advisories_find(version, exposed->exposures))
-                version++;
-        return version;
+static const char *nearest_fixed(const char *release, unsigned exposures) {
+        for (size_t i = 0; i < MR_ELEMENTS(advisories); i++) {
+                const char *fix = fix_for(&advisories[i], release, exposures);
+                if (fix)
+                        return nearest_fixed(fix, exposures);
+        }
+        return release;
 }
 
 void advisories_warn(const Exposed *exposed, MrParts *parts) {
@@ -72,7 +73,7 @@ void advisories_warn(const Exposed *exposed, MrParts *parts) {
 
         for (size_t i = 0; i < MR_ELEMENTS(advisories); i++) {
                 const struct Advisory *one = &advisories[i];
-                if (!affects(one, exposed->version, exposed->exposures))
+                if (!fix_for(one, exposed->version->name, exposed->exposures))
                         continue;
                 list = list ? mr_arena_strf(arena, "%s, %s", list, one->id)
                             : mr_arena_strf(arena, "%s (%s)", one->id, one->harm);
@@ -81,9 +82,11 @@ void advisories_warn(const Exposed *exposed, MrParts *parts) {
         }
         if (!list)
                 return;
-        const KafkaVersion *fixed = nearest_fixed(exposed);
+        const char *fixed = nearest_fixed(exposed->version->name, exposed->exposures);
         mr_parts_warn(parts, "VulnerableRelease", "%s: Kafka %s has %s; %supgrade to %s",
                       exposed->field, exposed->version->name, list,
-                      exposed->with_zookeeper && !fixed->protocol ? "migrate to KRaft, then " : "",
-                      fixed->name);
+                      exposed->with_zookeeper && !kafka_version(fixed, false)->protocol
+                              ? "migrate to KRaft, then "
+                              : "",
+                      fixed);
 }

@@ -1,9 +1,14 @@
 #include "version-choice.h"
 
+#include <ctype.h>
+#include <string.h>
+
 #include "claim-fact.h"
 #include "environment.h"
+#include "foreign-names.h"
 #include "node-version.h"
 #include "owner.h"
+#include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/storage.h"
 #include "strays.h"
@@ -12,6 +17,7 @@
 #define FORMER_DEFAULT "4.3.1"
 
 typedef struct Choice {
+        MrArena *arena;
         const MrResource *resource;
         const MrFacts *facts;
         bool with_zookeeper;
@@ -67,23 +73,24 @@ static const KafkaVersion *best_offered(const Choice *choice, bool has_past) {
 
 /* --- what exists */
 
-static const KafkaVersion *version_named(const char *name) {
-        return name ? kafka_version(name, false) : NULL;
+static void add_release(const Choice *choice, MrPairs *releases, const char *name) {
+        if (name && kafka_version(name, false))
+                mr_pairs_set(choice->arena, releases, name, "");
 }
 
-/* One bit for each release that a node runs or would start with. */
-static uint64_t releases_in_use(const Choice *choice) {
+/* Its keys are the releases that a node runs or would start with. */
+static MrPairs releases_in_use(const Choice *choice) {
         const MrTree *status = mr_tree_get(choice->resource->tree, "status");
         const MrNodeFact *node;
-        uint64_t used = 0;
+        MrPairs used = {};
 
-        for (size_t i = 0; (node = mr_facts_next_node_of(choice->facts, choice->resource, &i));)
-                used |= kafka_version_bit(version_named(node->version)) |
-                        kafka_version_bit(
-                                version_named(mr_node_applied_version(choice->facts, node->node)));
+        for (size_t i = 0; (node = mr_facts_next_node_of(choice->facts, choice->resource, &i));) {
+                add_release(choice, &used, node->version);
+                add_release(choice, &used, mr_node_applied_version(choice->facts, node->node));
+        }
         /* Before Kafka has told its id, the status only repeats what an earlier pass wanted. */
-        if (used == 0 && mr_tree_get(status, "clusterId"))
-                used = kafka_version_bit(version_named(mr_tree_get_string(status, "kafkaVersion")));
+        if (used.n == 0 && mr_tree_get(status, "clusterId"))
+                add_release(choice, &used, mr_tree_get_string(status, "kafkaVersion"));
         return used;
 }
 
@@ -112,32 +119,114 @@ static bool may_stay(const Choice *choice, const KafkaVersion *version) {
         if (!environment->has_services && !environment->images)
                 return true;
         return is_offered(choice, version) &&
-               (version == choice->former || version >= best_offered(choice, true));
+               (version == choice->former ||
+                kafka_version_compare(version->name, best_offered(choice, true)->name) >= 0);
 }
 
 /* Nodes differ during an upgrade. The oldest release wins, so removing a version that was set by
  * mistake takes the upgrade back. But an upgrade to the former default, which an earlier millrace
  * began, goes on. */
-static const KafkaVersion *release_to_keep(const Choice *choice, uint64_t used) {
-        const KafkaVersion *version;
+static const KafkaVersion *release_to_keep(const Choice *choice, const MrPairs *used) {
+        const KafkaVersion *oldest = NULL;
 
-        if ((used & kafka_version_bit(choice->former)) && may_stay(choice, choice->former))
+        if (mr_pairs_get(used, choice->former->name) && may_stay(choice, choice->former))
                 return choice->former;
-        for (size_t i = 0; (version = kafka_version_at(i)); i++)
-                if ((used & kafka_version_bit(version)) && may_stay(choice, version))
-                        return version;
-        return NULL;
+        for (size_t i = 0; i < used->n; i++) {
+                const KafkaVersion *one = kafka_version_named(choice->arena, used->items[i].key);
+                if (may_stay(choice, one) &&
+                    (!oldest || kafka_version_compare(one->name, oldest->name) < 0))
+                        oldest = one;
+        }
+        return oldest;
 }
 
-const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
+const KafkaVersion *kafka_version_wanted(MrArena *arena, const char *name, bool with_zookeeper,
                                          const MrResource *resource, const MrFacts *facts) {
-        const KafkaVersion *version = kafka_version(name, with_zookeeper);
-
         if (name)
-                return version;
-        Choice choice = {resource, facts, with_zookeeper, version,
-                         with_zookeeper ? version : kafka_version(FORMER_DEFAULT, false)};
-        uint64_t used = releases_in_use(&choice);
-        return release_to_keep(&choice, used)
-                       ?: best_offered(&choice, used != 0 || has_data(&choice));
+                return kafka_version_named(arena, name);
+        const KafkaVersion *usual = kafka_version(NULL, with_zookeeper);
+        Choice choice = {arena, resource,
+                         facts, with_zookeeper,
+                         usual, with_zookeeper ? usual : kafka_version(FORMER_DEFAULT, false)};
+        MrPairs used = releases_in_use(&choice);
+        return release_to_keep(&choice, &used)
+                       ?: best_offered(&choice, used.n > 0 || has_data(&choice));
+}
+
+/* --- unknown releases */
+
+static const char *text_at(const Choice *choice, const char *path) {
+        return mr_tree_string(mr_tree_find(choice->resource->tree, path, false));
+}
+
+/* "kafka:1.2.0-kafka-4.3.3" names 4.3.3, and "kafka:4.3.30" does not. */
+static bool is_in_tag(const char *image, const char *name) {
+        const char *tag = image ? strchr(strrchr(image, '/') ?: image, ':') : NULL;
+
+        for (const char *at = tag; at && (at = strstr(at, name)); at++)
+                if (!isdigit((unsigned char) at[-1]) && at[-1] != '.' &&
+                    !isdigit((unsigned char) at[strlen(name)]))
+                        return true;
+        return false;
+}
+
+/* Whether a pod would go from a named image to the default one, which may not exist. */
+static bool loses_image(const Choice *choice, const char *image) {
+        const MrNodeFact *node;
+
+        if (image || mr_pairs_get(&choice->resource->annotations, MR_ADOPTED_IMAGES_ANNOTATION))
+                return false;
+        for (size_t i = 0; (node = mr_facts_next_node_of(choice->facts, choice->resource, &i));)
+                if (mr_node_applied_image(choice->facts, node->node))
+                        return true;
+        return false;
+}
+
+static bool exists(const Choice *choice, const KafkaVersion *version, const char *image) {
+        MrPairs used = releases_in_use(choice);
+
+        if (is_listed(choice, version) ||
+            (mr_pairs_get(&used, version->name) && !loses_image(choice, image)))
+                return true;
+        /* Adopted nodes keep their former jars. */
+        return java_is_in_container(choice->facts)
+                       ? is_in_tag(image, version->name)
+                       : mr_streq(text_at(choice, "spec.inherited.version"), version->name);
+}
+
+static int fail_missing(VersionUse use, const MrFacts *facts, MrError *err) {
+        const char *name = use.version->name;
+
+        if (java_is_in_container(facts))
+                return mr_fail(
+                        err, MR_INVALID, use.field,
+                        "Kafka %s is not known and has no image; correct the version, map an image "
+                        "to it in STRIMZI_KAFKA_IMAGES, or set %s to one with %s in its tag",
+                        name, use.image_field, name);
+        return mr_fail(err, MR_INVALID, use.field,
+                       "Kafka %s is not known and not installed; correct the version, or run "
+                       "'millctl install kafka %s'",
+                       name, name);
+}
+
+int kafka_version_check(VersionUse use, const MrFacts *facts, MrParts *parts, MrError *err) {
+        const Choice choice = {mr_parts_arena(parts), use.resource, facts};
+        const KafkaVersion *known = kafka_version(use.version->name, false);
+
+        if (mr_streq(known->name, use.version->name) || use.resource->is_deleted)
+                return 0;
+        if (!exists(&choice, use.version, text_at(&choice, use.image_field))) {
+                /* An offline plan cannot see what hosts have. */
+                if (java_is_in_container(facts) || mr_environment(facts)->host.distributions)
+                        return fail_missing(use, facts, err);
+                java_warn(parts, "UnknownRelease",
+                          "%s: Kafka %s is not known, so it is refused unless it is installed",
+                          use.field, use.version->name);
+        }
+        if (use.version->is_ahead)
+                java_warn(parts, "UnknownRelease",
+                          "%s: Kafka %s is newer than this millrace, which runs it like %s; "
+                          "upgrade millrace when you can",
+                          use.field, use.version->name, known->name);
+        return 0;
 }

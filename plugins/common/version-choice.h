@@ -1,15 +1,27 @@
 #pragma once
 
-/* Which release runs for a spec that names none. */
+/* Which release runs for a spec. */
 
 #include "facts.h"
+#include "part.h"
 #include "version.h"
 
-/* The release called `name`, or NULL if that is unknown. Without a name:
+/* The release called `name`, or NULL if it is like no known one. Without a name:
  * - A new resource gets the default. If the platform offers only other releases, it gets the newest
- *   suitable one.
+ *   suitable one that is known.
  * - On hosts, an existing resource keeps its release.
  * - In containers it follows the configured images, but a newer default of millrace does not move
  *   it. */
-const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
+const KafkaVersion *kafka_version_wanted(MrArena *arena, const char *name, bool with_zookeeper,
                                          const MrResource *resource, const MrFacts *facts);
+
+typedef struct VersionUse {
+        const KafkaVersion *version;
+        const MrResource *resource;
+        const char *field, *image_field; /* paths in the resource */
+} VersionUse;
+
+/* An unknown release may be a typo, so this fails unless something shows that it exists. It warns
+ * of a newer minor. */
+int kafka_version_check(VersionUse use, const MrFacts *facts, MrParts *parts,
+                        MrError *err) _must_check_;

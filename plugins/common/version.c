@@ -60,6 +60,8 @@ const KafkaMetadata *kafka_metadata(const char *name) {
         const KafkaMetadata *found = NULL;
         size_t n = name ? read_part(name) : 0;
 
+        if (name && mr_starts_with(name, "level "))
+                return &metadata[MR_ELEMENTS(metadata) - 1];
         for (size_t i = 0; n > 0 && i < MR_ELEMENTS(metadata); i++)
                 if (strncmp(metadata[i].name, name, n) == 0 &&
                     (!metadata[i].name[n] || metadata[i].name[n] == '-'))
@@ -99,22 +101,41 @@ const char *kafka_metadata_name(MrArena *arena, int64_t level) {
         return mr_arena_strf(arena, "level %lld", (long long) level);
 }
 
+int kafka_version_compare(const char *a, const char *b) {
+        return strverscmp(a, b);
+}
+
+bool kafka_version_shares_minor(const char *a, const char *b) {
+        return strncmp(a, b, read_part(a) + 1) == 0;
+}
+
 const KafkaVersion *kafka_version(const char *name, bool with_zookeeper) {
         if (!name)
                 name = with_zookeeper ? "3.9.1" : "4.3.2";
-        for (size_t i = 0; i < MR_ELEMENTS(versions); i++)
-                if (mr_streq(versions[i].name, name))
-                        return &versions[i];
+        for (size_t i = MR_ELEMENTS(versions); i-- > 0;)
+                if (strncmp(versions[i].name, name, strcspn(name, ".") + 1) == 0 &&
+                    kafka_version_compare(versions[i].name, name) <= 0)
+                        return mr_streq(versions[i].name, name) ||
+                                               mr_matches(name, KAFKA_VERSION_PATTERN)
+                                       ? &versions[i]
+                                       : NULL;
         return NULL;
+}
+
+const KafkaVersion *kafka_version_named(MrArena *arena, const char *name) {
+        const KafkaVersion *known = name ? kafka_version(name, false) : NULL;
+
+        if (!known || mr_streq(known->name, name))
+                return known;
+        KafkaVersion *version = mr_arena_new_array(arena, KafkaVersion, 1);
+        *version = *known;
+        version->name = mr_arena_strdup(arena, name);
+        version->is_ahead = !kafka_version_shares_minor(known->name, name);
+        return version;
 }
 
 const KafkaVersion *kafka_version_at(size_t i) {
         return i < MR_ELEMENTS(versions) ? &versions[i] : NULL;
-}
-
-uint64_t kafka_version_bit(const KafkaVersion *version) {
-        _Static_assert(MR_ELEMENTS(versions) <= 64, "a release needs a bit");
-        return version ? UINT64_C(1) << (version - versions) : 0;
 }
 
 bool kafka_version_is_at_least(const KafkaVersion *version, int major, int minor) {

@@ -281,8 +281,9 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
 
         if (!migration_wants_zookeeper(&migration))
                 return 0;
-        const KafkaVersion *version = kafka_version_wanted(
-                version_of_brokers(parts) ?: migration.version, true, resource, facts);
+        const KafkaVersion *version =
+                kafka_version_wanted(ensemble.arena, version_of_brokers(parts) ?: migration.version,
+                                     true, resource, facts);
         if (!version)
                 return mr_fail(err, MR_INVALID, "spec.kafka.version", "Kafka %s is not known",
                                migration.version);

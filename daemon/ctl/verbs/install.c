@@ -22,6 +22,11 @@ int verb_install(Ctl *ctl) {
         const char *software = options->arguments[0], *version = options->arguments[1];
         if (!options->from && !mr_streq(software, "kafka"))
                 return ctl_misused(ctl, "say with --from where %s comes from", software);
+        if (!options->from && mr_matches(version, "[0-9.]+[.-][A-Za-z].*"))
+                return ctl_misused(ctl,
+                                   "Apache has no release %s; name your vendor's archive or "
+                                   "directory with --from",
+                                   version);
         if (options->sha512 && !mr_matches(options->sha512, "^[0-9A-Fa-f]{128}$"))
                 return ctl_misused(ctl, "--sha512 takes 128 hexadecimal digits");
         if (geteuid() != 0)

@@ -2191,7 +2191,7 @@ spec:
                 type: object
               version:
                 description: Release of Kafka that the workers run. By default 4.3.2 for new workers.
-                pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
+                pattern: ^[0-9]+\.[0-9]+\.[0-9]+([.-][A-Za-z0-9._-]{1,40})?$
                 type: string
             type: object
           status:
@@ -4512,7 +4512,7 @@ spec:
                 type: object
               version:
                 description: Release of Kafka that the workers run. By default 4.3.2 for new workers.
-                pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
+                pattern: ^[0-9]+\.[0-9]+\.[0-9]+([.-][A-Za-z0-9._-]{1,40})?$
                 type: string
             type: object
           status:

@@ -1288,7 +1288,7 @@ spec:
                 type: object
               version:
                 description: Release of Kafka that the nodes run, before 4; 3.9.1 when absent.
-                pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
+                pattern: ^[0-9]+\.[0-9]+\.[0-9]+([.-][A-Za-z0-9._-]{1,40})?$
                 type: string
               whitelist:
                 description: The former name of include. Deprecated.

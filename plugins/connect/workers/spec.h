@@ -2,6 +2,7 @@
 
 /* Rows that several kinds of this operand have. T has a WorkersSpec in its member `workers`. */
 
+#include "plugins/common/version.h"
 #include "probe.h"
 #include "template-spec.h"
 #include "workers.h"
@@ -37,7 +38,7 @@ extern const MrColumn workers_columns[];
                   .doc = "Traces messages. It needs Strimzi's jars for tracing.")
 
 #define VERSION_ROW(T, d)                                                                          \
-        MR_STRING("version", T, workers.version, .pattern = "^[0-9]+\\.[0-9]+\\.[0-9]+$",          \
+        MR_STRING("version", T, workers.version, .pattern = KAFKA_VERSION_PATTERN,          \
                   .form = "three numbers such as 3.9.1", .doc = (d))
 
 #define TEMPLATE_ROW(T, fields)                                                                    \

@@ -45,8 +45,8 @@ Workers workers_of(const WorkersKind *kind, const WorkersSpec *spec, const MrRes
 
 int workers_choose_kafka(Workers *workers, bool is_before_4, MrError *err) {
         const char *name = workers->spec->version;
-        const KafkaVersion *version =
-                kafka_version_wanted(name, is_before_4, workers->resource, workers->facts);
+        const KafkaVersion *version = kafka_version_wanted(workers->arena, name, is_before_4,
+                                                           workers->resource, workers->facts);
 
         if (!version)
                 return mr_fail(err, MR_INVALID, "spec.version",
@@ -57,6 +57,11 @@ int workers_choose_kafka(Workers *workers, bool is_before_4, MrError *err) {
                                "workers of Kafka %s are not supported; use 3.9.1, which also works "
                                "with older brokers",
                                name);
+        int r = kafka_version_check(
+                (VersionUse){version, workers->resource, "spec.version", "spec.image"},
+                workers->facts, workers->parts, err);
+        if (r < 0)
+                return r;
         workers->software = CLUSTER_SOFTWARE;
         workers->version = version->name;
         workers->log_library = version->major < 4 ? LOG_RELOAD4J : LOG_LOG4J2;

@@ -158,7 +158,7 @@ int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError 
                                "Kafka %s runs without ZooKeeper; use version 3.9.1 until 'millctl "
                                "migrate' has moved the cluster to KRaft, or give a new cluster "
                                "node pools in place of spec.zookeeper",
-                               version->name);
+                               spec->kafka->version);
         return 0;
 }
 
@@ -243,8 +243,9 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
                 .arena = arena,
                 .stays_on = given->stays_on,
                 .image = mr_tree_string(mr_tree_find(resource->tree, "spec.kafka.image", false)),
-                .version = kafka_version_wanted(
-                        version, migration.is_active || migration.has_zookeeper, resource, facts),
+                .version = kafka_version_wanted(arena, version,
+                                                migration.is_active || migration.has_zookeeper,
+                                                resource, facts),
                 .migration = migration,
                 .is_adopting = mr_adoption_phase(facts) != MR_ADOPTION_NONE,
                 .traffic = TRAFFIC_OWN,

@@ -98,8 +98,9 @@ static void warn_of_other_version(const KafkaCluster *cluster, MrPair keys, cons
 static void warn_before_take_over(const KafkaCluster *cluster, MrParts *parts) {
         warn_of_other_version(cluster, (MrPair){"kafkaVersion", "version"}, cluster->version->name,
                               parts);
-        warn_of_other_version(cluster, (MrPair){"kafkaMetadataVersion", "metadataVersion"},
-                              cluster->metadata_version, parts);
+        if (!cluster->version->is_ahead || kafka_metadata(cluster->spec->kafka->metadata_version))
+                warn_of_other_version(cluster, (MrPair){"kafkaMetadataVersion", "metadataVersion"},
+                                      cluster->metadata_version, parts);
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 for (size_t k = 0; k < storage_volumes(cluster->nodes[i].storage); k++)
                         if (is_ephemeral(&cluster->nodes[i], k))

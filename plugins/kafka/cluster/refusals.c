@@ -91,22 +91,19 @@ static const char *refusal_of(const KafkaCluster *cluster, const KafkaVersion *f
 /* --- the present release */
 
 /* What the node runs, or else would start with. NULL if that is unknown. */
-static const KafkaVersion *release_of(const MrFacts *facts, const MrNodeFact *node) {
-        const char *name =
-                node ? node->version ?: mr_node_applied_version(facts, node->node) : NULL;
-
-        return name ? kafka_version(name, false) : NULL;
+static const char *release_of(const MrFacts *facts, const MrNodeFact *node) {
+        return node ? node->version ?: mr_node_applied_version(facts, node->node) : NULL;
 }
 
 /* Spares most passes the trial. */
 static bool may_change(const KafkaCluster *given) {
-        const KafkaVersion *wanted = kafka_version_wanted(given->spec->kafka->version,
-                                                          cluster_has_zookeeper(given->resource),
-                                                          given->resource, given->facts);
+        const KafkaVersion *wanted = kafka_version_wanted(
+                mr_parts_arena(given->parts), given->spec->kafka->version,
+                cluster_has_zookeeper(given->resource), given->resource, given->facts);
         const MrNodeFact *node;
 
         for (size_t i = 0; (node = mr_facts_next_node_of(given->facts, given->resource, &i));)
-                if ((release_of(given->facts, node) ?: wanted) != wanted)
+                if (!mr_streq(release_of(given->facts, node) ?: wanted->name, wanted->name))
                         return !given->resource->is_deleted;
         return false;
 }
@@ -116,9 +113,12 @@ static const KafkaVersion *release_left(const KafkaCluster *cluster) {
         const KafkaVersion *newest = NULL;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const KafkaVersion *one = release_of(
-                        cluster->facts, mr_facts_node(cluster->facts, cluster->nodes[i].name));
-                if (one && one != cluster->version && (!newest || one > newest))
+                const KafkaVersion *one = kafka_version_named(
+                        cluster->arena,
+                        release_of(cluster->facts,
+                                   mr_facts_node(cluster->facts, cluster->nodes[i].name)));
+                if (one && !mr_streq(one->name, cluster->version->name) &&
+                    (!newest || kafka_version_compare(one->name, newest->name) > 0))
                         newest = one;
         }
         return newest;
@@ -162,7 +162,8 @@ static bool keep_image(KafkaCluster *cluster) {
 }
 
 static int stay(KafkaCluster *cluster, const KafkaVersion *present, const char *why, MrError *err) {
-        cluster->stays_on = present;
+        /* `present` may be in the arena of the trial. */
+        cluster->stays_on = kafka_version_named(mr_parts_arena(cluster->parts), present->name);
         if (kafka_cluster_make(cluster, NULL) < 0 || refusal_of(cluster, present) ||
             !keep_image(cluster))
                 return mr_fail(err, MR_INVALID, "spec.kafka.version", "%s", why);
@@ -181,7 +182,7 @@ int refusals_make_cluster(KafkaCluster *cluster, MrError *err) {
         const KafkaVersion *present = kafka_cluster_make(&trial, NULL) < 0 || trial.is_adopting
                                               ? NULL
                                               : release_left(&trial);
-        bool goes_back = present && present > trial.version,
+        bool goes_back = present && kafka_version_compare(present->name, trial.version->name) > 0,
              is_mixed = present && has_begun(&trial);
         /* A rollback is the way out of a bad upgrade, so nothing holds it. */
         const char *why = present && !(goes_back && is_mixed) ? refusal_of(&trial, present) : NULL;

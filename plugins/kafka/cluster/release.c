@@ -7,7 +7,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/common/version-choice.h"
 #include "plugins/kafka/config/entity.h"
+#include "stored.h"
 
 #define PROTOCOL "inter.broker.protocol.version"
 #define METADATA_FEATURE "metadata.version"
@@ -142,10 +144,38 @@ static int64_t level_seen(const KafkaCluster *cluster) {
         return feature_seen(cluster, METADATA_FEATURE);
 }
 
+/* The metadata version that the cluster has, as far as it is known. A new one gets `own`. */
+static const KafkaMetadata *metadata_found(const KafkaCluster *cluster, const KafkaMetadata *own) {
+        int64_t level = level_seen(cluster);
+        const KafkaMetadata *found = kafka_metadata(
+                level >= 0 ? kafka_metadata_name(cluster->arena, level)
+                           : mr_tree_get_string(mr_facts_status(cluster->facts, cluster->resource),
+                                                "kafkaMetadataVersion"));
+
+        return found && found->level < own->level ? found : own;
+}
+
+/* A release that is newer than millrace keeps its metadata version, so that it can be taken back.
+ */
+static const KafkaMetadata *metadata_wanted(KafkaCluster *cluster, const char **asked,
+                                            const KafkaMetadata *own) {
+        if (cluster->version->is_ahead && compare(*asked, own->name) > 0 &&
+            compare(*asked, cluster->version->name) <= 0) {
+                kafka_note(cluster, "MetadataVersion",
+                           "spec.kafka.metadataVersion: this millrace cannot set %s, so the "
+                           "metadata keeps its version; upgrade millrace",
+                           *asked);
+                *asked = NULL;
+        }
+        if (*asked)
+                return kafka_metadata(*asked);
+        return cluster->version->is_ahead ? metadata_found(cluster, own) : own;
+}
+
 static int check_metadata(KafkaCluster *cluster, MrError *err) {
         const char *asked = unless_awaited(cluster, cluster->spec->kafka->metadata_version);
         const KafkaMetadata *own = kafka_metadata(cluster->version->metadata_version);
-        const KafkaMetadata *wanted = asked ? kafka_metadata(asked) : own;
+        const KafkaMetadata *wanted = metadata_wanted(cluster, &asked, own);
         const KafkaMetadata *oldest =
                 kafka_metadata(cluster->version->major >= 4 ? "3.3-IV3" : "3.0-IV1");
         int64_t level = level_seen(cluster);
@@ -154,7 +184,7 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                 return mr_fail(err, MR_INVALID, "spec.kafka.metadataVersion",
                                "Kafka %s has no metadata version %s; use one up to %s",
                                cluster->version->name, asked, own->name);
-        if (level > own->level)
+        if (level > own->level && !cluster->version->is_ahead)
                 return mr_fail(err, MR_INVALID, "spec.kafka.version",
                                "the metadata of this cluster has version %s, which Kafka %s cannot "
                                "read; use a version that can",
@@ -163,14 +193,14 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                 return mr_fail(
                         err, MR_INVALID, "spec.kafka.metadataVersion",
                         "Kafka %s no longer supports metadata version %s; use %s or a newer one",
-                        cluster->version->name, asked, oldest->name);
+                        cluster->version->name, asked ?: wanted->name, oldest->name);
         cluster->metadata_version = wanted->name;
         if (asked && level > wanted->level) {
                 kafka_note(cluster, "MetadataVersion",
                            "spec.kafka.metadataVersion: the metadata stays at version %s, it "
                            "cannot go back to %s",
                            kafka_metadata_name(cluster->arena, level), asked);
-                cluster->metadata_version = kafka_metadata_name(cluster->arena, level);
+                cluster->metadata_version = metadata_found(cluster, own)->name;
         }
         return 0;
 }
@@ -347,6 +377,10 @@ int kafka_release_check(KafkaCluster *cluster, MrError *err) {
                 return 0;
         }
         int r = kafka_version_is_old(cluster->version) ? check_old(cluster, err) : 0;
+        if (r >= 0 && !cluster->stays_on)
+                r = kafka_version_check((VersionUse){cluster->version, cluster->resource,
+                                                     "spec.kafka.version", "spec.kafka.image"},
+                                        cluster->facts, cluster->parts, err);
         if (r < 0)
                 return r;
         /* Controllers accept a broker only if its protocol equals their metadata version. */

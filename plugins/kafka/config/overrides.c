@@ -48,7 +48,7 @@ static Override override_of(const KafkaCluster *cluster, const Retention *option
         /* Up to 3.8.0, Kafka may forget minutes and hours at any dynamic change of a log's option
          * (KAFKA-17584), so it keeps an override in milliseconds. */
         if (!o.asked && retention_is_in(option, config) &&
-            (kafka_version_is_old(cluster->version) || mr_streq(cluster->version->name, "3.8.0")))
+            kafka_version_compare(cluster->version->name, "3.8.1") < 0)
                 o.asked = o.goal;
         o.shared = value_of(&o, cluster->raw_view->overrides, "");
         for (size_t i = 0; i < mr_tree_size(had) && i < RECORDED_MAX; i++)

@@ -159,7 +159,7 @@ static const KafkaVersion *last_version(const KafkaCluster *cluster) {
                 if (fact && fact->version)
                         name = fact->version;
         }
-        return name ? kafka_version(name, false) : NULL;
+        return kafka_version_named(cluster->arena, name);
 }
 
 /* The default version is newer without ZooKeeper. An old file from which the user has only removed

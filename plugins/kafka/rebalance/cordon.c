@@ -23,9 +23,8 @@ static bool is_cordoned(const KafkaCluster *cluster, int64_t id) {
 }
 
 bool cordon_refuses(const KafkaCluster *cluster, int64_t id) {
-        return kafka_version_is_at_least(cluster->version, 4, 3) &&
-               !mr_streq(cluster->version->name, "4.3.0") &&
-               !mr_streq(cluster->version->name, "4.3.1") && is_cordoned(cluster, id);
+        return kafka_version_compare(cluster->version->name, "4.3.2") >= 0 &&
+               is_cordoned(cluster, id);
 }
 
 /* --- the cordons of millrace */

@@ -260,8 +260,8 @@ static void join(KafkaCluster *cluster, const char *description) {
         read_view(cluster);
         r->phase = phase_of_target(cluster);
         r->has_tenants |= r->phase > RELOCATION_JOINING;
-        const KafkaVersion *version = kafka_version(r->peer.version, false);
-        if (!r->has_nodes || !version || version == cluster->version ||
+        const KafkaVersion *version = kafka_version_named(cluster->arena, r->peer.version);
+        if (!r->has_nodes || !version || mr_streq(version->name, cluster->version->name) ||
             r->phase == RELOCATION_JOINED)
                 return;
         kafka_block(cluster, RELOCATION_REASON, "the nodes stay on Kafka %s: %s", version->name,

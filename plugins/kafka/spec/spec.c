@@ -13,7 +13,7 @@
 #include "version.h"
 
 static const MrField server_fields[] = {
-        MR_STRING("version", KafkaServer, version, .pattern = "^[0-9]+\\.[0-9]+\\.[0-9]+$",
+        MR_STRING("version", KafkaServer, version, .pattern = KAFKA_VERSION_PATTERN,
                   .form = "three numbers such as 4.3.2",
                   .doc = "Release of Kafka to run, such as 4.3.2. By default a new cluster gets "
                          "4.3.2, or 3.9.1 with ZooKeeper. Where only other releases are installed "

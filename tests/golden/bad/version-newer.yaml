@@ -1,7 +1,7 @@
 apiVersion: kafka.strimzi.io/v1
 kind: Kafka
 metadata: {name: my-cluster}
-spec: {kafka: {version: 4.5.0, listeners: [{name: plain, port: 9092, type: internal, tls: false}]}}
+spec: {kafka: {version: 5.0.0, listeners: [{name: plain, port: 9092, type: internal, tls: false}]}}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaNodePool

@@ -35,6 +35,7 @@ unit_tests += [
   'plugins/operand-state',
   'plugins/operand-storage',
   'plugins/operand-trusted',
+  'plugins/operand-unknown-release',
   'plugins/operand-versions',
   'plugins/operand-workers',
   'plugins/rebalance/balance',

@@ -223,6 +223,19 @@ static void nodes_of_another_resource_do_not_count(void **state _unused_) {
         assert_release(world, &kraft, &c);
 }
 
+static void an_unknown_release_is_kept_but_never_chosen(void **state _unused_) {
+        for (Platform platform = HOST; platform <= PODS; platform++) {
+                const Case cases[] = {
+                        {platform, "4.2.0 4.3.99 4.99.0", "", "4.2.0"},
+                        {platform, "4.3.2 4.3.99", "4.3.2 4.3.2", "4.3.2"},
+                        {platform, "4.3.2 4.99.0", "4.99.0 (4.99.0)", "4.99.0"},
+                        {platform, "4.3.99 4.3.100", "4.3.100 4.3.99", "4.3.99"},
+                };
+                check_all_kinds(cases, MR_ELEMENTS(cases));
+                check(&zookeeper, &(Case){platform, "3.9.1 3.9.99", "3.9.99", "3.9.99"});
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_new_resource_gets_the_default_or_the_newest_release_on_offer),
@@ -233,6 +246,7 @@ int main(void) {
                 cmocka_unit_test(without_nodes_the_status_tells_the_release_that_has_run),
                 cmocka_unit_test(retained_data_is_not_upgraded_to_the_newest_release),
                 cmocka_unit_test(nodes_of_another_resource_do_not_count),
+                cmocka_unit_test(an_unknown_release_is_kept_but_never_chosen),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

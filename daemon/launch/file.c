@@ -37,6 +37,7 @@ static const Key keys[] = {
         {"archive", KEY_PATH, offsetof(Launch, archive)},
         {"directory", KEY_PATHS, offsetof(Launch, directories)},
         {"content", KEY_CONTENT, offsetof(Launch, contents)},
+        {"link", KEY_CONTENT, offsetof(Launch, links)},
         {"prepared", KEY_PATH, offsetof(Launch, prepared)},
         {"prepared-too", KEY_PATHS, offsetof(Launch, prepared_too)},
         {"expect-prepared", KEY_YES, offsetof(Launch, expect_prepared)},
@@ -281,6 +282,7 @@ void launch_done(Launch *launch) {
         words_done(&launch->known);
         free(launch->known_text);
         words_done(&launch->contents);
+        words_done(&launch->links);
         words_done(&launch->prepare_arguments);
         words_done(&launch->fills);
         words_done(&launch->variables);

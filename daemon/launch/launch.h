@@ -78,6 +78,7 @@ typedef struct Launch {
         Words known;                 /* markers that must exist, from NODEDIR/.known */
         char *known_text;            /* owned */
         Words directories;
+        Words links;    /* pairs of path and a file of the node */
         Words contents; /* pairs of path and text */
         Words prepare_arguments;
         Words fills;      /* names of files of the node directory, copied with variables replaced */

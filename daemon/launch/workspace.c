@@ -143,6 +143,12 @@ int workspace_enter(const char *node_directory, const char *run_directory, Launc
         _cleanup_(workspace_done) Workspace workspace = {};
         size_t size;
 
+        for (size_t i = 0; i < launch->links.n; i += 2) {
+                _cleanup_(text_free) char *file =
+                        text_format("%s/%s", node_directory, launch->links.items[i + 1]);
+                if (add_link(file, launch->links.items[i], failure) < 0)
+                        return -1;
+        }
         if (!file_read(path, &text, &size))
                 return errno == ENOENT ? 0
                                        : failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s",

@@ -10,6 +10,7 @@
 #include "facts-unready.h"
 #include "lost-log.h"
 #include "node-fact.h"
+#include "node-notes.h"
 #include "node-version.h"
 #include "owner.h"
 #include "str.h"
@@ -233,6 +234,13 @@ const MrNodeFact *mr_facts_next_node_of(const MrFacts *facts, const MrResource *
                 if (mr_streq(node->owner, key))
                         return node;
         return NULL;
+}
+
+const char *mr_mount_directory(MrArena *arena, const char *path) {
+        if (!mr_matches(path, "/mnt(/\\.?[A-Za-z0-9_+=,~-][A-Za-z0-9._+=,~-]*)+"))
+                return NULL;
+        const char *end = strchr(path + strlen("/mnt/"), '/');
+        return end ? mr_arena_strndup(arena, path, (size_t) (end - path)) : "/mnt";
 }
 
 const MrTree *mr_node_told(const MrNodeFact *fact) {

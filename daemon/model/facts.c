@@ -341,9 +341,27 @@ static const char *converted(const MrFacts *facts, const char *name, const char 
         return !pem || strstr(pem, MR_SECRET_MASK) ? pem : mr_pkcs8(facts->arena, pem);
 }
 
+static const char *encoded(const MrFacts *facts, const char *name, const char *key) {
+        _cleanup_free_ char *plain = mr_strndup(key, strcspn(key, "#"));
+        const MrResource *secret = mr_facts_resource(facts, "Secret", name);
+        const char *value = mr_facts_secret(facts, name, plain);
+        _cleanup_(mr_buf_wipe) MrBuf bytes = {}, text = {};
+
+        if (mr_ends_with(plain, ".p12"))
+                return value;
+        if (value)
+                mr_buf_puts(&bytes, value);
+        else if (!secret || document_secret_value(secret, plain, &bytes) <= 0)
+                return NULL;
+        mr_base64(mr_buf_text(&bytes), bytes.size, &text);
+        return mr_arena_strdup(facts->arena, mr_buf_text(&text));
+}
+
 const char *mr_facts_secret(const MrFacts *facts, const char *name, const char *key) {
         if (mr_streq(key, WITHHELD_KEY))
                 return "";
+        if (mr_ends_with(key, MR_AS_BASE64))
+                return encoded(facts, name, key);
         if (mr_ends_with(key, MR_AS_PKCS8) || mr_ends_with(key, MR_WITHOUT_ISSUERS))
                 return converted(facts, name, key);
         const char *declared = declared_secret(facts, name, key);

@@ -129,6 +129,19 @@ static bool may_go(const PlanInput *input, const MrManifest *found) {
                (!found->keep && found->owner && mr_streq(found->owner, input->owner));
 }
 
+static bool is_mounted(const PlanInput *input, const MrManifest *found) {
+        const MrNodeWanted *node = found->is_file && found->node
+                                           ? mr_manifests_find_node(input->wanted, found->node)
+                                           : NULL;
+
+        for (size_t i = 0; node && i < mr_tree_size(node->settings); i++)
+                if (mr_starts_with(mr_tree_key(node->settings, i), MR_NODE_MOUNT) &&
+                    mr_streq(mr_tree_string(mr_tree_at(node->settings, i)),
+                             mr_below(found->name, found->node)))
+                        return true;
+        return false;
+}
+
 static int by_rank(const void *a, const void *b) {
         const Change *x = a, *y = b;
         const MrManifest *p = x->wanted ? x->wanted : x->found,
@@ -153,7 +166,7 @@ static void add_one(Diff *diff, MrArena *arena, const PlanInput *input, const Mr
                 if (may_be_hidden(input, wanted))
                         diff->changes[diff->n - 1].reason = "it may not exist";
         } else if (!wanted) {
-                if (may_go(input, found))
+                if (may_go(input, found) && !is_mounted(input, found))
                         add_change(diff, arena, MR_VERB_REMOVE, NULL, found);
         } else if (!mr_tree_equal(wanted->body, found->body))
                 add_change(diff, arena, MR_VERB_UPDATE, wanted, found);

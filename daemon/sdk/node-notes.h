@@ -1,5 +1,15 @@
 #pragma once
 
+#include "alloc.h"
+
 /* Every platform keeps an entry of MrWorkload.notes whose key begins with this. It is never named
  * as the reason for a restart. */
 #define MR_NODE_NOTE "millrace.note."
+
+/* Without containers, the setting "millrace.mount:/mnt/PATH" names the node's file that appears at
+ * that path. The file stays as long as a setting names it, even without a part. */
+#define MR_NODE_MOUNT "millrace.mount:"
+
+/* The directory that the node gets for itself, in place of the machine's: "/mnt/a" for
+ * "/mnt/a/b/file", and "/mnt" for "/mnt/file". NULL for a path that cannot be mounted. */
+const char *mr_mount_directory(MrArena *arena, const char *path);

@@ -6,6 +6,8 @@
 
 /* After the key of a secret, in mr_facts_secret() or a reference: its value as PKCS#8. */
 #define MR_AS_PKCS8 "#pkcs8"
+/* The same for its bytes as base64, also if they are not text. */
+#define MR_AS_BASE64 "#base64"
 
 /* The first private key of a PEM text, as PKCS#8. NULL if there is none, or it is encrypted. */
 const char *mr_pkcs8(MrArena *arena, const char *pem);

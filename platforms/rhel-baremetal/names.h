@@ -7,6 +7,8 @@
 #define NODE_BASE "/etc/millrace/nodes"
 #define DATA_BASE "/var/lib/millrace-data"
 #define DISTRIBUTION_BASE "/var/lib/millrace-dist"
+/* Begins the payload of a binary file; base64 follows. No UTF-8 text has this byte. */
+#define BINARY_PAYLOAD "\xff"
 /* The path has no version, so that a newer agent changes no unit. */
 #define SUPPLIED_AGENT "jmx_prometheus_javaagent"
 #define SUPPLIED_AGENT_PATH "/usr/share/millrace/" SUPPLIED_AGENT ".jar"

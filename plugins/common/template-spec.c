@@ -123,13 +123,12 @@ static const MrField projected_volume_fields[] = {
         TEXT("name", "Name of the volume, to which mounts refer."),                                \
                 OBJECT("secret", secret_volume_fields, "Keys of a Secret as files."),              \
                 OBJECT("configMap", config_volume_fields, "Keys of a ConfigMap as files.")
-#define VOLUME_SOURCES                                                                             \
-        FILE_SOURCES, OBJECT("persistentVolumeClaim", claim_volume_fields, "A claim that exists.")
 
 const MrField file_volume_fields[] = {FILE_SOURCES, {}};
 
 static const MrField volume_fields[] = {
-        VOLUME_SOURCES,
+        FILE_SOURCES,
+        OBJECT("persistentVolumeClaim", claim_volume_fields, "A claim that exists."),
         OBJECT("emptyDir", empty_volume_fields,
                "A temporary directory that is deleted with the pod."),
         OBJECT("csi", driver_volume_fields, "An ephemeral volume from a CSI driver."),
@@ -150,7 +149,8 @@ static const MrField worker_volume_fields[] = {
 };
 
 static const MrField templated_volume_fields[] = {
-        VOLUME_SOURCES,
+        FILE_SOURCES,
+        DETAIL("persistentVolumeClaim", claim_volume_fields, MR_POD, "A claim that exists."),
         {},
 };
 
@@ -192,22 +192,18 @@ static const MrEnum dns_policies[] = {
                 MR_BYTES("tmpDirSizeLimit", MrUnread, quantity, .flags = CONCERN, .unit = "bytes", \
                          .doc = "Size limit of the directory for temporary files.")
 #define VOLUMES PASSED("volumes", volume_fields, "Further volumes, for mounting in containers.")
-#define TEMPLATED_VOLUMES                                                                          \
-        PASSED("templatedVolumes", templated_volume_fields,                                        \
-               "Further volumes whose names differ from node to node: {nodeId} and {nodePodName} " \
-               "are "                                                                              \
-               "replaced.")
+#define FILE_VOLUMES                                                                               \
+        MR_LIST("volumes", MrUnread, list, MrUnread, worker_volume_fields, .flags = MR_PASSED,     \
+                .doc = "Further volumes. Those of Secrets and ConfigMaps work on hosts, too.")
+#define TEMPLATED_VOLUMES(concern)                                                                 \
+        MR_LIST("templatedVolumes", MrUnread, list, MrUnread, templated_volume_fields,             \
+                .flags = MR_PASSED | (concern),                                                    \
+                .doc = "Further volumes whose names differ from node to node: {nodeId} and "       \
+                       "{nodePodName} are replaced.")
 
 const MrField pod_template[] = {POD_ROWS, VOLUMES, {}};
-const MrField node_pod_template[] = {POD_ROWS, VOLUMES, TEMPLATED_VOLUMES, {}};
-
-const MrField worker_pod_template[] = {
-        POD_ROWS,
-        MR_LIST("volumes", MrUnread, list, MrUnread, worker_volume_fields, .flags = MR_PASSED,
-                .doc = "Further volumes. Those of Secrets and ConfigMaps work on hosts, too."),
-        TEMPLATED_VOLUMES,
-        {},
-};
+const MrField worker_pod_template[] = {POD_ROWS, FILE_VOLUMES, TEMPLATED_VOLUMES(MR_POD), {}};
+const MrField node_pod_template[] = {POD_ROWS, FILE_VOLUMES, TEMPLATED_VOLUMES(0), {}};
 
 #undef CONCERN
 #define CONCERN 0
@@ -249,8 +245,7 @@ const MrField node_container_template[] = {
                "Environment variables; on hosts only for ${strimzienv:NAME}."),
         MR_TREE("securityContext", MrUnread, tree, .flags = MR_ONLY_MAP | MR_POD,
                 .doc = "User and privileges of the container."),
-        MR_LIST("volumeMounts", MrUnread, list, MrUnread, mount_fields, .flags = MR_PASSED | MR_POD,
-                .doc = "Where further volumes appear."),
+        PASSED("volumeMounts", mount_fields, "Where further volumes appear; on hosts below /mnt."),
         {},
 };
 

@@ -21,7 +21,7 @@ extern const MrField deployment_template[]; /* how it is rolled out */
 
 /* For nodes whose variables and file volumes work on every platform. */
 extern const MrField worker_pod_template[], worker_container_template[];
-/* For nodes that have variables on every platform, and mounts only in a container. */
+/* For nodes that have mounts on every platform, and variables for placeholders. */
 extern const MrField node_container_template[];
 extern const MrField variable_fields[];    /* one environment variable */
 extern const MrField file_volume_fields[]; /* a volume of a Secret or a ConfigMap */

@@ -113,11 +113,49 @@ static void a_static_and_a_dynamic_option_together_do_not_fail(void **state _unu
         assert_well(sim);
 }
 
+#define MOUNT                                                                                      \
+        "template: {pod: {volumes: [{name: v, secret: {secretName: s}}]}, kafkaContainer: "        \
+        "{volumeMounts: [{name: v, mountPath: /mnt/k}]}}"
+#define KEYTAB(base64) "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {k: " base64 "}\n"
+
+static void assert_mounted(Sim *sim, const char *content, bool restarts) {
+        int pid = sim_node(sim, "c-a-0")->pid;
+
+        assert_true(sim_settle(sim, 600));
+        bool is_there =
+                mr_tree_find(mr_tree_get(sim->instances, "c-a-0"), "files.secret_s_k", false);
+        assert_string_equal(is_there ? mr_tree_get_string(sim->contents, "c-a-0/secret_s_k") : "",
+                            content);
+        assert_int_equal(sim_node(sim, "c-a-0")->pid != pid, restarts);
+        assert_well(sim);
+}
+
+static void a_missing_secret_of_a_mount_neither_blocks_nor_restarts(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(7);
+
+        sim_start(sim);
+        sim_apply(sim, SPEC("1", ""));
+        assert_true(sim_settle(sim, 600));
+        sim_apply(sim, SPEC("1", MOUNT));
+        assert_mounted(sim, "", false);
+        sim_apply(sim, KEYTAB("BQIA"));
+        assert_mounted(sim, "BQIA", true);
+        sim_apply(sim, KEYTAB("BQIAAP8="));
+        assert_mounted(sim, "BQIAAP8=", false);
+        sim_delete(sim, "Secret", "s");
+        assert_mounted(sim, "BQIAAP8=", false);
+        sim_apply(sim, SPEC("1", MOUNT "\n    config: {queued.max.requests: 400}"));
+        assert_mounted(sim, "BQIAAP8=", true);
+        sim_apply(sim, SPEC("1", "config: {queued.max.requests: 400}"));
+        assert_mounted(sim, "", true);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_refused_setting_holds_back_nothing_else),
                 cmocka_unit_test(what_passes_by_itself_is_no_failure),
                 cmocka_unit_test(a_static_and_a_dynamic_option_together_do_not_fail),
+                cmocka_unit_test(a_missing_secret_of_a_mount_neither_blocks_nor_restarts),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

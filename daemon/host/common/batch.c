@@ -91,6 +91,8 @@ static const MrField file_write_fields[] = {
         FILE_FIELD,
         MR_STRING("content", HostStep, content, .flags = MR_REQUIRED | MR_SECRET,
                   .doc = "Text of the file."),
+        MR_BOOL("base64", HostStep, is_base64, .fallback = "false",
+                .doc = "The content is the base64 of a binary file."),
         MR_BOOL("private", HostStep, is_private, .fallback = "false",
                 .doc = "Only the user of the class may read it; some programs insist on that."),
         {},
@@ -264,7 +266,8 @@ static int names_check(const HostStep *step, MrError *err) {
                 return mr_fail(err, MR_INVALID, "name",
                                "this is not a name of a file of a node; use letters, digits, '.', "
                                "'_' and '-'");
-        if (step->content && strlen(step->content) > HOST_FILE_MAX)
+        if (step->content &&
+            strlen(step->content) * (step->is_base64 > 0 ? 3 : 4) / 4 > HOST_FILE_MAX)
                 return mr_fail(err, MR_INVALID, "content",
                                "the file is larger than 1 MiB; shorten it");
         return 0;

@@ -115,6 +115,7 @@ typedef struct HostStep {
         const char *claim;
         const char *name; /* of a file */
         const char *content;
+        int is_base64;
         int is_private; /* only the user of the class may read it */
         const char *cluster_id;
         const char *class_name;

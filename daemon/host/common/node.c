@@ -44,14 +44,19 @@ static int node_make(const char *root, const HostStep *step, gid_t *ret_gid, Hos
 int host_node_file_write(const char *root, const HostStep *step, MrError *err) {
         _cleanup_dir_ HostDir node = HOST_DIR_INIT;
         HostAccess access = {.uid = geteuid(), .mode = FILE_MODE};
+        _cleanup_(mr_buf_wipe) MrBuf bytes = {};
 
+        if (step->is_base64 <= 0)
+                mr_buf_puts(&bytes, step->content);
+        else if (mr_unbase64(step->content, strlen(step->content), &bytes) < 0)
+                return mr_fail(err, MR_INVALID, "content", "this is not base64; encode the file");
         int r = node_make(root, step, &access.gid, &node, err);
         if (r >= 0 && step->is_private > 0) {
                 access.mode = PRIVATE_MODE;
                 r = host_class_ids(step->class, &access.uid, &access.gid, err);
         }
         return r < 0 ? r
-                     : host_file_write_for(&node, step->name, step->content, strlen(step->content),
+                     : host_file_write_for(&node, step->name, mr_buf_text(&bytes), bytes.size,
                                            access, err);
 }
 

@@ -1,9 +1,12 @@
 #include "render.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "groups.h"
 #include "origin.h"
+#include "sdk/node-notes.h"
+#include "sdk/part.h"
 #include "sdk/str.h"
 
 #define FIRST "millrace-first.target"
@@ -52,6 +55,33 @@ static void render_paths(const HostProperties *p, const HostConfig *config, MrBu
         for (size_t i = 0; i < p->volumes.n; i++)
                 line_with_path(out, volumes[i].directory ? "ReadWritePaths" : "BindPaths",
                                volumes[i].data, "");
+}
+
+/* Path → file of the node. Settings may hold any text, so only valid mounts count. */
+static MrPairs mounts_of(const HostProperties *p, MrArena *arena) {
+        MrPairs mounts = {};
+
+        for (size_t i = 0;
+             mr_tree_type(p->settings) == MR_TREE_MAP && i < mr_tree_size(p->settings); i++) {
+                const char *key = mr_tree_key(p->settings, i),
+                           *file = mr_tree_string(mr_tree_at(p->settings, i));
+                if (mr_starts_with(key, MR_NODE_MOUNT) && host_file_name_is_valid(file) &&
+                    mr_mount_directory(arena, key + strlen(MR_NODE_MOUNT)))
+                        mr_pairs_set(arena, &mounts, key + strlen(MR_NODE_MOUNT), file);
+        }
+        return mounts;
+}
+
+/* The launcher makes the links in these, so root follows no path below a directory of /mnt. */
+static void render_mounts(const HostProperties *p, MrBuf *out) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MrPairs mounts = mounts_of(p, arena), directories = {};
+
+        for (size_t i = 0; i < mounts.n; i++)
+                mr_pairs_set(arena, &directories, mr_mount_directory(arena, mounts.items[i].key),
+                             "");
+        for (size_t i = 0; i < directories.n; i++)
+                line_with_path(out, "TemporaryFileSystem", directories.items[i].key, ":mode=1777");
 }
 
 static bool has_volume_in(const HostProperties *p, const char *data) {
@@ -189,6 +219,7 @@ void host_render_dropin(const char *class_name, const char *instance, const Host
         if (p->origin)
                 render_origin(p, out);
         render_paths(p, config, out);
+        render_mounts(p, out);
         render_limits(p, out);
         render_networks(p, out);
 }
@@ -214,6 +245,14 @@ static void render_distribution(const HostProperties *p, const HostConfig *confi
         launch_line(out, "archive", classes);
 }
 
+static void render_links(const HostProperties *p, MrBuf *out) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MrPairs mounts = mounts_of(p, arena);
+
+        for (size_t i = 0; i < mounts.n; i++)
+                mr_buf_printf(out, "link %s %s\n", mounts.items[i].key, mounts.items[i].value);
+}
+
 void host_render_launch(const HostProperties *p, const HostConfig *config, MrBuf *out) {
         launch_line(out, "fingerprint", p->fingerprint);
         if (p->keeps_jars == 1 && p->origin) {
@@ -221,6 +260,7 @@ void host_render_launch(const HostProperties *p, const HostConfig *config, MrBuf
                 launch_line(out, "class-path", p->origin->class_path);
         } else if (p->distribution)
                 render_distribution(p, config, out);
+        render_links(p, out);
         launch_lines(out, "directory", &p->directories);
         for (size_t i = 0; i < p->contents.n; i++)
                 mr_buf_printf(out, "content %s %s\n", p->contents.items[i].key,

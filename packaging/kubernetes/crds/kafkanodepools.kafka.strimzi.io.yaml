@@ -380,7 +380,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       volumeMounts:
-                        description: Where further volumes appear.
+                        description: Where further volumes appear; on hosts below /mnt.
                         items:
                           properties:
                             mountPath:
@@ -665,7 +665,7 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       volumes:
-                        description: Further volumes, for mounting in containers.
+                        description: Further volumes. Those of Secrets and ConfigMaps work on hosts, too.
                         items:
                           properties:
                             configMap:
@@ -1302,7 +1302,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       volumeMounts:
-                        description: Where further volumes appear.
+                        description: Where further volumes appear; on hosts below /mnt.
                         items:
                           properties:
                             mountPath:
@@ -1587,7 +1587,7 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       volumes:
-                        description: Further volumes, for mounting in containers.
+                        description: Further volumes. Those of Secrets and ConfigMaps work on hosts, too.
                         items:
                           properties:
                             configMap:

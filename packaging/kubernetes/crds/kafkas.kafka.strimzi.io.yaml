@@ -4442,7 +4442,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           volumeMounts:
-                            description: Where further volumes appear.
+                            description: Where further volumes appear; on hosts below /mnt.
                             items:
                               properties:
                                 mountPath:
@@ -4727,7 +4727,7 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           volumes:
-                            description: Further volumes, for mounting in containers.
+                            description: Further volumes. Those of Secrets and ConfigMaps work on hosts, too.
                             items:
                               properties:
                                 configMap:
@@ -4994,7 +4994,7 @@ spec:
                     type: object
                   version:
                     description: Release of Kafka to run, such as 4.3.2. By default a new cluster gets 4.3.2, or 3.9.1 with ZooKeeper. Where only other releases are installed or have images, it gets the newest of these. An upgrade of millrace changes no cluster's release.
-                    pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
+                    pattern: ^[0-9]+\.[0-9]+\.[0-9]+([.-][A-Za-z0-9._-]{1,40})?$
                     type: string
                 required:
                 - listeners
@@ -11069,7 +11069,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           volumeMounts:
-                            description: Where further volumes appear.
+                            description: Where further volumes appear; on hosts below /mnt.
                             items:
                               properties:
                                 mountPath:
@@ -11354,7 +11354,7 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           volumes:
-                            description: Further volumes, for mounting in containers.
+                            description: Further volumes. Those of Secrets and ConfigMaps work on hosts, too.
                             items:
                               properties:
                                 configMap:
@@ -11621,7 +11621,7 @@ spec:
                     type: object
                   version:
                     description: Release of Kafka to run, such as 4.3.2. By default a new cluster gets 4.3.2, or 3.9.1 with ZooKeeper. Where only other releases are installed or have images, it gets the newest of these. An upgrade of millrace changes no cluster's release.
-                    pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
+                    pattern: ^[0-9]+\.[0-9]+\.[0-9]+([.-][A-Za-z0-9._-]{1,40})?$
                     type: string
                 required:
                 - listeners

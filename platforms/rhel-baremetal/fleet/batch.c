@@ -88,7 +88,10 @@ static void add_file(Batch *batch, MrVerb verb, const MrManifest *manifest) {
         if (verb == MR_VERB_REMOVE)
                 return;
         mr_tree_set_string(step, "class", mr_tree_get_string(manifest->body, "class"));
-        mr_tree_set_string(step, "content", manifest->payload);
+        bool is_binary = manifest->payload && mr_starts_with(manifest->payload, BINARY_PAYLOAD);
+        mr_tree_set_string(step, "content", is_binary ? manifest->payload + 1 : manifest->payload);
+        if (is_binary)
+                mr_tree_set_bool(step, "base64", true);
         if (manifest->is_private)
                 mr_tree_set_bool(step, "private", true);
 }

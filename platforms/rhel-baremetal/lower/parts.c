@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lower.h"
+#include "pkcs8.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -33,6 +34,32 @@ static const char *class_of(const Lowering *lowering, const char *node, const ch
         return owner ? owner->workload.role : otherwise;
 }
 
+/* If the file is one binary value of a Secret, returns its payload and sets the digest. */
+static const char *binary_payload(Lowering *lowering, const MrFile *file,
+                                  char digest[MR_DIGEST_MAX]) {
+        if (!mr_starts_with(file->content, "@{secret:") ||
+            !mr_matches(file->content, "[^/}]+/[^#}]+[}]"))
+                return NULL;
+        char *rest = mr_arena_strdup(lowering->arena, strchr(file->content, ':') + 1);
+        const char *name = strsep(&rest, "/"), *key = strsep(&rest, "}");
+        if (mr_facts_secret(lowering->facts, name, key) && !mr_ends_with(key, ".p12"))
+                return NULL;
+        const char *text = mr_facts_secret(lowering->facts, name,
+                                           mr_arena_strf(lowering->arena, "%s" MR_AS_BASE64, key));
+        _cleanup_(mr_buf_wipe) MrBuf bytes = {};
+        if (!text || mr_unbase64(text, strlen(text), &bytes) < 0)
+                return NULL;
+        mr_digest(mr_buf_text(&bytes), bytes.size, digest);
+        return mr_arena_strf(lowering->arena, BINARY_PAYLOAD "%s", text);
+}
+
+/* An older hostd would refuse the whole batch. */
+static bool takes_binary(const Lowering *lowering, const char *node) {
+        const char *package = lower_host(lowering, node)->package;
+
+        return !package || strverscmp(package, "0.5") >= 0;
+}
+
 int lower_file(Lowering *lowering, const MrFile *file, MrError *err) {
         /* A certificate expires on a masked node too, so it is renewed as on any held one. */
         bool expires = file->shows != MR_SHOWS_NOTHING;
@@ -45,7 +72,13 @@ int lower_file(Lowering *lowering, const MrFile *file, MrError *err) {
                            err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", file->name);
-        if (!pending)
+        const char *binary = binary_payload(lowering, file, digest);
+        if (binary && takes_binary(lowering, file->node)) {
+                content = binary;
+                pending = NULL;
+        } else if (binary && file->effect == MR_EFFECT_RELOAD)
+                return 0; /* A mounted file holds no node. It follows the upgrade of its host. */
+        else if (!pending)
                 mr_digest(content, strlen(content), digest);
         MrTree *body = mr_tree_new_map();
         mr_tree_set_string(body, "class", class_of(lowering, file->node, NULL));

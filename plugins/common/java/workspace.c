@@ -4,6 +4,7 @@
 
 #include "environment.h"
 #include "expand.h"
+#include "pkcs8.h"
 #include "str.h"
 #include "variables.h"
 
@@ -35,10 +36,14 @@ const char *workspace_file_name(MrArena *arena, const char *kind, const char *na
         return mr_arena_strf(arena, "%s_%s", kind, digest);
 }
 
+static bool is_key(const char *name, const char *key) {
+        return name && key && mr_is_object_name(name) && mr_matches(key, "[A-Za-z0-9._-]+");
+}
+
 /* NULL if there is no such text. Facts give a PKCS#12 file as base64, which no reader expects. */
 static const char *content_of(const Workspace *space, bool is_secret, const char *name,
                               const char *key) {
-        if (!name || !key || !mr_is_object_name(name) || !mr_matches(key, "[A-Za-z0-9._-]+"))
+        if (!is_key(name, key))
                 return NULL;
         if (is_secret)
                 return mr_facts_secret(space->facts, name, key) && !mr_ends_with(key, ".p12")
@@ -56,6 +61,11 @@ bool workspace_link(Workspace *space, const char *path, bool is_secret, const ch
                     const char *key) {
         const char *content = content_of(space, is_secret, name, key);
 
+        /* A file may be binary, unlike a variable. */
+        if (!content && is_secret && is_key(name, key) &&
+            mr_facts_secret(space->facts, name,
+                            mr_arena_strf(space->arena, "%s" MR_AS_BASE64, key)))
+                content = mr_arena_strf(space->arena, "@{secret:%s/%s}", name, key);
         if (!content)
                 return false;
         const char *file =
@@ -198,14 +208,16 @@ static void add_item(Workspace *space, const Mount *mount, const MrPair *item) {
                           kind_of(mount->is_secret), mount->object);
         else if (!workspace_link(space, path, mount->is_secret, mount->object, item->key) &&
                  (workspace_is_observed(space) ||
-                  mr_facts_resource(space->facts, kind_of(mount->is_secret), mount->object)))
+                  mr_facts_resource(space->facts, kind_of(mount->is_secret), mount->object))) {
+                space->lacks_files = true;
                 java_warn(space->parts, "MountUnavailable",
-                          "%s is missing: on a host the %s %s must have it as text; use PEM "
-                          "for certificates",
-                          path, kind_of(mount->is_secret), mount->object);
+                          "%s is missing: the %s %s has no key %s%s; add it", path,
+                          kind_of(mount->is_secret), mount->object, item->key,
+                          mount->is_secret ? "" : " with text");
+        }
 }
 
-static int add_mount(Workspace *space, const MrTree *pod, const MrTree *asked, MrError *err) {
+int workspace_add_mount(Workspace *space, const MrTree *pod, const MrTree *asked, MrError *err) {
         const MrTree *volume = mr_tree_element(mr_tree_get(pod, "volumes"), "name",
                                                mr_tree_get_string(asked, "name")),
                      *secret = mr_tree_get(volume, "secret");
@@ -234,7 +246,7 @@ int workspace_add_mounts(Workspace *space, const MrTree *pod, const MrTree *cont
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < mr_tree_size(mounts); i++)
-                r = add_mount(space, pod, mr_tree_at(mounts, i), err);
+                r = workspace_add_mount(space, pod, mr_tree_at(mounts, i), err);
         return r;
 }
 
@@ -261,11 +273,15 @@ static const char *workspace_text(const Workspace *space) {
         return mr_arena_strdup(space->arena, mr_buf_text(&text));
 }
 
-void workspace_add_parts(const Workspace *space, const char *node) {
+void workspace_add_files(const Workspace *space, const char *node) {
         for (size_t i = 0; i < space->files.n; i++)
                 add_file(space, node, space->files.items[i], MR_EFFECT_RESTART);
         for (size_t i = 0; i < space->loose_files.n; i++)
                 if (!mr_pairs_get(&space->files, space->loose_files.items[i].key))
                         add_file(space, node, space->loose_files.items[i], MR_EFFECT_RELOAD);
+}
+
+void workspace_add_parts(const Workspace *space, const char *node) {
+        workspace_add_files(space, node);
         add_file(space, node, (MrPair){"workspace", workspace_text(space)}, MR_EFFECT_RESTART);
 }

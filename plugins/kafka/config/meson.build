@@ -5,6 +5,7 @@ kafka_sources += files(
   'logging.c',
   'metrics.c',
   'minimum.c',
+  'mounts.c',
   'option-check.c',
   'option-pairs.c',
   'option-table.c',

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "mounts.h"
 #include "plugins/common/java/providers.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/kafka/cluster/objects.h"
@@ -47,8 +48,11 @@ int providers_add(const KafkaCluster *cluster, const KafkaNode *node, ServerProp
                         cluster->parts, "IgnoredOption",
                         "template.kafkaContainer.env has no effect on a host unless an option has "
                         "${" ENV_ALIAS ":NAME}; use jvmOptions for options of Java");
+        mounts_add(cluster, node, &space, &properties->restart);
         int r = reads_variables ? workspace_add_variables(&space, container, err) : 0;
         if (r >= 0 && space.links.n + space.variables.n > 0)
                 workspace_add_parts(&space, node->name);
+        else if (r >= 0)
+                workspace_add_files(&space, node->name);
         return r;
 }

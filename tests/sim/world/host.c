@@ -229,7 +229,12 @@ static void write_file(Sim *sim, const MrTree *step) {
 
         if (strstr(content, "<") && strstr(content, "of secret"))
                 sim_violated(sim, "file %s was written without its secret", path);
-        mr_digest(content, strlen(content), digest);
+        _cleanup_buf_ MrBuf bytes = {};
+        if (!mr_tree_get(step, "base64"))
+                mr_buf_puts(&bytes, content);
+        else if (mr_unbase64(content, strlen(content), &bytes) < 0)
+                sim_violated(sim, "file %s is not base64", path);
+        mr_digest(mr_buf_text(&bytes), bytes.size, digest);
         sim_happened(sim, mr_tree_get(files, name) ? "update" : "create", "File");
         mr_tree_set_string(files, name, digest);
         mr_tree_set_string(sim->contents, path, content);

@@ -1,4 +1,5 @@
-/* Placeholders for Strimzi's configuration providers in the options of brokers. */
+/* Placeholders for Strimzi's configuration providers in the options of brokers, and their mounts.
+ */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -53,11 +54,64 @@ static void a_provider_that_the_spec_declares_gets_its_variables(void **state _u
         assert_int_equal(n, 1);
 }
 
+#define MOUNTED(source)                                                                            \
+        KRAFT_CLUSTER("version: 4.3.1, template: {pod: {templatedVolumes: [{name: v, " source      \
+                      "}]}, kafkaContainer: {volumeMounts: [{name: v, mountPath: /mnt/k/}]}}, ")   \
+        POOL("a", "1", "broker, controller", "")
+#define OWN_SECRET "secret: {secretName: 's-{nodeId}'}"
+#define KEYTAB                                                                                     \
+        "---\napiVersion: v1\nkind: Secret\nmetadata: {name: s-0}\ndata: {keytab: BQIAAP8=}\n"
+#define MOUNT "millrace.mount:/mnt/k/keytab"
+
+static void a_node_mounts_its_own_binary_secret(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(MOUNTED(OWN_SECRET) KEYTAB);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_string_equal(setting_of(parts, "c-a-0", MOUNT), "secret_s-0_keytab");
+        assert_string_equal(
+                parts_find(parts, MR_PART_FILE, "c-a-0", "secret_s-0_keytab")->file.content,
+                "@{secret:s-0/keytab}");
+}
+
+static void a_mount_that_cannot_be_made_changes_no_setting(void **state _unused_) {
+        static const MrPair cases[] = {
+                {MOUNTED(OWN_SECRET), "needs the Secret s-0"},
+                {MOUNTED("secret: {secretName: s-0, items: [{key: x, path: keytab}, {key: keytab, "
+                         "path: z}]}") KEYTAB,
+                 "has no key x"},
+                {MOUNTED("persistentVolumeClaim: {claimName: x}"), NULL},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(world_freep) World *world = world_of(cases[i].key);
+                world_see_host(world, "{\"distributions\": []}");
+                world_see_nodes(world,
+                                "{\"c-a-0\": " TOLD("4.3.1", BOTH ", \"" MOUNT "\": \"old\"") "}");
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                assert_string_equal(setting_of(parts, "c-a-0", MOUNT), "old");
+                assert_null(setting_of(parts, "c-a-0", "millrace.mount:/mnt/k/z"));
+                assert_true(!cases[i].value ||
+                            is_warned(parts, "MountUnavailable", cases[i].value));
+        }
+}
+
+static void a_mount_hides_no_data(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(MOUNTED(OWN_SECRET) KEYTAB);
+
+        world_see_host(world, "{\"storage_classes\": {\"directory\": \"/mnt/k/data\"}}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_null(setting_of(parts, "c-a-0", MOUNT));
+        assert_true(is_warned(parts, "MountUnavailable", "change mountPath"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_node_gets_only_the_providers_that_its_options_use),
                 cmocka_unit_test(a_dynamic_option_with_a_placeholder_is_set_by_a_restart),
                 cmocka_unit_test(a_provider_that_the_spec_declares_gets_its_variables),
+                cmocka_unit_test(a_node_mounts_its_own_binary_secret),
+                cmocka_unit_test(a_mount_that_cannot_be_made_changes_no_setting),
+                cmocka_unit_test(a_mount_hides_no_data),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

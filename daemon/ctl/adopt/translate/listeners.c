@@ -89,11 +89,7 @@ static void add_authentication(Survey *survey, const char *name, const char *pro
         if (!is_scram)
                 mr_tree_set_bool(authentication, "sasl", true);
         if (mr_tree_has_string(mechanisms, "GSSAPI"))
-                survey_block(survey, NULL,
-                             "the listener %s offers Kerberos, which millrace does not support; "
-                             "move its clients to SCRAM or mTLS, and leave GSSAPI out of "
-                             "sasl.enabled.mechanisms",
-                             name);
+                survey_find_keytabs(survey, name);
 }
 
 void survey_add_listeners(Survey *survey) {

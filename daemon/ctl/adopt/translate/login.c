@@ -75,12 +75,13 @@ static void add_store(Survey *survey, const char *listener, const char *key, con
         mr_tree_set_string(store, "key_password", resolved(survey, listener, "ssl.key.password"));
 }
 
-static MrTree *find_module(Survey *survey, const char *listener, const char *mechanism) {
+static MrTree *find_module(Survey *survey, const Found *node, const char *listener,
+                           const char *mechanism) {
         const char *option = resolved(survey, listener,
                                       mr_arena_strf(survey->arena, "%s.sasl.jaas.config",
                                                     survey_lower(survey, mechanism))),
-                   *path = found_property(survey->broker, JAAS_PROPERTY) ?: "",
-                   *file = found_text(survey, survey->broker, path + (path[0] == '=')) ?: "";
+                   *path = found_property(node, JAAS_PROPERTY) ?: "",
+                   *file = found_text(survey, node, path + (path[0] == '=')) ?: "";
 
         if (option)
                 return jaas_options(option, NULL);
@@ -89,10 +90,21 @@ static MrTree *find_module(Survey *survey, const char *listener, const char *mec
                        ?: jaas_options(file, "KafkaServer");
 }
 
+void survey_find_keytabs(Survey *survey, const char *listener) {
+        FOUND_EACH (node, survey->nodes) {
+                _cleanup_(mr_tree_freep) MrTree *module =
+                        find_module(survey, node, listener, "GSSAPI");
+                const char *path = mr_tree_get_string(module, "keyTab");
+                if (node->is_broker && path && path[0] == '/' && !strstr(path, "${"))
+                        (void) found_reads(survey, node, path);
+        }
+}
+
 static void add_password(Survey *survey, const char *listener) {
         const char *mechanism =
                 found_option(survey->broker, "sasl.mechanism.inter.broker.protocol") ?: "GSSAPI";
-        _cleanup_(mr_tree_freep) MrTree *module = find_module(survey, listener, mechanism);
+        _cleanup_(mr_tree_freep) MrTree *module =
+                find_module(survey, survey->broker, listener, mechanism);
 
         if (!mr_matches(mechanism, "PLAIN|SCRAM-SHA-(256|512)")) {
                 mr_tree_remove(survey->out.login, "addresses");

@@ -101,6 +101,8 @@ MrTree *found_volume(const Found *node, const char *path); /* the caller frees i
 
 void survey_add_ensemble(Survey *survey);
 void survey_find_login(Survey *survey);
+/* Adds them to the files that the brokers read. */
+void survey_find_keytabs(Survey *survey, const char *listener);
 
 /* jaas.c: the options of the first login module of a section, or for NULL of sasl.jaas.config. The
  * caller frees the map. NULL: there is no such section. */

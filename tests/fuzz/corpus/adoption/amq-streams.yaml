@@ -15,7 +15,8 @@ hosts:
         listeners=PLAINTEXT://:9092,Authenticated://:9094
         listener.security.protocol.map=PLAINTEXT:PLAINTEXT, AUTHENTICATED:SASL_PLAINTEXT
         inter.broker.listener.name=AUTHENTICATED
-        sasl.enabled.mechanisms=PLAIN
+        sasl.enabled.mechanisms=PLAIN,GSSAPI
+        listener.name.authenticated.gssapi.sasl.jaas.config=Krb5LoginModule required keyTab="/etc/kafka.keytab";
         sasl.mechanism.inter.broker.protocol=PLAIN
         inter.broker.protocol.version=3.5
         authorizer.class.name=kafka.security.authorizer.AclAuthorizer

@@ -184,6 +184,23 @@ static void manifest_gives_the_properties_back(void **state) {
         assert_string_equal(mr_buf_text(&again), mr_buf_text(&out));
 }
 
+static void only_plain_paths_below_mnt_are_mounted(void **state) {
+        Fixture *f = *state;
+        _cleanup_buf_ MrBuf out = {};
+        _cleanup_(mr_tree_freep) MrTree *settings = mr_json_parse(
+                "{\"millrace.mount:/mnt/a/b/c\": \"f\", \"millrace.mount:/etc/bad\": \"f\", "
+                "\"millrace.mount:/mnt/../bad\": \"f\", \"millrace.mount:/mnt/a/b\\nbad\": \"f\", "
+                "\"millrace.mount:/mnt/c/d\": \"../bad\"}");
+        HostProperties properties = *f->properties[1];
+
+        properties.settings = settings;
+        host_render_dropin("kafka", "a-0", &properties, f->config, &out);
+        host_render_launch(&properties, f->config, &out);
+        assert_non_null(strstr(mr_buf_text(&out), "\nTemporaryFileSystem=\"/mnt/a\":mode=1777\n"));
+        assert_non_null(strstr(mr_buf_text(&out), "\nlink /mnt/a/b/c f\n"));
+        assert_null(strstr(mr_buf_text(&out), "bad"));
+}
+
 static void unit_words_are_quoted(void **state) {
         static const struct {
                 const char *text, *quoted;
@@ -215,6 +232,7 @@ int main(void) {
                 cmocka_unit_test(launch_of_a_full_node),
                 cmocka_unit_test(launch_of_the_least_node),
                 cmocka_unit_test(manifest_gives_the_properties_back),
+                cmocka_unit_test(only_plain_paths_below_mnt_are_mounted),
                 cmocka_unit_test(unit_words_are_quoted),
         };
 

@@ -203,6 +203,10 @@ bool mr_node_fails_check(const MrFacts *facts, const char *node) {
                                 false);
 }
 
+bool mr_node_is_unready(const MrFacts *facts, const char *node) {
+        return facts_node_unready(facts, node);
+}
+
 bool mr_node_passed_check(const MrFacts *facts, const char *node) {
         return mr_facts_node(facts, node) &&
                mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_PASSED_CHECK_KEY,

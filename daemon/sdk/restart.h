@@ -21,5 +21,14 @@ const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);
 #define MR_HEALTH_IMPAIRED "Impaired" /* it is not, so other nodes go by `may_stop` alone */
 /* It would be ready, but still runs with the former address of its machine. */
 #define MR_HEALTH_READDRESSED "Readdressed"
-/* Several nodes do not catch up with it, so it may be the cause. Its data outlasts a stop. */
+/* Other nodes do not catch up with it, so it may be the cause. Its data outlasts a stop. */
 #define MR_HEALTH_UNFOLLOWED "Unfollowed"
+
+/* Three values for a node that is only slow. Its restart is no repair. */
+#define MR_HEALTH_CATCHING_UP "CatchingUp" /* since its start, so a roll waits for it */
+#define MR_HEALTH_RESUMING "Resuming"      /* it takes its work back; only repairs do not wait */
+#define MR_HEALTH_LAGGING "Lagging"        /* it fell behind later; others go by `may_stop` alone */
+
+/* mr_facts_remembered() has this key while the views are older than the last step, or than the pass
+ * that first saw a new process. */
+#define MR_OLD_VIEWS_FACT "old-views"

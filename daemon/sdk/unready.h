@@ -1,8 +1,12 @@
 #pragma once
 
+#include "facts.h"
+
 /* A platform may know what an operand cannot see: that it keeps clients from a node that runs, or
  * that a node cannot end. It then puts the cause under this key of the node's observation.
  *
  * Such a node is not ready, so it stops a roll. If it runs, it still serves its peers: it restarts
  * only when its operand allows that. */
 #define MR_UNREADY_KEY "unready"
+
+bool mr_node_is_unready(const MrFacts *facts, const char *node);

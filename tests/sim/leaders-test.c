@@ -68,6 +68,36 @@ static void the_preferred_leaders_return_after_a_roll(void **state) {
         assert_leads(*state, 2, 2, 2);
 }
 
+static void roll_with_kafkas_elections(Sim *sim) {
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {config: {auto.leader.rebalance.enable: true}}}");
+        settle(sim);
+        sim_check_fingerprints(sim);
+        assert_null(sim->violation);
+}
+
+static void a_roll_ends_although_kafka_refuses_its_elections(void **state) {
+        Sim *sim = *state;
+
+        mr_tree_set_bool(sim->replicas, "refuses_elections", true);
+        roll_with_kafkas_elections(sim);
+        assert_non_null(strstr(mr_buf_text(&sim->trace), "leaders/1"));
+        assert_ready(sim, "Kafka", "c");
+}
+
+static void a_roll_gives_a_demoted_broker_no_leaders(void **state) {
+        sim_patch(*state, "Kafka", "c", DEMOTE("[1]"));
+        settle(*state);
+        roll_with_kafkas_elections(*state);
+        assert_leads(*state, 3, 0, 3);
+}
+
+static void a_roll_returns_more_leaders_than_one_request_takes(void **state) {
+        sim_add_topic(*state, (SimTopic){"wide", 3030, 3, 1});
+        roll_with_kafkas_elections(*state);
+        assert_leads(*state, 1012, 1012, 1012);
+}
+
 static void a_broker_that_crashed_leads_again_only_after_a_rebalance(void **state) {
         Sim *sim = *state;
         SimNode *node = sim_node(sim, "c-kafka-0");
@@ -166,6 +196,9 @@ static void a_proposal_from_before_a_demotion_is_stale(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 THREE(the_preferred_leaders_return_after_a_roll),
+                THREE(a_roll_ends_although_kafka_refuses_its_elections),
+                THREE(a_roll_gives_a_demoted_broker_no_leaders),
+                THREE(a_roll_returns_more_leaders_than_one_request_takes),
                 THREE(a_broker_that_crashed_leads_again_only_after_a_rebalance),
                 THREE(a_request_for_leaders_levels_their_writes_and_fills_no_new_broker),
                 THREE(a_demoted_broker_keeps_its_replicas_and_leads_none),

@@ -12,6 +12,7 @@
 #include "sdk/adoption.h"
 #include "sdk/ca-keys.h"
 #include "sdk/claim.h"
+#include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "sdk/strays.h"
 
@@ -300,6 +301,8 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))
                 views_add_facts(monitor_views(tracked), facts);
+        if (monitor_views(tracked) && monitor_is_behind(tracked))
+                facts_remember(facts, MR_OLD_VIEWS_FACT, "true");
         monitor_add_ping(tracked, facts);
         facts_set_certificate_memo(facts, tracked->certificates);
         return TAKE(facts);

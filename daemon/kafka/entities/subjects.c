@@ -328,6 +328,21 @@ static KafkaRequest elect_leaders(const char *name, const MrTree *changes) {
         return (KafkaRequest){KAFKA_ELECT_LEADERS, KAFKA_CONTROLLER, body};
 }
 
+/* The same for many topics. The value is {TOPIC: [INDEX…]} as JSON. */
+static KafkaRequest elect_in_topics(const char *broker _unused_, const MrTree *changes) {
+        _cleanup_(mr_tree_freep) MrTree *topics =
+                mr_json_parse(mr_tree_get_string(changes, "preferred"));
+        MrTree *body = mr_tree_new_map();
+
+        /* Without a list, Kafka would elect in all topics. */
+        (void) mr_tree_need_list(body, "topic_partitions");
+        TREE_EACH (indexes, topics)
+                mr_tree_set(tree_add_named(body, "topic_partitions", "topic",
+                                           mr_tree_key(topics, indexes_at)),
+                            "partitions", mr_tree_copy(indexes));
+        return (KafkaRequest){KAFKA_ELECT_LEADERS, KAFKA_CONTROLLER, body};
+}
+
 /* Kafka takes the first replica that runs. A partition that still has no leader is asked again. */
 static KafkaRequest elect_survivors(const char *name, const MrTree *changes) {
         KafkaRequest request = elect_leaders(name, changes);
@@ -388,7 +403,7 @@ static const KafkaSubjectRow rows[] = {
          kafka_view_reassignments, alter_reassignments},
         {"directory", "replicas", KAFKA_ASK_REPLICAS, .alter = alter_directories},
         {"leader", "replicas", KAFKA_ASK_REPLICAS, .alter = elect_leaders},
-        {NULL, "leaders", KAFKA_ASK_LEADERS},
+        {"leaders", "leaders", KAFKA_ASK_LEADERS, .alter = elect_in_topics},
         {NULL, "writes", KAFKA_ASK_WRITES},
         {"survivor", "stranded", KAFKA_ASK_STRANDED, .alter = elect_survivors},
         {"topic", "replicas", KAFKA_ASK_REPLICAS, .alter = alter_topic},

@@ -149,6 +149,12 @@ bool gates_has_expired(const PlanInput *input, const char *node) {
         return gates_state(input, node) == MR_NODE_RUNNING && health && health->has_expired;
 }
 
+bool gates_is_slow(const PlanInput *input, const char *node) {
+        return gates_has_reason(input, node, MR_HEALTH_CATCHING_UP) ||
+               gates_has_reason(input, node, MR_HEALTH_RESUMING) ||
+               gates_has_reason(input, node, MR_HEALTH_LAGGING);
+}
+
 /* Whether an urgent restart still waits for this unready node. */
 static bool is_given_time(const PlanInput *input, Plan *plan, const char *node) {
         const MrNodeFact *fact = mr_facts_node(input->facts, node);
@@ -157,7 +163,7 @@ static bool is_given_time(const PlanInput *input, Plan *plan, const char *node) 
                                : 0;
 
         /* A crash-looping node never reaches the timeout, so do not wait for it. */
-        if (left <= 0 || fact->restarts > 0)
+        if (left <= 0 || fact->restarts > 0 || gates_has_reason(input, node, MR_HEALTH_RESUMING))
                 return false;
         plan_set_recheck(plan, left);
         return true;
@@ -201,10 +207,12 @@ static bool works_unready(const PlanInput *input, const char *node) {
                gates_state(input, node) == MR_NODE_RUNNING;
 }
 
-/* Describes the first unready node other than `except`. Held nodes are skipped. With `is_urgent`,
- * so are nodes that have been unready for long. */
+/* Which unready nodes a step does not wait for. Each value includes those before it. */
+typedef enum Skip { SKIP_HELD, SKIP_LAGGING, SKIP_LATE } Skip;
+
+/* Describes the first unready node other than `except`. */
 static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const char *except,
-                                    bool is_urgent) {
+                                    Skip skip) {
         const char *node;
 
         for (size_t i = 0; (node = next_counted(input, &i));) {
@@ -213,7 +221,8 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                 if (mr_streq(node, except) || gates_hold(input, node) ||
                     is_postponed(input, node) || naming_excuses(input, node))
                         continue;
-                if (gates_has_reason(input, node, MR_HEALTH_IMPAIRED))
+                if (gates_has_reason(input, node, MR_HEALTH_IMPAIRED) ||
+                    (skip >= SKIP_LAGGING && gates_has_reason(input, node, MR_HEALTH_LAGGING)))
                         continue;
                 if (state == MR_NODE_RUNNING && (!health || health->is_ready))
                         continue;
@@ -225,7 +234,7 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                 if (state == MR_NODE_UNKNOWN)
                         return plan_waitf(plan, wait, "%s is not ready: %s", node,
                                           gates_unseen(input, node));
-                if (!is_urgent || is_given_time(input, plan, node))
+                if (skip < SKIP_LATE || is_given_time(input, plan, node))
                         return plan_waitf(plan, wait, "%s is not ready: %s", node,
                                           health && health->waits ? health->waits
                                                                   : mr_node_state_name(state));
@@ -242,12 +251,39 @@ static const char *stop_waits(Plan *plan, const MrNodeHealth *health) {
         return health->in_the_way ? health->in_the_way : "it may not stop now";
 }
 
+/* Whether another node is on its way back from a restart. */
+static bool is_other_returning(const PlanInput *input, const char *except) {
+        const char *node;
+
+        for (size_t i = 0; (node = next_counted(input, &i));) {
+                const MrNodeHealth *health = gates_health(input, node);
+                if (!mr_streq(node, except) && health && !health->is_ready &&
+                    gates_is_up(gates_state(input, node)) &&
+                    mr_facts_node(input->facts, node)->restarts == 0 &&
+                    !gates_has_reason(input, node, MR_HEALTH_LAGGING))
+                        return true;
+        }
+        return false;
+}
+
+/* A slow node counts as broken only if the user asks for its restart. A request may be for all
+ * nodes, so passing lag must not let one overtake the last. */
+static bool is_broken(const PlanInput *input, const MrNodeHealth *health) {
+        const char *node = health->node;
+
+        if (!gates_is_slow(input, node))
+                return !health->is_ready && !works_unready(input, node);
+        return input->restarts && mr_pairs_get(input->restarts, node) &&
+               (gates_has_reason(input, node, MR_HEALTH_CATCHING_UP) ||
+                !is_other_returning(input, node));
+}
+
 /* A procedure may need the restart of a broken node to go on, so its lock spares that one. */
 static const char *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHealth *health) {
         const MrTree *record = mr_facts_stored(input->facts, MR_PROCEDURE_KEY);
 
         if (!mr_procedure_locks(record) || !health || health->has_expired ||
-            (!health->is_ready && !works_unready(input, health->node)))
+            is_broken(input, health))
                 return NULL;
         return plan_waitf(plan, (Wait){WAIT_STEP, "MovingData"},
                           "data is being moved, and the current batch ends first");
@@ -285,7 +321,7 @@ const char *gates_discard(const PlanInput *input, Plan *plan, const char *node) 
         if (!health->may_lose_data)
                 return health->only_here ?: "its data is nowhere else";
         const char *waits =
-                who_is_not_ready(input, plan, node, false) ?: lock_waits(input, plan, health);
+                who_is_not_ready(input, plan, node, SKIP_HELD) ?: lock_waits(input, plan, health);
         return waits || gates_state(input, node) != MR_NODE_RUNNING ? waits
                                                                     : stop_waits(plan, health);
 }
@@ -294,7 +330,7 @@ bool gates_is_urgent(const PlanInput *input, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
 
         return gates_has_expired(input, node) ||
-               (health && !health->is_ready && health->may_stop && !works_unready(input, node));
+               (health && health->may_stop && is_broken(input, health));
 }
 
 static const char *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {
@@ -328,12 +364,12 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
         const char *starting = starting_waits(input, plan, fact);
         if (starting)
                 return starting;
+        Skip skip = gates_is_urgent(input, wanted->node) ? SKIP_LATE : SKIP_LAGGING;
         /* Nodes that do not come up do not wait for each other: all may have the same wrong
          * configuration. */
         const char *other = fact->state == MR_NODE_STARTING
                                     ? NULL
-                                    : who_is_not_ready(input, plan, wanted->node,
-                                                       gates_is_urgent(input, wanted->node));
+                                    : who_is_not_ready(input, plan, wanted->node, skip);
         other = other ? other : lock_waits(input, plan, health);
         if (other)
                 return other;

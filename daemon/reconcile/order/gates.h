@@ -21,8 +21,11 @@ const char *gates_after(Plan *plan, const char *node, const char *does);
  * ready until this node restarts. */
 bool gates_has_expired(const PlanInput *input, const char *node);
 /* Other nodes may depend on this restart: the node's certificate has expired, or it serves no
- * clients and all nodes may share its bad configuration. */
+ * clients and all nodes may share its bad configuration. A slow node's is urgent only on request.
+ */
 bool gates_is_urgent(const PlanInput *input, const char *node);
+/* Whether the node is unready only because it is slow. */
+bool gates_is_slow(const PlanInput *input, const char *node);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
 const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* Makes all steps on held or unseen nodes and on unreadable kinds wait, including repairs. Deleting

@@ -4,7 +4,7 @@
  * 2. Stopped nodes get their objects and start together, because a cold quorum needs them all.
  * 3. A running node whose fingerprint matches is repaired in place.
  * 4. Running nodes whose fingerprint differs restart one at a time: unready ones first, then in
- *    the operand's order. Each waits until all nodes are ready and the operand allows the stop,
+ *    the operand's order. Each waits until the rest is back and the operand allows the stop,
  *    so the first failure halts the roll. Nodes that fail to start do not wait for others.
  *    An operand may ask for batches, pauses and windows; see pace.c.
  * 5. A node with a refused certificate restarts first, because others may depend on it. It waits
@@ -252,12 +252,13 @@ static void start_retained(Order *order, const MrNodeHealth *health) {
 static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
         bool runs = gates_state(order->input, wanted->node) == MR_NODE_RUNNING,
-             is_ready = runs && (!health || health->is_ready);
+             is_urgent = gates_is_urgent(order->input, wanted->node),
+             lags = !is_urgent && gates_has_reason(order->input, wanted->node, MR_HEALTH_LAGGING),
+             is_ready = runs && (!health || health->is_ready || lags);
 
         return (gates_has_expired(order->input, wanted->node) ? 0 : INT64_C(1) << 41) +
                (is_ready ? INT64_C(1) << 40 : 0) +
-               (runs && !is_ready && !gates_is_urgent(order->input, wanted->node) ? INT64_C(1) << 39
-                                                                                  : 0) +
+               (runs && !is_ready && !is_urgent ? INT64_C(1) << 39 : 0) +
                ((int64_t) wanted->order << 20) + (health ? health->order : 0);
 }
 

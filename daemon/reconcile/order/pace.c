@@ -12,7 +12,7 @@
 
 static bool needs_repair(const PlanInput *input, const char *node) {
         return mr_facts_node(input->facts, node)->state != MR_NODE_RUNNING ||
-               gates_is_urgent(input, node);
+               (gates_is_urgent(input, node) && !gates_is_slow(input, node));
 }
 
 static MrPace pace_of(const PlanInput *input, const char *node) {

@@ -6437,6 +6437,10 @@ spec:
                 description: Volumes that were full or offline since their broker started, and cancelled copies between volumes. One restart of the broker heals these.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              brokerStarts:
+                description: Whether each broker has caught up and got its leaders back since it started.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               clusterId:
                 description: Id the cluster gave itself.
                 type: string
@@ -13062,6 +13066,10 @@ spec:
                 type: object
               brokerFaults:
                 description: Volumes that were full or offline since their broker started, and cancelled copies between volumes. One restart of the broker heals these.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              brokerStarts:
+                description: Whether each broker has caught up and got its leaders back since it started.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               clusterId:

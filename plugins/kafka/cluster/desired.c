@@ -30,6 +30,7 @@
 #include "plugins/kafka/health/empty.h"
 #include "plugins/kafka/health/faults.h"
 #include "plugins/kafka/health/pace.h"
+#include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/health/survivors.h"
 #include "plugins/kafka/listeners/exposure.h"
 #include "plugins/kafka/listeners/listener.h"
@@ -374,6 +375,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_health(&cluster, &ret->health);
         claims_judge(&cluster, ret);
         kafka_probes(&cluster, ret->parts, &ret->probes);
+        starts_desire(&cluster, ret);
         kafka_guard_data(&cluster, ret);
         faults_desire(&cluster, ret);
         survivors_elect_only_replicas(&cluster, ret);

@@ -202,6 +202,16 @@ static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *lef
                                                  : "it has no data; put its node pool back";
 }
 
+/* Whether partitions that are out of sync are all that is wrong with the node. */
+static bool only_lags(const KafkaCluster *cluster, const KafkaNode *node) {
+        return look_node_runs(cluster, node) && view_lists_broker(cluster->view, node->id) &&
+               mr_number_or(view_count(cluster->view->partitions.not_in_sync, node->id), 0) > 0 &&
+               !look_has_lost_log(cluster, node) && !look_former_address(cluster, node) &&
+               !certificates_lacked_name(cluster, node) &&
+               !certificates_are_refused(cluster, node) && !faults_is_offline(cluster, node, -1) &&
+               !(node->is_controller && waits_of_controller(cluster, node));
+}
+
 static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNodeHealth *health) {
         const char *former = look_former_address(cluster, node),
                    *conflict = ids_conflict(cluster, node->name);
@@ -216,6 +226,9 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNod
                 mr_parts_refuse_restart(cluster->parts, node->name, health->in_the_way);
         }
         health->may_stop = !health->in_the_way;
+        bool lags = only_lags(cluster, node);
+        if (lags)
+                health->reason = MR_HEALTH_CATCHING_UP;
         if (!health->may_stop && stop_may_cure_followers(cluster, node))
                 health->reason = MR_HEALTH_UNFOLLOWED;
         if (node->kept_because && is_stopped_unchecked(cluster, node))
@@ -224,10 +237,12 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNod
         health->start_waits = conflict ?: health->start_waits;
         health->has_expired = certificates_are_refused(cluster, node);
         health->leads = node->id == active_controller(cluster);
-        health->order = former              ? ORDER_FORMER_ADDRESS
-                        : !health->is_ready ? ORDER_NOT_READY
-                        : health->leads     ? ORDER_ACTIVE_CONTROLLER
-                                            : ORDER_NODE;
+        /* The partitions of a broker that lags may be unable to spare any other. */
+        bool is_first = lags ? health->may_stop : !health->is_ready;
+        health->order = former          ? ORDER_FORMER_ADDRESS
+                        : is_first      ? ORDER_NOT_READY
+                        : health->leads ? ORDER_ACTIVE_CONTROLLER
+                                        : ORDER_NODE;
 }
 
 void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {

@@ -6,6 +6,7 @@ kafka_sources += files(
   'look.c',
   'pace.c',
   'sessions.c',
+  'starts.c',
   'stop.c',
   'survivors.c',
 )

@@ -12,12 +12,14 @@
 #include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
 #include "sessions.h"
+#include "starts.h"
 
 #include <inttypes.h>
 
 /* How long Java caches a DNS answer; see networkaddress.cache.ttl in "Networking Properties" of the
  * JDK. */
 #define CLIENT_MEMORY_SEC 30
+#define STALLED_SEC 600
 
 /* A broker that reads its log again after a crash would start all over when it is stopped. */
 static const char *stop_of_starting(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -59,22 +61,26 @@ static int64_t blocked(const KafkaCluster *cluster, const KafkaNode *node) {
         return n;
 }
 
-/* One broker that lags is no sign: that is so after each restart. */
+/* One broker lags after each restart. It is a sign only if it gets no further, and lacks no more
+ * partitions than this leader has without a follower. */
 bool stop_may_cure_followers(const KafkaCluster *cluster, const KafkaNode *node) {
         const SeenPartitions *partitions = &cluster->view->partitions;
+        int64_t n_unfollowed = mr_number_or(view_count(partitions->unfollowed, node->id), 0);
         size_t n_behind = 0;
 
-        if (!look_node_runs(cluster, node) ||
-            mr_number_or(view_count(partitions->unfollowed, node->id), 0) == 0)
+        if (!look_node_runs(cluster, node) || n_unfollowed == 0)
                 return false;
         for (size_t i = 0; i < storage_volumes(node->storage); i++)
                 if (storage_volume_at(node->storage, i)->type == STORAGE_EPHEMERAL)
                         return false;
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *other = &cluster->nodes[i];
-                n_behind += other != node && view_lists_broker(cluster->view, other->id) &&
-                            cluster_node_is_late(cluster->facts, other->name) &&
-                            mr_number_or(view_count(partitions->not_in_sync, other->id), 0) > 0;
+                int64_t n = mr_number_or(view_count(partitions->not_in_sync, other->id), 0);
+                if (other == node || n == 0 || !view_lists_broker(cluster->view, other->id))
+                        continue;
+                if (n <= n_unfollowed && starts_stalled_sec(cluster, other) >= STALLED_SEC)
+                        return true;
+                n_behind += cluster_node_is_late(cluster->facts, other->name);
         }
         return n_behind > 1;
 }
@@ -151,17 +157,24 @@ static bool is_reached_directly(const KafkaCluster *cluster, const KafkaNode *no
 
 /* A client that lost a broker has cached its old address. If leadership moved to that broker now,
  * the client would wait ten seconds for a connection timeout. */
+int64_t stop_cached_address_sec(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        int64_t age = fact ? mr_facts_now(cluster->facts) - fact->moved : INT64_MAX;
+
+        /* The node's clock may be ahead. Tolerate only a bounded skew. */
+        if (!node->is_broker || age < -CLIENT_MEMORY_SEC || age > CLIENT_MEMORY_SEC ||
+            !is_reached_directly(cluster, node))
+                return 0;
+        return CLIENT_MEMORY_SEC - age + 1;
+}
+
 static const char *cached_address(const KafkaCluster *cluster, const KafkaNode *node,
                                   int64_t *ret_passes_sec) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *other = &cluster->nodes[i];
-                const MrNodeFact *fact = mr_facts_node(cluster->facts, other->name);
-                int64_t age = fact ? mr_facts_now(cluster->facts) - fact->moved : INT64_MAX;
-                /* The node's clock may be ahead. Tolerate only a bounded skew. */
-                if (other == node || !other->is_broker || age < -CLIENT_MEMORY_SEC ||
-                    age > CLIENT_MEMORY_SEC || !is_reached_directly(cluster, other))
+                if (other == node || stop_cached_address_sec(cluster, other) == 0)
                         continue;
-                *ret_passes_sec = CLIENT_MEMORY_SEC - age + 1;
+                *ret_passes_sec = stop_cached_address_sec(cluster, other);
                 return mr_arena_strf(
                         cluster->arena,
                         "clients may look for %s at its former address for half a minute",

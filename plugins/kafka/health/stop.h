@@ -11,3 +11,5 @@ const char *stop_waits(const KafkaCluster *cluster, const KafkaNode *node, int64
 const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *node);
 /* See MR_HEALTH_UNFOLLOWED. */
 bool stop_may_cure_followers(const KafkaCluster *cluster, const KafkaNode *node);
+/* For how long clients may still look for the broker at its former address. */
+int64_t stop_cached_address_sec(const KafkaCluster *cluster, const KafkaNode *node);

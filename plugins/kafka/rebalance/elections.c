@@ -1,10 +1,15 @@
 #include "elections.h"
 
+#include <inttypes.h>
 #include <strings.h>
 
 #include "demotion.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/probe.h"
+#include "plugins/kafka/health/starts.h"
+#include "plugins/kafka/health/stop.h"
+#include "sdk/restart.h"
+#include "sdk/unready.h"
 
 /* Kafka may refuse an election, which must not hold anything back for long. */
 #define BATCH_SEC 20
@@ -19,7 +24,7 @@ typedef struct Election {
         int64_t index, leader, preferred;
 } Election;
 
-static void elect(const Mover *mover, Election election, bool is_of_procedure) {
+static void elect(const Mover *mover, Election election) {
         const KafkaCluster *cluster = mover->cluster;
         MrEntity entity = kafka_setting_entity(
                 (KafkaSetting){mr_arena_strf(cluster->arena, "leader/%s", election.topic),
@@ -27,7 +32,7 @@ static void elect(const Mover *mover, Election election, bool is_of_procedure) {
                                kafka_id_text(cluster, election.preferred)},
                 kafka_id_text(cluster, election.leader), mover->parts);
 
-        entity.is_of_procedure = is_of_procedure;
+        entity.is_of_procedure = true;
         entity.reason = "elect the preferred leaders";
         mr_parts_add(mover->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
@@ -38,8 +43,7 @@ static bool elect_if_displaced(const Mover *mover, const RebalancePartition *par
 
         if (state->leader == preferred || !replicas_have(state->in_sync, preferred))
                 return false;
-        elect(mover, (Election){partition->topic, partition->index, state->leader, preferred},
-              true);
+        elect(mover, (Election){partition->topic, partition->index, state->leader, preferred});
         return true;
 }
 
@@ -96,38 +100,97 @@ static bool was_restarted(const Mover *mover, const KafkaNode *node) {
         return fact && fact->restarts == 0 && is_within(mover, fact->since, RESTART_SEC);
 }
 
-static size_t elect_node(const Mover *mover, const KafkaNode *node, Replicas demoted, size_t most) {
-        const KafkaCluster *cluster = mover->cluster;
-        SeenDisplaced displaced = MR_GET(cluster->view->leaders.displaced, ID_KEY(node->id));
-        bool takes_all = !kafka_elects(cluster) && was_restarted(mover, node);
+/* Whether it is due to lead again after a planned stop. In two phases of a migration, there may be
+ * no controller to ask. */
+static bool is_returning(const KafkaCluster *cluster, const MrDesired *out, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return starts_awaits_leaders(out, node) && (!fact || fact->restarts == 0) &&
+               cluster->migration.phase != MIGRATION_COPYING &&
+               cluster->migration.phase != MIGRATION_REMOVING_CONTROLLERS;
+}
+
+/* {TOPIC: [INDEX…]} that the node should lead. With `leaders`, only what one of those leads. */
+static const MrTree *displaced_of(const Mover *mover, const KafkaNode *node,
+                                  const Replicas *leaders) {
+        SeenDisplaced displaced = MR_GET(mover->cluster->view->leaders.displaced, ID_KEY(node->id));
+        MrTree *topics = mr_parts_own(mover->parts, mr_tree_new_map());
         size_t n = 0;
 
         MR_EACH (other, displaced.leaders) {
                 const PartitionName *names = other->partitions.items;
-                int64_t leader = strtoll(other->key, NULL, 10);
-                if (!takes_all && !replicas_have(demoted, leader))
+                if (leaders && !replicas_have(*leaders, strtoll(other->key, NULL, 10)))
                         continue;
-                for (size_t k = 0; k < other->partitions.n && n < most; k++, n++)
-                        elect(mover,
-                              (Election){names[k].topic, mr_number_or(names[k].index, -1), leader,
-                                         node->id},
-                              false);
+                for (size_t k = 0; k < other->partitions.n && n < ELECTIONS_MAX; k++, n++)
+                        mr_tree_append(mr_tree_need_list(topics, names[k].topic ?: ""),
+                                       mr_tree_new_int(mr_number_or(names[k].index, -1)));
         }
-        return n;
+        return topics;
+}
+
+/* One step, so that a thousand topics cost one request and one event. */
+static void elect_all(const Mover *mover, const KafkaNode *node, const MrTree *topics) {
+        const KafkaCluster *cluster = mover->cluster;
+        _cleanup_buf_ MrBuf json = {};
+
+        mr_json_write(topics, 0, &json);
+        MrEntity entity = kafka_setting_entity(
+                (KafkaSetting){mr_arena_strf(cluster->arena, "leaders/%" PRId64, node->id),
+                               "preferred", mr_buf_text(&json)},
+                NULL, mover->parts);
+        /* The same election after another start is no repeated step, which the core would slow. */
+        MrTree *wanted = mr_parts_own(mover->parts, mr_tree_copy(entity.wanted));
+        mr_tree_set_int(wanted, "since", mr_facts_node(cluster->facts, node->name)->since);
+        entity.wanted = wanted;
+        entity.reason = "elect the preferred leaders";
+        mr_parts_add(mover->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
+}
+
+static bool can_lead(const KafkaCluster *cluster, const MrNodeHealth *health, bool returns) {
+        return (health->is_ready || (returns && mr_streq(health->reason, MR_HEALTH_LAGGING))) &&
+               !health->has_expired && !mr_node_is_unready(cluster->facts, health->node);
+}
+
+/* A broker that returns is unready until it leads. So rolls, drains and users all wait for that. */
+static void elect_node(const Mover *mover, const KafkaNode *node, Replicas demoted,
+                       MrDesired *out) {
+        const KafkaCluster *cluster = mover->cluster;
+        MrNodeHealth *health = &out->health.items[node - cluster->nodes];
+        bool returns = is_returning(cluster, out, node),
+             takes_all = returns || (!kafka_elects(cluster) && was_restarted(mover, node));
+
+        if (!can_lead(cluster, health, returns))
+                return;
+        const MrTree *topics = displaced_of(mover, node, takes_all ? NULL : &demoted);
+        if (mr_tree_size(topics) == 0)
+                return starts_note_elected(out, node);
+        bool is_cached = stop_cached_address_sec(cluster, node) > 0;
+        if (!is_cached)
+                elect_all(mover, node, topics);
+        if (!returns)
+                return;
+        health->is_ready = false;
+        health->reason = MR_HEALTH_RESUMING;
+        health->waits = is_cached ? "leads its partitions again when clients have its new address"
+                                  : "does not lead its partitions again yet";
 }
 
 void elections_desire(const Mover *mover, MrDesired *out) {
         const KafkaCluster *cluster = mover->cluster;
         Replicas demoted = demotion_brokers(cluster);
-        size_t n = 0;
+        bool is_needed = demoted.n > 0 || !kafka_elects(cluster);
 
-        if (demoted.n == 0 && kafka_elects(cluster))
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                is_needed |= is_returning(cluster, out, &cluster->nodes[i]);
+        if (!is_needed)
                 return;
         mr_strings_add(cluster->arena, &kafka_probe(out)->also, "leaders");
-        kafka_probe(out)->is_waited_for |=
-                !cluster->view->error && !cluster->view->leaders.displaced.items;
+        if (!cluster->view->leaders.displaced.items) {
+                kafka_probe(out)->is_waited_for |= !cluster->view->error;
+                return;
+        }
         /* A plan must not have an election twice. */
         for (size_t i = 0; !mover->elects && i < cluster->n_nodes; i++)
-                if (out->health.items[i].is_ready && !replicas_have(demoted, cluster->nodes[i].id))
-                        n += elect_node(mover, &cluster->nodes[i], demoted, ELECTIONS_MAX - n);
+                if (!replicas_have(demoted, cluster->nodes[i].id))
+                        elect_node(mover, &cluster->nodes[i], demoted, out);
 }

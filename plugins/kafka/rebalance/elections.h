@@ -9,5 +9,6 @@
 bool elections_end_batch(const Mover *mover);
 /* For all partitions. It changes the job's notes. */
 bool elections_end_proposal(Job *job);
-/* For a broker that was restarted, and in place of a demoted one. It extends the probe. */
+/* For a broker that was restarted, and in place of a demoted one. It extends the probe, and changes
+ * the health of a broker that has yet to lead. */
 void elections_desire(const Mover *mover, MrDesired *out);

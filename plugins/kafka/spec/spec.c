@@ -352,6 +352,9 @@ static const MrField kafka_status_fields[] = {
         MR_TREE("brokerFaults", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "Volumes that were full or offline since their broker started, and "
                        "cancelled copies between volumes. One restart of the broker heals these."),
+        MR_TREE("brokerStarts", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "Whether each broker has caught up and got its leaders back since it "
+                       "started."),
         MR_MAP("droppedClaims", MrUnread, pairs,
                .doc = "Claims that version 0.2 kept (Kept), and the one that the annotation "
                       "discard-claim no longer releases (Spent)."),

@@ -133,6 +133,16 @@ static void elect(Sim *sim, const char *topic, int index) {
                         mr_tree_remove(partition, "leader");
 }
 
+static void elect_in_topics(Sim *sim, const char *json) {
+        _cleanup_(mr_tree_freep) MrTree *topics = mr_json_parse(json);
+
+        if (mr_tree_get(sim->replicas, "refuses_elections"))
+                return;
+        TREE_EACH (indexes, topics)
+                TREE_EACH (index, indexes)
+                        elect(sim, mr_tree_key(topics, indexes_at), (int) mr_tree_int(index, -1));
+}
+
 static void copy(Sim *sim, MrTree *partition) {
         int64_t rate = mr_tree_get_int(partition, "bytes", 0); /* if no replica is new */
 
@@ -244,6 +254,8 @@ bool sim_replicas_alter(Sim *sim, const char *scope, const char *key, const char
                 reassign(sim, mr_below(scope, "reassignment"), atoi(key), value);
         else if (mr_below(scope, "leader"))
                 elect(sim, mr_below(scope, "leader"), atoi(key));
+        else if (mr_below(scope, "leaders"))
+                elect_in_topics(sim, value);
         else if (mr_below(scope, "directory"))
                 sim_volumes_alter(sim, atoi(mr_below(scope, "directory")), key, value);
         else if (mr_starts_with(key, "replica.alter.log.dirs."))
@@ -265,7 +277,7 @@ bool sim_replicas_alter(Sim *sim, const char *scope, const char *key, const char
         bool is_lowered = mr_streq(key, "min.insync.replicas") && mr_below(scope, "topic") &&
                           mr_tree_get(mr_tree_find(status, "procedure.data.lowered", false),
                                       mr_below(scope, "topic"));
-        if (!mr_below(scope, "leader") && !is_lowered &&
+        if (!mr_starts_with(scope, "leader") && !is_lowered &&
             !mr_tree_find(status, "procedure.data.batch", false))
                 sim_violated(sim, "%s/%s is written without a record", scope, key);
         return true;

@@ -7,6 +7,7 @@
  *                 rates: {ID: {KEY: VALUE}}, racks: {ID: NAME}, usable: free bytes of each broker,
  *                 resizes: true if moves may change replication factors,
  *                 keeps_leaders: true if a broker that returns leads only after an election,
+ *                 refuses_elections: true if those after a restart have no effect,
  *                 writes: as in a view,
  *                 started: the number of moves so far, cordoned: [ID]}
  *

@@ -297,17 +297,46 @@ static void a_topic_that_millrace_deletes_does_not_stop_a_migration(void **state
         reach_despite(sim, "KRaftPostMigration", NULL);
 }
 
-static void many_topics_are_compared_in_groups(void **state) {
-        Sim *sim = *state;
+static MrTree *add_topics(Sim *sim, const char *suffix) {
+        MrTree *topics = mr_tree_get(sim->migration, "topics");
 
         for (int i = 0; i < 600; i++) {
-                _cleanup_free_ char *name = mr_strf("t%d", i);
-                mr_tree_set_string(mr_tree_get(sim->migration, "topics"), name, "1");
+                _cleanup_free_ char *name = mr_strf("t%d%s", i, suffix);
+                mr_tree_set_string(topics, name, "1");
         }
+        return topics;
+}
+
+static void among_many_topics_only_those_that_a_step_lost_are_named(void **state) {
+        Sim *sim = *state;
+        MrTree *topics = add_topics(sim, "");
+
         reach(sim, ASK("migration"), "CopyingMetadata");
-        mr_tree_set_string(mr_tree_get(sim->migration, "topics"), "t7", "2");
+        (void) add_topics(sim, "-new");
+        reach_despite(sim, "SwitchingBrokers", NULL);
+        mr_tree_set_string(topics, "t7", "2");
+        mr_tree_remove(topics, "t599-new");
+        sim_run(sim, 20 * SIM_SEC);
+        _cleanup_free_ char *token = mr_strdup(condition(sim, "approvals[0].token"));
+        mr_tree_remove(topics, "t8");
+        sim_crash(sim);
+        assert_waits(sim, "step: topic t599-new is missing, topic t7 has changed; if");
+        assert_true(sim_give_approval(sim, "Kafka", "c", token) >= 0);
+        reach_despite(sim, "AwaitingApproval", NULL);
+}
+
+/* Records of 0.4 have such groups from 500 topics on. */
+static void names_that_are_too_large_for_a_status_are_compared_in_groups(void **state) {
+        Sim *sim = *state;
+        _cleanup_free_ char *suffix = mr_strf("%1000d", 0);
+        MrTree *topics = add_topics(sim, suffix);
+
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        mr_tree_set_string(topics, "orders", "changed");
         sim_run(sim, 20 * SIM_SEC);
         assert_waits(sim, "topic in group #");
+        assert_true(sim_approve(sim, "Kafka", "c", "MetadataDiffers"));
+        reach_despite(sim, "SwitchingBrokers", NULL);
 }
 
 static void the_controllers_stay_while_zookeeper_lags(void **state) {
@@ -631,7 +660,8 @@ int main(void) {
                 WITH_POOLS(a_missing_topic_stops_the_migration_until_the_user_accepts_that),
                 WITH_POOLS(an_approval_lets_a_migration_go_on_without_a_topic),
                 WITH_POOLS(a_topic_that_millrace_deletes_does_not_stop_a_migration),
-                WITH_POOLS(many_topics_are_compared_in_groups),
+                WITH_POOLS(among_many_topics_only_those_that_a_step_lost_are_named),
+                WITH_POOLS(names_that_are_too_large_for_a_status_are_compared_in_groups),
                 WITH_POOLS(the_controllers_stay_while_zookeeper_lags),
                 WITH_POOLS(failed_probes_do_not_end_the_wait_for_zookeeper),
                 WITH_POOLS(controllers_that_stay_down_go_only_with_an_approval),

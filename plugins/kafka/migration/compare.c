@@ -11,8 +11,10 @@
 
 #define ACCEPT_ANNOTATION "millrace.io/accept-metadata"
 #define PROBE "kafka-metadata"
-/* A status must stay small. A kind with more entries is compared in 256 groups. */
+/* A status must stay small. A kind with more entries is packed into one text. If that does not fit
+ * either, it is compared in 256 groups, as in records of 0.4. A new entry changes its group. */
 #define NAMES_MAX 500
+#define PACKED_MAX ((size_t) 512 * 1024)
 #define GROUP "in group #"
 #define NAMED_MAX 5
 #define SHORT_DIGEST 8
@@ -64,17 +66,68 @@ static MrTree *grouped(const MrTree *entries) {
         return groups;
 }
 
+/* Each line is "N DIGEST REST": the name begins with N bytes of the one before. Returns NULL if
+ * the entries do not fit. */
+static MrTree *packed(const MrTree *entries, size_t *room) {
+        _cleanup_buf_ MrBuf text = {};
+        const char *last = "";
+
+        for (size_t i = 0; i < mr_tree_size(entries); i++) {
+                const char *name = mr_tree_key(entries, i);
+                size_t n = 0;
+                /* The rest must not begin within a character of UTF-8. */
+                while (name[n] && name[n] == last[n] && (unsigned char) name[n] < 0x80)
+                        n++;
+                mr_buf_printf(&text, "%zu %s %s\n", n, mr_tree_string(mr_tree_at(entries, i)) ?: "",
+                              name + n);
+                if (text.size > *room || strchr(name, '\n'))
+                        return NULL;
+                last = name;
+        }
+        *room -= text.size;
+        return mr_tree_new_string(mr_buf_text(&text));
+}
+
+static MrTree *unpacked(const char *text) {
+        _cleanup_free_ char *copy = mr_strdup(text), *last = mr_strdup("");
+        MrTree *entries = mr_tree_new_map();
+
+        for (char *lines = copy, *rest; (rest = strsep(&lines, "\n"));) {
+                const char *shared = strsep(&rest, " "), *digest = strsep(&rest, " ");
+                int64_t n;
+                if (!rest || mr_parse_int(shared, &n) < 0)
+                        continue;
+                char *name = mr_strf("%.*s%s", (int) n, last, rest);
+                mr_tree_set_string(entries, name, digest);
+                free(last);
+                last = name;
+        }
+        return entries;
+}
+
 MrTree *metadata_summary(const MrTree *digests) {
-
         MrTree *summary = mr_tree_new_map();
+        size_t room = PACKED_MAX;
 
-        for (size_t i = 0; i < mr_tree_size(digests); i++) {
+        /* Topics sort last, and get their room first. */
+        for (size_t i = mr_tree_size(digests); i-- > 0;) {
                 const MrTree *entries = mr_tree_at(digests, i);
                 mr_tree_set(summary, mr_tree_key(digests, i),
-                            mr_tree_size(entries) > NAMES_MAX ? grouped(entries)
-                                                              : mr_tree_copy(entries));
+                            mr_tree_size(entries) <= NAMES_MAX ? mr_tree_copy(entries) : packed(entries, &room) ?: grouped(entries));
         }
         return summary;
+}
+
+/* A copy of the summary with a map for each kind. */
+static MrTree *unpack(const MrTree *summary) {
+        MrTree *all = mr_tree_new_map();
+
+        for (size_t i = 0; i < mr_tree_size(summary); i++) {
+                const char *text = mr_tree_string(mr_tree_at(summary, i));
+                mr_tree_set(all, mr_tree_key(summary, i),
+                            text ? unpacked(text) : mr_tree_copy(mr_tree_at(summary, i)));
+        }
+        return all;
 }
 
 /* How a list names an entity: the part `from` of its name becomes `to`. */
@@ -104,7 +157,7 @@ const MrTree *metadata_without_own_changes(const KafkaCluster *cluster, const Mr
 
         if (!summary || !written)
                 return summary;
-        MrTree *rest = mr_parts_own(cluster->parts, mr_tree_copy(summary));
+        _cleanup_(mr_tree_freep) MrTree *rest = unpack(summary);
         for (size_t i = 0; i < MR_ELEMENTS(listed_as); i++) {
                 const MrTree *times = mr_tree_get(written, listed_as[i].entity);
                 MrTree *entries = mr_tree_get(rest, listed_as[i].kind);
@@ -114,11 +167,13 @@ const MrTree *metadata_without_own_changes(const KafkaCluster *cluster, const Mr
                                 forget(entries, listed_as[i].to,
                                        mr_tree_key(times, k) + strlen(listed_as[i].from));
         }
-        return rest;
+        return mr_parts_own(cluster->parts, metadata_summary(rest));
 }
 
-static void compare_kind(const char *kind, const MrTree *before, const MrTree *entries,
-                         MrTree *out) {
+/* Returns the entries of `before` that differ, and describes them in `out`. */
+static MrTree *compare_kind(const char *kind, const MrTree *before, const MrTree *entries,
+                            MrTree *out) {
+        MrTree *differing = mr_tree_new_map();
         _cleanup_(mr_tree_freep) MrTree *groups =
                 mr_starts_with(mr_tree_key(before, 0) ?: "", GROUP) ? grouped(entries) : NULL;
 
@@ -129,18 +184,25 @@ static void compare_kind(const char *kind, const MrTree *before, const MrTree *e
                 _cleanup_free_ char *text = mr_strf("%s %s %s", kind, mr_tree_key(before, i),
                                                     now ? "has changed" : "is missing");
                 mr_tree_set(out, text, mr_tree_copy(mr_tree_at(before, i)));
+                mr_tree_set(differing, mr_tree_key(before, i), mr_tree_copy(mr_tree_at(before, i)));
         }
+        return differing;
 }
 
-const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,
+const char *metadata_compare(const KafkaCluster *cluster, const MrTree **summary,
                              const MrTree *digests) {
-        _cleanup_(mr_tree_freep) MrTree *differences = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *differences = mr_tree_new_map(),
+                                        *before = unpack(*summary), *differing = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
         char token[MR_DIGEST_MAX];
 
-        for (size_t i = 0; i < mr_tree_size(summary); i++)
-                compare_kind(mr_tree_key(summary, i), mr_tree_at(summary, i),
-                             mr_tree_get(digests, mr_tree_key(summary, i)), differences);
+        for (size_t i = 0; i < mr_tree_size(before); i++) {
+                const char *kind = mr_tree_key(before, i);
+                mr_tree_set(differing, kind,
+                            compare_kind(kind, mr_tree_at(before, i), mr_tree_get(digests, kind),
+                                         differences));
+        }
+        *summary = mr_parts_own(cluster->parts, metadata_summary(differing));
         size_t n = mr_tree_size(differences);
         mr_tree_digest(differences, token);
         token[0] = 'm'; /* YAML must not read it as a number */

@@ -63,8 +63,9 @@ MrTree *metadata_summary(const MrTree *digests);
 const MrTree *metadata_without_own_changes(const KafkaCluster *cluster, const MrTree *summary,
                                            int64_t since);
 /* What is missing or has changed since the summary, and how to accept that. NULL: nothing, or the
- * user has accepted it. */
-const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,
+ * user has accepted it. The summary keeps only what differs: the rest has survived the step, and
+ * its later changes by clients must not change the token. */
+const char *metadata_compare(const KafkaCluster *cluster, const MrTree **summary,
                              const MrTree *digests);
 
 /* --- znodes.c; each returns what it waits for, or NULL */

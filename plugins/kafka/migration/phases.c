@@ -116,7 +116,7 @@ static const char *compare_metadata(MrRun *driven, size_t next) {
         const char *waits =
                 next == MIGRATION_REVERTING_BROKERS
                         ? NULL
-                        : metadata_compare(run->cluster, run->record->metadata, listed.digests);
+                        : metadata_compare(run->cluster, &run->record->metadata, listed.digests);
         if (waits)
                 return mr_run_block(driven, waits);
         /* The wait for the user is no step, and may take weeks. */

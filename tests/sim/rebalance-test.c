@@ -165,6 +165,45 @@ static void a_stale_or_damaged_proposal_moves_nothing(void **state) {
         assert_stale(sim, "brokers were added");
 }
 
+static void a_running_rebalance_skips_a_topic_that_was_created_again(void **state) {
+        Sim *sim = *state;
+
+        propose(sim, SLOW
+                ", mode: remove-brokers, brokers: [0], concurrentPartitionMovementsPerBroker: 2");
+        ask(sim, "approve");
+        run(sim, 10);
+        TREE_EACH_IN (partition, sim->replicas, "partitions")
+                if (mr_streq(mr_tree_get_string(partition, "topic"), "orders"))
+                        mr_tree_set(partition, "on", tree_of("[1, 2, 3]"));
+        finish(sim);
+        assert_state(sim, "Ready");
+        assert_int_equal(count_on(sim, 0, NULL), 0);
+        assert_int_equal(n_started(sim), 4);
+}
+
+static void a_pause_waits_for_only_one_huge_partition_of_a_broker(void **state) {
+        Sim *sim = *state;
+
+        TREE_EACH_IN (partition, sim->replicas, "partitions")
+                mr_tree_set_int(partition, "bytes", 40000 * MIB);
+        propose(sim, "mode: add-brokers, brokers: [3]");
+        ask(sim, "approve");
+        run(sim, 10);
+        sim_patch(sim, "Kafka", "c", ANNOTATION("millrace.io/procedure", "pause"));
+        run(sim, 300);
+        assert_int_equal(sim_count_moving(sim), 0);
+        assert_int_equal(count_on(sim, 3, NULL), 1);
+}
+
+static void no_follower_is_throttled_when_writes_begin_to_wait_for_it(void **state) {
+        Sim *sim = *state;
+
+        propose(sim, SLOW);
+        approve(sim);
+        assert_int_equal(n_started(sim), 6);
+        assert_int_equal(mr_tree_get_int(sim->replicas, "stalled", -1), 0);
+}
+
 static void an_approval_does_not_count_for_a_later_proposal(void **state) {
         propose(*state, "");
         sim_patch(*state, KIND, "r",
@@ -449,6 +488,9 @@ int main(void) {
                 UNEVEN(a_proposal_runs_once_it_is_approved_and_the_next_is_empty),
                 UNEVEN(only_the_approved_moves_run_after_a_topic_was_added),
                 UNEVEN(a_stale_or_damaged_proposal_moves_nothing),
+                UNEVEN(a_running_rebalance_skips_a_topic_that_was_created_again),
+                UNEVEN(a_pause_waits_for_only_one_huge_partition_of_a_broker),
+                UNEVEN(no_follower_is_throttled_when_writes_begin_to_wait_for_it),
                 UNEVEN(an_approval_does_not_count_for_a_later_proposal),
                 UNEVEN(add_brokers_fills_only_those_and_spares_excluded_topics),
                 UNEVEN(remove_brokers_is_ready_only_when_they_are_empty),

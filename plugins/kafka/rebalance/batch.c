@@ -130,8 +130,19 @@ static int64_t charge(MrTree *costs, Replicas these, Replicas others, int64_t co
         return highest;
 }
 
-static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTree *costs,
-                        MrTree *due) {
+/* What the batch asks of each broker so far. */
+typedef struct Load {
+        MrTree *costs, *sent, *received, *due;
+        int64_t bytes_max;
+} Load;
+
+/* The first copy of a broker may have any size. */
+static bool fits(const Load *load, int64_t bytes, int64_t more) {
+        return bytes == 0 || more == 0 || bytes + more <= load->bytes_max;
+}
+
+static void add_if_room(Mover *mover, const RebalancePartition *partition, const Load *load) {
+        MrTree *costs = load->costs;
         int64_t cost = partition->bytes >= LARGE_BYTES || mr_streq(partition->topic, OFFSETS_TOPIC)
                                ? LARGE_COST
                                : 1;
@@ -140,10 +151,17 @@ static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTre
                                                    : BROKER_COST_MAX;
         MoveRecord entry = {partition->topic, mr_number(partition->index)};
         MrArena *arena = mover->cluster->arena;
+        const char *leader = ID_KEY(layout_state(&mover->layout, partition)->leader);
+        int64_t sent = mr_tree_get_int(load->sent, leader, 0),
+                sends = partition->bytes * replicas_added(from, to);
 
         if (charge(costs, from, to, 0) + cost > most || charge(costs, to, from, 0) + cost > most ||
-            !room_reserve(mover, (Move){partition, from, to}, due, &entry))
+            !fits(load, sent, sends) ||
+            !fits(load, charge(load->received, to, from, 0), partition->bytes) ||
+            !room_reserve(mover, (Move){partition, from, to}, load->due, &entry))
                 return;
+        mr_tree_set_int(load->sent, leader, sent + sends);
+        (void) charge(load->received, to, from, partition->bytes);
         (void) charge(costs, from, to, cost);
         (void) charge(costs, to, from, cost);
         entry.from = ids_of(from, arena);
@@ -153,7 +171,9 @@ static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTre
 }
 
 const char *batch_begin(Mover *mover) {
-        _cleanup_(mr_tree_freep) MrTree *costs = mr_tree_new_map(), *due = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *costs = mr_tree_new_map(), *due = mr_tree_new_map(),
+                                        *sent = mr_tree_new_map(), *received = mr_tree_new_map();
+        const Load load = {costs, sent, received, due, throttle_batch_bytes(mover)};
         _cleanup_(mr_tree_freep) MrTree *offline = lowered_offline(&mover->layout);
         const RebalancePartition *stuck = NULL;
         const char *because = NULL;
@@ -175,7 +195,7 @@ const char *batch_begin(Mover *mover) {
                                 stuck = partition;
                                 because = why;
                         } else {
-                                add_if_room(mover, partition, costs, due);
+                                add_if_room(mover, partition, &load);
                         }
                 }
         const char *left_out = batch_size(mover) == 0 ? disk_batch_record(mover) : NULL;

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "plugins/kafka/health/faults.h"
+#include "throttle.h"
 
 /* A restart waits for the end of a batch, and Kafka copies to a disk one replica at a time. */
 #define MOVES_MAX 100
@@ -83,8 +84,9 @@ static const char *record_broker(const Mover *mover, const KafkaNode *node,
         const char *why = NULL;
         int64_t bytes = 0;
 
-        for (size_t i = 0; i < broker->n_replicas && bytes < BROKER_BYTES_MAX &&
-                           mover->record->batch.disks.n < MOVES_MAX;
+        for (size_t i = 0;
+             i < broker->n_replicas && bytes < BROKER_BYTES_MAX &&
+             bytes < throttle_batch_bytes(mover) && mover->record->batch.disks.n < MOVES_MAX;
              i++) {
                 const DiskReplica *replica = &broker->replicas[i];
                 const Disk *to = disk_find(broker, replica->target);

@@ -28,8 +28,10 @@ typedef struct Replay {
 
 /* How many of `to` are not in `from`. */
 int64_t replicas_added(Replicas from, Replicas to);
-/* Sets the targets of the moves that are left. If no batch may begin, it sets job->waits. */
-Replay proposal_replay(Job *job, const MrTree *proposal);
+/* Sets the targets of the moves that are left. If no batch may begin, it sets job->waits. It
+ * skips partitions that have changed, such as those of a topic that was created again. Unless the
+ * proposal `has_begun`, many of them make it stale. */
+Replay proposal_replay(Job *job, const MrTree *proposal, bool has_begun);
 /* The brokers that get a replica, or become a preferred leader. `proposal` may be NULL. */
 Replicas proposal_receivers(const KafkaCluster *cluster, const MrTree *proposal);
 int64_t proposal_bytes_left(const Job *job, const MrTree *proposal);

@@ -10,6 +10,8 @@
 
 /* A broker's copy of the metadata may show a finished move as under way for this long. */
 #define LAG_SEC 60
+/* A proposal does not begin if more of its partitions have changed. */
+#define CHANGED_PERCENT_MAX 10
 
 typedef struct Cursor {
         const Job *job;
@@ -49,13 +51,14 @@ static bool are_same(Replicas a, Replicas b) {
 
 static int64_t bytes_left(const Job *job, const RebalancePartition *partition, FixedMove move) {
         if (move.broker < 0)
-                return are_same(partition->replicas, move.to)
+                return are_same(partition->replicas, move.to) ||
+                                       replicas_added(partition->replicas, move.from) > 0
                                ? 0
                                : partition->bytes * replicas_added(move.from, move.to);
         const DiskReplica *replica = disk_replica(disks_of(job->mover, move.broker), partition);
         if (!replica)
-                return partition->bytes;
-        return replica->volume == move.to.ids[0] ? 0 : replica->bytes;
+                return replicas_have(partition->replicas, move.broker) ? partition->bytes : 0;
+        return replica->volume == move.from.ids[0] ? replica->bytes : 0;
 }
 
 static void add_receivers(FixedMove move, size_t most, Replicas *all) {
@@ -105,7 +108,8 @@ void proposal_limit(const Job *job, const RebalanceSpec *spec) {
 typedef enum Stage {
         STAGE_DONE,
         STAGE_DUE,
-        STAGE_STALE, /* the partition is neither before nor after its move, or its target is gone */
+        STAGE_CHANGED, /* the partition is neither before nor after its move, and stays there */
+        STAGE_STALE,   /* its target is gone */
 } Stage;
 
 static Stage set_volume(const Job *job, const RebalancePartition *partition, FixedMove move) {
@@ -115,7 +119,10 @@ static Stage set_volume(const Job *job, const RebalancePartition *partition, Fix
 
         if (replica && replica->volume == move.to.ids[0])
                 return STAGE_DONE;
-        if (!replica || replica->volume != move.from.ids[0] || !to || to->is_closed)
+        if (replica ? replica->volume != move.from.ids[0]
+                    : !replicas_have(partition->replicas, move.broker))
+                return STAGE_CHANGED;
+        if (!replica || !to || to->is_closed)
                 return STAGE_STALE;
         replica->target = to->id;
         return STAGE_DUE;
@@ -132,10 +139,12 @@ static Stage set_target(Job *job, RebalancePartition *partition, FixedMove move)
                 return proposal_keeps(job, (Move){partition, now, move.to}) ? STAGE_DUE
                                                                             : STAGE_STALE;
         }
-        job->waits = "Kafka does not show the end of the last moves yet";
         bool may_lag = replicas_added(now, move.from) + replicas_added(now, move.to) == 0 &&
                        job->mover->procedure->since > mr_facts_now(job->cluster->facts) - LAG_SEC;
-        return may_lag ? STAGE_DUE : STAGE_STALE;
+        if (!may_lag)
+                return STAGE_CHANGED;
+        job->waits = "Kafka does not show the end of the last moves yet";
+        return STAGE_DUE;
 }
 
 static bool has_room(const Layout *layout, const RebalanceBroker *broker) {
@@ -166,23 +175,36 @@ static const char *check_brokers(const Job *job, const MrTree *proposal) {
         return NULL;
 }
 
-Replay proposal_replay(Job *job, const MrTree *proposal) {
+/* Returns why the proposal is stale, or NULL. */
+static const char *set_targets(Job *job, const MrTree *proposal, bool has_begun, bool *has_work) {
         Cursor at = {job, mr_tree_get(proposal, "moves"), .text = ""};
-        const char *stale = NULL;
-        bool has_work = false;
+        const RebalancePartition *changed = NULL;
+        size_t n = 0, n_changed = 0;
 
-        while (!stale && next_move(&at)) {
+        for (; next_move(&at); n++) {
                 Stage stage = at.move.broker < 0 ? set_target(job, at.partition, at.move)
                                                  : set_volume(job, at.partition, at.move);
                 if (stage == STAGE_STALE)
-                        stale = mr_arena_strf(job->cluster->arena,
-                                              "the replicas of %s-%" PRId32
-                                              " have changed, or their target has",
-                                              at.partition->topic, at.partition->index);
-                has_work |= stage == STAGE_DUE;
+                        return mr_arena_strf(job->cluster->arena,
+                                             "a broker or volume for the move of %s-%" PRId32
+                                             " is no longer in use",
+                                             at.partition->topic, at.partition->index);
+                if (stage == STAGE_CHANGED && n_changed++ == 0)
+                        changed = at.partition;
+                *has_work |= stage == STAGE_DUE;
         }
-        if (!stale && (*at.text || mr_tree_type(at.moves) != MR_TREE_MAP))
-                stale = "status.proposal is damaged";
+        if (*at.text || mr_tree_type(at.moves) != MR_TREE_MAP)
+                return "status.proposal is damaged";
+        if (!changed || has_begun || 100 * n_changed <= CHANGED_PERCENT_MAX * n)
+                return NULL;
+        return mr_arena_strf(job->cluster->arena, "the replicas of %s-%" PRId32 " have changed",
+                             changed->topic, changed->index);
+}
+
+Replay proposal_replay(Job *job, const MrTree *proposal, bool has_begun) {
+        bool has_work = false;
+        const char *stale = set_targets(job, proposal, has_begun, &has_work);
+
         stale = check_brokers(job, proposal) ?: stale;
         if (stale || !has_work)
                 job->waits = "its result is being recorded";

@@ -194,7 +194,8 @@ static void propose(Job *job, MrTaskReport *task) {
 
 static void run(Job *job, MrTaskReport *task) {
         const MrTree *proposal = mr_tree_get(task->status, "proposal");
-        Replay replay = proposal_replay(job, proposal);
+        bool has_begun = mr_tree_find(task->status, "progress.percent", false);
+        Replay replay = proposal_replay(job, proposal, has_begun);
         bool has_rest = replay.is_done && (mr_tree_get(proposal, "partial") ||
                                            proposal_is_needed(job, task->resource->spec));
 
@@ -256,7 +257,7 @@ static int64_t note_progress(const Job *job, const MrTaskReport *task) {
                 return -1;
         int64_t percent =
                 left < total ? (int64_t) (100 * (double) (total - left) / (double) total) : 0;
-        if (percent > percent_of(task))
+        if (percent >= percent_of(task))
                 mr_tree_set_int(mr_tree_need_map(task->status, "progress"), "percent", percent);
         return procedure->bytes_per_sec > 0 ? (left / procedure->bytes_per_sec + 59) / 60 : -1;
 }

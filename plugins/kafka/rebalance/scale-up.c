@@ -106,7 +106,7 @@ static const char *plan(Job *job) {
         const MrTree *made = proposal_make(job, key_of(job), &spec);
         if (!made)
                 return NULL;
-        Replay replay = proposal_replay(job, mr_tree_get(made, "proposal"));
+        Replay replay = proposal_replay(job, mr_tree_get(made, "proposal"), false);
         proposal_limit(job, template);
         if (replay.stale || (replay.is_done && mr_tree_find(made, "proposal.partial", false)))
                 job->notes->planned = (MrNumber){};

@@ -17,6 +17,12 @@
 #define RATE_RANGE 8
 #define DIRECT_MARK "613" /* see daemon/kafka/entities/topic-rates.c */
 #define RATE_MIN 1024
+#define BATCH_SEC 600
+#define BATCH_BYTES_MIN (INT64_C(64) << 20)
+#define BATCH_BYTES_MAX (INT64_C(64) << 30)
+#define FETCH_BYTES (INT64_C(1) << 20) /* the default of replica.fetch.max.bytes */
+/* Kafka measures a rate over this time, so a copy can advance by as much at once. */
+#define BURST_SEC 11
 
 static const char *const rate_keys[] = {"leader.replication.throttled.rate",
                                         "follower.replication.throttled.rate"};
@@ -44,17 +50,21 @@ static OptionRecord *need_option(const Mover *mover, const char *topic, const ch
         return option;
 }
 
+static bool list_has(const char *list, const char *item) {
+        _cleanup_free_ char *all = mr_strf(",%s,", list ?: ""), *one = mr_strf(",%s,", item);
+
+        return strstr(all, one);
+}
+
 static void list_replica(const Mover *mover, const RebalancePartition *partition, const char *key,
                          int32_t id) {
         OptionRecord *option = need_option(mover, partition->topic, key);
         const char *list = option->value;
-        _cleanup_free_ char *all = mr_strf(",%s,", list ? list : ""),
-                            *pair = mr_strf(",%" PRId32 ":%" PRId32 ",", partition->index, id);
+        _cleanup_free_ char *item = mr_strf("%" PRId32 ":%" PRId32, partition->index, id);
 
-        if (mr_streq(list, "*") || strstr(all, pair))
-                return;
-        option->value = mr_arena_strf(mover->cluster->arena, "%s%" PRId32 ":%" PRId32,
-                                      mr_is_empty(list) ? "" : all + 1, partition->index, id);
+        if (!mr_streq(list, "*") && !list_has(list, item))
+                option->value = mr_arena_strf(mover->cluster->arena, "%s%s%s", list ?: "",
+                                              mr_is_empty(list) ? "" : ",", item);
 }
 
 /* Kafka caps the minimum at the number of replicas, and counts those that are still being added. So
@@ -112,6 +122,56 @@ static bool write_option(const Mover *mover, const char *topic, const char *key,
         return false;
 }
 
+/* `item` is "PARTITION:BROKER". The end is at most the last quarter of a copy, or its last fetch.
+ */
+static bool is_near_end(const Mover *mover, const char *topic, const char *item) {
+        char *rest;
+        const RebalancePartition *partition =
+                layout_find(&mover->layout, topic, strtoll(item, &rest, 10));
+
+        if (!partition || *rest != ':')
+                return false;
+        const PartitionState *state = layout_state(&mover->layout, partition);
+        int32_t id = (int32_t) strtol(rest + 1, NULL, 10);
+        int64_t lacks = partition->bytes;
+        for (size_t i = 0; i < partition->replicas.n; i++)
+                lacks -= partition->replicas.ids[i] == id ? state->sizes[i] : 0;
+        return replicas_have(state->in_sync, id) || lacks <= FETCH_BYTES ||
+               (lacks <= partition->bytes / 4 &&
+                lacks / BURST_SEC <= mr_number_or(mover->record->rate, 0));
+}
+
+/* A follower forgets that it is in sync at each new leader epoch, so also at the end of its move.
+ * If it is still listed, it fetches nothing while other copies use up the rate, and writes with
+ * acks=all wait for it. So it leaves the list near its end. Its leader, which knows who is in sync,
+ * throttles the rest. Returns true if nothing is left to write. */
+static bool write_followers(const Mover *mover, const char *topic, Direction direction) {
+        const OptionRecord *option = moves_record_option(mover->record, topic, FOLLOWERS);
+        const char *seen = option_of(mover, topic, FOLLOWERS);
+        MrArena *arena = mover->cluster->arena;
+        _cleanup_buf_ MrBuf wanted = {}, known = {};
+
+        if (!option || !option->value || !mr_tree_get(mover->cluster->view->minimums, topic))
+                return true;
+        for (char *rest = mr_arena_strdup(arena, option->value), *item;
+             (item = strsep(&rest, ","));) {
+                bool is_foreign = list_has(option->before, item);
+                if (is_foreign || list_has(seen, item))
+                        mr_buf_printf(&known, "%s%s", known.size > 0 ? "," : "", item);
+                if (is_foreign || mover->procedure->phase != BATCH_MOVING ||
+                    !is_near_end(mover, topic, item))
+                        mr_buf_printf(&wanted, "%s%s", wanted.size > 0 ? "," : "", item);
+        }
+        const char *value = direction == SET && wanted.size > 0
+                                    ? mr_arena_strdup(arena, mr_buf_text(&wanted))
+                                    : option->before;
+        /* A list that another client has changed stays. */
+        if (mr_streq(seen, value) || !mr_streq(seen ?: "", mr_buf_text(&known)))
+                return true;
+        batch_write(mover, mr_arena_strf(arena, "topic/%s", topic), FOLLOWERS, seen, value);
+        return false;
+}
+
 /* A leader throttles every replica that is out of sync, also one whose broker has only restarted.
  * So a topic has no throttled leaders while such a replica catches up. The rate of the followers
  * still limits the copy. */
@@ -138,8 +198,8 @@ static bool write_options(const Mover *mover, Direction direction) {
                 const char *topic = record->key;
                 is_done &= mr_tree_get(offline, topic) ||
                            write_option(mover, topic, MINIMUM, direction);
-                is_done &= write_option(mover, topic, FOLLOWERS, direction);
-                is_done &= mover->unready && is_recovering(mover, topic)
+                is_done &= write_followers(mover, topic, direction);
+                is_done &= is_recovering(mover, topic)
                                    ? write_option(mover, topic, LEADERS, RESTORE)
                                    : write_option(mover, topic, LEADERS, direction);
         }
@@ -272,14 +332,27 @@ static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
         return rate * 2 > most ? most : rate * 2;
 }
 
-void throttle_adapt(const Mover *mover) {
+static int64_t first_rate(const Mover *mover) {
         uint64_t asked = mover->rate > 0
                                  ? (uint64_t) mover->rate
                                  : policy_throttle(&(KafkaPolicy){}, mover->cluster->resource);
-        int64_t first = asked == 0 || asked > THROTTLE_UNLIMITED ? THROTTLE_UNLIMITED
-                        : asked < RATE_MIN                       ? RATE_MIN
-                                                                 : (int64_t) asked,
-                last = mr_number_or(mover->record->rate, 0), rate = next_rate(mover, first, last);
+
+        return asked == 0 || asked > THROTTLE_UNLIMITED ? THROTTLE_UNLIMITED
+               : asked < RATE_MIN                       ? RATE_MIN
+                                                        : (int64_t) asked;
+}
+
+int64_t throttle_batch_bytes(const Mover *mover) {
+        int64_t bytes = first_rate(mover) * BATCH_SEC;
+
+        return bytes < BATCH_BYTES_MIN   ? BATCH_BYTES_MIN
+               : bytes > BATCH_BYTES_MAX ? BATCH_BYTES_MAX
+                                         : bytes;
+}
+
+void throttle_adapt(const Mover *mover) {
+        int64_t first = first_rate(mover), last = mr_number_or(mover->record->rate, 0),
+                rate = next_rate(mover, first, last);
 
         mover->record->first_rate = mr_number(first);
         if (batch_is_of_disks(mover))

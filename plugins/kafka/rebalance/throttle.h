@@ -16,6 +16,8 @@ bool throttle_lowers(const Mover *mover, const RebalancePartition *partition, Re
 bool throttle_is_held(const Mover *mover);
 /* Records the rate, and the brokers that get it. */
 void throttle_adapt(const Mover *mover);
+/* What a broker copies in about ten minutes. Restarts and a pause wait for the end of a batch. */
+int64_t throttle_batch_bytes(const Mover *mover);
 /* These add steps, and return true once the view shows that none is left. */
 bool throttle_set(const Mover *mover);
 bool throttle_remove(const Mover *mover);

@@ -51,10 +51,30 @@ size_t sim_count_moving(const Sim *sim) {
 
 /* --- copying, and its rules */
 
+static bool is_listed(Sim *sim, const MrTree *partition, int64_t id) {
+        _cleanup_free_ char *list = mr_strf(
+                                    ",%s,",
+                                    mr_tree_get_string(
+                                            options_of(sim, mr_tree_get_string(partition, "topic")),
+                                            "follower.replication.throttled.replicas")
+                                            ?: ""),
+                            *pair = mr_strf(",%" PRId64 ":%" PRId64 ",",
+                                            mr_tree_get_int(partition, "index", 0), id);
+
+        return strstr(list, pair);
+}
+
+/* The receiver limits the bulk of a copy. It cannot limit a single fetch. */
+static bool is_throttled(Sim *sim, const MrTree *partition, int64_t id) {
+        int64_t copied = mr_tree_get_int(partition, "copied", 0),
+                left = mr_tree_get_int(partition, "bytes", 0) - copied;
+
+        return rate_of(sim, id) > 0 &&
+               (is_listed(sim, partition, id) || left < copied || left <= 1 << 20);
+}
+
 static void check_move(Sim *sim, const MrTree *partition) {
-        const char *topic = mr_tree_get_string(partition, "topic"),
-                   *list = mr_tree_get_string(options_of(sim, topic),
-                                              "follower.replication.throttled.replicas");
+        const char *topic = mr_tree_get_string(partition, "topic");
 
         if (tree_count(partition, "to") != tree_count(partition, "on") &&
             !mr_tree_get(sim->replicas, "resizes"))
@@ -63,10 +83,7 @@ static void check_move(Sim *sim, const MrTree *partition) {
                 sim_violated(sim, "%s refuses writes while it moves", topic);
         TREE_EACH_IN (item, partition, "to") {
                 int64_t id = mr_tree_int(item, -1);
-                _cleanup_free_ char *pair =
-                        mr_strf("%" PRId64 ":%" PRId64, mr_tree_get_int(partition, "index", 0), id);
-                if (!has(partition, "on", id) &&
-                    (!list || !strstr(list, pair) || rate_of(sim, id) == 0))
+                if (!has(partition, "on", id) && !is_throttled(sim, partition, id))
                         sim_violated(sim, "%s moves without a throttle", topic);
         }
         for (size_t i = 0; i < sim->n_nodes; i++)
@@ -157,6 +174,9 @@ static void copy(Sim *sim, MrTree *partition) {
         if (mr_tree_get_int(partition, "copied", 0) < mr_tree_get_int(partition, "bytes", 0))
                 return;
         end_move(partition);
+        TREE_EACH_IN (id, partition, "on")
+                tree_increase(sim->replicas, "stalled",
+                              is_listed(sim, partition, mr_tree_int(id, -1)));
         show_factor(sim, mr_tree_get_string(partition, "topic"));
 }
 

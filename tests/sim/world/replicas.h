@@ -9,6 +9,7 @@
  *                 keeps_leaders: true if a broker that returns leads only after an election,
  *                 refuses_elections: true if those after a restart have no effect,
  *                 writes: as in a view,
+ *                 stalled: how many replicas were throttled as followers at the end of their move,
  *                 started: the number of moves so far, cordoned: [ID]}
  *
  * The move of a partition with the key `foreign` belongs to another client, and never ends.

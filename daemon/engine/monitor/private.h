@@ -13,6 +13,7 @@ typedef struct Probing {
         Ping *ping;
         uint64_t ping_usec;    /* when its result last changed */
         uint64_t changed_usec; /* when the observed state of its nodes last changed */
+        uint64_t state_usec;   /* the same, without messages and the counts in them */
         uint64_t acted_usec;   /* when its last batch ended */
         uint64_t started_usec; /* when a batch last ended that started or removed a node */
         MrTree *gated;         /* map: the gated steps of its last plan; may be NULL */

@@ -42,8 +42,8 @@ static bool is_waited_for(const Desire *desire) {
  * and again, each time with a pass. */
 static uint64_t growing_interval(const Probing *state) {
         const uint64_t since = views_since(state->views),
-                       usec = since > state->changed_usec
-                                      ? (since - state->changed_usec) / (LOOK_SHARE - 1)
+                       usec = since > state->state_usec
+                                      ? (since - state->state_usec) / (LOOK_SHARE - 1)
                                       : 0;
 
         return usec > LOOK_UNSETTLED_USEC ? usec : LOOK_UNSETTLED_USEC;
@@ -56,7 +56,7 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
               !monitor_is_unseen(tracked, desire)) ||
              resource_is_paused(&tracked->document->resource)))
                 return LOOK_SETTLED_USEC;
-        const uint64_t unchanged = now_usec() - tracked->probing->changed_usec;
+        const uint64_t unchanged = now_usec() - tracked->probing->state_usec;
         if (unchanged / LOOK_SHARE > LOOK_STUCK_USEC)
                 return LOOK_STUCK_USEC;
         if (desire_has_node_in(desire, facts, MR_NODE_STARTING) ||

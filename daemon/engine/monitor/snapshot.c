@@ -149,6 +149,21 @@ bool monitor_is_blocking(const Tracked *tracked, const char *reason) {
         return tracked->probing && reason && mr_tree_get(tracked->probing->blocking, reason);
 }
 
+/* The messages of a node that recovers or catches up differ at each probe, for many minutes. */
+static bool have_same_states(const MrTree *a, const MrTree *b, const char *list) {
+        static const char *const keys[] = {"name", "state", "ready", "leads", "since", "address"};
+        const MrTree *these = mr_tree_get(a, list), *those = mr_tree_get(b, list);
+
+        if (mr_tree_size(these) != mr_tree_size(those))
+                return false;
+        for (size_t i = 0; i < mr_tree_size(these); i++)
+                for (size_t k = 0; k < MR_ELEMENTS(keys); k++)
+                        if (!mr_tree_equal(mr_tree_get(mr_tree_at(these, i), keys[k]),
+                                           mr_tree_get(mr_tree_at(those, i), keys[k])))
+                                return false;
+        return true;
+}
+
 void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
                       const MrFacts *facts) {
         MrTree *tree = mr_tree_new_map(), *nodes = mr_tree_need_list(tree, "nodes");
@@ -162,6 +177,9 @@ void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
         monitor_emit_revivals(monitor, tracked, nodes);
         if (!mr_tree_equal(tree, tracked->snapshot))
                 tracked->probing->changed_usec = now_usec();
+        if (!tracked->snapshot || !have_same_states(tree, tracked->snapshot, "nodes") ||
+            !have_same_states(tree, tracked->snapshot, "unspecified"))
+                tracked->probing->state_usec = now_usec();
         mr_tree_free(tracked->snapshot);
         tracked->snapshot = tree;
 }

@@ -4,6 +4,7 @@
 
 #include "environment.h"
 #include "java.h"
+#include "properties.h"
 #include "software.h"
 #include "str.h"
 #include "variables.h"
@@ -139,16 +140,34 @@ static const char *remedy_of(MrArena *arena, const MrFacts *facts, size_t i) {
                              classes[i].jar);
 }
 
+/* The lines of the ConfigMap that `logging` names, as a map. */
+static MrTree *external_logging(MrArena *arena, const MrFacts *facts, const MrTree *logging) {
+        const MrTree *reference = mr_tree_find(logging, "valueFrom.configMapKeyRef", false);
+        const char *name = mr_tree_get_string(reference, "name"),
+                   *key = mr_tree_get_string(reference, "key");
+        MrTree *map = mr_tree_new_map();
+
+        if (!name || !key || !mr_streq(mr_tree_get_string(logging, "type"), "external"))
+                return map;
+        MrPairs lines = properties_read(arena, mr_facts_config(facts, name, key) ?: "");
+        for (size_t i = 0; i < lines.n; i++)
+                mr_tree_set_string(map, lines.items[i].key, lines.items[i].value);
+        return map;
+}
+
 void classes_check(MrParts *parts, const MrFacts *facts, const MrTree *tree,
                    const MrWorkload *workload, bool is_worker) {
         MrArena *arena = mr_parts_arena(parts);
+        _cleanup_(mr_tree_freep) MrTree *logging =
+                external_logging(arena, facts, mr_tree_get(tree, "logging"));
 
         for (size_t i = 0; i < MR_ELEMENTS(classes); i++) {
                 if ((is_worker &&
                      (classes[i].successor || mr_streq(classes[i].jar, PROVIDER_JAR))) ||
                     !is_missing(facts, workload, classes[i].jar))
                         continue;
-                const char *class = find_text(tree, classes[i].start);
+                const char *class =
+                        find_text(tree, classes[i].start) ?: find_text(logging, classes[i].start);
                 if (class)
                         java_warn(parts, "MissingClass",
                                   "nodes of %s need %.*s, which Apache's Kafka lacks; %s",

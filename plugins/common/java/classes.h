@@ -24,7 +24,7 @@ void classes_supply(MrParts *parts, const MrFacts *facts, const MrPairs *options
  */
 void classes_supply_oauth(MrArena *arena, const MrFacts *facts, const MrTree *spec,
                           MrWorkload *workload);
-/* Warns of each missing jar whose classes a text in `tree` names. `is_worker`: the operand replaces
- * the providers and the classes of class_current(). */
+/* Warns of each missing jar whose classes `tree` or its external logging names. `is_worker`: the
+ * operand replaces the providers and the classes of class_current(). */
 void classes_check(MrParts *parts, const MrFacts *facts, const MrTree *tree,
                    const MrWorkload *workload, bool is_worker);

@@ -13,6 +13,7 @@
 #define ROOT_1 "log4j.rootLogger"
 #define LOGGER_2 "logger."
 #define ROOT_2 "rootLogger"
+#define LAYOUT_2 "appender.console.layout."
 
 static const MrEnum types[] = {
         {"inline", LOGGING_INLINE, "Levels in the spec."},
@@ -180,11 +181,16 @@ static void set_level_2(Making *making, const char *logger, const char *level) {
 }
 
 static void set_defaults_2(Making *making) {
+        const Logging *logging = making->request->logging;
+        const char *layout = logging ? mr_pairs_get(&logging->loggers, LAYOUT_2 "type") : NULL;
+
         set(making, "name", "Kafka");
         set(making, "appender.console.type", "Console");
         set(making, "appender.console.name", "STDOUT");
-        set(making, "appender.console.layout.type", "PatternLayout");
-        set(making, "appender.console.layout.pattern", "%d{ISO8601} %p %m (%c) [%t]%n");
+        set(making, LAYOUT_2 "type", "PatternLayout");
+        /* Other layouts report a pattern as an error. */
+        if (!layout || strcasestr(layout, "Pattern") || strchr(layout, '$'))
+                set(making, LAYOUT_2 "pattern", "%d{ISO8601} %p %m (%c) [%t]%n");
         set(making, ROOT_2 ".level", "INFO");
         set(making, ROOT_2 ".appenderRefs", "console");
         set(making, ROOT_2 ".appenderRef.console.ref", "STDOUT");

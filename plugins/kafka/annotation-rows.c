@@ -66,6 +66,9 @@ const MrAnnotation kafka_annotations[] = {
                 "elsewhere"},
         {"strimzi.io/in-place-resizing", .kinds = "Kafka",
          .doc = "none: pods are always resized in place if possible. `\"false\"` gives a warning"},
+        {"strimzi.io/internal-cluster-security", .kinds = "Kafka",
+         .doc = "none: nodes always use mutual TLS. Other types give a warning, and block the "
+                "adoption of a running cluster"},
         {"strimzi.io/node-pools", .kinds = "Kafka",
          .doc = "none: existing pools are always used. `disabled` gives a warning"},
         {"strimzi.io/kraft", .kinds = "Kafka",

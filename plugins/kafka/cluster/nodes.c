@@ -9,9 +9,11 @@
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
+#include "sdk/adoption.h"
 #include "strays.h"
 
 #define RESIZING_ANNOTATION "strimzi.io/in-place-resizing"
+#define SECURITY_ANNOTATION "strimzi.io/internal-cluster-security"
 
 static KafkaNode node_of_set(const KafkaCluster *cluster, int64_t id) {
         const KafkaServer *server = cluster->spec->kafka;
@@ -126,6 +128,28 @@ static void note_resizing(KafkaCluster *cluster, const MrResource *resource) {
                            value, resource->kind->name, resource->name);
 }
 
+static bool has_type(const MrTree *security, const char *part, const char *usual) {
+        return mr_streq(mr_tree_get_string(mr_tree_get(security, part), "type") ?: usual, usual);
+}
+
+static void note_security(KafkaCluster *cluster) {
+        const char *value = mr_pairs_get(&cluster->resource->annotations, SECURITY_ANNOTATION);
+        _cleanup_(mr_tree_freep) MrTree *security = mr_json_parse(value ?: "{}");
+
+        if (mr_tree_type(security) == MR_TREE_MAP && has_type(security, "encryption", "tls") &&
+            has_type(security, "authentication", "mtls"))
+                return;
+        kafka_note(cluster, "Ignored",
+                   "annotation " SECURITY_ANNOTATION
+                   " has no effect: millrace's nodes use mutual TLS among themselves; remove it");
+        if (!cluster->spec->inherited)
+                mr_adoption_refuse(
+                        cluster->parts,
+                        "the annotation " SECURITY_ANNOTATION
+                        " turns off mutual TLS, so millrace's nodes could not talk to the others; "
+                        "return to mutual TLS first, or take the cluster over while it is stopped");
+}
+
 static void note_annotations(KafkaCluster *cluster) {
         const char *switched = mr_pairs_get(&cluster->resource->annotations, POOLS_ANNOTATION);
         const MrResource *const *pools;
@@ -137,6 +161,7 @@ static void note_annotations(KafkaCluster *cluster) {
                            "metadata.annotations.\"" POOLS_ANNOTATION
                            "\": %s has no effect: existing node pools are always used",
                            switched);
+        note_security(cluster);
         note_resizing(cluster, cluster->resource);
         for (size_t i = 0; i < n; i++) {
                 note_resizing(cluster, pools[i]);

@@ -9,8 +9,11 @@
 
 #include "ctl/remote.h"
 #include "reconcile/ignored.h"
+#include "reconcile/offline.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+
+#define NAMED_MAX 10
 
 bool kind_is_secret(const MrKind *kind) {
         return mr_streq(kind->name, "Secret") && mr_streq(kind->group, "");
@@ -114,24 +117,79 @@ void ctl_print(Ctl *ctl, const MrBuf *text) {
         fputs(mr_buf_text(text), ctl->out);
 }
 
-void ctl_print_warnings(Ctl *ctl, const char *source, const MrTree *warnings) {
+/* Without a line, only the name tells which resource of a file is meant. */
+static void print_warning(Ctl *ctl, const MrTree *warning, const MrTree *names) {
+        const char *path = mr_tree_get_string(warning, "path"),
+                   *file = mr_tree_get_string(warning, "source");
+        int64_t line = mr_tree_get_int(warning, "line", 0);
+        size_t n = mr_tree_size(names);
+
+        if (file)
+                fprintf(ctl->errors, "%s:", file);
+        if (line > 0)
+                fprintf(ctl->errors, "%lld:%lld:", (long long) line,
+                        (long long) mr_tree_get_int(warning, "column", 1));
+        fprintf(ctl->errors, "%swarning: %s%s%s", file || line > 0 ? " " : "", path ?: "",
+                path ? ": " : "", mr_tree_get_string(warning, "message"));
+        if (n > 1 || (n == 1 && line == 0)) {
+                fprintf(ctl->errors, " (%s", mr_tree_get_string(warning, "kind"));
+                for (size_t i = 0; i < n && i < NAMED_MAX; i++)
+                        fprintf(ctl->errors, "%s %s", i > 0 ? "," : "", mr_tree_key(names, i));
+                if (n > NAMED_MAX)
+                        fprintf(ctl->errors, " and %zu more", n - NAMED_MAX);
+                fputc(')', ctl->errors);
+        }
+        fputc('\n', ctl->errors);
+}
+
+static char *key_of(const MrTree *warning) {
+        return mr_strf("%s %s %s", mr_tree_get_string(warning, "kind") ?: "",
+                       mr_tree_get_string(warning, "path") ?: "",
+                       mr_tree_get_string(warning, "message") ?: "");
+}
+
+void ctl_print_warnings(Ctl *ctl, const MrTree *warnings) {
+        _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
+
         for (size_t i = 0; i < mr_tree_size(warnings); i++) {
                 const MrTree *warning = mr_tree_at(warnings, i);
-                const char *path = mr_tree_get_string(warning, "path"),
-                           *file = mr_tree_get_string(warning, "source");
-                int64_t line = mr_tree_get_int(warning, "line", 0);
-
-                /* This warning depends on the platform, so the daemon reports it. */
-                if (ignored_is_open(warning))
-                        continue;
-                if (file || source)
-                        fprintf(ctl->errors, "%s:", file ? file : source);
-                if (line > 0)
-                        fprintf(ctl->errors, "%lld:%lld:", (long long) line,
-                                (long long) mr_tree_get_int(warning, "column", 1));
-                fprintf(ctl->errors, "%swarning: %s%s%s\n", file || source || line > 0 ? " " : "",
-                        path ? path : "", path ? ": " : "", mr_tree_get_string(warning, "message"));
+                _cleanup_free_ char *key = key_of(warning);
+                /* An open warning depends on the platform, so the daemon reports it. */
+                if (!ignored_is_open(warning))
+                        mr_tree_set_bool(mr_tree_need_map(names, key),
+                                         mr_tree_get_string(warning, "name") ?: "", true);
         }
+        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
+                _cleanup_free_ char *key = key_of(mr_tree_at(warnings, i));
+                if (mr_tree_get(names, key))
+                        print_warning(ctl, mr_tree_at(warnings, i), mr_tree_get(names, key));
+                mr_tree_remove(names, key);
+        }
+}
+
+void ctl_add_warning(const Document *document, const char *message, MrTree *warnings) {
+        MrTree *warning = mr_tree_append(warnings, mr_tree_new_map());
+
+        mr_tree_set_string(warning, "message", message);
+        offline_mark_warning(document, warning);
+}
+
+void ctl_warn_of_documents(Ctl *ctl, const Documents *documents) {
+        _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list();
+
+        for (size_t i = 0; i < documents->n; i++) {
+                const Document *document = documents->items[i];
+                _cleanup_free_ char *misplaced =
+                        offline_find_misplaced(documents->items, documents->n, &document->resource);
+                for (size_t k = 0; k < mr_tree_size(document->warnings); k++)
+                        offline_mark_warning(
+                                document,
+                                mr_tree_append(warnings,
+                                               mr_tree_copy(mr_tree_at(document->warnings, k))));
+                if (misplaced)
+                        ctl_add_warning(document, misplaced, warnings);
+        }
+        ctl_print_warnings(ctl, warnings);
 }
 
 void ctl_done(Ctl *ctl) {

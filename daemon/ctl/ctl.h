@@ -54,8 +54,12 @@ int ctl_fail(Ctl *ctl, const MrError *err);
 int ctl_fail_text(Ctl *ctl, const char *format, ...) _printf_(2, 3);
 /* A hint how the verb is used; CTL_USAGE. */
 int ctl_misused(Ctl *ctl, const char *format, ...) _printf_(2, 3);
-/* "file:line:column: warning: path: message" for the warnings of a document or a plan. */
-void ctl_print_warnings(Ctl *ctl, const char *source, const MrTree *warnings);
+/* "file:line:column: warning: path: message" for each; see offline_mark_warning(). A warning of
+ * several resources stands once, with their names. */
+void ctl_print_warnings(Ctl *ctl, const MrTree *warnings);
+void ctl_add_warning(const Document *document, const char *message, MrTree *warnings);
+/* Prints the warnings that hold on every platform. */
+void ctl_warn_of_documents(Ctl *ctl, const Documents *documents);
 void ctl_print(Ctl *ctl, const MrBuf *text);
 
 /* Whether a command that needs --yes may act. If not, it prints a preview instead. */

@@ -6,6 +6,7 @@
 
 #include "desire.h"
 #include "ignored.h"
+#include "model/facts-bound.h"
 #include "model/facts.h"
 #include "paper-time.h"
 #include "plan.h"
@@ -15,6 +16,12 @@
 #include "str.h"
 #include "strays.h"
 
+void offline_mark_warning(const Document *document, MrTree *warning) {
+        mr_tree_set_string(warning, "source", document->source);
+        mr_tree_set_string(warning, "kind", document->resource.kind->name);
+        mr_tree_set_string(warning, "name", document->resource.name);
+}
+
 static void add_warnings(const OfflineArgs *args, const Document *document, MrTree *warnings) {
         size_t n = mr_tree_size(warnings);
 
@@ -22,7 +29,7 @@ static void add_warnings(const OfflineArgs *args, const Document *document, MrTr
                 return;
         ignored_warnings(document, args->platform->platform, warnings);
         for (; n < mr_tree_size(warnings); n++)
-                mr_tree_set_string(mr_tree_at(warnings, n), "source", document->source);
+                offline_mark_warning(document, mr_tree_at(warnings, n));
 }
 
 /* A message that begins with the path of a field gets the position of that field. */
@@ -33,7 +40,7 @@ static void add_note(const Document *document, const char *reason, const char *m
                 mr_starts_with(path, "spec") ? mr_tree_find(document->tree, path, true) : NULL;
         MrTree *entry = mr_tree_append(warnings, mr_tree_new_map());
 
-        mr_tree_set_string(entry, "source", document->source);
+        offline_mark_warning(document, entry);
         mr_tree_set_string(entry, "reason", reason);
         mr_tree_set_string(entry, "message", message);
         if (!place)
@@ -147,6 +154,94 @@ static bool is_managed_already(const Paper *paper, const Document *document) {
         return false;
 }
 
+static const MrResource *find_resource(Document *const *all, size_t n, const char *kind,
+                                       MrBoundName name) {
+        for (size_t i = 0; i < n; i++) {
+                const MrResource *one = &all[i]->resource;
+                if (mr_streq(one->name, name.name) && mr_streq(one->ns, name.ns) &&
+                    mr_streq(one->kind->name, kind))
+                        return one;
+        }
+        return NULL;
+}
+
+/* Whether a field such as secretName or configMapKeyRef names this Secret or ConfigMap. */
+static bool refers_to(const MrTree *tree, const MrResource *data) {
+        for (size_t i = 0; i < mr_tree_size(tree); i++) {
+                const MrTree *value = mr_tree_at(tree, i);
+                if ((strcasestr(mr_tree_key(tree, i) ?: "", data->kind->name) &&
+                     mr_streq(mr_tree_string(value) ?: mr_tree_get_string(value, "name"),
+                              data->name)) ||
+                    refers_to(value, data))
+                        return true;
+        }
+        return false;
+}
+
+char *offline_find_misplaced(Document *const *all, size_t n, const MrResource *cluster) {
+        if (cluster->kind->about_kind || !mr_kind_is_planned(cluster->kind))
+                return NULL;
+        for (size_t i = 0; i < n; i++) {
+                const MrResource *other = &all[i]->resource;
+                if (mr_streq(other->ns, cluster->ns) || !other->kind->is_data ||
+                    !refers_to(mr_tree_get(cluster->tree, "spec"), other) ||
+                    find_resource(all, n, other->kind->name,
+                                  (MrBoundName){cluster->ns, other->name}))
+                        continue;
+                return mr_strf("the %s %s is in the namespace %s, but the %s %s is in %s; give "
+                               "both the same namespace, or add -n %s if one names none",
+                               other->kind->name, other->name, other->ns, cluster->kind->name,
+                               cluster->name, cluster->ns,
+                               mr_streq(other->ns, "default") ? cluster->ns : other->ns);
+        }
+        return NULL;
+}
+
+/* It replaces the error of a reference to that resource, whose advice would be to add it. */
+static void report_misplaced(const Paper *paper, const Document *document, MrError *err) {
+        _cleanup_free_ char *text = offline_find_misplaced(
+                paper->args->documents, paper->args->n_documents, &document->resource);
+
+        if (!text)
+                return;
+        const MrTree *place = err->path ? mr_tree_find(document->tree, err->path, false) : NULL;
+        _cleanup_free_ char *named =
+                mr_strf("the ConfigMap %s ", mr_tree_get_string(place, "name") ?: "");
+        if (mr_starts_with(text, named)) {
+                free(err->message);
+                err->message = TAKE(text);
+        } else if (paper->warnings)
+                add_note(document, "OtherNamespace", text, paper->warnings);
+}
+
+/* Answers a binding's new lookups from the files. Returns whether it found any. */
+static bool fill_bound(const OfflineArgs *args, const MrFacts *facts) {
+        bool any = false;
+
+        for (Bound *bound = facts_bound(facts); bound; bound = bound->next) {
+                if (bound->is_filled)
+                        continue;
+                bound->is_filled = true;
+                bound->fact.resource =
+                        find_resource(args->documents, args->n_documents, bound->kind, bound->name);
+                bound->fact.is_known = bound->fact.resource;
+                any |= bound->fact.is_known;
+        }
+        return any;
+}
+
+static int make_desire(const OfflineArgs *args, MrFacts *facts, const Document *document,
+                       Desire **ret, MrError *err) {
+        for (;;) {
+                int r = desire_make(args->registry, args->platform->platform, document, facts, NULL,
+                                    ret, err);
+                if (r < 0 || !mr_kind_is_binding(document->resource.kind) ||
+                    !fill_bound(args, facts))
+                        return r;
+                *ret = desire_free(*ret);
+        }
+}
+
 static int plan_one(const Paper *paper, MrFacts *facts, const Document *document, MrError *err) {
         const OfflineArgs *args = paper->args;
         _cleanup_(desire_freep) Desire *desire = NULL;
@@ -155,8 +250,7 @@ static int plan_one(const Paper *paper, MrFacts *facts, const Document *document
         add_warnings(args, document, paper->warnings);
         if (!mr_kind_is_planned(document->resource.kind))
                 return 0;
-        int r = desire_make(args->registry, args->platform->platform, document, facts, NULL,
-                            &desire, err);
+        int r = make_desire(args, facts, document, &desire, err);
         if (r < 0) {
                 const MrTree *place = err && err->path
                                               ? mr_tree_find(document->tree, err->path, true)
@@ -215,6 +309,7 @@ int offline_plan(const OfflineArgs *args, MrBuf *out, MrTree *warnings, MrError 
                         facts = paper_facts(args, ns);
                 }
                 int r_one = plan_one(&paper, facts, document, &one);
+                report_misplaced(&paper, document, &one);
                 mr_error_add(err, &one);
                 r = r < 0 ? r : r_one;
         }

@@ -124,3 +124,46 @@ kubernetes DNS:a.example.com nothing internal advertisedHostTemplate: a.example.
 kubernetes DNS:a.example.com nothing loadbalancer
 openshift DNS:a.example.com all.example.com,b0.example.com route bootstrap: {host: all.example.com}, hostTemplate: "b{nodeId}.example.com"
 EOF
+
+# A cluster "shop" with three pools. The variables metadata, kafka and pool add fields.
+plan_shop() { # DOCUMENT...
+        local name
+        {
+                echo "{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: shop, ${metadata-}}, spec: {kafka: {
+  listeners: [{name: login, port: 9093, type: internal, tls: true, authentication: {type: scram-sha-512}}], ${kafka-}}}}"
+                for name in east north west; do
+                        printf -- '---\n%s\n' "{apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: $name, labels: {strimzi.io/cluster: shop}},
+  spec: {replicas: 1, roles: [controller, broker], storage: {type: persistent-claim, size: 1Gi}, ${pool-}}}"
+                done
+                printf -- '---\n%s\n' "$@"
+        } | install -m 644 /dev/stdin "$scratch/shop.yaml"
+        as_nobody ./millctl plan --platform rhel-baremetal -f shop.yaml -o manifests >"$scratch/shop" 2>&1
+}
+says() { # COUNT TEXT: lines of that plan
+        [ "$(grep -cF -- "$2" "$scratch/shop")" = "$1" ] || { echo "not $1 times: $2" && head -n 5 "$scratch/shop"; }
+}
+logs_in() { echo "{apiVersion: v1, kind: ConfigMap, metadata: {name: logs, namespace: $1}, data: {file: '$2'}}"; }
+external='logging: {type: external, valueFrom: {configMapKeyRef: {name: logs, key: file}}}'
+
+pool='template: {pod: {securityContext: {fsGroup: 2000}}}' plan_shop
+verdict "a warning of three pools stands once, and names them" "$(says 1 'ignored here' && says 1 '(KafkaNodePool east, north, west)')"
+kafka=$external plan_shop "$(logs_in default appender.out.layout.type=JsonTemplateLayout)"
+verdict "external logging warns of a layout that Kafka lacks" "$(says 1 log4j-layout-template-json)"
+kafka=$external plan_shop "$(logs_in default '#appender.out.layout.type=JsonTemplateLayout')"
+verdict "a comment that names such a layout gives no warning" "$(says 3 '#appender.out' && says 0 log4j-layout-template-json)"
+kafka='logging: {type: inline, loggers: {appender.console.layout.type: JsonLayout}}' plan_shop
+verdict "another layout gets no pattern" "$(says 3 layout.type=JsonLayout && says 0 layout.pattern)"
+kafka=$external plan_shop "$(logs_in streams rootLogger.level=INFO)"
+verdict "the error for a ConfigMap in another namespace names both" \
+        "$(says 1 'configMapKeyRef: the ConfigMap logs is in the namespace streams, but the Kafka shop is in default' && says 1 '-n streams')"
+kafka='template: {pod: {volumes: [{name: v, secret: {secretName: keys}}]}}' plan_shop '{apiVersion: v1, kind: Secret, metadata: {name: keys, namespace: streams}}'
+verdict "a warning names a Secret in another namespace" "$(says 1 'warning: the Secret keys is in the namespace streams')"
+for case in none:1 mtls:0; do
+        metadata="annotations: {strimzi.io/internal-cluster-security: '{\"authentication\": {\"type\": \"${case%:*}\"}}'}" plan_shop
+        verdict "the internal authentication ${case%:*} gives ${case#*:} warnings" \
+                "$(says 3 layout.pattern && says "${case#*:}" 'internal-cluster-security has no effect')"
+done
+plan_shop "{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: till, labels: {strimzi.io/cluster: shop}}, spec: {authentication: {type: scram-sha-512}}}" \
+        "{apiVersion: access.strimzi.io/v1alpha1, kind: KafkaAccess, metadata: {name: typo},
+  spec: {kafka: {name: shop, listener: logni}, user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, name: till}}}"
+verdict "a KafkaAccess finds its cluster and user in the file, and warns of a wrong listener" "$(says 1 'warning: the Kafka default/shop has no listener logni')"

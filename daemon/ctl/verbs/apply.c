@@ -41,11 +41,11 @@ static bool is_known(const Document *document, const char *text) {
         return false;
 }
 
-static void print_new_warnings(Ctl *ctl, const Document *document, const MrTree *warnings) {
+static void add_new_warnings(const Document *document, const MrTree *warnings, MrTree *all) {
         for (size_t i = 0; i < mr_tree_size(warnings); i++) {
                 const char *text = mr_tree_string(mr_tree_at(warnings, i));
                 if (!is_known(document, text))
-                        fprintf(ctl->errors, "%s: warning: %s\n", document->source, text);
+                        ctl_add_warning(document, text, all);
         }
 }
 
@@ -57,7 +57,7 @@ static int locate(const Document *document, int r, MrError *err) {
         return mr_error_at(err, r, document->source, 0, 0);
 }
 
-static int apply_one(Ctl *ctl, const Document *document, MrError *err) {
+static int apply_one(Ctl *ctl, const Document *document, MrTree *warnings, MrError *err) {
         const MrResource *resource = &document->resource;
         _cleanup_free_ char *target = api_target(resource->kind, resource->ns, resource->name);
         _cleanup_free_ char *title = kind_title(resource->kind, resource->name);
@@ -72,8 +72,7 @@ static int apply_one(Ctl *ctl, const Document *document, MrError *err) {
         }
         r = api_call(ctl, "PATCH", target, "application/apply-patch+yaml", document->tree, &reply,
                      err);
-        if (reply.warnings)
-                print_new_warnings(ctl, document, reply.warnings);
+        add_new_warnings(document, reply.warnings, warnings);
         if (r < 0)
                 return locate(document, r, err);
         fprintf(ctl->out, "%s %s\n", title,
@@ -84,18 +83,20 @@ static int apply_one(Ctl *ctl, const Document *document, MrError *err) {
 }
 
 int apply_documents(Ctl *ctl, const Documents *documents) {
+        _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list();
         int code = CTL_OK;
 
+        ctl_warn_of_documents(ctl, documents);
         for (size_t i = 0; i < documents->n; i++) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-                ctl_print_warnings(ctl, documents->items[i]->source, documents->items[i]->warnings);
-                if (apply_one(ctl, documents->items[i], &err) < 0) {
+                if (apply_one(ctl, documents->items[i], warnings, &err) < 0) {
                         code = ctl_fail(ctl, &err);
                         if (err.kind == MR_TRANSIENT) /* The daemon is unreachable. */
-                                return code;
+                                break;
                 }
         }
+        ctl_print_warnings(ctl, warnings);
         return code;
 }
 

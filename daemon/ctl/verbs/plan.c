@@ -65,7 +65,7 @@ static int plan_documents(Ctl *ctl, const Registry *registry, const Documents *d
                 mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_printed), true);
         if (r >= 0)
                 r = offline_plan(&args, &out, warnings, err);
-        ctl_print_warnings(ctl, NULL, warnings);
+        ctl_print_warnings(ctl, warnings);
         if (r >= 0)
                 ctl_print(ctl, &out);
         return r;
@@ -179,11 +179,11 @@ static int preview(Ctl *ctl, OfflineFormat format) {
         const Registry *registry;
 
         int r = ctl_documents(ctl, &registry, &documents, &err);
-        for (size_t i = 0; r >= 0 && i < documents.n; i++) {
-                ctl_print_warnings(ctl, documents.items[i]->source, documents.items[i]->warnings);
+        if (r >= 0)
+                ctl_warn_of_documents(ctl, &documents);
+        for (size_t i = 0; r >= 0 && i < documents.n; i++)
                 mr_tree_append(mr_tree_need_list(body, "items"),
                                mr_tree_copy(documents.items[i]->tree));
-        }
         if (r >= 0)
                 r = api_preview(ctl, body, &reply, &err);
         if (r < 0)

@@ -56,15 +56,18 @@ static int fill_secret(Planner *planner, Bound *bound, MrError *err) {
 }
 
 /* The store lacks resources that are not listed yet, are refused, or are only in a preview. */
-static bool may_exist(const Planner *planner, const Tracked *whose, const Bound *bound) {
+static MrBoundFact find_unstored(const Planner *planner, const Tracked *whose, const Bound *bound) {
         const EngineArgs *args = planner->args;
         MrResource like = {.kind = registry_find(args->registry, bound->kind),
                            .ns = bound->name.ns,
                            .name = bound->name.name};
+        const Document *previewed = documents_find(whose->instead, &like);
 
-        return documents_find(whose->instead, &like) ||
-               mr_tree_get(observer_last(planner->observer)->unseen, like.ns) ||
-               (args->has_all && !args->has_all(args->userdata, bound->kind));
+        if (previewed)
+                return (MrBoundFact){.is_known = true, .resource = &previewed->resource};
+        return (MrBoundFact){
+                .is_known = !mr_tree_get(observer_last(planner->observer)->unseen, like.ns) &&
+                            (!args->has_all || args->has_all(args->userdata, bound->kind))};
 }
 
 static int fill_resource(Planner *planner, const Tracked *whose, Bound *bound, MrError *err) {
@@ -74,7 +77,7 @@ static int fill_resource(Planner *planner, const Tracked *whose, Bound *bound, M
         int r = store_get(planner->args->store, bound->kind, bound->name.ns, bound->name.name,
                           &stored, &why);
         if (r == -ENOENT) {
-                bound->fact.is_known = !may_exist(planner, whose, bound);
+                bound->fact = find_unstored(planner, whose, bound);
                 return 0;
         }
         if (r >= 0)

@@ -49,6 +49,10 @@ static inline void kafka_access_set(KafkaAccess *access, const char *key, const 
 
 static inline AccessState kafka_access_lacks(KafkaAccess *access, AccessState state,
                                              const char *reason, const char *text) {
+        /* A plan shows only warnings, so a new resource also has its mistakes there. */
+        if (reason && !mr_streq(reason, REASON_MISSING) &&
+            !mr_tree_get(access->resource->tree, "status"))
+                mr_parts_warn(access->out->parts, reason, "%s", text);
         desired_lacks(access->out, reason, text);
         return state;
 }

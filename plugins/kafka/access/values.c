@@ -159,7 +159,7 @@ static AccessState add_listener(KafkaAccess *access, const MrResource *kafka,
         return ACCESS_COMPLETE;
 }
 
-static AccessState add_cluster(KafkaAccess *access, const UserSpec *user) {
+static AccessState add_cluster(KafkaAccess *access, const UserSpec *user, AccessState of_user) {
         MrBoundName name = name_at(access, kafka_access_kind.about_label);
         const MrResource *kafka = mr_facts_bound(access->facts, kafka_kind.name, name).resource;
         const char *named = access->spec->kafka->listener;
@@ -168,7 +168,7 @@ static AccessState add_cluster(KafkaAccess *access, const UserSpec *user) {
                 return lacks_resource(access, kafka_kind.name, name, ACCESS_WAITS);
         const Listener *listener = choose_listener(named, kafka->spec, user);
         if (listener)
-                return add_listener(access, kafka, listener);
+                return of_user == ACCESS_COMPLETE ? add_listener(access, kafka, listener) : of_user;
         return kafka_access_lacks(
                 access, ACCESS_WAITS, "NoListener",
                 mr_arena_strf(access->arena,
@@ -186,7 +186,10 @@ AccessState kafka_access_collect(KafkaAccess *access) {
         access->knows_user |= !access->spec->user;
         kafka_access_set(access, "type", "kafka");
         kafka_access_set(access, "provider", "strimzi");
-        return state == ACCESS_COMPLETE ? add_cluster(access, user) : state;
+        /* A wrong listener shows even before the user has credentials. */
+        return state == ACCESS_COMPLETE || (state == ACCESS_WAITS && user)
+                       ? add_cluster(access, user, state)
+                       : state;
 }
 
 static bool is_credential(const char *key) {

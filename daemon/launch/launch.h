@@ -179,6 +179,9 @@ int ports_check_free(const Launch *launch, Failure *failure) _must_check_;
 /* The first port of `ready` that the process `pid` has not bound yet, NULL when all are bound. */
 const char *ports_waiting(const Launch *launch, pid_t pid);
 
+/* loading.c: what a process does that has not bound `port` yet. The caller frees the text. */
+char *loading_text(const Launch *launch, pid_t pid, const char *port);
+
 /* liveness.c: the liveness probe. */
 #define LIVENESS_HUNG "the node hangs: it is frozen or accepts no connections"
 

@@ -16,6 +16,7 @@ launch_sources += files(
   'java.c',
   'jks.c',
   'liveness.c',
+  'loading.c',
   'notify.c',
   'port-table.c',
   'ports.c',

@@ -22,7 +22,8 @@
 #define POLL_MIN_MSEC 20
 #define POLL_MAX_MSEC 200
 #define EXTEND_EVERY_MSEC 5000
-#define EXTEND_BY_USEC "60000000"
+/* A recovery can saturate the disk, and the watcher waits for it too when it counts the logs. */
+#define EXTEND_BY_USEC "3600000000"
 #define BARRIER_MSEC 5000
 #define REREAD_MSEC 10000
 
@@ -134,9 +135,8 @@ static bool watch_start(const Launch *launch, pid_t pid, int pidfd) {
                         return true;
                 }
                 if (port != last || now - told >= EXTEND_EVERY_MSEC) {
-                        notify_send(
-                                "STATUS=waiting for port %s\nEXTEND_TIMEOUT_USEC=" EXTEND_BY_USEC,
-                                port);
+                        _cleanup_(text_free) char *text = loading_text(launch, pid, port);
+                        notify_send("STATUS=%s\nEXTEND_TIMEOUT_USEC=" EXTEND_BY_USEC, text);
                         last = port;
                         told = now;
                 }

@@ -104,8 +104,10 @@ int self_check_ready(const char *node_directory, const char *run_directory, pid_
         if (launch_read(node_directory, &launch, failure) < 0)
                 return -1;
         const char *port = ports_waiting(&launch, pid);
-        return port ? failure_set(failure, LAUNCH_NOT_READY, "waiting for port %s", port)
-                    : check_metadata_log(&launch, run_directory, failure);
+        if (!port)
+                return check_metadata_log(&launch, run_directory, failure);
+        _cleanup_(text_free) char *text = loading_text(&launch, pid, port);
+        return failure_set(failure, LAUNCH_NOT_READY, "%s", text);
 }
 
 int self_check_alive(const char *settings, pid_t pid, Failure *failure) {

@@ -10,3 +10,7 @@
 #define MR_UNREADY_KEY "unready"
 
 bool mr_node_is_unready(const MrFacts *facts, const char *node);
+
+/* The message of a starting node may have these words, followed by "12 of 4000". A rising first
+ * number is progress. */
+#define MR_LOADING_TEXT "loading logs: "

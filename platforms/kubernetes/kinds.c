@@ -38,6 +38,9 @@ const ApiKind api_kinds[] = {
         {"Pod", "Pod", CORE, "pods", RANK_SET, false, false, false},
         {"PodDisruptionBudget", "PodDisruptionBudget", "/apis/policy/v1", "poddisruptionbudgets",
          RANK_SHARED, false, false, true},
+        /* Only Events have the output of a startup probe. */
+        {"Event", "ProbeEvent", "/apis/events.k8s.io/v1", "events", RANK_SET, true, false, false,
+         "fieldSelector=regarding.kind%3DPod%2Creason%3DUnhealthy"},
         {"Route", "Route", "/apis/route.openshift.io/v1", "routes", RANK_SERVICE, true, false,
          true},
         {"Secret", SECRET_OBJECT, CORE, "secrets", RANK_FILES, false, false, true},

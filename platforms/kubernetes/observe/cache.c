@@ -282,7 +282,7 @@ void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object) {
         const char *ns = namespace_of(kind, object), *name = mr_tree_get_string(metadata, "name");
         bool is_there;
 
-        if (!ns || !name)
+        if (!ns || !name || state_is_irrelevant(kind, object))
                 return;
         size_t i = place_of(cache, kind, ns, name, &is_there);
         Object *known = is_there ? cache->items[i] : insert(cache, i, kind, ns, name);

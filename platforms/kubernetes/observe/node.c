@@ -73,6 +73,31 @@ static const char *refusal_of(const Seen *seen, const char *ns, const char *set)
         return message;
 }
 
+/* The last output of the startup probe of the pod's current process, or NULL. */
+static const char *loading_of(const Seen *seen, const Object *pod) {
+        CacheRange events =
+                cache_range(seen->cache, api_kind_of_manifest("ProbeEvent"), pod->ns, pod->name);
+        int64_t newest = mr_tree_get_int(pod->state, "launched", INT64_MAX);
+        const char *message = NULL;
+
+        for (size_t i = 0; i < events.n; i++) {
+                const MrTree *state = events.items[i]->state;
+                if (!mr_streq(mr_tree_get_string(state, "pod"), pod->uid) ||
+                    mr_tree_get_int(state, "time", 0) < newest)
+                        continue;
+                newest = mr_tree_get_int(state, "time", 0);
+                message = mr_tree_get_string(state, "message");
+        }
+        return message;
+}
+
+static const char *message_of(const Seen *seen, const Object *pod) {
+        const char *loading = loading_of(seen, pod),
+                   *own = mr_tree_get_string(pod->state, "message");
+
+        return loading && own ? mr_arena_strf(seen->arena, "%s; %s", loading, own) : loading ?: own;
+}
+
 /* What only a pod can tell. */
 static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object *pod) {
         return (MrNodeFact){
@@ -80,7 +105,7 @@ static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object 
                 .since = mr_tree_get_int(pod->state, "since", 0),
                 .restarts = mr_tree_get_int(pod->state, "restarts", 0),
                 .moved = mr_tree_get_int(pod->state, "moved", 0),
-                .message = mr_tree_get_string(pod->state, "message"),
+                .message = message_of(seen, pod),
                 .address = mr_tree_get_string(pod->state, "address"),
                 .machine = mr_tree_get_string(pod->state, "machine"),
                 .version = mr_tree_get_string(pod->state, "version"),

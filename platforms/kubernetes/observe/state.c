@@ -6,6 +6,7 @@
 #include "kubernetes/lower/aliases.h"
 #include "owned.h"
 #include "spelling.h"
+#include "unready.h"
 
 int64_t seconds_of(const char *text) {
         struct tm time = {};
@@ -134,6 +135,10 @@ static void note_containers(MrTree *state, const MrTree *status, const char *own
                         note_waiting(state, mr_tree_at(before, i));
         note_waiting(state, ours);
         note_last_end(state, ours);
+        if (mr_tree_find(ours, "state.running", false) && !mr_tree_get_bool(state, "serves", false))
+                mr_tree_set_int(state, "launched",
+                                seconds_of(mr_tree_string(
+                                        mr_tree_find(ours, "state.running.startedAt", false))));
         if (mr_tree_get_int(last_end(ours), "exitCode", 0) == BAD_STORAGE_EXIT &&
             !mr_tree_get_bool(state, "serves", false))
                 mr_tree_set_bool(state, "lost", true);
@@ -299,6 +304,40 @@ static void state_of_files(MrTree *state, const MrTree *files) {
                            mr_tree_get_string(mr_tree_get(files, "data"), KNOWN_KEY));
 }
 
+/* Only the numbers are taken from the text. */
+static bool read_loading(const MrTree *event, int64_t *ret_loaded, int64_t *ret_logs) {
+        const char *text = strstr(mr_tree_get_string(event, "note") ?: "", MR_LOADING_TEXT);
+        char *end;
+
+        if (!text)
+                return false;
+        *ret_loaded = strtoll(text + strlen(MR_LOADING_TEXT), &end, 10);
+        *ret_logs = mr_starts_with(end, " of ") ? strtoll(end + strlen(" of "), NULL, 10) : 0;
+        return *ret_loaded >= 0 && *ret_logs > 0;
+}
+
+bool state_is_irrelevant(const ApiKind *kind, const MrTree *object) {
+        int64_t loaded, logs;
+
+        return mr_streq(kind->manifest, "ProbeEvent") && !read_loading(object, &loaded, &logs);
+}
+
+static void state_of_probe(MrTree *state, const MrTree *event) {
+        const MrTree *pod = mr_tree_get(event, "regarding");
+        const char *name = mr_tree_get_string(pod, "name") ?: "", *dash = strrchr(name, '-');
+        int64_t loaded, logs;
+
+        if (!dash || !read_loading(event, &loaded, &logs))
+                return;
+        _cleanup_free_ char *text =
+                mr_strf(MR_LOADING_TEXT "%lld of %lld", (long long) loaded, (long long) logs);
+        mr_tree_set(state, "set", mr_tree_new_string_n(name, (size_t) (dash - name)));
+        mr_tree_set_string(state, "pod", mr_tree_get_string(pod, "uid"));
+        mr_tree_set_string(state, "message", text);
+        mr_tree_set_int(state, "time",
+                        seconds_of(mr_tree_get_string(event, "deprecatedLastTimestamp")));
+}
+
 static void state_of_event(MrTree *state, const MrTree *event) {
         mr_tree_set_string(state, "set",
                            mr_tree_get_string(mr_tree_get(event, "regarding"), "name"));
@@ -379,6 +418,7 @@ MrTree *state_of(const ApiKind *kind, const MrTree *object) {
                 {"StatefulSet", state_of_set},
                 {"ConfigMap", state_of_files},
                 {"Event", state_of_event},
+                {"ProbeEvent", state_of_probe},
                 {"ImageStream", state_of_stream},
                 {"Service", state_of_service},
                 {"Route", state_of_route},
@@ -389,7 +429,7 @@ MrTree *state_of(const ApiKind *kind, const MrTree *object) {
 
         note_asks(state, mr_tree_get(mr_tree_get(object, "metadata"), "annotations"));
         for (size_t i = 0; i < MR_ELEMENTS(fillers); i++)
-                if (mr_streq(fillers[i].kind, kind->kind))
+                if (mr_streq(fillers[i].kind, kind->manifest))
                         fillers[i].fill(state, object);
         state_of_reader(state, kind, object);
         state_of_build(state, kind, object);

@@ -35,3 +35,5 @@ void state_of_reader(MrTree *state, const ApiKind *kind, const MrTree *object);
 void state_of_stream(MrTree *state, const MrTree *stream);
 /* A time of the API in seconds since the epoch, or 0. */
 int64_t seconds_of(const char *text);
+/* No selector tells the Events of our pods from those of others. Those are not cached. */
+bool state_is_irrelevant(const ApiKind *kind, const MrTree *object);

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
@@ -142,8 +143,33 @@ static void a_node_that_loses_its_metadata_log_is_not_ready(void **state) {
         assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), 0);
 }
 
+static void a_starting_node_counts_the_logs_that_it_has_opened(void **state) {
+        const Place *p = *state;
+        static const char *const folders[] = {"a-0", "a-1", "b-c-10", "a-2.1f-delete",
+                                              "__cluster_metadata-0"},
+                                 *const files[] = {"a-0/0.log", "a-0/7.log", "b-c-10/0.log",
+                                                   "a-1/0.index", "__cluster_metadata-0/0.log"};
+        _cleanup_(fd_close) int top = open(p->directory, O_RDONLY | O_CLOEXEC);
+        _cleanup_(launch_done) Launch launch = {};
+        int fds[MR_ELEMENTS(files)];
+
+        words_add(&launch.directories, p->directory);
+        for (size_t i = 0; i < MR_ELEMENTS(folders); i++)
+                assert_int_equal(mkdirat(top, folders[i], 0700), 0);
+        for (size_t i = 0; i < MR_ELEMENTS(files); i++)
+                fds[i] = openat(top, files[i], O_CREAT | O_RDWR | O_CLOEXEC, 0600);
+        _cleanup_(text_free) char *text = loading_text(&launch, getpid(), "9091");
+        for (size_t i = 0; i < MR_ELEMENTS(files); i++)
+                assert_true(close(fds[i]) == 0 && unlinkat(top, files[i], 0) == 0);
+        for (size_t i = 0; i < MR_ELEMENTS(folders); i++)
+                assert_int_equal(unlinkat(top, folders[i], AT_REMOVEDIR), 0);
+        assert_string_equal(text, "waiting for port 9091; loading logs: 2 of 3");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test_setup_teardown(a_starting_node_counts_the_logs_that_it_has_opened,
+                                                setup, teardown),
                 cmocka_unit_test_setup_teardown(a_node_that_loses_its_metadata_log_is_not_ready,
                                                 setup, teardown),
                 cmocka_unit_test_setup_teardown(

@@ -452,8 +452,37 @@ static void a_claim_is_full_while_its_node_keeps_exiting_on_it(void **state _unu
                          0);
 }
 
+static bool put_probe(Cache *cache, int minute, const char *uid, const char *output) {
+        _cleanup_free_ char *name = mr_strf("\"name\": \"n-0.%d\"", 9 - minute);
+        _cleanup_free_ char *rest = mr_strf(
+                "\"regarding\": {\"name\": \"n-0\", \"uid\": \"%s\"}, \"deprecatedLastTimestamp\": "
+                "\"2026-01-02T03:0%d:00Z\", \"note\": \"Startup probe failed: %s\\n\"",
+                uid, minute, output);
+
+        return put(cache, "ProbeEvent", "1", name, rest);
+}
+
+static void a_starting_pod_says_how_many_logs_its_process_has_loaded(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", "",
+                "\"containerStatuses\": [{\"name\": \"fish\", \"state\": {\"running\": "
+                "{\"startedAt\": \"2026-01-02T03:02:00Z\"}}}]");
+        assert_false(put_probe(&cache, 0, "u", "connection refused"));
+        assert_true(put_probe(&cache, 1, "u", "loading logs: 8 of 9"));
+        assert_true(put_probe(&cache, 5, "earlier", "loading logs: 7 of 9"));
+        assert_null(mr_tree_get(look(&cache, &seen), "message"));
+        assert_true(put_probe(&cache, 3, "u", "waiting for port 1; loading logs: 1 of 9"));
+        assert_true(put_probe(&cache, 4, "u", "waiting for port 1; loading logs: 2 of 9"));
+        assert_string_equal(mr_tree_get_string(look(&cache, &seen), "message"),
+                            "loading logs: 2 of 9");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_starting_pod_says_how_many_logs_its_process_has_loaded),
                 cmocka_unit_test(a_node_runs_whatever_else_keeps_its_pod_unready),
                 cmocka_unit_test(a_node_runs_once_its_startup_probe_has_passed),
                 cmocka_unit_test(a_check_that_has_passed_is_told_from_a_wrong_probe),

@@ -1,4 +1,4 @@
-/* Finds the partitions that depend on one broker, and where their other copies end. Pure. */
+/* Finds the partitions that depend on one broker or lag, and where their copies end. Pure. */
 
 #include "kafka/view/stranded.h"
 
@@ -100,4 +100,63 @@ void kafka_view_epochs(const MrTree *list_offsets, int64_t broker, MrTree *stran
                                                 ? mr_tree_get_int(result, "leader_epoch", -1)
                                                 : -1);
                 }
+}
+
+static void add_lagging(MrTree *all, const char *topic, const MrTree *partition,
+                        const MrTree *brokers) {
+        const int64_t leader = mr_tree_get_int(partition, "leader_id", -1),
+                      index = mr_tree_get_int(partition, "partition_index", -1);
+
+        TREE_EACH_IN (replica, partition, "replica_nodes") {
+                const int64_t id = mr_tree_int(replica, -1);
+                if (tree_has_number(mr_tree_get(partition, "isr_nodes"), id) || leader < 0 ||
+                    !mr_tree_get(brokers, NUMBER_KEY(id)))
+                        continue;
+                MrTree *ids = mr_tree_need_list(
+                        mr_tree_need_map(mr_tree_need_map(all, topic), NUMBER_KEY(index)),
+                        "replicas");
+                if (mr_tree_size(ids) == 0)
+                        mr_tree_append(ids, mr_tree_new_int(leader));
+                mr_tree_append(ids, mr_tree_new_int(id));
+        }
+}
+
+MrTree *kafka_view_lagging(const MrTree *metadata, const MrTree *brokers) {
+        MrTree *all = mr_tree_new_map();
+
+        TREE_EACH_IN (topic, metadata, "topics") {
+                _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
+                TREE_EACH (partition, partitions)
+                        add_lagging(all, mr_tree_get_string(topic, "name") ?: "", partition,
+                                    brokers);
+        }
+        return all;
+}
+
+static void add_behind(MrTree *sums, MrTree *unknown, const MrTree *partition) {
+        const MrTree *ids = mr_tree_get(partition, "replicas"),
+                     *ends = mr_tree_get(partition, "ends");
+        const int64_t goal =
+                mr_tree_get_int(ends, NUMBER_KEY(mr_tree_int(mr_tree_at(ids, 0), -1)), -1);
+
+        for (size_t i = 1; i < mr_tree_size(ids); i++) {
+                const int64_t id = mr_tree_int(mr_tree_at(ids, i), -1),
+                              end = mr_tree_get_int(ends, NUMBER_KEY(id), -1);
+                if (goal < 0 || end < 0)
+                        mr_tree_set_bool(unknown, NUMBER_KEY(id), true);
+                else
+                        tree_increase(sums, NUMBER_KEY(id), goal > end ? goal - end : 0);
+        }
+}
+
+MrTree *kafka_view_behind(const MrTree *lagging) {
+        _cleanup_(mr_tree_freep) MrTree *unknown = mr_tree_new_map();
+        MrTree *sums = mr_tree_new_map();
+
+        TREE_EACH (topic, lagging)
+                TREE_EACH (partition, topic)
+                        add_behind(sums, unknown, partition);
+        for (size_t i = 0; i < mr_tree_size(unknown); i++)
+                mr_tree_remove(sums, mr_tree_key(unknown, i));
+        return sums;
 }

@@ -20,3 +20,11 @@ MrTree *kafka_view_stranded(const MrTree *metadata);
 MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker, int64_t timestamp);
 void kafka_view_ends(const MrTree *list_offsets, int64_t broker, MrTree *stranded);
 void kafka_view_epochs(const MrTree *list_offsets, int64_t broker, MrTree *stranded);
+
+/* The partitions with a follower that is out of sync, for kafka_ends_request() and
+ * kafka_view_ends(). Their `replicas` are the leader, and then those followers. Only brokers whose
+ * ids are keys of `brokers` count. The caller frees the map. */
+MrTree *kafka_view_lagging(const MrTree *metadata, const MrTree *brokers);
+/* Sums their ends up as {ID: messages behind}. A broker with an unknown end is left out, because a
+ * partial sum would pass for progress. The caller frees the map. */
+MrTree *kafka_view_behind(const MrTree *lagging);

@@ -1,5 +1,5 @@
 /* Reads a view: Metadata first, then all subjects side by side, then each topic's minimum.
- * Reassignments follow if a replica is out of sync. */
+ * Reassignments and the ends of logs follow if a replica is out of sync. */
 
 #include "base/clock.h"
 #include "kafka/client/job.h"
@@ -22,7 +22,7 @@ struct KafkaView {
         unsigned also;
         KafkaSeen seen;
         void *userdata;
-        MrTree *metadata, *minimums, *tree;
+        MrTree *metadata, *minimums, *lagging, *tree;
         KafkaSurvey *survey;
         KafkaWindow window;
         char *error;
@@ -31,6 +31,7 @@ struct KafkaView {
 static void finish(KafkaJob *job) {
         KafkaView *view = job->owner;
         MrTree *tree = view->error ? mr_tree_new_map() : TAKE(view->tree);
+        _cleanup_(mr_tree_freep) MrTree *behind = kafka_view_behind(view->lagging);
 
         if (view->error)
                 mr_tree_set_string(tree, "error", view->error);
@@ -38,6 +39,8 @@ static void finish(KafkaJob *job) {
                 kafka_view_replicas(view->metadata, view->minimums, tree);
         if (!view->error && view->also & KAFKA_ASK_LEADERS)
                 mr_tree_set(tree, "leaders", kafka_view_leaders(view->metadata));
+        if (!view->error && mr_tree_size(behind) > 0)
+                mr_tree_set(tree, "behind", TAKE(behind));
         view->seen(view->userdata, tree);
 }
 
@@ -211,6 +214,29 @@ static void ask_ends(KafkaJob *job) {
         }
 }
 
+static void on_lagging(KafkaJob *job, const KafkaAnswer *answer) {
+        kafka_view_ends(answer->response, answer->target, ((KafkaView *) job->owner)->lagging);
+}
+
+/* Large partitions all get in sync near the end of a catch-up, so only offsets show its progress.
+ * A broker that has not answered so far would cost another timeout. */
+static void ask_lagging(KafkaJob *job) {
+        KafkaView *view = job->owner;
+        const MrTree *answered = mr_tree_get(view->tree, "configs");
+
+        if (tree_count(mr_tree_get(view->tree, "partitions"), "not_in_sync") == 0)
+                return;
+        view->lagging = kafka_view_lagging(view->metadata, answered);
+        TREE_EACH_IN (broker, view->metadata, "brokers") {
+                int64_t id = mr_tree_get_int(broker, "node_id", -1);
+                MrTree *body = mr_tree_get(answered, NUMBER_KEY(id))
+                                       ? kafka_ends_request(view->lagging, id, KAFKA_LOG_END)
+                                       : NULL;
+                if (body)
+                        kafka_job_ask(job, request_of_copies(id, body), on_lagging);
+        }
+}
+
 static void on_survey(void *userdata, MrTree *take_result) {
         _cleanup_(mr_tree_freep) MrTree *survey = take_result;
         KafkaView *view = userdata;
@@ -302,13 +328,9 @@ static void ask_metadata(KafkaJob *job) {
 }
 
 KafkaView *kafka_view_new(KafkaClient *client, unsigned also, KafkaSeen seen, void *userdata) {
-        static const KafkaStage of_brokers[] = {{ask_metadata},
-                                                {ask_subjects},
-                                                {ask_minimums},
-                                                {ask_ends},
-                                                {count_partitions},
-                                                {ask_writes},
-                                                {}};
+        static const KafkaStage of_brokers[] = {
+                {ask_metadata},     {ask_subjects}, {ask_minimums}, {ask_ends},
+                {count_partitions}, {ask_lagging},  {ask_writes},   {}};
         static const KafkaStage of_controllers[] = {{ask_controllers}, {}};
         KafkaView *view = mr_new(KafkaView, 1);
 
@@ -331,6 +353,7 @@ KafkaView *kafka_view_free(KafkaView *view) {
         kafka_job_done(&view->job);
         mr_tree_free(view->metadata);
         mr_tree_free(view->minimums);
+        mr_tree_free(view->lagging);
         mr_tree_free(view->tree);
         free(view->error);
         free(view);

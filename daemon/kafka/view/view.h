@@ -20,6 +20,7 @@
  *                   racks: {ID: NAME}, in_one_rack: {" ID ID…": n}, brokers of one rack that
  *                                     share partitions, and how many of them those can spare
  *                   unfollowed: {ID: n}}, led by ID, with followers of which none is in sync
+ *      behind: {ID: n}                messages that its replicas lack, if some are not in sync
  *      configs: {ID: {KEY: VALUE}}    dynamic options in force; null: falls back to another key
  *      overrides: {ID: {KEY: VALUE}}  those set at run time; ID "" has all cluster-wide defaults
  *      read: {ID: {KEY: VALUE}}       those from the broker's file

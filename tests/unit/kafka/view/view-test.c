@@ -8,7 +8,9 @@
 
 #include <cmocka.h>
 
+#include "kafka/view/stranded.h"
 #include "kafka/view/view.h"
+#include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "unit/kafka/kafka-fixture.h"
 
@@ -242,8 +244,29 @@ static void controllers_tell_who_is_registered(void **state) {
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, kafka_fixture_begin, kafka_fixture_end)
 
+static void a_backlog_is_known_only_with_all_its_offsets(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *metadata =
+                flow("topics: [{name: t, partitions: [{partition_index: 0, leader_id: 0, "
+                     "replica_nodes: [1, 0, 2], isr_nodes: [0]}, {partition_index: 1, leader_id: "
+                     "0, replica_nodes: [1, 0, 2], isr_nodes: [0]}]}]");
+        _cleanup_(mr_tree_freep) MrTree *brokers = flow("{'0': {}, '1': {}, '2': {}}");
+        _cleanup_(mr_tree_freep) MrTree *lagging = kafka_view_lagging(metadata, brokers);
+
+        for (int id = 0; id < 3; id++) {
+                _cleanup_free_ char *text =
+                        mr_strf("topics: [{name: t, partitions: [{partition_index: 0, offset: %d}, "
+                                "{partition_index: 1, offset: %d, error_code: %d}]}]",
+                                id ? 10 : 50, id ? 7 : 9, id == 2 ? 6 : 0);
+                _cleanup_(mr_tree_freep) MrTree *answer = flow(text);
+                kafka_view_ends(answer, id, lagging);
+        }
+        _cleanup_(mr_tree_freep) MrTree *behind = kafka_view_behind(lagging);
+        expect_flow(behind, "'1': 42");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_backlog_is_known_only_with_all_its_offsets),
                 TEST(a_cluster_with_kraft),
                 cmocka_unit_test(a_disk_that_is_gone_follows_nobody),
                 cmocka_unit_test(an_observer_that_no_longer_fetches_has_not_caught_up),

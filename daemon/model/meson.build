@@ -20,6 +20,7 @@ library_sources += files(
   'facts-stored.c',
   'facts-tree.c',
   'facts.c',
+  'failed.c',
   'foreign.c',
   'host-kind.c',
   'inline-secrets.c',

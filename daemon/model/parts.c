@@ -38,7 +38,8 @@ struct MrParts {
         MrArena *arena;
         MrPart **items; /* pointers, so that a returned part stays valid */
         size_t n, allocated;
-        MrTree *trees; /* a list; NULL: none */
+        MrTree *trees;    /* a list; NULL: none */
+        MrTree *backlogs; /* a map by node; NULL: none */
         Note *notes;
         size_t n_notes, allocated_notes;
         MrAddress *addresses;
@@ -161,6 +162,17 @@ void mr_parts_finding(MrParts *parts, MrFinding finding) {
                 mr_tree_set(entry, "entities", mr_tree_share(finding.entities));
         if (finding.is_of_all)
                 mr_tree_set_bool(entry, "of_all", true);
+}
+
+void mr_parts_backlog(MrParts *parts, const char *node, int64_t entities, int64_t messages) {
+        parts->backlogs = parts->backlogs ?: mr_parts_own(parts, mr_tree_new_map());
+        MrTree *entry = mr_tree_need_map(parts->backlogs, node ?: "");
+        mr_tree_set_int(entry, "entities", entities);
+        mr_tree_set_int(entry, "messages", messages);
+}
+
+const MrTree *mr_parts_backlog_of(const MrParts *parts, const char *node) {
+        return mr_tree_get(parts->backlogs, node ?: "");
 }
 
 MrTree *mr_parts_findings(const MrParts *parts) {

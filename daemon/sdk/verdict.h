@@ -37,6 +37,13 @@ void mr_parts_finding(MrParts *parts, MrFinding finding);
 /* A list of {verdict, message, entities, of_all}, or NULL. */
 MrTree *mr_parts_findings(const MrParts *parts);
 
+/* Says that a running node copies what it has missed. It makes progress while the number of its
+ * lagging `entities` falls, or that of the `messages` that they lack (-1: unknown). A NULL `node`
+ * stands for copies that no node will bring up to date. */
+void mr_parts_backlog(MrParts *parts, const char *node, int64_t entities, int64_t messages);
+/* {entities, messages}, or NULL. */
+const MrTree *mr_parts_backlog_of(const MrParts *parts, const char *node);
+
 /* Whether resources of this kind have status.verdict. */
 bool mr_kind_has_verdict(const MrKind *kind);
 /* "RedundancyLost" */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "model/failed.h"
 #include "model/protections.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -62,25 +63,34 @@ MrTree *refusal_new(const MrTree *resource, const MrTree *stored, const MrError 
         return refusal;
 }
 
-static MrTree *ready_condition(const MrTree *refusal) {
+static MrTree *condition_of(const MrTree *refusal, const char *type, const char *value,
+                            const char *reason) {
         MrTree *condition = mr_tree_new_map();
 
-        mr_tree_set_string(condition, "type", "Ready");
-        mr_tree_set_string(condition, "status", "False");
-        mr_tree_set_string(condition, "reason", REFUSAL_REASON);
+        mr_tree_set_string(condition, "type", type);
+        mr_tree_set_string(condition, "status", value);
+        mr_tree_set_string(condition, "reason", reason);
         mr_tree_set_string(condition, "message", mr_tree_get_string(refusal, "message"));
         mr_tree_set_string(condition, "lastTransitionTime", mr_tree_get_string(refusal, "since"));
         return condition;
 }
 
-MrTree *refusal_status(const MrTree *refusal, const MrTree *status) {
+MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_shown) {
+        static const char *const replaced[] = {"Ready", CONDITION_NOT_READY, CONDITION_STALLED};
         MrTree *result = status ? mr_tree_copy(status) : mr_tree_new_map();
         const MrTree *before = mr_tree_get(status, "conditions");
         MrTree *conditions = mr_tree_new_list();
 
-        mr_tree_append(conditions, ready_condition(refusal));
+        mr_tree_append(conditions, condition_of(refusal, "Ready", "False", REFUSAL_REASON));
+        if (is_shown) {
+                mr_tree_append(conditions,
+                               condition_of(refusal, CONDITION_NOT_READY, "True", REASON_INVALID));
+                mr_tree_append(conditions,
+                               condition_of(refusal, CONDITION_STALLED, "True", REASON_INVALID));
+        }
         for (size_t i = 0; i < mr_tree_size(before); i++)
-                if (!mr_streq(mr_tree_get_string(mr_tree_at(before, i), "type"), "Ready"))
+                if (!mr_is_among(mr_tree_get_string(mr_tree_at(before, i), "type"), replaced,
+                                 MR_ELEMENTS(replaced)))
                         mr_tree_append(conditions, mr_tree_copy(mr_tree_at(before, i)));
         mr_tree_set(result, "conditions", conditions);
         mr_tree_set_int(result, "observedGeneration", mr_tree_get_int(refusal, "generation", 0));

@@ -15,8 +15,9 @@ MrTree *refusal_new(const MrTree *resource, const MrTree *stored, const MrError 
                     const MrTree *before, int64_t now_sec);
 /* Sets the annotations that the message in its status names. A new daemon has no other record. */
 void refusal_recall_protections(MrTree *resource);
-/* The status as it was (NULL: there was none) with the refusal in it. */
-MrTree *refusal_status(const MrTree *refusal, const MrTree *status);
+/* The status as it was (NULL: there was none) with the refusal in it. For `is_shown`, see
+ * registry_shows_failure(). */
+MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_shown);
 /* Whether the status says that the spec is in force. Rules for new writes do not hold for it: a
  * cluster that runs would no longer be managed. A store in memory does not know it after a start.
  */

@@ -10,6 +10,7 @@
 #include "base/message-ids.h"
 #include "engine/engine.h"
 #include "model/annotations.h"
+#include "model/failed.h"
 #include "model/protections.h"
 #include "protect.h"
 #include "refusal.h"
@@ -67,7 +68,8 @@ static void write_status(Resources *resources, const MrKind *kind, const char *n
             mr_streq(stored.source, STORE_SOURCE_PLATFORM))
                 status = mr_tree_get(stored.tree, "status");
         if (refusal)
-                status = refused = refusal_status(refusal, status);
+                status = refused = refusal_status(
+                        refusal, status, registry_shows_failure(resources->registry, kind));
         if (status)
                 resources->ops->write_status(resources->platform, kind->name, ns, name, status);
 }

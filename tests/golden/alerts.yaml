@@ -252,3 +252,60 @@
   minutes: 10
   labels: 'namespace="ns",node="c-1",strimzi_io_pod_name="c-1"'
   summary: Prometheus cannot scrape node c-1 in ns
+# A roll makes progress for two hours, and then stands still.
+- alert: MillraceAtRisk
+  series:
+  - millrace_verdict{@,verdict="RedundancyLost"} 1 1
+  - millrace_resource_progressing{@} 1 0
+  minutes: 15
+  labels: '@,verdict="RedundancyLost"'
+  summary: Kafka ns/c has the verdict RedundancyLost
+- alert: MillraceAtRisk
+  series:
+  - millrace_verdict{@,verdict="WaitingForYou"} 1 1
+  - millrace_resource_roll_stalled{@} 0 1
+  minutes: 15
+  labels: '@,verdict="WaitingForYou"'
+  summary: Kafka ns/c has the verdict WaitingForYou
+- alert: MillraceClusterNotReady
+  series:
+  - strimzi_resource_state{@,reason="NotReady"} 0 0
+  - millrace_resource_progressing{@} 1 0
+  minutes: 15
+  labels: '@'
+  summary: Kafka ns/c is not ready
+- alert: MillraceNodeDown
+  series:
+  - millrace_node_ready{@,node="n"} 0 0
+  - millrace_node_progressing{@,node="n"} 1 0
+  minutes: 5
+  labels: '@,node="n"'
+  summary: Node n of Kafka ns/c is not ready
+- alert: MillraceNodesNotReady
+  series:
+  - millrace_nodes 3 3
+  - millrace_nodes_ready 2 2
+  - millrace_node_progressing{@,node="n"} 1 0
+  minutes: 15
+  summary: 1 nodes are not ready
+- alert: MillracePartitionsUnderReplicated
+  series:
+  - millrace_partitions_under_replicated{@} 9 9
+  - millrace_resource_progressing{@} 1 0
+  minutes: 10
+  labels: '@'
+  summary: 9 partitions of Kafka ns/c are under-replicated
+- alert: MillraceDrainsWait
+  series:
+  - millrace_drainable{@} 0 0
+  - millrace_resource_progressing{@} 1 0
+  minutes: 30
+  labels: '@'
+  summary: Kafka ns/c has kept drains waiting for half an hour
+- alert: MillraceScrapeFailed
+  series:
+  - up{strimzi_io_pod_name="n",node="n",namespace="ns"} 0 0
+  - millrace_node_progressing{@,node="n"} 1 0
+  minutes: 10
+  labels: 'strimzi_io_pod_name="n",node="n",namespace="ns"'
+  summary: Prometheus cannot scrape node n in ns

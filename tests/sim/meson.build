@@ -64,6 +64,7 @@ sim_tests += [
   'shapes',
   'silent',
   'slips',
+  'stalls',
   'standalone',
   'tenants-waiting',
   'topic-guards',

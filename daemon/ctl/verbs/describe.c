@@ -116,6 +116,9 @@ static void print_node(Ctl *ctl, const char *base, const MrTree *node, const MrT
                 is_ready ? ", ready" : "");
         if (waits)
                 fprintf(ctl->out, "%s reason       %s\n", indent, waits);
+        if (mr_tree_get(node, "behind"))
+                fprintf(ctl->out, "%s behind       %lld messages\n", indent,
+                        (long long) mr_tree_get_int(node, "behind", 0));
         if (message && !is_ready)
                 fprintf(ctl->out, "%s says         %s\n", indent, message);
         if (mr_tree_get_string(node, "held"))

@@ -98,6 +98,9 @@ static char *node_text(const MrTree *node, const MrTree *steps) {
         why = why ? why : mr_tree_get_string(node, "message");
         if (!why)
                 return mr_strdup(state);
+        if (mr_tree_get(node, "behind"))
+                return mr_strf("%s, %s; %lld messages behind", state, why,
+                               (long long) mr_tree_get_int(node, "behind", 0));
         return strstr(why, state) ? mr_strdup(why) : mr_strf("%s, %s", state, why);
 }
 

@@ -6,6 +6,7 @@ core_sources += files(
   'own.c',
   'owners.c',
   'results.c',
+  'stalled.c',
   'standalone.c',
   'strays.c',
   'system.c',

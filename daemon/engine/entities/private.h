@@ -16,9 +16,11 @@ struct Tenant {
         System *system;        /* NULL: its cluster does not exist */
         Entry **entries;
         size_t n_entries;
-        MrTree *changes;     /* a list, while it waits to be written */
-        size_t first, count; /* its part of the request under way */
-        unsigned rounds;     /* writes in a row that did not settle it */
+        MrTree *changes;        /* a list, while it waits to be written */
+        size_t first, count;    /* its part of the request under way */
+        unsigned rounds;        /* writes in a row that did not settle it */
+        uint64_t deadline_usec; /* see tenant_is_stalled(); 0: its clock does not run */
+        bool has_timed_out;
         char created[TIME_TEXT_MAX];
         bool is_deleted, is_passive,
                 has_lost; /* these and `created` rank the owners of an entity */

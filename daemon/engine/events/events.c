@@ -252,7 +252,8 @@ static void note_held_up(Tracked *tracked, const Step *step, uint64_t now) {
                         HELD_UP_MINUTES, step->waits);
 }
 
-void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, const Plan *plan) {
+void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, const Plan *plan,
+                     bool makes_progress) {
         const Step *step = plan_waiting_restart(plan);
         uint64_t now = now_usec();
 
@@ -262,6 +263,11 @@ void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, c
         }
         if (TRACKED_STATE(tracked->wait)->waits_usec == 0)
                 tracked->wait->waits_usec = tracked->wait->held_up_usec = now;
+        /* Half the time is left for the short waits between two nodes. */
+        if (makes_progress && now - tracked->wait->held_up_usec > HELD_UP_USEC / 2)
+                tracked->wait->held_up_usec = now - HELD_UP_USEC / 2;
+        if (makes_progress)
+                free(TAKE(tracked->wait->held_up));
         note_held_up(tracked, step, now);
         const Wait *wait = step->waits_for->wait;
         _cleanup_free_ char *key =

@@ -34,7 +34,8 @@ void emitter_revival(Emitter *emitter, const Tracked *tracked, const MrTree *nod
 /* Counts a failure, and reports it unless it equals `tracked->error`. */
 void emitter_failure(Emitter *emitter, const Tracked *tracked, const Failure *failure);
 /* Reports a restart that waits too long, once per reason. */
-void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, const Plan *plan);
+void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, const Plan *plan,
+                     bool makes_progress);
 void emitter_notice(Emitter *emitter, const Tracked *tracked, const char *reason,
                     const char *message);
 /* Reports a new warning condition. */

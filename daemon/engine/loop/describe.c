@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "crypto/certificate.h"
+#include "engine/monitor/progress.h"
 #include "engine/secrets/hand-over.h"
 #include "private.h"
 #include "reconcile/report/record.h"
@@ -146,6 +147,7 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
         MrTree *nodes = mr_tree_need_list(*ret, "nodes");
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 add_certificate(engine, ns, mr_tree_at(nodes, i));
+                progress_describe(tracked, mr_tree_at(nodes, i));
                 meter_add_usage(tracked, mr_tree_at(nodes, i));
         }
         if (!tracked->tenant)

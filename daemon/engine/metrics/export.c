@@ -1,6 +1,7 @@
 /* The samples of all resources but tenants. */
 
 #include "base/clock.h"
+#include "engine/monitor/progress.h"
 #include "model/conditions.h"
 #include "model/host-states.h"
 #include "private.h"
@@ -113,6 +114,8 @@ static void put_node(Samples *samples, const char *labels, const Tracked *tracke
         labels = samples_label(samples, labels, "node", name);
         labels = samples_label(samples, labels, "host", mr_tree_get_string(node, "host"));
         samples_put(samples, FAMILY_NODE_READY, labels, mr_tree_get_bool(node, "ready", false));
+        samples_put(samples, FAMILY_NODE_PROGRESSING, labels,
+                    progress_node_is_healthy(tracked, name));
         samples_put(samples, FAMILY_NODE_RESTARTS, labels, mr_tree_get_int(node, "restarts", -1));
         for (size_t i = 0; i < mr_tree_size(storage); i++)
                 put_claim(samples, labels, tracked->metrics->pass, mr_tree_at(storage, i));
@@ -132,6 +135,8 @@ static void put_cluster(Samples *samples, const char *labels, const Tracked *tra
         }
         samples_put(samples, FAMILY_NODES, labels, (int64_t) mr_tree_size(nodes));
         samples_put(samples, FAMILY_NODES_READY, labels, n_ready);
+        samples_put(samples, FAMILY_PROGRESSING, labels, progress_is_healthy(tracked));
+        samples_put(samples, FAMILY_ROLL_STALLED, labels, progress_is_roll_stalled(tracked));
         samples_put(samples, FAMILY_STEPS, labels, (int64_t) mr_tree_size(tracked->steps));
         samples_put(samples, FAMILY_PARTITIONS, labels, mr_tree_get_int(partitions, "total", -1));
         samples_put(samples, FAMILY_UNDER_REPLICATED, labels,

@@ -2,6 +2,7 @@ core_sources += files(
   'contact.c',
   'fresh.c',
   'monitor.c',
+  'progress.c',
   'revival.c',
   'schedule.c',
   'snapshot.c',

@@ -26,6 +26,7 @@ void monitor_track(Monitor *monitor, Tracked *tracked) {
 void monitor_forget(Tracked *tracked) {
         if (!tracked->probing)
                 return;
+        progress_done(&tracked->probing->progress);
         ping_free(tracked->probing->ping);
         views_free(tracked->probing->views);
         exporter_free(tracked->probing->exporter);

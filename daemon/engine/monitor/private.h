@@ -4,8 +4,22 @@
 #include "protocols/exporter.h"
 #include "protocols/ping.h"
 
+/* See progress.h. */
+typedef struct NodeProgress NodeProgress;
+typedef struct Progress {
+        NodeProgress *nodes;
+        size_t n, allocated;
+        uint64_t deadline_usec;
+        int64_t generation;
+        bool is_stalled, is_rolling;
+        bool has_orphans; /* copies lag that belong to no node */
+} Progress;
+
+void progress_done(Progress *progress);
+
 /* Times are monotonic. */
 typedef struct Probing {
+        Progress progress;
         Views *views;
         MrTree *contact;  /* see kafka/client/contact.h */
         MrTree *blocking; /* map: the reasons of the blocking warnings of its last pass */

@@ -1,5 +1,6 @@
 core_sources += files(
   'columns.c',
+  'failed.c',
   'missing.c',
   'progress.c',
   'status.c',

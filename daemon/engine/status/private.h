@@ -7,6 +7,7 @@
 typedef struct Standing {
         const char *missing;  /* why its spec is not in force; NULL: it is */
         const char *reason;   /* the same in one word */
+        const char *failure;  /* the reason of NotReady; NULL: it has not failed */
         const char *activity; /* the current activity */
         const char *progress; /* its progress; NULL if idle or without nodes */
         bool is_served;       /* clients are served meanwhile */
@@ -27,14 +28,20 @@ void status_add_failure_verdict(Tracked *tracked, const Standing *standing, cons
                                 MrTree *status);
 void status_set_verdict(MrTree *status, MrFinding finding);
 
+/* failed.c: these return Standing.failure. Call the last one before `tracked` gets the error. */
+const char *failed_cluster(const Tracked *tracked, const Desire *desire);
+const char *failed_tenant(const Reporter *reporter, const Tracked *tracked, const Desire *desire,
+                          const Plan *plan);
+const char *failed_pass(const Reporter *reporter, const Tracked *tracked, const Failure *failure);
+
+/* Why drains wait, or NULL. */
+const char *status_drain_waits(const Desire *desire, const Plan *plan);
 /* The open approvals that no condition shows yet, in words, or NULL. The caller frees it. */
 char *status_approvals_text(const MrTree *status);
 
 /* Reason of Ready=False where a resource was ready before. */
 #define NOT_READY "NotReady"
 #define REPAIRING "Repairing"
-/* Nodes that show no change for this long are stuck, and no longer restarting. */
-#define RESTART_PATIENCE_USEC UINT64_C(300000000)
 
 void status_write(StatusWriter *writer, const Tracked *tracked, MrTree *take_status);
 
@@ -48,8 +55,9 @@ const char *status_activity(const MrTree *old, const Desire *desire, const Plan 
 /* Whether clients are served while it follows a changed spec. */
 bool status_is_served(const Tracked *tracked, const MrTree *old, const Desire *desire,
                       const Plan *plan, const MrFacts *facts);
-/* "2 of 6 nodes done"; NULL: it has no nodes. */
-char *status_progress(const Desire *desire, const Plan *plan, const MrFacts *facts);
+/* "2 of 6 nodes done", with the cause of a long wait; NULL: it has no nodes. */
+char *status_progress(const Tracked *tracked, const Desire *desire, const Plan *plan,
+                      const MrFacts *facts);
 
 /* "3/5" for a cluster or pool, NULL for other resources. The caller frees it. */
 char *status_ready_text(const Tracked *tracked, bool *ret_all_ready);

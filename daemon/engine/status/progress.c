@@ -1,13 +1,15 @@
 /* How far a change of a resource is, and whether clients are served meanwhile. */
 
-#include "engine/monitor/monitor.h"
+#include "engine/monitor/progress.h"
 #include "model/conditions.h"
+#include "model/facts-unready.h"
 #include "private.h"
 #include "reconcile/order/empty.h"
 #include "reconcile/readiness.h"
 
 #define CREATING "Creating"
 #define UPDATING "Updating"
+#define QUICK_SEC 30
 
 /* A node that restarts for a change comes back by itself, unless it fails. */
 static bool is_broken(const MrFacts *facts, const char *node) {
@@ -89,6 +91,14 @@ const char *status_activity(const MrTree *old, const Desire *desire, const Plan 
                        : REPAIRING;
 }
 
+/* A hold stops the clock of a change, but a node that stays down is no longer restarting. */
+static bool is_in_time(const Tracked *tracked, const Desire *desire) {
+        if (progress_is_stalled(tracked))
+                return desire_all_ready(desire) && !tracked->error;
+        return desire_all_ready(desire) || progress_is_healthy(tracked) ||
+               monitor_unchanged_usec(tracked) < PROGRESS_PATIENCE_USEC;
+}
+
 bool status_is_served(const Tracked *tracked, const MrTree *old, const Desire *desire,
                       const Plan *plan, const MrFacts *facts) {
         const MrTree *ready =
@@ -98,9 +108,7 @@ bool status_is_served(const Tracked *tracked, const MrTree *old, const Desire *d
         if (mr_streq(mr_tree_get_string(ready, "reason"), NOT_READY))
                 return false;
         return mr_streq(status_activity(old, desire, plan), UPDATING) &&
-               !is_stuck(desire, plan, facts) &&
-               (desire_all_ready(desire) ||
-                monitor_unchanged_usec(tracked) < RESTART_PATIENCE_USEC) &&
+               !is_stuck(desire, plan, facts) && is_in_time(tracked, desire) &&
                are_nodes_serving(desire, facts);
 }
 
@@ -111,7 +119,26 @@ static bool has_step(const Plan *plan, const char *node) {
         return false;
 }
 
-char *status_progress(const Desire *desire, const Plan *plan, const MrFacts *facts) {
+/* What a change waits for, or NULL. A quick roll is spared a status for each state of each node. */
+static char *cause_of_wait(const Tracked *tracked, const Desire *desire, const Plan *plan,
+                           const MrFacts *facts) {
+        const Step *restart = plan_waiting_restart(plan);
+
+        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
+                const char *node = mr_manifests_node_at(desire->wanted, i)->node;
+                const MrNodeFact *fact = mr_facts_node(facts, node);
+                if (fact && !desire_node_is_ready(desire, facts, node) &&
+                    (facts_node_unready(facts, node) ||
+                     (fact->since > 0 && mr_facts_now(facts) - fact->since >= QUICK_SEC)))
+                        return status_missing(desire, plan, facts);
+        }
+        return restart && progress_is_stalled(tracked)
+                       ? mr_strf("restart %s waits: %s", restart->subject, restart->waits)
+                       : NULL;
+}
+
+char *status_progress(const Tracked *tracked, const Desire *desire, const Plan *plan,
+                      const MrFacts *facts) {
         size_t n = mr_manifests_nodes(desire->wanted), n_done = 0;
 
         if (desire_progress(desire))
@@ -120,5 +147,8 @@ char *status_progress(const Desire *desire, const Plan *plan, const MrFacts *fac
                 const char *node = mr_manifests_node_at(desire->wanted, i)->node;
                 n_done += desire_node_is_ready(desire, facts, node) && !has_step(plan, node);
         }
-        return n > 0 ? mr_strf("%zu of %zu nodes done", n_done, n) : NULL;
+        _cleanup_free_ char *cause = cause_of_wait(tracked, desire, plan, facts);
+        return n > 0 ? mr_strf("%zu of %zu nodes done%s%s", n_done, n, cause ? "; " : "",
+                               cause ?: "")
+                     : NULL;
 }

@@ -5,10 +5,11 @@
 #include "base/build-id.h"
 #include "base/clock.h"
 #include "engine/entities/entities.h"
-#include "engine/monitor/monitor.h"
+#include "engine/monitor/progress.h"
 #include "model/annotations.h"
 #include "model/conditions.h"
 #include "model/drains.h"
+#include "model/failed.h"
 #include "model/file-grace.h"
 #include "model/host-states.h"
 #include "private.h"
@@ -158,6 +159,13 @@ static void add_ready(MrTree *status, const MrTree *old, const Standing *standin
         else
                 add_condition(status, old, CONDITION_READY, "False", standing->reason,
                               standing->missing);
+        if (!standing->missing || standing->is_served || !standing->failure)
+                return;
+        add_condition(status, old, CONDITION_NOT_READY, "True", standing->failure,
+                      standing->missing);
+        if (mr_streq(standing->failure, REASON_INVALID))
+                add_condition(status, old, CONDITION_STALLED, "True", REASON_INVALID,
+                              standing->missing);
 }
 
 /* A failed pass does not know the progress, so the previous condition stays. */
@@ -182,22 +190,13 @@ static void add_nodes_ready(const Tracked *tracked, MrTree *status, const MrTree
                 add_condition(status, old, "NodesReady", are_ready ? "True" : "False", NULL, count);
 }
 
-static const char *drain_waits(const Desire *desire, const Plan *plan) {
-        const char *waits = drains_wait(desire->wanted);
-
-        for (size_t i = 0; !waits && i < plan_size(plan); i++)
-                if (plan_at(plan, i)->is_of_drain)
-                        waits = plan_at(plan, i)->waits ?: "the nodes are being checked";
-        return waits;
-}
-
 /* A failed pass leaves the guards as they are, so the previous condition stays. */
 static void add_drainable(MrTree *status, const MrTree *old, const Standing *standing) {
         const MrTree *last =
                 mr_tree_element(mr_tree_get(old, "conditions"), "type", CONDITION_DRAINABLE);
 
         if (standing->plan && drains_are_gated(standing->desire->wanted)) {
-                const char *waits = drain_waits(standing->desire, standing->plan);
+                const char *waits = status_drain_waits(standing->desire, standing->plan);
                 add_condition(status, old, CONDITION_DRAINABLE, waits ? "False" : "True", NULL,
                               waits);
         } else if (!standing->plan && last)
@@ -388,6 +387,7 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
         _cleanup_free_ char *missing = status_missing(desire, plan, facts), *progress = NULL;
         _cleanup_(mr_tree_freep) MrTree *old = old_status(reporter, tracked);
 
+        progress_note(tracked, desire, plan, facts, status_was_ready(old));
         if (desire->state.reason)
                 return report_take_over(reporter, tracked,
                                         (Standing){.desire = desire, .plan = plan, .facts = facts},
@@ -402,11 +402,12 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
         if (!missing && tracked->error)
                 missing = mr_strdup(tracked->error);
         if (missing || status_is_changing(plan) || desire_progress(desire))
-                progress = status_progress(desire, plan, facts);
+                progress = status_progress(tracked, desire, plan, facts);
         Standing standing = {.missing = missing,
                              .reason = tracked->error          ? "Error"
                                        : status_was_ready(old) ? NOT_READY
                                                                : "Creating",
+                             .failure = failed_cluster(tracked, desire),
                              .activity = status_activity(old, desire, plan),
                              .progress = progress,
                              .is_served = status_is_served(tracked, old, desire, plan, facts),
@@ -414,7 +415,7 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
                              .desire = desire,
                              .plan = plan,
                              .facts = facts};
-        emitter_waiting(reporter->emitter, tracked, desire, plan);
+        emitter_waiting(reporter->emitter, tracked, desire, plan, progress_is_restarting(tracked));
         report_status(reporter, tracked, desire, &standing, old);
         report_members(reporter, tracked, facts, &standing);
         for (const MrTaskReport *task = desire->tasks; task; task = task->next)
@@ -444,6 +445,7 @@ void status_report_tenant(Reporter *reporter, Tracked *tracked, const Desire *de
                 standing = (Standing){.missing = lack->waits,
                                       .reason = lack->reason ? lack->reason : NOT_READY};
         standing.paused = resource_is_paused(resource) ? desire->parts : NULL;
+        standing.failure = failed_tenant(reporter, tracked, desire, plan);
         report_status(reporter, tracked, standing.paused ? NULL : desire, &standing, old);
 }
 
@@ -468,6 +470,8 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
                              .reason = failure->reason ? failure->reason : "Error",
                              .is_of_steps = failure->is_of_steps};
 
+        progress_note_failure(tracked);
+        standing.failure = failed_pass(reporter, tracked, failure);
         free(tracked->error);
         tracked->error = text;
         if (!tracked->document) {

@@ -2,7 +2,7 @@
  * waits. See sdk/verdict.h. */
 
 #include "engine/entities/entities.h"
-#include "engine/monitor/monitor.h"
+#include "engine/monitor/progress.h"
 #include "model/approvals.h"
 #include "private.h"
 #include "reconcile/readiness.h"
@@ -190,13 +190,6 @@ static bool is_at_work(const Judge *judge) {
         return plan_ready(judge->plan) > 0 || desire_progress(judge->desire);
 }
 
-/* What has not moved for minutes will hardly end by itself. */
-static bool has_stalled(const Judge *judge) {
-        return monitor_unchanged_usec(judge->tracked) >= RESTART_PATIENCE_USEC &&
-               !is_at_work(judge) && !desire_waits_for_time(judge->desire, judge->plan) &&
-               (plan_size(judge->plan) > 0 || !desire_all_ready(judge->desire));
-}
-
 static void judge_waits(Judge *judge, const MrTree *status) {
         const MrProcedure *procedure = &judge->desire->procedure;
         const char *const waits[] = {
@@ -208,7 +201,9 @@ static void judge_waits(Judge *judge, const MrTree *status) {
                 is_at_work(judge) ? NULL : blocking_warning(judge->tracked, status),
                 emitter_held_up(judge->tracked),
                 held_step(judge),
-                mr_tree_size(judge->down) > 0 || has_stalled(judge) ? missing_of(judge) : NULL,
+                mr_tree_size(judge->down) > 0 || progress_is_stalled(judge->tracked)
+                        ? missing_of(judge)
+                        : NULL,
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(waits); i++)

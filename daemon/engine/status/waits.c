@@ -5,6 +5,7 @@
 #include "engine/monitor/monitor.h"
 #include "model/approvals.h"
 #include "model/conditions.h"
+#include "model/drains.h"
 #include "model/file-grace.h"
 #include "private.h"
 
@@ -79,6 +80,15 @@ static bool shows_token(const MrTree *list, const char *field, const MrTree *app
                         return true;
         }
         return false;
+}
+
+const char *status_drain_waits(const Desire *desire, const Plan *plan) {
+        const char *waits = drains_wait(desire->wanted);
+
+        for (size_t i = 0; !waits && i < plan_size(plan); i++)
+                if (plan_at(plan, i)->is_of_drain)
+                        waits = plan_at(plan, i)->waits ?: "the nodes are being checked";
+        return waits;
 }
 
 char *status_approvals_text(const MrTree *status) {

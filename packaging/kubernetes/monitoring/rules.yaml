@@ -33,7 +33,9 @@ spec:
         description: What was there before stays in force. The status of the resource, or the log, names the field.
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-resource-was-refused
     - alert: MillraceNodesNotReady
-      expr: max by (namespace) (millrace_nodes - millrace_nodes_ready) > 0
+      expr: >-
+        max by (namespace) (millrace_nodes - millrace_nodes_ready - on (instance) group_left () sum by (instance) (millrace_node_progressing)
+        or millrace_nodes - millrace_nodes_ready) > 0
       for: 15m
       labels: {severity: warning}
       annotations:
@@ -49,7 +51,9 @@ spec:
         description: millctl plan says what it waits for.
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-change-is-stuck
     - alert: MillraceClusterNotReady
-      expr: max without (instance, pod, reason) (strimzi_resource_state{kind=~"Kafka|KafkaConnect|KafkaMirrorMaker2?|KafkaBridge"}) == 0
+      expr: >-
+        max without (instance, pod, reason) (strimzi_resource_state{kind=~"Kafka|KafkaConnect|KafkaMirrorMaker2?|KafkaBridge"}) == 0
+        unless ignoring (instance, pod) millrace_resource_progressing == 1
       for: 15m
       labels: {severity: warning}
       annotations:
@@ -69,7 +73,10 @@ spec:
           {{- if $i }},{{ else }}:{{ end }} {{ $one.Labels.affected }}{{ end }}
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#the-verdict-is-not-healthy
     - alert: MillraceAtRisk
-      expr: max without (instance, pod) (millrace_verdict{verdict=~"Failed|Unknown|RedundancyLost"}) == 1
+      expr: >-
+        max without (instance, pod) (millrace_verdict{verdict=~"Failed|Unknown"}
+        or (millrace_verdict{verdict="RedundancyLost"} unless ignoring (verdict) millrace_resource_progressing == 1)
+        or (millrace_verdict{verdict="WaitingForYou"} and ignoring (verdict) millrace_resource_roll_stalled == 1)) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
@@ -105,7 +112,9 @@ spec:
         summary: "{{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} has the warning {{ $labels.reason }}"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#warnings
     - alert: MillraceNodeDown
-      expr: max without (instance, pod) (millrace_node_ready) == 0
+      expr: >-
+        max without (instance, pod) (millrace_node_ready) == 0
+        unless ignoring (instance, pod) millrace_node_progressing == 1
       for: 5m
       labels: {severity: warning}
       annotations:
@@ -118,7 +127,9 @@ spec:
         summary: "Node {{ $labels.node }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} exited and was restarted"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-node-keeps-exiting
     - alert: MillracePartitionsUnderReplicated
-      expr: max without (instance, pod) (millrace_partitions_under_replicated) > 0
+      expr: >-
+        max without (instance, pod) (millrace_partitions_under_replicated) > 0
+        unless ignoring (instance, pod) millrace_resource_progressing == 1
       for: 10m
       labels: {severity: warning}
       annotations:
@@ -260,14 +271,18 @@ spec:
         summary: "The procedure of {{ $labels.resource }} moves no data"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-change-is-stuck
     - alert: MillraceDrainsWait
-      expr: max without (instance, pod) (millrace_drainable) == 0
+      expr: >-
+        max without (instance, pod) (millrace_drainable) == 0
+        unless ignoring (instance, pod) millrace_resource_progressing == 1
       for: 30m
       labels: {severity: warning}
       annotations:
         summary: "{{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} has kept drains waiting for half an hour"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-drain-waits
     - alert: MillraceScrapeFailed
-      expr: up{strimzi_io_pod_name!="", strimzi_io_kind!="KafkaBridge", node!=""} == 0
+      expr: >-
+        up{strimzi_io_pod_name!="", strimzi_io_kind!="KafkaBridge", node!=""} == 0
+        unless on (namespace, node) label_replace(millrace_node_progressing == 1, "namespace", "$1", "resource_namespace", "(.*)")
       for: 10m
       labels: {severity: warning}
       annotations:

@@ -166,6 +166,24 @@ static void add_without_view(const KafkaCluster *cluster, MrParts *parts) {
         mr_parts_finding(parts, (MrFinding){MR_VERDICT_UNKNOWN, message});
 }
 
+static void add_backlogs(const KafkaCluster *cluster, MrParts *parts) {
+        const MrTree *behind = mr_tree_get(mr_facts_view(cluster->facts, KAFKA_PROBE), "behind");
+        const SeenNumbers lagging = cluster->view->partitions.not_in_sync;
+        KafkaNode node;
+        int64_t id;
+
+        for (size_t i = 0; kafka_member_at(cluster, i, &node); i++) {
+                int64_t n = mr_number_or(view_count(lagging, node.id), 0);
+                if (n > 0 && view_lists_broker(cluster->view, node.id) &&
+                    !view_tree(cluster->view->offline_dirs, ID_KEY(node.id)))
+                        mr_parts_backlog(parts, node.name, n,
+                                         mr_tree_get_int(behind, ID_KEY(node.id), -1));
+        }
+        MR_EACH (broker, lagging)
+                if (mr_parse_int(broker->key, &id) == 0 && !is_member(cluster, id))
+                        mr_parts_backlog(parts, NULL, mr_number_or(broker->n, 0), -1);
+}
+
 void kafka_findings(const KafkaCluster *cluster, MrParts *parts) {
         const SeenUnwell *unwell = &cluster->view->partitions.unwell;
         const Trouble troubles[] = {
@@ -186,4 +204,5 @@ void kafka_findings(const KafkaCluster *cluster, MrParts *parts) {
                                       : (MrFinding){MR_VERDICT_HEALTHY, .is_of_all = true});
         for (size_t i = 0; i < MR_ELEMENTS(troubles); i++)
                 add_trouble(cluster, &troubles[i], parts);
+        add_backlogs(cluster, parts);
 }

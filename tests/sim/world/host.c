@@ -60,7 +60,7 @@ void sim_host_observe_instance(Sim *sim, const char *name, MrTree *instances) {
         mr_tree_set_string(tree, "state", state_name(node, mr_tree_get(stored, "unit") != NULL));
         mr_tree_set_int(tree, "since", node->since);
         mr_tree_set_string(tree, "message",
-                           node->state == SIM_FAILED ? "it failed (exit-code)" : "");
+                           node->state == SIM_FAILED ? "it failed (exit-code)" : mr_tree_get_string(stored, "message") ?: "");
         mr_tree_set_int(tree, "restarts", (int64_t) node->restarts);
         mr_tree_set_int(tree, "pid", node->pid);
         mr_tree_need_map(tree, "files");

@@ -524,6 +524,10 @@ MrTree *sim_see_kafka(Sim *sim) {
                 see_broker(sim, node, partitions, in_sync, n > 2 ? 2 : 1);
                 if (!sim_node_answers(node))
                         continue;
+                const MrTree *behind =
+                        mr_tree_get(mr_tree_get(sim->instances, node->instance), "behind");
+                if (behind)
+                        mr_tree_set(mr_tree_need_map(view, "behind"), id, mr_tree_copy(behind));
                 n_open += !sim_tls_is_shut(sim, node);
                 controller = controller < 0 ? node->id : controller;
                 mr_tree_need_map(mr_tree_need_map(view, "brokers"), id);

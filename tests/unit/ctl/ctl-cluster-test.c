@@ -33,6 +33,7 @@ static void describe_draws_a_tree(void **state) {
                 "`- c-kafka  0 of 1 ready\n",
                 "   `- c-kafka-0  starting\n",
                 "reason       recovering logs\n",
+                "behind       42 messages\n",
                 "kafka@c-kafka-0.service, 2 automatic restarts\n",
                 "\nKept storage; 'millctl delete-data NODE' deletes it\n  NODE ",
                 "\n  c-kafka-2   data-c-kafka-2   1Gi    Kafka/default/c\n",
@@ -167,7 +168,7 @@ static void wait_shows_progress_until_the_condition_holds(void **state) {
         put(fixture, "u.yaml", USER("soon") "---\n" USER("never"));
         assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_OK);
         assert_int_equal(type(fixture, "wait ku/soon --for=condition=Ready --timeout=20s"), CTL_OK);
-        assert_says(fixture->out, "c-kafka-0: starting, recovering logs\n");
+        assert_says(fixture->out, "c-kafka-0: starting, recovering logs; 42 messages behind\n");
         assert_says(fixture->out, "soon: 1 of 3 nodes done\n");
         assert_says(fixture->out, "kafkauser.kafka.strimzi.io/soon condition met\n");
         assert_null(strstr(strstr(fixture->out, "recovering logs") + 1, "recovering logs"));

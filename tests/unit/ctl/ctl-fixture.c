@@ -68,7 +68,7 @@ static const char described[] =
         "data-c-zookeeper-0, size: 107374182400}],\n"
         "          certificate: {notAfter: 4102444800}},\n"
         "         {name: c-kafka-0, group: c-kafka, state: starting, ready: false, waits: "
-        "recovering logs, restarts: 2,\n"
+        "recovering logs, behind: 42, restarts: 2,\n"
         "          unit: kafka@c-kafka-0.service, message: 7 of 9 logs}],\n"
         " kept: [{node: c-kafka-2, claim: data-c-kafka-2, size: 1073741824, cluster: "
         "Kafka/default/c}],\n"

@@ -201,6 +201,11 @@ static void what_is_not_valid_leaves_what_was(void **state) {
         assert_string_equal(mr_tree_get_string(ready_of(first), "status"), "False");
         assert_string_equal(mr_tree_get_string(ready_of(first), "reason"), "InvalidResource");
         assert_non_null(strstr(mr_tree_get_string(ready_of(first), "message"), "spec.color: "));
+        assert_string_equal(
+                mr_tree_string(mr_tree_find(first, "conditions[NotReady].reason", false)),
+                "InvalidResourceException");
+        assert_string_equal(mr_tree_string(mr_tree_find(first, "conditions[2].type", false)),
+                            "Stalled");
         /* What the engine says of the one in force does not hide that. */
         mr_tree_set_int(status, "scales", 13);
         (void) store_update_status(fixture->store, "Fish", "sea", "nemo", status, 0, NULL);

@@ -1,0 +1,32 @@
+#include "stalled.h"
+
+#include "engine/monitor/progress.h"
+#include "private.h"
+
+bool tenant_awaits_cluster(const Tenant *tenant) {
+        const Tracked *cluster = tenant->system ? tenant->system->cluster : NULL;
+        const MrTree *nodes = cluster ? tracked_nodes(cluster) : NULL;
+
+        for (size_t i = 0; i < mr_tree_size(nodes); i++)
+                if (!mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false))
+                        return !progress_is_stalled(cluster);
+        return false;
+}
+
+bool tenant_is_stalled(Tenant *tenant, bool is_stuck) {
+        const uint64_t now = now_usec();
+
+        /* A roll of the cluster does not take back a timeout. */
+        if (is_stuck && tenant->has_timed_out)
+                return true;
+        if (!is_stuck || tenant_awaits_cluster(tenant))
+                tenant->deadline_usec = 0;
+        else if (tenant->deadline_usec == 0)
+                tenant->deadline_usec = now + PROGRESS_PATIENCE_USEC;
+        tenant->has_timed_out = tenant->deadline_usec > 0 && now >= tenant->deadline_usec;
+        if (is_stuck && !tenant->has_timed_out)
+                workqueue_retry_after(tenant->tracked, tenant->deadline_usec
+                                                               ? tenant->deadline_usec - now
+                                                               : PROGRESS_PATIENCE_USEC);
+        return tenant->has_timed_out;
+}

@@ -1,0 +1,11 @@
+#pragma once
+
+/* What monitor/progress.h decides for a cluster, for a tenant. */
+
+#include "entities.h"
+
+/* Whether nodes of its cluster are not ready, and the cluster does not stand still. */
+bool tenant_awaits_cluster(const Tenant *tenant);
+/* Call it with each status. Returns whether it has been stuck for too long. The time in which it
+ * awaits its cluster does not count. */
+bool tenant_is_stalled(Tenant *tenant, bool is_stuck);

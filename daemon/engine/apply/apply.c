@@ -1,6 +1,7 @@
 /* Applies the ready steps of a plan, grouped by carrier. */
 
 #include <assert.h>
+#include <errno.h>
 #include <string.h>
 
 #include "engine/limiter/limiter.h"
@@ -125,6 +126,9 @@ void batch_applied(void *userdata, int r, const MrError *err, MrResults results)
 
         for (size_t i = 0; i < batch->n && (r >= 0 || i < results.n_done); i++)
                 batch_step_done(batch, batch->steps[i]);
+        /* A node still stops. The next pass plans the other steps again. */
+        if (r == -EINPROGRESS)
+                r = 0;
         const Step *failed =
                 r < 0 && results.failed < batch->n ? batch->steps[results.failed] : NULL;
         if (r < 0 && err && err->message)

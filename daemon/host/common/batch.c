@@ -369,6 +369,7 @@ static int document_decode(HostBatch *batch, const HostConfig *config, MrError *
                 return mr_fail(err, MR_INVALID, "steps",
                                "there are more than %d; send several batches", HOST_STEPS_MAX);
 
+        batch->is_brief = version >= HOST_PROTOCOL_BRIEF;
         batch->brain = document.brain;
         batch->n_steps = mr_tree_size(document.steps);
         batch->steps = mr_arena_new_array(batch->arena, HostStep, batch->n_steps + 1);

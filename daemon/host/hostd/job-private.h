@@ -23,15 +23,19 @@ struct HostJob {
         bool has_new_ports; /* a ports file was written or removed */
         bool has_new_peers; /* a peers file was written or removed */
         bool has_released;  /* the removal of unused artifacts was started */
+        bool is_stopping;   /* a unit still stops, so no further step runs */
         bool is_ending;     /* all steps are over, or one failed: only the reload is left */
         MrError error;
         sd_event_source *turn;
         sd_event_source *child;
-        sd_event_source *deadline; /* of the units that stop together */
 };
 
 /* The callback for an asynchronous part of a step. */
 void job_part_done(void *userdata, int r, const MrError *err);
+/* The same for a stop. A slow one ends a brief batch, because later steps may rely on it. */
+void job_stop_done(void *userdata, int r, const MrError *err);
+/* Takes the result of a call that waits for a node's unit, and returns that of its step. */
+int job_await_node(HostJob *job, int r);
 void job_stale_add(HostJob *job, const char *unit);
 int job_stale_flush(HostJob *job, MrError *err);
 /* Updates the slices after a node was written or removed. */

@@ -1,7 +1,7 @@
 /* Removes units. A node needs its peers for a clean shutdown, so consecutive removals stop
  * together. The slowest node can still lose its quorum, and would then wait for minutes. Such a
  * node still listens, while one that writes its data to disk does not. Only the first kind is
- * killed. */
+ * killed early. */
 
 #include "base/log.h"
 #include "host/common/node.h"
@@ -9,52 +9,101 @@
 #include "launch/port-table.h"
 
 #define HANDOVER_SEC 15
+/* The long default protects the next start, and a removed node has none. */
+#define REMOVAL_SEC 300
+#define SEC UINT64_C(1000000)
+
+/* The stop of a unit that is being removed. It may outlast its job. */
+typedef struct Removal {
+        HostUnits *units;
+        char *unit, *instance;
+        uint16_t port; /* 0: unknown */
+        bool is_overdue;
+        sd_event_source *deadline;
+} Removal;
 
 static void told(void *userdata _unused_, int r _unused_, const MrError *err _unused_) {
 }
 
-static bool still_listens(const HostJob *job, const HostStep *step) {
+static uint16_t first_port(const HostJob *job, const HostStep *step) {
         _cleanup_(host_digests_freep) HostDigests *digests = host_digests_new();
         _cleanup_(mr_tree_freep) MrTree *running =
                 host_node_running(job->args.root, digests, step->class_name, step->instance);
-        int64_t port = mr_tree_int(mr_tree_at(mr_tree_get(running, "ready_ports"), 0), 0);
 
-        return port > 0 && port_backlog((uint16_t) port) >= 0;
+        return (uint16_t) mr_tree_int(mr_tree_at(mr_tree_get(running, "ready_ports"), 0), 0);
+}
+
+static void removal_kill(const Removal *removal, const char *does, int sec) {
+        if (host_units_kill(removal->units, removal->unit, told, NULL, NULL) >= 0)
+                log_notice(&(LogScope){.node = removal->instance}, NULL,
+                           "%s is killed: it is being removed, and still %s after %d s",
+                           removal->unit, does, sec);
 }
 
 /* If this fails, the unit's own stop timeout still applies. */
-static int on_deadline(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
-        HostJob *job = userdata;
+static int on_deadline(sd_event_source *source, uint64_t usec, void *userdata) {
+        Removal *removal = userdata;
+        uint64_t sec;
 
-        for (size_t i = job->at; i < job->n_told; i++) {
-                const HostStep *step = &job->batch->steps[i];
-                _cleanup_free_ char *unit = host_unit_name(step->class_name, step->instance);
-
-                if (still_listens(job, step) &&
-                    host_units_kill(job->args.units, unit, told, NULL, NULL) >= 0)
-                        log_notice(
-                                &(LogScope){.node = step->instance}, NULL,
-                                "%s is killed: it is being removed, and still listens after %d s",
-                                unit, HANDOVER_SEC);
+        if (removal->is_overdue)
+                removal_kill(removal, "runs", REMOVAL_SEC);
+        else if (removal->port > 0 && port_backlog(removal->port) >= 0)
+                removal_kill(removal, "listens", HANDOVER_SEC);
+        else if (host_units_stop_timeout(removal->units, removal->unit, &sec, NULL) >= 0 &&
+                 sec == HOST_LONG_STOP_SEC) {
+                removal->is_overdue = true;
+                (void) sd_event_source_set_time(source, usec + (REMOVAL_SEC - HANDOVER_SEC) * SEC);
+                (void) sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
         }
         return 0;
 }
 
-/* Each unit's own step reports failures. */
+/* A start also ends systemd's job, so the deadline never hits a later process. */
+static void removal_end(void *take_removal, int r _unused_, const MrError *err _unused_) {
+        Removal *removal = take_removal;
+
+        sd_event_source_disable_unref(removal->deadline);
+        free(removal->unit);
+        free(removal->instance);
+        free(removal);
+}
+
+/* The unit's own step reports failures. */
+static void removal_begin(const HostJob *job, const HostStep *step) {
+        Removal *removal = mr_new(Removal, 1);
+
+        *removal = (Removal){.units = job->args.units,
+                             .unit = host_unit_name(step->class_name, step->instance),
+                             .instance = mr_strdup(step->instance),
+                             .port = first_port(job, step)};
+        (void) sd_event_add_time_relative(job->args.event, &removal->deadline, CLOCK_MONOTONIC,
+                                          HANDOVER_SEC * SEC, 0, on_deadline, removal);
+        if (host_units_stop(removal->units, removal->unit, removal_end, removal, NULL) < 0)
+                removal_end(removal, 0, NULL);
+}
+
 static void stop_together(HostJob *job) {
-        size_t i = job->at + 1;
+        const HostStep *steps = job->batch->steps;
+        size_t end = job->at;
 
-        for (; i < job->batch->n_steps && job->batch->steps[i].op == HOST_UNIT_REMOVE; i++) {
-                const HostStep *next = &job->batch->steps[i];
-                _cleanup_free_ char *unit = host_unit_name(next->class_name, next->instance);
+        for (; end < job->batch->n_steps && steps[end].op == HOST_UNIT_REMOVE; end++)
+                removal_begin(job, &steps[end]);
+        /* This shows the daemon that their removal has begun. It is slow, so the stops come first.
+         */
+        for (size_t i = job->at; i < end; i++) {
+                _cleanup_free_ char *unit = host_unit_name(steps[i].class_name, steps[i].instance);
 
-                if (host_units_begin_stop(job->args.units, unit, told, NULL, NULL) < 0)
-                        break;
+                (void) !host_units_disable(job->args.units, unit, told, NULL, NULL);
         }
-        job->n_told = i;
-        job->deadline = sd_event_source_disable_unref(job->deadline);
-        (void) sd_event_add_time_relative(job->args.event, &job->deadline, CLOCK_MONOTONIC,
-                                          HANDOVER_SEC * UINT64_C(1000000), 0, on_deadline, job);
+        job->n_told = end;
+}
+
+/* A unit that still stops stays, so its step is not done. */
+static void stopped(void *userdata, int r, const MrError *err) {
+        HostJob *job = userdata;
+
+        job->is_ending = r > 0;
+        job_stop_done(job, r, err);
 }
 
 int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err) {
@@ -62,9 +111,10 @@ int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err) {
         int r;
 
         if (job->phase == 0) {
-                r = host_units_stop(job->args.units, job->unit, job_part_done, job, err);
-                if (step->op == HOST_UNIT_REMOVE && job->at >= job->n_told)
+                if (job->at >= job->n_told)
                         stop_together(job);
+                r = job_await_node(job,
+                                   host_units_stop(job->args.units, job->unit, stopped, job, err));
         } else if (job->phase == 1)
                 r = host_units_disable(job->args.units, job->unit, job_part_done, job, err);
         else if (job->phase == 2)

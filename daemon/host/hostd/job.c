@@ -95,6 +95,19 @@ void job_part_done(void *userdata, int r, const MrError *err) {
         job_continue(job);
 }
 
+void job_stop_done(void *userdata, int r, const MrError *err) {
+        HostJob *job = userdata;
+
+        job->is_stopping = r > 0;
+        job_part_done(job, r, err);
+}
+
+int job_await_node(HostJob *job, int r) {
+        if (job->batch->is_brief)
+                host_units_limit_wait(job->args.units, job);
+        return r < 0 ? r : 1;
+}
+
 static void stale_answered(void *userdata, int r, const MrError *err) {
         HostJob *job = userdata;
 
@@ -171,7 +184,8 @@ static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         else if (step->op == HOST_RESTART)
                 r = host_units_restart(job->args.units, job->unit, job_part_done, job, err);
         else
-                r = host_units_stop(job->args.units, job->unit, job_part_done, job, err);
+                r = job_await_node(
+                        job, host_units_stop(job->args.units, job->unit, job_stop_done, job, err));
         return r < 0 ? r : 1;
 }
 
@@ -276,7 +290,7 @@ static void job_end(HostJob *job) {
         bool failed = job->error.message != NULL;
 
         mr_error_move(&error, &job->error);
-        job->args.done(job->args.userdata, job->at, failed ? &error : NULL);
+        job->args.done(job->args.userdata, job->at, job->is_stopping, failed ? &error : NULL);
 }
 
 /* Continues the current step or starts the next. */
@@ -307,6 +321,7 @@ static int job_turn(sd_event_source *source, void *userdata) {
         else {
                 step_log(job);
                 job->at++;
+                job->is_ending = job->is_stopping;
         }
         job->phase = 0;
         free(TAKE(job->unit));
@@ -335,7 +350,6 @@ HostJob *host_job_free(HostJob *job) {
                 return NULL;
         sd_event_source_disable_unref(job->turn);
         sd_event_source_disable_unref(job->child);
-        sd_event_source_disable_unref(job->deadline);
         stale_clear(job);
         free(job->stale);
         free(job->unit);

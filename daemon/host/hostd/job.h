@@ -16,8 +16,9 @@ typedef struct HostJobArgs {
         HostUnits *units;
         const HostConfig *config;
         const char *root; /* prefix of all paths, "" on a real host */
-        /* Called once from the loop. `err` is NULL on success; otherwise step `n_done` failed. */
-        void (*done)(void *userdata, size_t n_done, const MrError *err);
+        /* Called once from the loop. `err` is NULL on success; otherwise step `n_done` failed.
+         * With `is_stopping`, a slow stop has ended the batch after `n_done` steps. */
+        void (*done)(void *userdata, size_t n_done, bool is_stopping, const MrError *err);
         void *userdata;
 } HostJobArgs;
 

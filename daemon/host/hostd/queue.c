@@ -9,12 +9,14 @@
 #include "private.h"
 #include "sdk/str.h"
 
-static char *outcome_text(size_t n_done, const MrError *err) {
+static char *outcome_text(size_t n_done, bool is_stopping, const MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *outcome = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 
         mr_tree_set_int(outcome, "done", (int64_t) n_done);
         mr_tree_set(outcome, "error", NULL);
+        if (is_stopping)
+                mr_tree_set_bool(outcome, "stopping", true);
         if (err) {
                 MrTree *error = mr_tree_set(outcome, "error", mr_tree_new_map());
                 mr_tree_set_string(error, "kind", mr_error_kind_name(err->kind));
@@ -32,8 +34,8 @@ void hostd_queue_drop_first(Hostd *hostd) {
         hostd->n_queued--;
 }
 
-static void job_tell(Hostd *hostd, size_t n_done, const MrError *err) {
-        _cleanup_free_ char *outcome = outcome_text(n_done, err);
+static void job_tell(Hostd *hostd, size_t n_done, bool is_stopping, const MrError *err) {
+        _cleanup_free_ char *outcome = outcome_text(n_done, is_stopping, err);
 
         if (err)
                 log_warning(NULL, MSG_HOSTD_REFUSED, "%s: %s", err->path ? err->path : "batch",
@@ -44,10 +46,10 @@ static void job_tell(Hostd *hostd, size_t n_done, const MrError *err) {
         (void) sd_event_source_set_enabled(hostd->next, SD_EVENT_ONESHOT);
 }
 
-static void job_done(void *userdata, size_t n_done, const MrError *err) {
+static void job_done(void *userdata, size_t n_done, bool is_stopping, const MrError *err) {
         Hostd *hostd = userdata;
 
-        job_tell(hostd, n_done, err);
+        job_tell(hostd, n_done, is_stopping, err);
         host_purger_wake(hostd->purger);
         if (hostd->has_subscribers)
                 host_watch_refresh(hostd->watch, hostd->config);
@@ -72,7 +74,7 @@ int hostd_job_next(sd_event_source *source, void *userdata) {
                             .done = job_done,
                             .userdata = hostd};
         if (host_job_new(&args, TAKE(hostd->queue[0].batch), &hostd->job, &err) < 0)
-                job_tell(hostd, 0, &err);
+                job_tell(hostd, 0, false, &err);
         return 0;
 }
 

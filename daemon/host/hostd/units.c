@@ -19,7 +19,7 @@ struct UnitsCall {
         UnitsCall *next;
         char *unit;
         char *job; /* the systemd job to wait for */
-        bool is_waited, is_enable, is_question;
+        bool is_waited, is_limited, is_enable, is_question;
         bool absent_is_done; /* a missing unit counts as stopped and disabled */
         sd_bus_slot *slot;
         sd_event_source *timer;
@@ -110,6 +110,9 @@ static int wait_polled(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
             (mr_streq(type, "inactive") || mr_streq(type, "failed") ||
              (!call->absent_is_done && mr_streq(type, "active"))))
                 call_finish(call, 0, &err);
+        else if (call->is_limited &&
+                 (mr_streq(type, "deactivating") || mr_streq(type, "activating")))
+                call_finish(call, 1, &err);
         return 0;
 }
 
@@ -191,12 +194,18 @@ static int job_removed(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
         (void) ret_error;
         if (sd_bus_message_read(m, "uo", &id, &job) < 0)
                 return 0;
-        for (UnitsCall *call = units->calls; call; call = call->next)
-                if (call->job && mr_streq(call->job, job)) {
+        /* systemd merges the stops of one unit into one job. */
+        for (UnitsCall *call = units->calls, *next; call; call = next) {
+                next = call->next;
+                if (call->job && mr_streq(call->job, job))
                         call_finish(call, 0, &err);
-                        break;
-                }
+        }
         return 0;
+}
+
+void host_units_limit_wait(HostUnits *units, const void *userdata) {
+        for (UnitsCall *call = units->calls; call; call = call->next)
+                call->is_limited |= call->userdata == userdata;
 }
 
 static UnitsCall *call_new(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata) {
@@ -282,6 +291,27 @@ int host_units_is_bound(HostUnits *units, const char *unit, MrError *err) {
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot ask systemd about %s", unit) : is_bound;
 }
 
+bool host_unit_is_stopping(sd_bus *bus, const char *unit) {
+        _cleanup_free_ char *path = NULL, *state = NULL;
+
+        return sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) >= 0 &&
+               sd_bus_get_property_string(bus, SYSTEMD_NAME, path, SYSTEMD_UNIT, "ActiveState",
+                                          NULL, &state) >= 0 &&
+               mr_streq(state, "deactivating");
+}
+
+int host_units_stop_timeout(HostUnits *units, const char *unit, uint64_t *ret_sec, MrError *err) {
+        _cleanup_free_ char *path = NULL;
+        uint64_t usec = 0;
+
+        int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
+        if (r >= 0)
+                r = sd_bus_get_property_trivial(units->bus, SYSTEMD_NAME, path, SYSTEMD_SERVICE,
+                                                "TimeoutStopUSec", NULL, 't', &usec);
+        *ret_sec = usec / 1000000;
+        return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot ask systemd about %s", unit) : 0;
+}
+
 int host_units_start(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                      MrError *err) {
         return job_call(units, "StartUnit", unit, WAIT_NOT, done, userdata, err);
@@ -305,11 +335,6 @@ int host_units_refresh(HostUnits *units, const char *unit, HostUnitsDone done, v
 int host_units_stop(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                     MrError *err) {
         return job_call(units, "StopUnit", unit, WAIT_DOWN, done, userdata, err);
-}
-
-int host_units_begin_stop(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
-                          MrError *err) {
-        return job_call(units, "StopUnit", unit, WAIT_NOT, done, userdata, err);
 }
 
 int host_units_kill(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,

@@ -36,14 +36,18 @@ int host_units_refresh(HostUnits *units, const char *unit, HostUnitsDone done, v
 /* Done when the unit is down. */
 int host_units_stop(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                     MrError *err) _must_check_;
-/* Done when systemd has queued the stop. The unit may still be running. */
-int host_units_begin_stop(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
-                          MrError *err) _must_check_;
 /* Stops or restarts the unit, but not those that require it. Done when the job is over. */
 int host_units_stop_alone(HostUnits *units, const char *unit, bool restarts, HostUnitsDone done,
                           void *userdata, MrError *err) _must_check_;
 /* Returns 1 if another unit needs it to stay active. Unlike the other calls, it waits. */
 int host_units_is_bound(HostUnits *units, const char *unit, MrError *err) _must_check_;
+/* These wait too. Without an answer, the first returns false and the second an error. */
+bool host_unit_is_stopping(sd_bus *bus, const char *unit);
+int host_units_stop_timeout(HostUnits *units, const char *unit, uint64_t *ret_sec,
+                            MrError *err) _must_check_;
+/* The pending calls with this `userdata` answer 1 if their unit still stops or starts after two
+ * seconds. systemd's job goes on. */
+void host_units_limit_wait(HostUnits *units, const void *userdata);
 /* Sends SIGKILL to the main process. */
 int host_units_kill(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                     MrError *err) _must_check_;

@@ -134,6 +134,8 @@ static bool judge_machine(const Judge *judge, const Plan *plan) {
         bool is_up = false, is_spread = false;
 
         for (const Node *node = judge->nodes; node < judge->end; node++) {
+                if (is_here(judge, node) && node->state == MR_NODE_STOPPING)
+                        add(judge->waits, mr_strf("%s is still stopping", node->name));
                 is_up |= goes_down(judge, node);
                 is_spread |= node->machine && !is_here(judge, node);
         }

@@ -166,6 +166,19 @@ static void hold_unsafe_removal(Order *order, const MrManifest *found) {
         }
 }
 
+/* A stopping process still uses its files and claims. Only a platform with an object for it keeps
+ * those by itself. The removal of what lingers goes ahead, because it may shorten the stop. */
+static void hold_until_stopped(Order *order) {
+        for (size_t i = 0; i < plan_size(order->plan); i++) {
+                const Step *step = plan_at(order->plan, i);
+                const MrNodeFact *fact = mr_facts_node(order->input->facts, step->node);
+                if (step->verb == MR_VERB_REMOVE && !step->waits && fact &&
+                    fact->state == MR_NODE_STOPPING && !fact->object && !step->manifest->lingers)
+                        plan_hold_step(order->plan, i,
+                                       gates_after(order->plan, step->node, "ends"));
+        }
+}
+
 /* Removes in the reverse order of creation, because a stopping node may need earlier nodes. */
 void order_removals(Order *order) {
         int last = -1;
@@ -188,4 +201,5 @@ void order_removals(Order *order) {
         }
         for (size_t i = 0; i < mr_manifests_size(order->input->found); i++)
                 hold_unsafe_removal(order, mr_manifests_at(order->input->found, i));
+        hold_until_stopped(order);
 }

@@ -1,7 +1,10 @@
 /* Applies a batch in order. Consecutive actions for one machine go there together.
  *
  * No other resource acts during a batch. So the fleet pings the machine meanwhile, and gives the
- * batch up when the machine is silent. The link would notice that only after 20 s. */
+ * batch up when the machine is silent. The link would notice that only after 20 s. A slow stop ends
+ * the batch with -EINPROGRESS. */
+
+#include <errno.h>
 
 #include "private.h"
 #include "str.h"
@@ -95,7 +98,8 @@ static void fail(Fleet *fleet, int r, const MrError *err, MrResults results) {
         _cleanup_error_ MrError located = {};
         MrApplied done = TAKE(fleet->applied);
 
-        r = locate(fleet, r, err, &located);
+        if (r != -EINPROGRESS)
+                r = locate(fleet, r, err, &located);
         done(fleet->applied_userdata, r, &located,
              (MrResults){fleet->n_done + results.n_done, fleet->n_done + results.failed});
 }

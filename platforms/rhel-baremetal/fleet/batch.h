@@ -8,7 +8,7 @@
 
 /* The newest and oldest supported protocol versions. During a package upgrade, one of the two
  * programs may still be the old version. */
-#define PROTOCOL 4
+#define PROTOCOL 5
 #define PROTOCOL_OLDEST 1
 /* The first one in which a removal sets data aside. */
 #define PROTOCOL_ASIDE 4

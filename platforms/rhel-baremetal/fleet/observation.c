@@ -56,6 +56,15 @@ static void add_files(Seen *seen, const MrTree *instance, const char *ns, const 
         }
 }
 
+/* hostd disables a unit when its removal begins. A masked one always counts as enabled. */
+static bool stops_without_removal(const Seen *seen, const MrTree *instance, const char *ns,
+                                  const char *node) {
+        return mr_streq(mr_tree_get_string(instance, "state"), "stopping") &&
+               mr_tree_get_bool(instance, "enabled", false) &&
+               !mr_tree_has_string(mr_tree_get(seen->out->host, MR_MACHINE_KEY(masked)),
+                                   instance_name(seen->arena, ns, node));
+}
+
 static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const char *node,
                      const char *owner) {
         MrTree *properties = mr_tree_get(instance, "unit");
@@ -67,15 +76,17 @@ static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const c
         mr_tree_set_string(body, "dropin", mr_tree_get_string(instance, "dropin"));
         mr_tree_set_bool(body, "enabled", mr_tree_get_bool(instance, "enabled", false));
         mr_tree_set(body, "properties", mr_tree_share(properties));
-        mr_manifests_add(seen->out->found, (MrManifest){
-                                                   .kind = "Unit",
-                                                   .ns = ns,
-                                                   .name = node,
-                                                   .node = node,
-                                                   .owner = owner,
-                                                   .rank = RANK_UNIT,
-                                                   .body = body,
-                                           });
+        mr_manifests_add(seen->out->found,
+                         (MrManifest){
+                                 .kind = "Unit",
+                                 .ns = ns,
+                                 .name = node,
+                                 .node = node,
+                                 .owner = owner,
+                                 .rank = RANK_UNIT,
+                                 .lingers = stops_without_removal(seen, instance, ns, node),
+                                 .body = body,
+                         });
 }
 
 /* If the block is removed and the old unit starts, it fails on the ports of our running node. So
@@ -83,21 +94,26 @@ static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const c
 static void add_origin(MrArena *arena, const MrTree *origin, bool has_unit, MrObservedNode *node) {
         const char *service = mr_tree_get_string(origin, "service");
         int64_t pid = mr_tree_get_int(origin, "pid", 0);
+        bool is_taken = mr_tree_get_bool(origin, "taken", false);
 
         if (!service || mr_tree_get_bool(origin, "finished", false))
                 return;
         node->fact.owner = mr_tree_get_string(origin, "owner");
         node->foreign =
                 (MrForeignFact){MR_FOREIGN_TAKEN, .has_own = has_unit || node->fact.pid > 0};
-        if (mr_tree_get_bool(origin, "taken", false) &&
-            (pid == 0 || node->fact.state == MR_NODE_RUNNING))
+        bool stops = mr_tree_get_bool(origin, "stopping", false) && !node->foreign.has_own;
+        if (is_taken && !stops && (pid == 0 || node->fact.state == MR_NODE_RUNNING))
                 return;
-        node->foreign.state = MR_FOREIGN_RUNS;
+        node->foreign.state = is_taken && stops ? MR_FOREIGN_STOPPING : MR_FOREIGN_RUNS;
+        node->foreign.is_withdrawn = node->fact.state == MR_NODE_STOPPING;
         node->fact = (MrNodeFact){
-                .state = pid > 0 ? MR_NODE_RUNNING : MR_NODE_STOPPED,
+                .state = stops     ? MR_NODE_STOPPING
+                         : pid > 0 ? MR_NODE_RUNNING
+                                   : MR_NODE_STOPPED,
                 .since = mr_tree_get_int(origin, "since", 0),
                 .message =
-                        pid > 0 ? ""
+                        pid > 0 || stops
+                                ? ""
                                 : mr_arena_strf(
                                           arena,
                                           "its old unit does not run it; see: systemctl status %s",

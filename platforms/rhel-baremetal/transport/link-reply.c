@@ -1,5 +1,6 @@
 #include "link-reply.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -64,7 +65,7 @@ int reply_read_json(sd_bus_message *reply, MrTree **ret, MrError *err) {
         return r < 0 ? r : mr_json_read(text, strlen(text), "millrace-hostd", ret, err);
 }
 
-/* {"done": N, "error": null or {kind, path, message}} */
+/* {"done": N, "stopping": true or absent, "error": null or {kind, path, message}} */
 int reply_read_outcome(const char *text, size_t *ret_done, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *result = NULL;
 
@@ -74,7 +75,7 @@ int reply_read_outcome(const char *text, size_t *ret_done, MrError *err) {
         *ret_done = (size_t) mr_tree_get_int(result, "done", 0);
         const MrTree *error = mr_tree_get(result, "error");
         if (mr_tree_type(error) != MR_TREE_MAP)
-                return 0;
+                return mr_tree_get_bool(result, "stopping", false) ? -EINPROGRESS : 0;
         MrErrorKind kind = MR_TRANSIENT;
         for (MrErrorKind k = MR_INVALID; k < _MR_ERROR_KIND_MAX; k++)
                 if (mr_streq(mr_tree_get_string(error, "kind"), mr_error_kind_name(k)))

@@ -5,22 +5,24 @@
 #include "host/common/consent.h"
 #include "host/common/groups.h"
 #include "host/common/service.h"
+#include "host/hostd/units.h"
 
 static void open_observe(const char *root, const HostOrigin *origin, MrTree *out,
                          MrTree *instance) {
         HostJvmSign jvm = host_jvm_find(root, origin->service);
 
-        if (jvm.pid > 0) {
+        if (jvm.pid > 0)
                 mr_tree_set_int(out, "pid", jvm.pid);
+        /* The stop of a taken service began with the last change of its origin. */
+        if (jvm.pid > 0 && (!origin->is_taken || jvm.since > origin->since))
                 mr_tree_set_int(out, "since", jvm.since);
-        }
         mr_tree_set_string(out, "unit", host_service_fault(root, origin->service));
         /* The next unit.write restores the block. */
         if (origin->is_taken && !host_origin_is_blocked(root, origin))
                 mr_tree_set_string(instance, "dropin", "edited");
 }
 
-void host_origins_observe(const char *root, MrTree *answer) {
+void host_origins_observe(sd_bus *bus, const char *root, MrTree *answer) {
         _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         MrTree *host = mr_tree_get(answer, "host"), *origins = mr_tree_need_map(host, "origins");
@@ -44,5 +46,7 @@ void host_origins_observe(const char *root, MrTree *answer) {
                         mr_tree_set_string(instance, "state", "absent");
                 mr_tree_set_string(instance, "class", origin->class_name);
                 open_observe(root, origin, out, instance);
+                if (host_unit_is_stopping(bus, origin->service))
+                        mr_tree_set_bool(out, "stopping", true);
         }
 }

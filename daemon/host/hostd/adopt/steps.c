@@ -150,8 +150,8 @@ static int run_take(HostJob *job, HostOrigin *origin, MrError *err) {
                 return 0;
         int r = job->phase == 0 ? take_begin(job, origin, err)
                                 : host_units_stop_alone(job->args.units, origin->service,
-                                                        origin->is_bound, job_part_done, job, err);
-        return r < 0 ? r : 1;
+                                                        origin->is_bound, job_stop_done, job, err);
+        return job_await_node(job, r);
 }
 
 static int run_withdraw(HostJob *job, const HostStep *step, MrError *err) {
@@ -200,7 +200,7 @@ static int run_return(HostJob *job, const HostStep *step, MrError *err) {
                 origin->is_taken = false;
                 return r < 0 ? r : host_origin_write(job->args.root, origin, err);
         }
-        return r < 0 ? r : 1;
+        return job_await_node(job, r);
 }
 
 static int run_release(HostJob *job, const HostStep *step, MrError *err) {

@@ -201,7 +201,7 @@ static void observation_complete(Observation *o) {
         mr_tree_set(host, "filling",
                     host_storage_filling(o->observer->growth, o->config,
                                          mr_tree_get(answer, "claims")));
-        host_origins_observe(root, answer);
+        host_origins_observe(o->observer->bus, root, answer);
         mr_json_write(answer, 0, &text);
         observation_finish(o, 0, NULL, mr_buf_text(&text));
 }

@@ -82,7 +82,7 @@ static void every_operation_is_understood(void **state) {
 }
 
 static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state) {
-        static const char newer[] = "{\"version\":5,\"steps\":[],\"what\":\"is this\"}";
+        static const char newer[] = "{\"version\":6,\"steps\":[],\"what\":\"is this\"}";
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         for (int version = HOST_PROTOCOL_OLDEST; version <= HOST_PROTOCOL; version++) {
@@ -94,7 +94,7 @@ static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state)
         HostBatch *batch = NULL;
         assert_true(host_batch_parse(newer, strlen(newer), *state, &batch, &err) < 0);
         assert_string_equal(err.path, "version");
-        assert_non_null(strstr(err.message, "speaks versions 1 to 4 of its protocol, and not 5"));
+        assert_non_null(strstr(err.message, "speaks versions 1 to 5 of its protocol, and not 6"));
 }
 
 static void documents_that_are_no_batch_are_refused(void **state) {
@@ -105,7 +105,7 @@ static void documents_that_are_no_batch_are_refused(void **state) {
                 "{}",
                 "{\"version\":1}",
                 "{\"version\":1,\"steps\":{}}",
-                "{\"version\":5,\"steps\":[]}",
+                "{\"version\":6,\"steps\":[]}",
                 "{\"version\":0,\"steps\":[]}",
                 "{\"version\":1,\"steps\":[],\"more\":1}",
                 "{\"version\":1,\"steps\":[3]}",

@@ -208,8 +208,8 @@ static void both_sides_speak_the_newest_that_both_know(void **state _unused_) {
         /* A host service of the package before, and one of the package after. */
         assert_int_equal(agree("{\"version\": 1}", &protocol, NULL), 0);
         assert_int_equal(protocol, 1);
-        assert_int_equal(agree("{\"version\": 5, \"accepts\": 2}", &protocol, NULL), 0);
-        assert_int_equal(protocol, 4);
+        assert_int_equal(agree("{\"version\": 6, \"accepts\": 2}", &protocol, NULL), 0);
+        assert_int_equal(protocol, 5);
         assert_int_equal(agree("{\"version\": 3, \"accepts\": 1}", &protocol, NULL), 0);
         assert_int_equal(protocol, 3);
 }

@@ -17,3 +17,7 @@ void fresh_done(Fresh *fresh);
 int fresh_ask(Ctl *ctl, Fresh *fresh, int64_t msec, MrError *err) _must_check_;
 /* verbs/wait.c: `millctl wait` for a true condition of one resource. Returns its exit code. */
 int wait_for_condition(Ctl *ctl, const MrKind *kind, const char *name, const char *type);
+
+/* The default timeout of a wait for a stop. A large broker may take 15 minutes to stop, and longer
+ * to catch up. */
+#define STOP_WAIT_SEC INT64_C(3600)

@@ -197,6 +197,13 @@ const char *facts_node_unready(const MrFacts *facts, const char *node) {
                        : NULL;
 }
 
+int64_t facts_node_killed(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get_int(facts->nodes[place_of(facts, node)].observed,
+                                         MR_KILLED_KEY, 0)
+                       : 0;
+}
+
 bool mr_node_fails_check(const MrFacts *facts, const char *node) {
         return mr_facts_node(facts, node) &&
                mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_FAILS_CHECK_KEY,

@@ -4,3 +4,5 @@
 
 /* Why the platform calls the node unready, or NULL; see sdk/unready.h. */
 const char *facts_node_unready(const MrFacts *facts, const char *node);
+/* When its last stop ended with a kill, or 0. */
+int64_t facts_node_killed(const MrFacts *facts, const char *node);

@@ -197,6 +197,22 @@ static void add_unready(const MrFacts *facts, MrArena *arena, MrHealth *health) 
         }
 }
 
+/* The next stop may be months away, so the warning also ends by itself. */
+#define KILL_WARNING_SEC 86400
+
+static void warn_of_kills(const MrFacts *facts, Desire *desire) {
+        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
+                const char *node = mr_manifests_node_at(desire->wanted, i)->node;
+                int64_t killed = facts_node_killed(facts, node);
+                if (killed > 0 && mr_facts_now(facts) - KILL_WARNING_SEC < killed)
+                        mr_manifests_warn(
+                                desire->wanted, "StopTimedOut",
+                                "%s was killed, because it did not stop in time; if it needs "
+                                "longer, raise template.pod.terminationGracePeriodSeconds",
+                                node);
+        }
+}
+
 int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         const MrPlatformOps *platform = input->platform;
         const Document *document = input->document;
@@ -211,6 +227,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         }
         for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
                 mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
+        warn_of_kills(facts, desire);
         manifests_add_logins(desire->wanted, desire->parts);
         Loading loading = {
                 .ns = ns,

@@ -14,3 +14,7 @@ bool mr_node_is_unready(const MrFacts *facts, const char *node);
 /* The message of a starting node may have these words, followed by "12 of 4000". A rising first
  * number is progress. */
 #define MR_LOADING_TEXT "loading logs: "
+
+/* If the node's last stop ran out of time, this key has the time of the kill, in seconds since the
+ * epoch. */
+#define MR_KILLED_KEY "killed"

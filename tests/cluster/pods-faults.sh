@@ -40,7 +40,8 @@ made_elsewhere() {
 }
 goes_and_comes() {
         local id
-        made_elsewhere && id=$(other get pvc -o json | jq -r '.items[0].metadata.uid') && kubectl delete namespace other --timeout=120s &&
+        made_elsewhere && id=$(other get pvc -o json | jq -r '.items[0].metadata.uid') &&
+                other delete kafka my-cluster --cascade=foreground --timeout=90s && kubectl delete namespace other --timeout=120s &&
                 made_elsewhere && [ "$id" != "$(other get pvc -o json | jq -r '.items[0].metadata.uid')" ] &&
                 kubectl delete namespace other --wait=false
 }

@@ -11,7 +11,6 @@
 #include "sdk/str.h"
 
 #define ANSWER_SEC 60
-#define WAIT_SEC 300
 #define POLL_MSEC 2000
 #define ASK_AGAIN_SEC 2
 
@@ -41,6 +40,8 @@ static int mode_set(Ctl *ctl, const char *name, const char *mode, const char *te
                 return r;
         fprintf(ctl->out, "%s: %s%s\n", name, text,
                 mode && !ctl->options.wait ? "; 'millctl get hosts' shows the progress" : "");
+        if (ctl->options.timeout_sec < 0)
+                ctl->options.timeout_sec = STOP_WAIT_SEC;
         return ctl->options.wait ? wait_for_condition(ctl, &host_kind, name, CONDITION_DRAINED) : 0;
 }
 
@@ -76,7 +77,7 @@ int host_ok_to_stop(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
         _cleanup_free_ char *shown = NULL;
         const uint64_t start = now_usec();
         const int64_t limit = ctl->options.timeout_sec >= 0 ? ctl->options.timeout_sec
-                              : ctl->options.wait           ? WAIT_SEC
+                              : ctl->options.wait           ? STOP_WAIT_SEC
                                                             : ANSWER_SEC;
 
         int r = host_check(ctl, fresh.name, err);

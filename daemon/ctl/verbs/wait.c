@@ -168,6 +168,8 @@ static void show_nodes(Wait *wait) {
                 _cleanup_free_ char *text = node_text(node, mr_tree_get(answer, "steps"));
                 show(wait, mr_tree_get_string(node, "name"), text);
         }
+        if (wait->ctl->options.timeout_sec < 0 && mr_tree_element(nodes, "state", "stopping"))
+                wait->deadline = wait->started + STOP_WAIT_SEC * UINT64_C(1000000);
         const char *error = mr_tree_get_string(answer, "error");
         if (error) {
                 show(wait, name->name, error);
@@ -349,8 +351,8 @@ static int wait_one(Ctl *ctl, const Wanted *wanted, const Name *name, uint64_t s
                      .shown = mr_tree_new_map()};
         int code;
 
-        while ((code = look(&wait)) == CTL_TIMEOUT && now_usec() < deadline) {
-                uint64_t left = (deadline - now_usec()) / 1000;
+        while ((code = look(&wait)) == CTL_TIMEOUT && now_usec() < wait.deadline) {
+                uint64_t left = (wait.deadline - now_usec()) / 1000;
                 pause_for(&wait, left < LOOK_AGAIN_MSEC ? (int64_t) left + 1 : LOOK_AGAIN_MSEC);
         }
         if (code == CTL_OK)

@@ -33,6 +33,8 @@ static const MrField origin_fields[] = {
         FLAG("bound", is_bound, "Another unit needs the service to be active."),
         FLAG("taken", is_taken, "The service must not run."),
         FLAG("finished", is_finished, "The adoption has finished."),
+        MR_INT("stop_sec", HostOrigin, stop_sec, .fallback = "0", .max = HOST_STOP_SEC_MAX,
+               .doc = "Stop timeout of the service."),
         MR_INT("since", HostOrigin, since, .fallback = "0", .doc = "Time of the last change."),
         {},
 };
@@ -98,6 +100,7 @@ MrTree *host_origin_summary(const HostOrigin *origin) {
         mr_tree_set_string(tree, "version", origin->version);
         mr_tree_set_bool(tree, "taken", origin->is_taken);
         mr_tree_set_bool(tree, "finished", origin->is_finished);
+        mr_tree_set_int(tree, "stop_sec", origin->stop_sec);
         mr_tree_set_int(tree, "since", origin->since);
         return tree;
 }
@@ -146,6 +149,13 @@ int host_origin_remove(const char *root, const HostOrigin *origin, MrError *err)
         return r;
 }
 
+/* A block that an earlier release wrote must not count as edited. */
+static int block_stop_sec(const HostOrigin *origin) {
+        if (origin->stop_sec == 0)
+                return 300;
+        return origin->stop_sec > HOST_LONG_STOP_SEC ? (int) origin->stop_sec : HOST_LONG_STOP_SEC;
+}
+
 /* A unit in /etc cannot be masked. Kafka's stop script ends every broker of the host, so a signal
  * replaces it. No drop-in can remove another unit's BindsTo=, so that service stays active. */
 static char *block_text(const HostOrigin *origin) {
@@ -154,13 +164,14 @@ static char *block_text(const HostOrigin *origin) {
                        "exists.\n\n%s"
                        "ExecStop=\nExecStopPost=\nRestart=no\nKillMode=control-group\n"
                        "KillSignal=SIGTERM\nSendSIGKILL=yes\nSuccessExitStatus=143\n"
-                       "TimeoutStopSec=300\n",
+                       "TimeoutStopSec=%d\n",
                        origin->class_name, origin->instance,
                        origin->is_bound ? "[Service]\nType=simple\nRemainAfterExit=yes\nPIDFile=\n"
                                           "ExecStartPre=\nExecStartPost=\nExecReload=\nExecStart=\n"
                                           "ExecStart=/bin/true\n"
                                         : "[Unit]\nConditionPathExists=!" HOST_UNITS_DIRECTORY
-                                          "/%n.d/" HOST_BLOCK_NAME "\n\n[Service]\n");
+                                          "/%n.d/" HOST_BLOCK_NAME "\n\n[Service]\n",
+                       block_stop_sec(origin));
 }
 
 static int dropins_open(const char *root, const HostOrigin *origin, HostDir *ret, MrError *err) {

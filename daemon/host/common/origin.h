@@ -30,10 +30,11 @@ struct HostOrigin {
         const char *former;    /* the instance of a service that millrace made, or NULL */
         MrPairs former_claims; /* its claims → their data/, or "" for an adopted one */
         int reads_home;
-        int is_bound;    /* another unit stops when the service becomes inactive */
-        int is_taken;    /* the service must not run */
-        int is_finished; /* for good */
-        int64_t since;   /* of the last change */
+        int is_bound;     /* another unit stops when the service becomes inactive */
+        int is_taken;     /* the service must not run */
+        int is_finished;  /* for good */
+        int64_t stop_sec; /* the service's own stop timeout; 0: not taken yet, or by 0.4 or older */
+        int64_t since;    /* of the last change */
 };
 
 /* *ret is NULL if the instance has none. The arena owns it. */

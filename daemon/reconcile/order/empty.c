@@ -15,7 +15,8 @@
 #define PATIENCE_SEC 30
 /* Some platforms do not say when a process has ended. */
 #define USUAL_STOP_SEC 30
-#define LONGEST_STOP_SEC 600
+/* A node that went down this long after its stop timeout was stopped by somebody else. */
+#define LATE_STOP_SEC 600
 /* After this many stops in vain, each further one waits twice as long as the last. */
 #define ATTEMPTS 2
 #define PAUSE_SEC INT64_C(3600)
@@ -52,12 +53,20 @@ static const char *stop_comes_first(const Order *order, const char *node) {
 
 /* --- removing data */
 
+static int64_t stop_timeout(const Order *order, const char *node) {
+        const MrPart *part =
+                order->input->parts ? mr_parts_find_workload(order->input->parts, node) : NULL;
+
+        return part ? part->workload.stop_timeout_sec : 0;
+}
+
 /* When the stop that this gate made has ended, or will at the latest. 0: it made none. */
 static int64_t end_of_stop(const Order *order, const MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
         Stops stops = stops_of(order->input->facts, wanted->ns, wanted->node);
 
-        if (stops.n == 0 || !fact || fact->since > stops.last + LONGEST_STOP_SEC)
+        if (stops.n == 0 || !fact ||
+            fact->since - stops.last - LATE_STOP_SEC > stop_timeout(order, wanted->node))
                 return 0;
         return fact->since > 0 ? fact->since : stops.last + USUAL_STOP_SEC;
 }
@@ -84,7 +93,7 @@ static bool awaits_check(const Order *order, const MrNodeWanted *wanted) {
         int64_t left =
                 end_of_stop(order, wanted) + PATIENCE_SEC - mr_facts_now(order->input->facts);
 
-        if (left <= 0 || left > LONGEST_STOP_SEC ||
+        if (left <= 0 || left > LATE_STOP_SEC ||
             gates_has_reason(order->input, wanted->node, MR_HEALTH_NEEDED))
                 return false;
         plan_set_recheck(order->plan, left);

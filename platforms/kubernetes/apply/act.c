@@ -287,20 +287,6 @@ MrTree *removal_of(const Object *object) {
         return removal_of_uid(object->uid);
 }
 
-void act_set_grace(const Act *act, MrTree *options) {
-        const MrAction *action = action_of(act);
-        const Object *set = action->verb == MR_VERB_RESTART && action->node
-                                    ? cache_set(cache_of(act), action->ns, action->node)
-                                    : NULL;
-        _cleanup_(mr_tree_freep) MrTree *body = set ? mr_body_unpack(set->body) : NULL;
-        const char *text = mr_tree_get_string(
-                mr_tree_get(mr_tree_get(body, "metadata"), "annotations"), STOP_ANNOTATION);
-        int64_t seconds;
-
-        if (text && mr_parse_int(text, &seconds) == 0)
-                mr_tree_set_int(options, "gracePeriodSeconds", seconds);
-}
-
 /* A set is deleted in the foreground, so it stays visible until its pod is gone. */
 int act_remove(Act *act) {
         const Object *object = act->kind ? act_known(act) : NULL;
@@ -317,7 +303,7 @@ int act_remove(Act *act) {
 
 static int remove_object(Act *act) {
         set_target(act, action_of(act)->manifest->kind, action_of(act)->manifest->name);
-        return act_remove(act);
+        return act_end_pod_first(act) ?: act_remove(act);
 }
 
 static int remove_pod(Act *act) {

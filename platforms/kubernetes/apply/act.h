@@ -54,6 +54,9 @@ static inline Object *act_known(const Act *act) {
 int act_begin(Act *act, MrError *err) _must_check_;
 /* act.c: sets the grace period of a restart in DeleteOptions. */
 void act_set_grace(const Act *act, MrTree *options);
+/* Deletes the pod of a set that has a shorter time for its removal, and then the set. Returns 0 for
+ * any other object. */
+int act_end_pod_first(Act *act);
 /* act.c: deletes the target object if it exists. */
 int act_remove(Act *act);
 /* act.c: writes the object after a preparatory request, unless `r` is an error. */

@@ -3,6 +3,7 @@ kubernetes_sources += files(
   'act-claim.c',
   'act-create.c',
   'act-fixed.c',
+  'act-grace.c',
   'act-transfer.c',
   'act.c',
   'admission.c',

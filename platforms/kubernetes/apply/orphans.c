@@ -51,6 +51,7 @@ void orphans_look(const MrPlatform *platform, const Object *set) {
             (!set->is_deleting && cache_set(&platform->cache, set->ns, set->name)))
                 return;
         const Object *pod = cache_pod(&platform->cache, set->ns, set->name);
-        if (pod && !pod->is_deleting && is_cluster_gone(platform, set))
+        if (pod && (!pod->is_deleting || mr_tree_get_int(pod->state, "grace", 0) > GRACE_SEC) &&
+            is_cluster_gone(platform, set))
                 end(platform, set, pod);
 }

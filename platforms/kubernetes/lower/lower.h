@@ -37,6 +37,8 @@
 #define ORDER_ANNOTATION "millrace.io/order"
 /* On a set: the grace period in seconds for restarts by the daemon. */
 #define STOP_ANNOTATION "millrace.io/stop-seconds"
+/* On a set: the grace period when the daemon removes it, if that is shorter than its pod's. */
+#define REMOVAL_ANNOTATION "millrace.io/removal-seconds"
 /* On a set on OpenShift: it names a user, because its project has no SCC admission. */
 #define WITHOUT_SCC_ANNOTATION "millrace.io/without-scc"
 /* On a set: "NAME=IMAGE", what the tag of an ImageStream stood for. */
@@ -339,6 +341,8 @@ int lower_launch(Lowering *lowering, const MrWorkload *workload, const char **re
 /* pod.c: the pod template. lower_pod_start() adds what stays out of the fingerprint. */
 MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files);
 void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template);
+/* Whether the node has the long time to stop that its operand gives to nodes with data. */
+bool pod_has_long_default(const MrWorkload *workload);
 /* Adds a user's template and the default pull secrets to the spec of a pod. */
 void pod_add_details(Lowering *lowering, const MrWorkload *workload, MrTree *spec);
 /* user.c: whether we name the node's user. Otherwise the platform assigns it. */

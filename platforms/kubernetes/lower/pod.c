@@ -232,13 +232,25 @@ void pod_add_details(Lowering *lowering, const MrWorkload *workload, MrTree *spe
         apply_asked(lowering, workload, spec);
 }
 
+#define LONG_STOP_SEC 900
+/* Fingerprints keep the default of earlier releases, so that an upgrade restarts no pod. */
+#define FORMER_STOP_SEC 300
+
+bool pod_has_long_default(const MrWorkload *workload) {
+        return workload->stop_timeout_sec == LONG_STOP_SEC &&
+               mr_strings_has(&workload->duties, "data") &&
+               mr_tree_get_int(workload->pod, "terminationGracePeriodSeconds", -1) < 0;
+}
+
 MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files) {
         MrTree *template = mr_tree_new_map(), *spec = mr_tree_need_map(template, "spec");
 
         object_set_tags(lowering, mr_tree_need_map(template, "metadata"), &workload->pod_tags);
         mr_tree_set_string(spec, "serviceAccountName", workload->account);
         mr_tree_set_bool(spec, "automountServiceAccountToken", false);
-        mr_tree_set_int(spec, "terminationGracePeriodSeconds", workload->stop_timeout_sec);
+        mr_tree_set_int(spec, "terminationGracePeriodSeconds",
+                        pod_has_long_default(workload) ? FORMER_STOP_SEC
+                                                       : workload->stop_timeout_sec);
         mr_tree_set(spec, "securityContext", user_context(!lowering->flavor->assigns_users));
         mr_tree_append(mr_tree_need_list(spec, "containers"), lower_container(lowering, workload));
         add_volumes(lowering, workload, files, spec);
@@ -259,12 +271,14 @@ static void add_known(const MrWorkload *workload, MrTree *volumes) {
 }
 
 /* The pod's grace period applies to namespace deletion, garbage collection and drains. When all
- * nodes stop at once, those without a quorum use all of it, so keep it short. A broker hands over
- * leadership within seconds. Our own restarts pass the full timeout (apply/act.c). The value is not
- * in the fingerprint, so a change restarts nothing. */
-static void shorten_end(const MrWorkload *workload, MrTree *spec) {
-        if (workload->stop_timeout_sec > GRACE_SEC &&
-            !mr_tree_get(workload->pod, "terminationGracePeriodSeconds"))
+ * nodes stop at once, those without a quorum use all of it, so it is long only for a node
+ * with data. Our own restarts pass the full timeout (apply/act.c). The value is not in the
+ * fingerprint, so a change restarts nothing. */
+static void set_grace(const MrWorkload *workload, MrTree *spec) {
+        if (pod_has_long_default(workload))
+                mr_tree_set_int(spec, "terminationGracePeriodSeconds", workload->stop_timeout_sec);
+        else if (workload->stop_timeout_sec > GRACE_SEC &&
+                 !mr_tree_get(workload->pod, "terminationGracePeriodSeconds"))
                 mr_tree_set_int(spec, "terminationGracePeriodSeconds", GRACE_SEC);
 }
 
@@ -308,7 +322,7 @@ void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *tem
         MrTree *spec = mr_tree_get(template, "spec");
         MrTree *before = mr_tree_need_list(spec, "initContainers");
 
-        shorten_end(workload, spec);
+        set_grace(workload, spec);
         mount_used_token(workload, spec);
         allow_eviction(lowering, template);
         mr_tree_set_string(mr_tree_at(mr_tree_get(spec, "containers"), 0), "image",

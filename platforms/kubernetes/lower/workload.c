@@ -32,6 +32,9 @@ static MrTree *set_body(Lowering *lowering, const MrWorkload *workload, MrTree *
                 mr_tree_set_string(
                         annotations, STOP_ANNOTATION,
                         mr_arena_strf(lowering->arena, "%" PRId64, workload->stop_timeout_sec));
+        if (pod_has_long_default(workload))
+                mr_tree_set_string(annotations, REMOVAL_ANNOTATION,
+                                   mr_arena_strf(lowering->arena, "%d", GRACE_SEC));
         if (lowering->flavor->assigns_users && user_is_ours(lowering, workload->node))
                 mr_tree_set_string(annotations, WITHOUT_SCC_ANNOTATION, "true");
         aliases_record(lowering, body);

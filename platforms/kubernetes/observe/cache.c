@@ -233,6 +233,16 @@ static MrTree *state_for(const Cache *cache, const Object *object, const MrTree 
         return state;
 }
 
+/* The pod is gone a moment after its end, so its set remembers how it ended. */
+static void remember_kill(const Cache *cache, const Object *pod) {
+        const char *name = mr_tree_get_string(pod->state, "set");
+        Object *set =
+                name ? cache_find(cache, api_kind_of_manifest("StatefulSet"), pod->ns, name) : NULL;
+
+        if (set)
+                set->killed = mr_tree_get_int(pod->state, "killed", set->killed);
+}
+
 /* Returns true if anything relevant changed. */
 static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         const MrTree *metadata = mr_tree_get(tree, "metadata");
@@ -243,6 +253,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         index_fields(object, body, tree);
         bool is_changed = replace(&object->body, as_kept(object, body));
         is_changed |= replace(&object->state, state_for(cache, object, tree));
+        remember_kill(cache, object);
         object->version = cache_version_of(tree);
         object->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
         object->is_foreign = foreign_owner;

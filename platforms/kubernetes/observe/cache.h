@@ -29,6 +29,7 @@ typedef struct Object {
          * revision then. */
         bool is_taken;
         char *revision;
+        int64_t killed;  /* of a set: see MR_KILLED_KEY */
         bool is_refused; /* the server rejected the last change */
         Refusals refusals;
         char texts[]; /* of `ns` and `name` */

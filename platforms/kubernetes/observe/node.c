@@ -151,6 +151,8 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         mr_node_set_applied_image(node, set ? named_image(seen->arena, set) : NULL);
         mr_tree_set_string(node, MR_UNREADY_KEY,
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
+        if (set && set->killed > 0)
+                mr_tree_set_int(node, MR_KILLED_KEY, set->killed);
         if (pod && mr_tree_get(pod->state, "fails_check"))
                 mr_tree_set_bool(node, MR_FAILS_CHECK_KEY, true);
         if (pod && mr_tree_get(pod->state, "passed_check"))

@@ -8,6 +8,9 @@
 #include "spelling.h"
 #include "unready.h"
 
+#define KILLED_EXIT 137
+#define CLOCK_SKEW_SEC 5
+
 int64_t seconds_of(const char *text) {
         struct tm time = {};
 
@@ -229,6 +232,30 @@ static MrTree *claims_of(const MrTree *pod_spec) {
         return claims;
 }
 
+/* The deletionTimestamp is the end of the grace period. A container that gets SIGKILL then has run
+ * out of time. The spec is not to blame if the deletion asked for less. */
+static void note_stop(MrTree *state, const MrTree *pod) {
+        const MrTree *metadata = mr_tree_get(pod, "metadata"),
+                     *own = mr_tree_element(mr_tree_find(pod, "status.containerStatuses", false),
+                                            "name", mr_tree_get_string(state, "role")),
+                     *end = mr_tree_get(mr_tree_get(own, "state"), "terminated");
+        int64_t deadline = seconds_of(mr_tree_get_string(metadata, "deletionTimestamp")),
+                grace = mr_tree_get_int(metadata, "deletionGracePeriodSeconds", 0),
+                ended = seconds_of(mr_tree_get_string(end, "finishedAt"));
+
+        if (deadline == 0)
+                return;
+        mr_tree_set_int(state, "since", deadline - grace);
+        mr_tree_set_int(state, "grace", grace);
+        if (end &&
+            grace >= mr_tree_get_int(mr_tree_get(pod, "spec"), "terminationGracePeriodSeconds", 0))
+                mr_tree_set_int(state, "killed",
+                                mr_tree_get_int(end, "exitCode", 0) == KILLED_EXIT &&
+                                                ended + CLOCK_SKEW_SEC >= deadline
+                                        ? ended
+                                        : 0);
+}
+
 static void state_of_pod(MrTree *state, const MrTree *pod) {
         const MrTree *metadata = mr_tree_get(pod, "metadata"), *status = mr_tree_get(pod, "status");
         const MrTree *conditions = mr_tree_get(status, "conditions");
@@ -259,6 +286,7 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
         note_unresized(state, metadata, conditions);
         note_unplaced(state, conditions);
         note_containers(state, status, mr_tree_get_string(state, "role"));
+        note_stop(state, pod);
         note_learned(state, status);
         note_settings(state, metadata);
         if (mr_streq(phase, "Failed")) {

@@ -23,7 +23,7 @@ int answer_check(const MrTree *observed, MrError *err) _must_check_;
 int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) _must_check_;
 /* Converts one node of a reply, and returns its "NS/NODE". NULL beyond the last. */
 const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObservedNode *ret);
-/* The version that the unit of that node names, or NULL. */
-const char *answer_node_version(const MrTree *observed, size_t i);
+/* Adds what MrObservedNode has no member for to the map of that node, and returns the map. */
+MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node);
 /* Both, for a single host. `observed` is consumed. */
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;

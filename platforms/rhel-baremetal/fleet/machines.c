@@ -193,8 +193,9 @@ static void redirect_advice(const Merge *merge, const char *key, MrNodeFact *nod
                                               merge->machine->name);
 }
 
-static void merge_node(const Merge *merge, const char *key, MrNodeFact node, MrForeignFact foreign,
-                       const char *version) {
+/* Returns the node's map. */
+static MrTree *merge_node(const Merge *merge, const char *key, MrNodeFact node,
+                          MrForeignFact foreign) {
         const Machine *machine = merge->machine;
 
         node.host = machine->name;
@@ -208,11 +209,9 @@ static void merge_node(const Merge *merge, const char *key, MrNodeFact node, MrF
                                           machine->offline));
         else if (node.since > 0)
                 node.since -= machine->clock_sec;
-        mr_tree_set(merge->out->nodes, key,
-                    mr_node_set_applied_version(
-                            mr_node_write(&(MrObservedNode){.fact = node, .foreign = foreign}),
-                            version));
         add_resident(merge, key, node.role);
+        return mr_tree_set(merge->out->nodes, key,
+                           mr_node_write(&(MrObservedNode){.fact = node, .foreign = foreign}));
 }
 
 /* Neither copy is touched until an administrator has removed one. */
@@ -254,14 +253,14 @@ static void add_nodes(const Merge *merge) {
                 if (mr_tree_get(merge->out->nodes, key))
                         note_twin(merge, key);
                 if (!mr_tree_get(merge->twins, key))
-                        merge_node(merge, key, node.fact, node.foreign,
-                                   answer_node_version(answer, i));
+                        answer_node_extras(answer, i,
+                                           merge_node(merge, key, node.fact, node.foreign));
         }
         for (size_t i = 0; !answer && i < mr_tree_size(listed); i++) {
                 key = mr_tree_string(mr_tree_at(listed, i));
                 if (key && strchr(key, '/') && !mr_tree_get(merge->out->nodes, key))
                         merge_node(merge, key, (MrNodeFact){.state = MR_NODE_UNKNOWN},
-                                   (MrForeignFact){}, NULL);
+                                   (MrForeignFact){});
         }
 }
 

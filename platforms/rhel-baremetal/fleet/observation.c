@@ -14,6 +14,7 @@
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
+#include "unready.h"
 
 typedef struct Seen {
         MrArena *arena;
@@ -163,10 +164,14 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObse
         return mr_arena_strf(arena, "%s/%s", ns, node);
 }
 
-const char *answer_node_version(const MrTree *observed, size_t i) {
+MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
         const MrTree *instance = mr_tree_at(mr_tree_get(observed, "instances"), i);
+        int64_t killed = mr_tree_get_int(instance, "killed", 0);
 
-        return mr_tree_get_string(mr_tree_get(instance, "unit"), "version");
+        if (killed > 0)
+                mr_tree_set_int(node, MR_KILLED_KEY, killed);
+        return mr_node_set_applied_version(
+                node, mr_tree_get_string(mr_tree_get(instance, "unit"), "version"));
 }
 
 static void add_instance(Seen *seen, const char *name, const MrTree *instance) {
@@ -431,8 +436,6 @@ int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err)
         int r = answer_objects(observed, ret, err);
 
         for (size_t i = 0; r >= 0 && (key = answer_node(arena, observed, i, &node)); i++)
-                mr_tree_set(ret->nodes, key,
-                            mr_node_set_applied_version(mr_node_write(&node),
-                                                        answer_node_version(observed, i)));
+                mr_tree_set(ret->nodes, key, answer_node_extras(observed, i, mr_node_write(&node)));
         return r;
 }

@@ -115,18 +115,25 @@ static void set_ready_ports(Lowering *lowering, const char *node, MrTree *proper
         }
 }
 
-/* systemd treats 0 as unlimited, and millrace-hostd accepts at most a day. */
-static int64_t stop_timeout(int64_t seconds) {
+/* An adopted node keeps a longer time of its old unit, unless the spec has one. systemd treats 0 as
+ * unlimited, and millrace-hostd accepts at most a day. */
+static int64_t stop_timeout(const Lowering *lowering, const MrWorkload *workload) {
+        int64_t seconds = workload->stop_timeout_sec,
+                former = mr_tree_get_int(lower_origin_record(lowering, workload->node), "stop_sec",
+                                         0);
+
+        if (former > seconds && !mr_tree_get(workload->pod, "terminationGracePeriodSeconds"))
+                seconds = former;
         return seconds < 1 ? 1 : seconds > 86400 ? 86400 : seconds;
 }
 
 /* Limits of the control group change in place, so they stay out of the fingerprint. */
-static void set_limits(const MrWorkload *workload, MrTree *properties) {
+static void set_limits(const Lowering *lowering, const MrWorkload *workload, MrTree *properties) {
         mr_tree_set_int(properties, "memory_limit", (int64_t) workload->memory_limit);
         mr_tree_set_int(properties, "memory_request", (int64_t) workload->memory_request);
         mr_tree_set_int(properties, "cpu_limit", (int64_t) workload->cpu_limit);
         mr_tree_set_int(properties, "cpu_request", (int64_t) workload->cpu_request);
-        mr_tree_set_int(properties, "stop_timeout_sec", stop_timeout(workload->stop_timeout_sec));
+        mr_tree_set_int(properties, "stop_timeout_sec", stop_timeout(lowering, workload));
 }
 
 static bool is_file_of(const MrManifest *manifest, const char *node) {
@@ -354,7 +361,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 r = set_first_start(lowering, workload, properties, err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", workload->node);
-        set_limits(workload, properties);
+        set_limits(lowering, workload, properties);
         set_notes(workload, properties);
         set_owner(lowering, workload, properties);
         mr_tree_set_int(properties, "order", workload->order);

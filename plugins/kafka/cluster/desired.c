@@ -51,6 +51,9 @@
 #define USUAL_HEAP (UINT64_C(1) << 30)
 #define HEAP_MAX (UINT64_C(5) << 30)
 #define STOP_TIMEOUT_SEC 300
+/* Kafka may spend five minutes on moving its leaders before it flushes its logs. A broker that is
+ * killed must recover them, which takes far longer. */
+#define PERSISTENT_STOP_TIMEOUT_SEC 900
 /* Set on the Kafka: a pod waits for a resize that does not fit its machine, instead of moving. */
 #define WAIT_ANNOTATION "strimzi.io/in-place-resizing-wait-for-deferred"
 #define DRAIN_ANNOTATION "millrace.io/safe-drain"
@@ -214,6 +217,13 @@ static MrPairs node_labels(const KafkaCluster *cluster, const KafkaNode *node) {
         return labels;
 }
 
+static int64_t stop_timeout(const KafkaNode *node) {
+        for (size_t i = 0; node->is_broker && i < storage_volumes(node->storage); i++)
+                if (storage_volume_at(node->storage, i)->type == STORAGE_PERSISTENT)
+                        return PERSISTENT_STOP_TIMEOUT_SEC;
+        return STOP_TIMEOUT_SEC;
+}
+
 static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                          const MrPairs *settings, const LogFile *log, const char *metrics,
                          MrParts *parts) {
@@ -229,7 +239,7 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                 .version = cluster->version->name,
                 .main_class = "kafka.Kafka",
                 .settings = *settings,
-                .stop_timeout_sec = STOP_TIMEOUT_SEC,
+                .stop_timeout_sec = stop_timeout(node),
                 .labels = node_labels(cluster, node),
                 .votes = node->is_controller,
                 .rack_key = node->is_broker && cluster->spec->kafka->rack

@@ -133,10 +133,21 @@ static int way_back_check(const HostJob *job, const HostOrigin *origin, MrError 
                      : 0;
 }
 
+/* The block replaces the service's stop timeout, and must not lower it. */
+static int stop_timeout_read(const HostJob *job, HostOrigin *origin, MrError *err) {
+        uint64_t sec;
+        int r = host_units_stop_timeout(job->args.units, origin->service, &sec, err);
+
+        origin->stop_sec = sec > HOST_STOP_SEC_MAX ? HOST_STOP_SEC_MAX : (int64_t) sec;
+        return r;
+}
+
 static int take_begin(HostJob *job, HostOrigin *origin, MrError *err) {
         const char *root = job->args.root;
         int r = origin->is_taken ? 0 : way_back_check(job, origin, err);
 
+        if (r >= 0 && !origin->is_taken)
+                r = stop_timeout_read(job, origin, err);
         origin->is_taken = true;
         if (r < 0 || (r = host_origin_check_unchanged(root, origin, err)) < 0 ||
             (r = host_origin_write(root, origin, err)) < 0 ||

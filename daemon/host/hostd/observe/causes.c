@@ -17,7 +17,9 @@
 #define SECRETS_FILE_MAX (1024U * 1024)
 /* The launcher logs at error priority. java's output has the default priority. */
 #define PRIORITY_ERROR 3
-#define EXIT_ID "98e322203f7a4ed290d09fe03c09fe15" /* SD_MESSAGE_UNIT_PROCESS_EXIT */
+#define EXIT_ID "98e322203f7a4ed290d09fe03c09fe15"    /* SD_MESSAGE_UNIT_PROCESS_EXIT */
+#define SUCCESS_ID "7ad2d189f7e94e70a38c781354912448" /* SD_MESSAGE_UNIT_SUCCESS */
+#define FAILURE_ID "d9b373ed55a64feb8242e02dbe79a49c" /* SD_MESSAGE_UNIT_FAILURE_RESULT */
 
 typedef struct Known {
         char *unit;
@@ -30,6 +32,7 @@ struct HostCauses {
         const char *root;
         Known *items;
         size_t n, allocated;
+        MrTree *kills; /* unit → {"since": of its state at the last reading, "killed"} */
 };
 
 /* --- the journal */
@@ -73,12 +76,12 @@ static int run_holds(Run *run, sd_journal *journal) {
         return mr_streq(invocation, run->invocation) && usec + NEAR_USEC >= run->last_usec ? 1 : -1;
 }
 
-/* The signal that ended the unit's last run, as systemd has logged it, or NULL. The unit's
- * properties forget it at the next start. */
-static char *signal_read(const char *unit) {
+/* Opens the journal at systemd's last entry about the unit with these fields. Two values of one
+ * field are alternatives. Returns NULL if there is none. */
+static sd_journal *last_entry(const char *unit, const char *first, const char *second) {
         _cleanup_(journal_close) sd_journal *journal = NULL;
         _cleanup_free_ char *match = mr_strf("UNIT=%s", unit);
-        const char *const matches[] = {match, "_PID=1", "COMMAND=ExecStart", "MESSAGE_ID=" EXIT_ID};
+        const char *const matches[] = {match, "_PID=1", first, second};
 
         if (sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY) < 0)
                 return NULL;
@@ -86,6 +89,29 @@ static char *signal_read(const char *unit) {
                 if (sd_journal_add_match(journal, matches[i], 0) < 0)
                         return NULL;
         if (sd_journal_seek_tail(journal) < 0 || sd_journal_previous(journal) <= 0)
+                return NULL;
+        return TAKE(journal);
+}
+
+/* The launcher extends the timeout of a start, so this one was that of a stop. */
+static int64_t kill_read(const char *unit) {
+        _cleanup_(journal_close) sd_journal *journal =
+                last_entry(unit, "MESSAGE_ID=" SUCCESS_ID, "MESSAGE_ID=" FAILURE_ID);
+        _cleanup_free_ char *result = journal ? field_of(journal, "UNIT_RESULT") : NULL;
+        uint64_t usec = 0;
+
+        if (mr_streq(result, "timeout"))
+                (void) sd_journal_get_realtime_usec(journal, &usec);
+        return (int64_t) (usec / 1000000);
+}
+
+/* The signal that ended the unit's last run, as systemd has logged it, or NULL. The unit's
+ * properties forget it at the next start. */
+static char *signal_read(const char *unit) {
+        _cleanup_(journal_close) sd_journal *journal =
+                last_entry(unit, "COMMAND=ExecStart", "MESSAGE_ID=" EXIT_ID);
+
+        if (!journal)
                 return NULL;
         _cleanup_free_ char *code = field_of(journal, "EXIT_CODE");
         return mr_streq(code, "killed") || mr_streq(code, "dumped")
@@ -207,10 +233,27 @@ const char *host_causes_get(HostCauses *causes, const char *instance, const char
         return known->text;
 }
 
+int64_t host_causes_killed(HostCauses *causes, const char *unit, const HostUnitState *state) {
+        const int64_t since = (int64_t) state->since_usec;
+
+        /* A start resets the result, and then only the journal has it. */
+        if (!mr_streq(state->active, "active") && !mr_streq(state->active, "activating")) {
+                mr_tree_remove(causes->kills, unit);
+                return mr_streq(state->result, "timeout") ? since / 1000000 : 0;
+        }
+        MrTree *known = mr_tree_need_map(causes->kills, unit);
+        if (mr_tree_get_int(known, "since", -1) != since) {
+                mr_tree_set_int(known, "since", since);
+                mr_tree_set_int(known, "killed", kill_read(unit));
+        }
+        return mr_tree_get_int(known, "killed", 0);
+}
+
 HostCauses *host_causes_new(const char *root) {
         HostCauses *causes = mr_new(HostCauses, 1);
 
         causes->root = root;
+        causes->kills = mr_tree_new_map();
         return causes;
 }
 
@@ -219,6 +262,7 @@ HostCauses *host_causes_free(HostCauses *causes) {
                 return NULL;
         while (causes->n > 0)
                 known_drop(causes, causes->items[0].unit);
+        mr_tree_free(causes->kills);
         free(causes->items);
         free(causes);
         return NULL;

@@ -15,3 +15,6 @@ DEFINE_CLEANUP(HostCauses *, host_causes_free);
  * was stopped, or logged no error. */
 const char *host_causes_get(HostCauses *causes, const char *instance, const char *unit,
                             const HostUnitState *state);
+/* When systemd killed the unit because its last stop timed out, in seconds since the epoch, or 0.
+ */
+int64_t host_causes_killed(HostCauses *causes, const char *unit, const HostUnitState *state);

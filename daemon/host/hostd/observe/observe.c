@@ -130,6 +130,9 @@ static void set_unit(const HostObserver *observer, MrTree *tree, const Instance 
         mr_tree_set_string(tree, "message", node->message ? node->message : message);
         mr_tree_set_int(tree, "restarts", state->restarts);
         mr_tree_set_int(tree, "pid", state->pid);
+        if (instance->unit)
+                mr_tree_set_int(tree, "killed",
+                                host_causes_killed(observer->causes, instance->unit, state));
 }
 
 static void set_instance(const HostObserver *observer, MrTree *instances, Instance *instance) {
@@ -303,23 +306,12 @@ static int unit_ask(Instance *instance, const char *path) {
         return 0;
 }
 
-/* "CLASS@INSTANCE.service" → its two parts; false when it is no such name. */
-static bool unit_split(const char *unit, char **ret_class, char **ret_instance) {
-        const char *at = strchr(unit, '@');
-
-        if (!at || !mr_ends_with(unit, ".service"))
-                return false;
-        *ret_class = mr_strndup(unit, (size_t) (at - unit));
-        *ret_instance = mr_strndup(at + 1, strlen(at + 1) - strlen(".service"));
-        return true;
-}
-
 /* A running unit is reported even if its node directory is gone. */
 static Instance *stray_add(Observation *o, const char *unit, const char *active) {
         _cleanup_free_ char *class_name = NULL, *name = NULL;
 
         if (mr_streq(active, "inactive") || mr_streq(active, "failed") ||
-            !unit_split(unit, &class_name, &name) || !host_name_is_valid(name) ||
+            !host_unit_split(unit, &class_name, &name) || !host_name_is_valid(name) ||
             !host_config_class(o->config, class_name))
                 return NULL;
         for (size_t i = 0; i < o->n; i++)

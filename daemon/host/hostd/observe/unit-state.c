@@ -2,6 +2,7 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "launch/out-of-memory.h"
 #include "sdk/alloc.h"
@@ -93,4 +94,14 @@ char *host_unit_state_message(const HostUnitState *state, const char *unit, cons
                 return failure_message(state, unit, cause);
         return cause ? mr_strf("%s%sit ended before: %s", status, *status ? "; " : "", cause)
                      : mr_strdup(status);
+}
+
+bool host_unit_split(const char *unit, char **ret_class, char **ret_instance) {
+        const char *at = strchr(unit, '@');
+
+        if (!at || !mr_ends_with(unit, ".service"))
+                return false;
+        *ret_class = mr_strndup(unit, (size_t) (at - unit));
+        *ret_instance = mr_strndup(at + 1, strlen(at + 1) - strlen(".service"));
+        return true;
 }

@@ -30,3 +30,5 @@ bool host_unit_state_has_failed(const HostUnitState *state);
 /* Describes the state for users. `cause` explains the last exit and may be NULL. The caller frees
  * the result. */
 char *host_unit_state_message(const HostUnitState *state, const char *unit, const char *cause);
+/* Splits "CLASS@INSTANCE.service", or returns false. The caller frees both parts. */
+bool host_unit_split(const char *unit, char **ret_class, char **ret_instance);

@@ -208,9 +208,11 @@ static void unseen_drop(HostWatch *watch) {
 }
 
 void host_watch_refresh(HostWatch *watch, const HostConfig *config) {
-        static const char *const shared[] = {"/etc/millrace",      HOST_NODES_DIRECTORY,
+        static const char *const shared[] = {"/etc/millrace", HOST_NODES_DIRECTORY,
                                              HOST_UNITS_DIRECTORY, "/run/systemd/system",
-                                             HOST_DIST_DIRECTORY,  (HOST_CONSENTS_DIRECTORY)};
+                                             HOST_DIST_DIRECTORY, (HOST_CONSENTS_DIRECTORY),
+                                             /* These decide which Java a node gets. */
+                                             "/etc/alternatives", "/usr/lib/jvm"};
         const HostStorageClass *classes = config->storage_classes.items;
         _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
         _cleanup_names_ HostNames names = {};

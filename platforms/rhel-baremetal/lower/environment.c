@@ -6,6 +6,7 @@ static const MrFactField fields[] = {
         MR_FACT("consents", HostExtras, consents),
         MR_FACT("replaced_java", HostExtras, replaced_java),
         MR_FACT("former_name", HostExtras, former_name),
+        MR_FACT("java", HostExtras, java),
         {},
 };
 

@@ -1,6 +1,8 @@
 /* Host conditions that affect a node: a bad entry in hostd.yaml, a masked unit, a filling disk, a
  * new name, a new Java. */
 
+#include <stdlib.h>
+
 #include "lower.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -61,6 +63,38 @@ const char *lower_mask(const Lowering *lowering, const char *node) {
         return NULL;
 }
 
+/* The launcher refuses an older one. Java 8 calls itself "1.8.0". */
+#define JAVA_MIN 17
+
+/* An unknown version passes, as in the launcher. That also explains why a stopped node fails. */
+const char *lower_java_problem(const Lowering *lowering, const MrWorkload *workload) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+
+        if (!fact || fact->state != MR_NODE_RUNNING)
+                return NULL;
+        const char *machine = lower_home(lowering, workload->node).machine,
+                   *host = machine ?: "the host";
+        if (lower_keeps_jars(lowering, workload)) {
+                const char *own = mr_tree_get_string(lower_origin_record(lowering, workload->node),
+                                                     "missing_java");
+                return own ? mr_arena_strf(lowering->arena,
+                                           "%s is missing on %s; the node was adopted with it, so "
+                                           "install it again",
+                                           own, host)
+                           : NULL;
+        }
+        const MrTree *java = lower_host_extras(lowering, machine).java;
+        const char *version = mr_tree_get_string(java, "version");
+        if (version ? strtol(version, NULL, 10) >= JAVA_MIN
+                    : !mr_tree_get_bool(java, "missing", false))
+                return NULL;
+        return mr_arena_strf(lowering->arena,
+                             "%s on %s is %s%s; install Java %d or newer, or set java in "
+                             "/etc/millrace/hostd.yaml",
+                             mr_tree_get_string(java, "path") ?: "java", host,
+                             version ? "Java " : "missing", version ?: "", JAVA_MIN);
+}
+
 static const char *time_text(int64_t seconds) {
         return seconds <= 600 ? "ten minutes" : seconds <= 7200 ? "two hours" : "a day";
 }
@@ -107,8 +141,12 @@ void lower_warn_of_changes(Lowering *lowering) {
                 HostExtras extras = lower_host_extras(lowering, lower_home(lowering, node).machine);
                 const char *former = extras.former_name;
                 const MrMachine *host = lower_host(lowering, node);
-                if (mr_tree_has_string(extras.replaced_java,
-                                       instance_name(lowering->arena, lowering->ns, node)))
+                const char *problem = lower_java_problem(lowering, &part->workload);
+                if (problem)
+                        mr_manifests_warn(lowering->out, "JavaUnusable",
+                                          "%s could not start again: %s", node, problem);
+                else if (mr_tree_has_string(extras.replaced_java,
+                                            instance_name(lowering->arena, lowering->ns, node)))
                         mr_tree_set(outdated, node, NULL);
                 if (former && mr_streq(former, host->address))
                         mr_tree_set_string(renamed, former, host->fqdn);

@@ -75,6 +75,8 @@ int lower_check_host(const Lowering *lowering, MrError *err) _must_check_;
 const char *lower_distribution_problem(const Lowering *lowering, const MrWorkload *workload);
 /* The reason to hold a node whose unit is masked, or NULL. */
 const char *lower_mask(const Lowering *lowering, const char *node);
+/* Why the Java of a running node could not start it again, or NULL. */
+const char *lower_java_problem(const Lowering *lowering, const MrWorkload *workload);
 /* Takes the package's metrics agent out of the finished units of hosts that lack it, and warns
  * about nodes that run without it. */
 void lower_supplied_agent(Lowering *lowering);
@@ -120,6 +122,7 @@ typedef struct HostExtras {
         const MrTree *consents;      /* map by service; NULL from a hostd of 0.3 */
         const MrTree *replaced_java; /* list of instances that started before their Java */
         const char *former_name;     /* the address that a renamed host keeps */
+        const MrTree *java;          /* path, version, missing */
 } HostExtras;
 
 HostExtras lower_host_extras(const Lowering *lowering, const char *machine);

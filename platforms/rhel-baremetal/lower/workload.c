@@ -322,7 +322,7 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
                         .fingerprint = unit->pending
                                                ? NULL
                                                : mr_tree_get_string(properties, "fingerprint"),
-                        .pending = unit->pending,
+                        .pending = unit->pending ?: lower_java_problem(lowering, workload),
                         .settings = mr_tree_get(properties, "settings"),
                         .machine = home.machine,
                         .placed = home.placed,

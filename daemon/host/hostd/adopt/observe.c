@@ -1,6 +1,9 @@
 /* Observes the old services through /proc. A unit's state does not tell whether its JVM runs: a
  * script may have left it behind, or may outlive it. */
 
+#include <errno.h>
+#include <unistd.h>
+
 #include "adopt.h"
 #include "host/common/consent.h"
 #include "host/common/groups.h"
@@ -35,6 +38,8 @@ void host_origins_observe(sd_bus *bus, const char *root, MrTree *answer) {
                 const HostOrigin *origin = (const HostOrigin *) list.items + i;
                 MrTree *out = mr_tree_set(origins, origin->instance, host_origin_summary(origin));
                 host_former_hide(origin, answer);
+                if (access(origin->java, F_OK) < 0 && errno == ENOENT)
+                        mr_tree_set_string(out, "missing_java", origin->java);
                 if (!origin->is_consented)
                         mr_tree_set_string(out, "root_groups",
                                            host_groups_like_root(origin, arena));

@@ -151,6 +151,8 @@ static MrTree *java_facts(const HostConfig *config) {
         mr_tree_set_string(java, "path", config->java);
         mr_tree_set(java, "version", mr_tree_new_string(version));
         mr_tree_set_string(java, "message", message);
+        if (access(config->java, F_OK) < 0 && errno == ENOENT)
+                mr_tree_set_bool(java, "missing", true);
         return java;
 }
 

@@ -10,6 +10,9 @@
  * ends. With `may_stop`, the core stops the node and removes nothing yet. Without it, a node that
  * was stopped so stays down for a moment, until the operand can tell whether it is needed. */
 #define MR_HEALTH_UNCHECKED "Unchecked"
+/* A platform with this host fact gets that stop with a manifest of this kind. It should allow only
+ * the time of a removal: a node that has lost its quorum would use up a longer one. */
+#define MR_FINAL_STOP "final_stop"
 
 /* Tells probes where to reach an endpoint of a retained node. The strings must outlive the parts.
  */

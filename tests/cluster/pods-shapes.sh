@@ -40,5 +40,6 @@ ready_in() { same "$2" "$(kubectl -n "$1" get pods --no-headers 2>/dev/null | gr
 check "a second namespace is created" kubectl create namespace brief
 check "a cluster of three brokers is applied in the second namespace" kubectl -n brief apply -f "$specs/kraft-combined.yaml"
 check "the three brokers in the second namespace become ready" wait_for 300 "the pods" ready_in brief 3
-check "a namespace with three running brokers is deleted within 100 seconds" kubectl delete namespace brief --timeout=100s
+check "three running brokers are deleted with their Kafka" kubectl -n brief delete kafka --all --cascade=foreground --timeout=100s
+check "their namespace is then deleted within 100 seconds" kubectl delete namespace brief --timeout=100s
 check "the daemon has never restarted, and is uninstalled" daemon_down

@@ -9,13 +9,14 @@ kafka=kafka.Kafka
 zookeeper=org.apache.zookeeper.server.quorum.QuorumPeerMain
 
 # A program named java. Like a broker it locks its directory, and leaves a file there after a clean shutdown.
+# That takes as long as the file "slow" is there.
 old_java() {
         cc -x c -o "$root$home/java" - <<-'P'
 		#include <fcntl.h>
 		#include <signal.h>
 		#include <stdio.h>
 		#include <unistd.h>
-		static void end(int number) { creat("clean", 0600); _exit(128 + number); }
+		static void end(int number) { while (access("slow", F_OK) == 0) usleep(100000); creat("clean", 0600); _exit(128 + number); }
 		int main(int argc, char **argv) {
 		        char directory[256];
 		        if (fscanf(fopen(argv[argc - 1], "r"), "%*[^=]=%255[^,\n]", directory) != 1 || chdir(directory) ||
@@ -41,7 +42,7 @@ old_unit() { # NAME CLASS LINE...: its data is in $home/NAME
 install_by_hand() {
         h1 groupadd -f docker && h1 groupadd -f lxd && h1 useradd -m -d $home -G docker,lxd streams && old_java &&
                 old_unit required $zookeeper && old_unit bound $zookeeper &&
-                old_unit broker $kafka Type=forking ExecStart= "ExecStart=/bin/sh -c '$(command_of broker $kafka) &'" \
+                old_unit broker $kafka TimeoutStopSec=1800 Type=forking ExecStart= "ExecStart=/bin/sh -c '$(command_of broker $kafka) &'" \
                         '[Unit]' Requires=required.service BindsTo=bound.service 'After=required.service bound.service' &&
                 old_unit rooted $kafka User=root && old_unit other org.example.Shop && old_unit idle $kafka &&
                 old_unit switched $kafka User= ExecStart= "ExecStart=/usr/bin/setpriv --reuid=streams $(command_of switched $kafka)" &&
@@ -138,6 +139,11 @@ test_undo() {
         check "the admitted broker's claim is reported as holding data" observes '.claims.broker | "\(.prepared) \(.lost) \(.reserve)"' "true false null"
         check "one service cannot become two nodes" apply_fails transient "as a-broker already" "$(prepare broker '.instance = "twin"')"
         check "millrace's unit is refused while the old unit runs" apply_fails transient "still runs this node" "$(unit)"
+        touch "$root$home/broker/slow"
+        check "a slow stop of the old unit ends its batch" ends_early 1 "$(move take broker)" "$(unit)"
+        check "the old unit is reported as stopping, with its own timeout" observes '.host.origins["a-broker"] | "\(.stopping) \(.stop_sec)"' "true 1800"
+        check "the old unit keeps its longer stop timeout" prints 30min h1 systemctl show -P TimeoutStopUSec broker
+        rm "$root$home/broker/slow"
         check "origin.take succeeds twice for the same broker" apply "$(move take broker)" "$(move take broker)"
         check "a restart of the old unit starts nothing" eval 'h1 systemctl restart broker && prints inactive h1 systemctl show -P ActiveState broker'
         # shellcheck disable=SC2046
@@ -162,6 +168,9 @@ test_undo() {
         check "hostd notices that the old unit's file is removed" observes '.host.origins["a-broker"].unit' missing
         check "millrace's unit is not withdrawn while the old unit's file is missing" apply_fails conflict "broker.service is missing" "$(move withdraw broker)"
         mv "$root/etc/broker.service" "$root/etc/systemd/system/"
+        touch "$root$home/broker/slow"
+        check "the old unit does not return while millrace's unit stops" ends_early 0 "$(move withdraw broker)" "$(move return broker)"
+        rm "$root$home/broker/slow"
         check "the old unit runs again after millrace's unit is withdrawn" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker'
         check "origin.release succeeds twice for the same node" apply "$(move release broker)" "$(move release broker)"
         check "an undone adoption leaves no files behind" wait_for 5 "the old files" prints "$before" files

@@ -18,14 +18,15 @@ program() { # FILE: the private library beside it, where its run path looks
 }
 
 # Binds the port its last argument names, as a broker would, and ends on SIGTERM as a JVM does.
+# It ignores that signal while /opt/fake/slow exists.
 java() {
         install -d "$root/opt/fake/bin" "$root/opt/kafka-3.9.1/libs"
         touch "$root/opt/kafka-3.9.1/libs/kafka.jar"
         echo 'JAVA_VERSION="17.0.99"' >"$root/opt/fake/release"
         cat >"$root/opt/fake/bin/java" <<-'P'
 		#!/usr/bin/python3
-		import signal, socket, sys
-		signal.signal(signal.SIGTERM, lambda *a: sys.exit(143))
+		import os, signal, socket, sys
+		signal.signal(signal.SIGTERM, lambda *a: os.path.exists("/opt/fake/slow") or sys.exit(143))
 		s = socket.create_server(("127.0.0.1", int(sys.argv[-1])))
 		while True:
 		    signal.pause()
@@ -110,13 +111,17 @@ said() { h1 cat /run/said | jq -Rc --arg member "$1" 'fromjson? | select(.type =
 apply() { # STEP...
         local steps job
         steps=$(IFS=,; echo "$*")
-        job=$(call millrace Apply "{\"version\":1,\"steps\":[$steps]}" | jq -r '.data[0]') && [ -n "$job" ] || return 1
+        job=$(call millrace Apply "{\"version\":${protocol:-1},\"steps\":[$steps]}" | jq -r '.data[0]') && [ -n "$job" ] || return 1
         wait_for 60 "the end of $job" ended "$job" || return 1
         said JobDone | jq -r --arg job "$job" 'select(.[0] == $job) | .[1]' >"$scratch/outcome"
         cat "$scratch/outcome"
         jq -e '.error == null' "$scratch/outcome" >/dev/null
 }
 ended() { said JobDone | jq -e --arg job "$1" 'select(.[0] == $job)' >/dev/null; }
+
+ends_early() { # DONE STEP...: a slow stop ends the batch after so many steps
+        protocol=5 apply "${@:2}" && same "$1 true" "$(jq -r '"\(.done) \(.stopping)"' "$scratch/outcome")"
+}
 
 apply_fails() { # KIND TEXT STEP...
         local kind=$1 text=$2

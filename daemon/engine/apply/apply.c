@@ -9,6 +9,7 @@
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "reconcile/readiness.h"
+#include "sdk/retained.h"
 
 static void batch_free(Batch *batch) {
         workqueue_end_job(batch->applier->queue, &batch->job);
@@ -192,6 +193,16 @@ static const char *machine_of(const Batch *batch, const Step *step) {
         return NULL;
 }
 
+static const MrManifest *manifest_of(const Batch *batch, const Step *step) {
+        static const MrManifest final_stop = {.kind = MR_FINAL_STOP, .name = ""};
+
+        if (step->verb == MR_VERB_STOP &&
+            !mr_manifests_find_node(batch->desire->wanted, step->node) &&
+            mr_tree_get_bool(mr_facts_host(batch->facts), MR_FINAL_STOP, false))
+                return &final_stop;
+        return step->manifest;
+}
+
 static int begin_platform(Batch *batch, MrError *err) {
         Applier *applier = batch->applier;
 
@@ -205,7 +216,7 @@ static int begin_platform(Batch *batch, MrError *err) {
                 const Step *step = batch->steps[i];
                 batch->actions[i] = (MrAction){
                         .verb = step->verb,
-                        .manifest = step->manifest,
+                        .manifest = manifest_of(batch, step),
                         .ns = step->ns,
                         .node = step->node,
                         .role = step->role,

@@ -101,6 +101,14 @@ static const MrField file_write_fields[] = {
 static const MrField file_remove_fields[] = {INSTANCE_FIELD, FILE_FIELD, {}};
 static const MrField unit_fields[] = {INSTANCE_FIELD, CLASS_FIELD, {}};
 
+static const MrField stop_fields[] = {
+        INSTANCE_FIELD,
+        CLASS_FIELD,
+        MR_BOOL("final", HostStep, is_final, .fallback = "false",
+                .doc = "The node is about to be removed."),
+        {},
+};
+
 /* `properties` is decoded by host_properties_decode(), which keeps the tree. */
 typedef struct UnitWrite {
         const char *instance;
@@ -173,7 +181,7 @@ static const struct {
         [HOST_UNIT_WRITE] = {"unit.write", unit_write_fields},
         [HOST_UNIT_REMOVE] = {"unit.remove", unit_fields},
         [HOST_START] = {"start", unit_fields},
-        [HOST_STOP] = {"stop", unit_fields},
+        [HOST_STOP] = {"stop", stop_fields},
         [HOST_RESTART] = {"restart", unit_fields},
         [HOST_DISTRIBUTION_ENSURE] = {"distribution.ensure", distribution_fields},
         [HOST_ARTIFACTS_ENSURE] = {"artifacts.ensure", artifacts_fields},

@@ -48,6 +48,8 @@ int job_run_claim_restore(HostJob *job, const HostStep *step, MrError *err);
 int job_run_claim_purge(HostJob *job, const HostStep *step, MrError *err);
 /* job-remove.c: returns as those do. */
 int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err);
+/* Stops the unit, and kills it when the time of a removal is over. Reports no failure. */
+void job_begin_removal(const HostJob *job, const HostStep *step);
 /* adopt/steps.c: the same. */
 int job_run_origin(HostJob *job, const HostStep *step, MrError *err);
 /* Completes any step with the origin of its instance, and refuses what that forbids. */

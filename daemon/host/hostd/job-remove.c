@@ -17,7 +17,7 @@
 typedef struct Removal {
         HostUnits *units;
         char *unit, *instance;
-        uint16_t port; /* 0: unknown */
+        uint16_t port; /* 0: it is not killed early */
         bool is_overdue;
         sd_event_source *deadline;
 } Removal;
@@ -68,14 +68,13 @@ static void removal_end(void *take_removal, int r _unused_, const MrError *err _
         free(removal);
 }
 
-/* The unit's own step reports failures. */
-static void removal_begin(const HostJob *job, const HostStep *step) {
+void job_begin_removal(const HostJob *job, const HostStep *step) {
         Removal *removal = mr_new(Removal, 1);
 
         *removal = (Removal){.units = job->args.units,
                              .unit = host_unit_name(step->class_name, step->instance),
                              .instance = mr_strdup(step->instance),
-                             .port = first_port(job, step)};
+                             .port = step->op == HOST_UNIT_REMOVE ? first_port(job, step) : 0};
         (void) sd_event_add_time_relative(job->args.event, &removal->deadline, CLOCK_MONOTONIC,
                                           HANDOVER_SEC * SEC, 0, on_deadline, removal);
         if (host_units_stop(removal->units, removal->unit, removal_end, removal, NULL) < 0)
@@ -87,7 +86,7 @@ static void stop_together(HostJob *job) {
         size_t end = job->at;
 
         for (; end < job->batch->n_steps && steps[end].op == HOST_UNIT_REMOVE; end++)
-                removal_begin(job, &steps[end]);
+                job_begin_removal(job, &steps[end]);
         /* This shows the daemon that their removal has begun. It is slow, so the stops come first.
          */
         for (size_t i = job->at; i < end; i++) {

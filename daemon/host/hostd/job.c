@@ -179,6 +179,8 @@ static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
                 if (r != 0)
                         return r;
         }
+        if (step->is_final)
+                job_begin_removal(job, step);
         if (step->op == HOST_START)
                 r = host_units_start(job->args.units, job->unit, job_part_done, job, err);
         else if (step->op == HOST_RESTART)

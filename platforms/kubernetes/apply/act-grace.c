@@ -26,24 +26,36 @@ void act_set_grace(const Act *act, MrTree *options) {
 }
 
 /* After a failure, the pod only has more time. */
-static void on_pod_ended(void *userdata, int r _unused_, const MrError *err _unused_,
+static void on_pod_ended(void *userdata, int r, const MrError *err _unused_,
                          unsigned status _unused_, MrTree *take_answer) {
         Act *act = userdata;
+        _cleanup_error_ MrError why = {};
 
         mr_tree_free(take_answer);
         act->request = NULL;
-        if (act_remove(act) == 0)
-                act_done(act, 0, NULL);
+        act->stage++;
+        r = act_begin(act, &why);
+        if (r <= 0)
+                act_done(act, r, &why);
 }
 
-/* A kubelet never shortens a running grace period, so this must precede the garbage collector. A
+/* A stop has a manifest only as MR_FINAL_STOP. */
+static bool is_final(const MrAction *action) {
+        return action->node && action->manifest &&
+               (action->verb == MR_VERB_STOP || (action->verb == MR_VERB_REMOVE &&
+                                                 mr_streq(action->manifest->kind, "StatefulSet")));
+}
+
+/* A kubelet never shortens a running grace period, so this must precede the controllers. A
  * pod without a machine would be gone at once, and its set would create another. */
 int act_end_pod_first(Act *act) {
         const MrPlatform *platform = act->batch->platform;
-        const Object *set = act->kind && mr_streq(act->kind->kind, "StatefulSet") ? act_known(act)
-                                                                                  : NULL,
-                     *pod = set ? cache_pod(&platform->cache, set->ns, set->name) : NULL;
+        const MrAction *action = action_of(act);
 
+        if (act->stage > 0 || !is_final(action))
+                return 0;
+        const Object *set = cache_set(&platform->cache, action->ns, action->node),
+                     *pod = cache_pod(&platform->cache, action->ns, action->node);
         if (!pod || pod->is_deleting || !mr_tree_get(pod->state, "machine"))
                 return 0;
         _cleanup_(mr_tree_freep) MrTree *options = removal_of(pod);

@@ -303,7 +303,7 @@ int act_remove(Act *act) {
 
 static int remove_object(Act *act) {
         set_target(act, action_of(act)->manifest->kind, action_of(act)->manifest->name);
-        return act_end_pod_first(act) ?: act_remove(act);
+        return act_remove(act);
 }
 
 static int remove_pod(Act *act) {
@@ -443,6 +443,8 @@ int act_begin(Act *act, MrError *err) {
                 return act_adoption(act, err);
         if (act_is_transfer(act))
                 return act_transfer(act);
+        if (act_end_pod_first(act) > 0)
+                return 1;
         switch (action_of(act)->verb) {
         case MR_VERB_CREATE:
                 /* Only its set creates the pod of a node. */

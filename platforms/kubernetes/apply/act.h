@@ -54,8 +54,8 @@ static inline Object *act_known(const Act *act) {
 int act_begin(Act *act, MrError *err) _must_check_;
 /* act.c: sets the grace period of a restart in DeleteOptions. */
 void act_set_grace(const Act *act, MrTree *options);
-/* Deletes the pod of a set that has a shorter time for its removal, and then the set. Returns 0 for
- * any other object. */
+/* If the step ends a node for good and its set has a shorter time for that, deletes the pod and
+ * then begins the step again. Otherwise returns 0. */
 int act_end_pod_first(Act *act);
 /* act.c: deletes the target object if it exists. */
 int act_remove(Act *act);

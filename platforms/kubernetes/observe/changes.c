@@ -6,6 +6,7 @@
 #include "artifacts.h"
 #include "observe.h"
 #include "reader.h"
+#include "retained.h"
 
 #define CHANGES_PER_OBJECT 4
 
@@ -95,6 +96,7 @@ static void renew_host(MrObservation *observation, const MrTree *host) {
 
         observation->host = host ? mr_tree_copy(host) : mr_tree_new_map();
         mr_tree_set_bool(observation->host, MR_ENVIRONMENT_KEY(stores_secrets), true);
+        mr_tree_set_bool(observation->host, MR_FINAL_STOP, true);
         for (size_t i = 0; i < MR_ELEMENTS(kept); i++)
                 mr_tree_set(observation->host, kept[i],
                             old ? mr_tree_share(mr_tree_get(old, kept[i])) : mr_tree_new_map());

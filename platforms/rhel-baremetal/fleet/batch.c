@@ -124,12 +124,14 @@ static void add_node_verb(Batch *batch, const MrAction *action) {
 
         mr_tree_set_string(step, "instance", instance_name(batch->arena, action->ns, action->node));
         mr_tree_set_string(step, "class", action->role);
+        if (action->manifest && batch->protocol >= PROTOCOL_FINAL_STOP)
+                mr_tree_set_bool(step, "final", true);
 }
 
 static void add_action(Batch *batch, const MrAction *action) {
         const MrManifest *manifest = action->manifest;
 
-        if (!manifest)
+        if (!manifest || action->verb == MR_VERB_STOP)
                 add_node_verb(batch, action);
         else if (mr_streq(manifest->kind, "Distribution"))
                 add_distribution(batch, manifest);

@@ -12,6 +12,7 @@
 #define PROTOCOL_OLDEST 1
 /* The first one in which a removal sets data aside. */
 #define PROTOCOL_ASIDE 4
+#define PROTOCOL_FINAL_STOP 5
 
 /* `protocol` is the negotiated version. */
 MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);

@@ -11,6 +11,7 @@
 #include "node-fact.h"
 #include "node-version.h"
 #include "relocation.h"
+#include "retained.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -359,6 +360,7 @@ void observation_of_machines(const Machine *machines, size_t n, MrObservation *r
                 .claims = mr_tree_new_map(),
                 .host = mr_tree_new_map(),
         };
+        mr_tree_set_bool(ret->host, MR_FINAL_STOP, true);
         mr_tree_need_map(ret->host, MR_ENVIRONMENT_KEY(machines));
         for (size_t i = 0; i < n; i++)
                 successors[i] = successor_of(machines, n, &machines[i]);

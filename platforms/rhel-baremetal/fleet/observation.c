@@ -11,6 +11,7 @@
 #include "node-version.h"
 #include "owner.h"
 #include "relocation.h"
+#include "retained.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -425,6 +426,7 @@ int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) {
         add_distributions(&seen);
         add_artifacts(&seen);
         add_set_aside(&seen);
+        mr_tree_set_bool(ret->host, MR_FINAL_STOP, true);
         return 0;
 }
 

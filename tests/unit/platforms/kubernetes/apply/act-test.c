@@ -12,6 +12,7 @@
 
 #include "kubernetes/apply/act.h"
 #include "kubernetes/client/pace.h"
+#include "retained.h"
 #include "unit/platforms/fake-api.h"
 
 #define PATH "/api/v1/namespaces/d/persistentvolumeclaims/c"
@@ -186,8 +187,53 @@ static void a_late_answer_does_not_bring_a_pod_back(void **state) {
         assert_null(cache_find(&w->platform.cache, kind, "d", "p"));
 }
 
+/* Returns how often the pod was deleted with the time of a removal. */
+static size_t end_node(World *w, MrVerb verb, const MrManifest *manifest, const char *request) {
+        static const char pod[] = "DELETE /api/v1/namespaces/d/pods/n-0";
+        MrAction action = {.verb = verb, .manifest = manifest, .ns = "d", .node = "n"};
+
+        put(w, "StatefulSet",
+            "{" NAMED("n") ", \"annotations\": {\"millrace.io/removal-seconds\": \"30\"}, "
+                           "\"managedFields\": [{\"manager\": \"millrace\", \"operation\": "
+                           "\"Apply\", \"fieldsV1\": {\"f:metadata\": {\"f:annotations\": "
+                           "{}}}}]}, \"status\": {\"observedGeneration\": 1}}");
+        put(w, "Pod", "{" NAMED("n-0") "}, \"status\": {\"hostIP\": \"10.0.0.1\"}}");
+        fake_api_answer(w->api, (FakeAnswer){.request = pod, .body = "{}"});
+        fake_api_answer(w->api, (FakeAnswer){.request = request, .body = "{" NAMED("n") "}}"});
+        assert_int_equal(kubernetes_apply(&w->platform, &action, 1, on_applied, w, NULL), 0);
+        while (!w->is_done)
+                assert_true(sd_event_run(w->platform.event, 20 * SEC) > 0);
+        assert_int_equal(w->r, 0);
+        assert_int_equal(fake_api_heard(w->api, request), 1);
+        if (fake_api_heard(w->api, pod) > 0)
+                assert_non_null(strstr(fake_api_last(w->api, pod), "\"gracePeriodSeconds\":30,"));
+        return fake_api_heard(w->api, pod);
+}
+
+#define SET_PATH " /apis/apps/v1/namespaces/d/statefulsets/n"
+
+static void a_removed_node_has_half_a_minute(void **state) {
+        assert_int_equal(end_node(*state, MR_VERB_REMOVE,
+                                  &(MrManifest){.kind = "StatefulSet", .name = "n"},
+                                  "DELETE" SET_PATH),
+                         1);
+}
+
+static void a_stop_before_a_removal_has_half_a_minute(void **state) {
+        assert_int_equal(end_node(*state, MR_VERB_STOP, &(MrManifest){.kind = MR_FINAL_STOP},
+                                  "PATCH" SET_PATH),
+                         1);
+}
+
+static void any_other_stop_has_the_time_of_its_pod(void **state) {
+        assert_int_equal(end_node(*state, MR_VERB_STOP, NULL, "PATCH" SET_PATH), 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                TEST(any_other_stop_has_the_time_of_its_pod),
+                TEST(a_stop_before_a_removal_has_half_a_minute),
+                TEST(a_removed_node_has_half_a_minute),
                 TEST(one_that_never_had_a_disk_is_made_anew),
                 TEST(one_that_a_user_made_stays),
                 TEST(one_with_a_disk_stays),

@@ -271,8 +271,26 @@ static void a_running_pod_is_marked_for_the_autoscaler_without_a_restart(void **
         assert_string_equal(wanted_fingerprint(&w), same);
 }
 
+static void the_long_default_for_a_stop_restarts_no_pod(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        kube_add_node(&w, "n");
+        MrWorkload *workload = &mr_parts_edit(w.parts, 0)->workload;
+        mr_strings_add(mr_parts_arena(w.parts), &workload->duties, "data");
+        workload->stop_timeout_sec = 300;
+        kube_must_lower(&w);
+        _cleanup_free_ char *former = mr_strdup(kube_fingerprint(&w));
+        workload->stop_timeout_sec = 900;
+        kube_must_lower(&w);
+        assert_string_equal(kube_fingerprint(&w), former);
+        const MrTree *pod =
+                mr_tree_find(kube_find(&w, "StatefulSet", "n")->body, "spec.template.spec", false);
+        assert_int_equal(mr_tree_get_int(pod, "terminationGracePeriodSeconds", 0), 900);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(the_long_default_for_a_stop_restarts_no_pod),
                 cmocka_unit_test(a_running_pod_is_marked_for_the_autoscaler_without_a_restart),
                 cmocka_unit_test(other_sizes_are_no_reason_to_restart),
                 cmocka_unit_test(a_node_that_does_not_get_its_sizes_restarts),

@@ -480,9 +480,36 @@ static void a_starting_pod_says_how_many_logs_its_process_has_loaded(void **stat
                             "loading logs: 2 of 9");
 }
 
+/* The grace period ends at 03:04:05. */
+static int64_t killed_after(Cache *cache, const char *version, int code, const char *time) {
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+        _cleanup_free_ char *status =
+                mr_strf("\"containerStatuses\": [{\"name\": \"fish\", \"state\": {\"terminated\": "
+                        "{\"exitCode\": %d, \"finishedAt\": \"2026-01-02T%sZ\"}}}]",
+                        code, time);
+
+        put_pod(cache, version,
+                ", \"deletionTimestamp\": \"2026-01-02T03:04:05Z\", "
+                "\"deletionGracePeriodSeconds\": 900",
+                status);
+        assert_int_equal(mr_tree_get_int(look(cache, &seen), "since", 0), 1767323045 - 900);
+        cache_drop(cache, api_kind_of_manifest("Pod"), "d", "n-0");
+        return mr_tree_get_int(look(cache, &seen), "killed", 0);
+}
+
+static void a_kill_after_the_grace_period_outlasts_its_pod(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+
+        put_set(&cache, 1);
+        assert_int_equal(killed_after(&cache, "1", 137, "03:00:00"), 0);
+        assert_int_equal(killed_after(&cache, "2", 137, "03:04:06"), 1767323046);
+        assert_int_equal(killed_after(&cache, "3", 143, "03:04:04"), 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_starting_pod_says_how_many_logs_its_process_has_loaded),
+                cmocka_unit_test(a_kill_after_the_grace_period_outlasts_its_pod),
                 cmocka_unit_test(a_node_runs_whatever_else_keeps_its_pod_unready),
                 cmocka_unit_test(a_node_runs_once_its_startup_probe_has_passed),
                 cmocka_unit_test(a_check_that_has_passed_is_told_from_a_wrong_probe),

@@ -170,8 +170,26 @@ static void a_replaced_java_and_a_new_host_name_are_told_once(void **state _unus
                 0);
 }
 
+static void an_adopted_node_keeps_a_longer_stop_timeout(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *pod =
+                mr_json_parse("{\"terminationGracePeriodSeconds\": 9}");
+        _cleanup_world_ w = bare_world("default");
+
+        bare_add_node(&w, "short");
+        bare_add_node(&w, "long");
+        bare_add_node(&w, "set")->pod = pod;
+        bare_see_host(&w, "{\"origins\": {\"short\": {\"finished\": true, \"stop_sec\": 5}, "
+                          "\"long\": {\"finished\": true, \"stop_sec\": 1800}, \"set\": "
+                          "{\"finished\": true, \"stop_sec\": 1800}}}");
+        bare_lower_well(&w);
+        assert_int_equal(mr_tree_int(bare_property(&w, "short", "stop_timeout_sec"), 0), 9);
+        assert_int_equal(mr_tree_int(bare_property(&w, "long", "stop_timeout_sec"), 0), 1800);
+        assert_int_equal(mr_tree_int(bare_property(&w, "set", "stop_timeout_sec"), 0), 9);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(an_adopted_node_keeps_a_longer_stop_timeout),
                 cmocka_unit_test(a_wrong_entry_concerns_who_uses_it),
                 cmocka_unit_test(a_wrong_distribution_is_waited_for),
                 cmocka_unit_test(who_has_no_node_here_is_not_concerned),

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Under a real systemd, a slow stop ends its batch and holds no other. No JVM runs.
+# MILLRACE_QUICK leaves out the last check, which takes five minutes.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
@@ -37,4 +38,4 @@ rm "$slow"
 check "a clean stop ends that report" eval 'runs 3 60 && apply "$(verb restart 3)" && was_killed 3 "running false"'
 
 check "hostd reports a missing Java" eval 'rm "$root/opt/fake/bin/java" && observes .host.java.missing true'
-check "a final stop is killed before its unit's timeout" wait_for 400 "the kill" eval 'sleep 5; is 2 failed'
+[ -n "${MILLRACE_QUICK:-}" ] || check "a final stop is killed before its unit's timeout" wait_for 400 "the kill" eval 'sleep 5; is 2 failed'

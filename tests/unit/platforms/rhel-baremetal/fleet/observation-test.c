@@ -220,7 +220,7 @@ static void what_cannot_be_spoken_is_refused(void **state _unused_) {
 
         assert_int_equal(agree("{\"version\": 0}", &protocol, &older), -EAGAIN);
         assert_non_null(strstr(older.message, "systemctl stop millrace-hostd"));
-        assert_int_equal(agree("{\"version\": 6, \"accepts\": 5}", &protocol, &newer), -EAGAIN);
+        assert_int_equal(agree("{\"version\": 7, \"accepts\": 6}", &protocol, &newer), -EAGAIN);
         assert_non_null(strstr(newer.message, "install the newer millrace again"));
         assert_int_equal(protocol, 0);
 }

@@ -66,6 +66,7 @@ sim_tests += [
   'slips',
   'stalls',
   'standalone',
+  'stops',
   'tenants-waiting',
   'topic-guards',
   'topics',

@@ -32,6 +32,7 @@ typedef struct Call {
         MrTree *batch;
         size_t at, fails_at;
         const char *why; /* it fails at that step */
+        bool is_stopping;
 } Call;
 
 /* --- Observe */
@@ -382,7 +383,9 @@ void sim_host_carry_out(Sim *sim, const MrTree *step) {
 
         if (sim->n_machines == 0)
                 sim_note(sim, "%s %s %s", op, on ? on : "",
-                         text(step, "name") ? text(step, "name") : "");
+                         text(step, "name")
+                                 ?: mr_tree_get(step, "final") ? "final"
+                                                               : "");
         if (sim_origins_step(sim, step) || (sim->kafka && sim_aside_step(sim, step)))
                 return;
         for (HostOp i = 0; i < _HOST_OP_MAX; i++)
@@ -405,7 +408,8 @@ static void end_apply(Sim *sim, Call *call) {
         if (!sim->is_ending && !call->platform->is_gone) {
                 int r = failed ? mr_fail(&err, sim_chance(sim, 20) ? MR_DENIED : MR_TRANSIENT, NULL,
                                          "%s", call->why)
-                               : 0;
+                        : call->is_stopping ? -EINPROGRESS
+                                            : 0;
                 call->applied(call->userdata, r, &err, mr_results_after(call->at));
         }
         mr_tree_free(call->batch);
@@ -426,13 +430,16 @@ static void apply_next(Sim *sim, void *data) {
         const MrTree *steps = mr_tree_get(call->batch, "steps");
 
         if (call->at == call->fails_at || call->at == mr_tree_size(steps) || sim->is_ending ||
-            (call->platform->is_gone && sim->cut_batch)) {
+            call->is_stopping || (call->platform->is_gone && sim->cut_batch)) {
                 end_apply(sim, call);
                 return;
         }
         const uint64_t usec = sim_large_wait(sim, mr_tree_at(steps, call->at));
+        call->is_stopping = usec > SIM_BRIEF_USEC;
+        if (call->is_stopping)
+                call->at += sim_large_leave(sim, mr_tree_at(steps, call->at));
         if (usec > 0)
-                return sim_at(sim, usec, apply_next, call);
+                return sim_at(sim, call->is_stopping ? SIM_BRIEF_USEC : usec, apply_next, call);
         const char *why = refusal(sim, mr_tree_at(steps, call->at));
         if (why) {
                 call->why = why;

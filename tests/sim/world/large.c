@@ -1,5 +1,6 @@
 #include "large.h"
 
+#include "messages/origins.h"
 #include "messages/private.h"
 
 #define ON_TIME_USEC (10 * SIM_SEC)
@@ -40,6 +41,15 @@ uint64_t sim_large_stop(Sim *sim, const char *node, int64_t timeout_sec) {
         return usec;
 }
 
+static bool takes_storage(const MrTree *step, const SimNode *node) {
+        const char *op = mr_tree_get_string(step, "op");
+
+        return (mr_streq(op, "claim.remove") || mr_streq(op, "origin.return")) &&
+               mr_ends_with(mr_tree_get_string(step, "claim")
+                                    ?: mr_tree_get_string(step, "instance"),
+                            node->instance);
+}
+
 uint64_t sim_large_wait(Sim *sim, const MrTree *step) {
         static const char *const stops[] = {"stop", "unit.remove", "origin.take",
                                             "origin.withdraw"};
@@ -48,7 +58,23 @@ uint64_t sim_large_wait(Sim *sim, const MrTree *step) {
         for (size_t i = 0; node && i < MR_ELEMENTS(stops); i++)
                 if (mr_streq(mr_tree_get_string(step, "op"), stops[i]))
                         return sim_node_stop_slowly(sim, node);
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim->now < sim->nodes[i]->exits_usec && takes_storage(step, sim->nodes[i]))
+                        sim_violated(sim, "%s while %s stops", mr_tree_get_string(step, "op"),
+                                     sim->nodes[i]->instance);
         return 0;
+}
+
+bool sim_large_leave(Sim *sim, const MrTree *step) {
+        const char *op = mr_tree_get_string(step, "op"),
+                   *name = mr_tree_get_string(step, "instance");
+
+        sim_note(sim, "%s %s ends its batch", op, name);
+        if (mr_streq(op, "unit.remove"))
+                mr_tree_set_bool(mr_tree_get(sim->instances, name), "enabled", false);
+        if (mr_streq(op, "origin.take"))
+                sim_origin_block(sim, name);
+        return mr_streq(op, "stop") || mr_streq(op, "origin.take");
 }
 
 static bool is_on_time(const SimKafka *kafka, uint64_t at) {

@@ -19,6 +19,10 @@ void sim_large_begin(Sim *sim);
 uint64_t sim_large_stop(Sim *sim, const char *node, int64_t timeout_sec);
 /* Begins the stop that a step of hostd needs first. Returns how long hostd waits for it. */
 uint64_t sim_large_wait(Sim *sim, const MrTree *step);
+/* After this time hostd ends the batch instead. */
+#define SIM_BRIEF_USEC (2 * SIM_SEC)
+/* Does what hostd has done of that step by then. Returns whether the step counts as done. */
+bool sim_large_leave(Sim *sim, const MrTree *step);
 /* When a timer of the daemon goes off that is set to `at`. */
 uint64_t sim_large_timer(const Sim *sim, uint64_t at);
 

@@ -2,6 +2,8 @@
  * delivers late what was sent during a short cut. After a long one the keepalive ends it, and calls
  * fail whether or not the machine has carried them out. */
 
+#include <errno.h>
+
 #include "large.h"
 #include "machines.h"
 
@@ -35,6 +37,7 @@ typedef struct Message {
         void (*arrive)(Sim *sim, struct Message *take_message);
         MrTree *tree;
         size_t n_done;
+        bool is_stopping;
         uint64_t seen_usec; /* Sim.batch_seen_usec of its batch */
 } Message;
 
@@ -161,7 +164,8 @@ int wire_observe(Wire *wire, LinkObserved done, void *userdata, MrError *err _un
 static void result_arrives(Sim *sim _unused_, Message *take_message) {
         _cleanup_error_ MrError err = {};
         Wire *wire = take_message->wire;
-        int r = take_message->n_done < mr_tree_size(mr_tree_get(take_message->tree, "steps"))
+        int r = take_message->is_stopping ? -EINPROGRESS
+                : take_message->n_done < mr_tree_size(mr_tree_get(take_message->tree, "steps"))
                         ? mr_fail(&err, MR_TRANSIENT, NULL, "the disk is full")
                         : 0;
 
@@ -178,7 +182,7 @@ static void next_step(Sim *sim, void *data) {
 
         if (sim->is_ending || message->wire->boots != machine->boots) {
                 message_free(message);
-        } else if (!step || sim_chance(sim, sim->apply_fails)) {
+        } else if (!step || message->is_stopping || sim_chance(sim, sim->apply_fails)) {
                 post(sim, message, result_arrives);
         } else {
                 sim->batch_seen_usec = message->seen_usec;
@@ -186,8 +190,12 @@ static void next_step(Sim *sim, void *data) {
                         sim_home_of(sim, mr_tree_get_string(step, "instance") ?: "") == machine
                                 ? sim_large_wait(sim, step)
                                 : 0;
+                message->is_stopping = usec > SIM_BRIEF_USEC;
+                if (message->is_stopping)
+                        message->n_done += sim_large_leave(sim, step);
                 if (usec > 0)
-                        return sim_at(sim, usec, next_step, message);
+                        return sim_at(sim, message->is_stopping ? SIM_BRIEF_USEC : usec, next_step,
+                                      message);
                 sim_step(sim, machine, step);
                 message->n_done++;
                 sim_at(sim, SIM_MSEC + machine->step_usec, next_step, message);

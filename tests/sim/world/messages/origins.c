@@ -61,6 +61,10 @@ const MrTree *sim_origin_running(const Sim *sim, const char *node) {
         return is(origin_of(sim, node), "taken") ? NULL : origin_of(sim, node);
 }
 
+void sim_origin_block(Sim *sim, const char *node) {
+        mr_tree_set_bool(origin_of(sim, node), "taken", true);
+}
+
 void sim_origin_vanish(Sim *sim, const char *node) {
         if (!origin_of(sim, node))
                 return;
@@ -104,7 +108,9 @@ void sim_origins_observe(Sim *sim, MrTree *answer) {
                 MrTree *instance = mr_tree_need_map(mr_tree_get(answer, "instances"), name);
                 mr_tree_set_string(instance, "state", "absent");
                 mr_tree_set_string(instance, "class", node->role);
-                if (sim_node_is_up(node)) {
+                if (sim->now < node->exits_usec)
+                        mr_tree_set_bool(out, "stopping", true);
+                if (sim_node_is_up(node) || sim->now < node->exits_usec) {
                         mr_tree_set_int(out, "pid", node->pid);
                         mr_tree_set_int(out, "since", node->since);
                 }

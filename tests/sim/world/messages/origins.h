@@ -24,3 +24,5 @@ bool sim_origins_step(Sim *sim, const MrTree *step);
 const char *sim_origins_refusal(const Sim *sim, const MrTree *step);
 
 #define SIM_ORIGIN_CLUSTER_ID "MkU3OEVBNTcwNTJENDM2Qg"
+/* The node is taken while its old process still stops. */
+void sim_origin_block(Sim *sim, const char *node);

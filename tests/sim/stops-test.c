@@ -1,0 +1,172 @@
+/* A broker takes minutes to stop, is killed at its timeout, or could not start again. */
+
+#include "played.h"
+#include "sim/world/large.h"
+#include "sim/world/messages/origins.h"
+
+#define AWAIT(sim, holds)                                                                          \
+        do {                                                                                       \
+                for (int sec = 0; sec < 1800 && !(sim)->violation && !(holds); sec++)              \
+                        sim_run(sim, SIM_SEC);                                                     \
+                CHECK(sim, holds);                                                                 \
+        } while (0)
+
+static void step(Slip *slip, const char *text) {
+        _cleanup_free_ char *copy = mr_strdup(text);
+
+        slip_step(slip, copy);
+}
+
+static bool has(MrTree *take_tree, const char *words) {
+        _cleanup_(mr_tree_freep) MrTree *tree = take_tree;
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(tree, 0, &text);
+        return strstr(mr_buf_text(&text), words);
+}
+
+static bool status_says(Sim *sim, const char *words) {
+        return has(sim_status(sim, "Kafka", "c"), words);
+}
+
+static SimNode *stopping(Sim *sim) {
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim->nodes[i]->exits_usec > sim->now)
+                        return sim->nodes[i];
+        return NULL;
+}
+
+/* Only the next stop is slow. Neither this daemon nor the next may send a step again meanwhile. */
+static void wait_out_slow_stop(Slip *slip) {
+        Sim *sim = slip->sim;
+
+        AWAIT(sim, stopping(sim));
+        sim->is_large = false;
+        sim_run(sim, 30 * SIM_SEC);
+        const size_t n = sim->batches;
+        step(slip, "daemon");
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, stopping(sim) && sim->batches == n);
+        AWAIT(sim, !stopping(sim));
+}
+
+static void an_outage_shows_during_a_slow_stop(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        SimMachine *machine = sim_node(sim, "c-dual-1")->machine;
+
+        sim_large_begin(sim);
+        machine->is_maintained = true;
+        sim_patch(sim, "Host", machine->name, "spec: {maintenance: true}");
+        AWAIT(sim, stopping(sim));
+        sim->is_large = false;
+        sim_run(sim, 10 * SIM_SEC);
+        CHECK(sim, has(sim_user_ok_to_stop(sim, machine), "c-dual-1 is still stopping"));
+        CHECK(sim, !sim_user_condition(sim, "Host", machine->name, "Drained"));
+        step(&slip, "kill c-dual-2");
+        sim_run(sim, 30 * SIM_SEC);
+        CHECK(sim, stopping(sim) && status_says(sim, "\"state\":\"Offline\""));
+        AWAIT(sim, !stopping(sim));
+        CHECK(sim, sim_user_condition(sim, "Host", machine->name, "Drained"));
+}
+
+static void a_deletion_removes_claims_only_after_their_stops(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+
+        sim_large_begin(slip.sim);
+        step(&slip, "delete Kafka/c");
+        AWAIT(slip.sim, stopping(slip.sim));
+        sim_run(slip.sim, 10 * SIM_SEC);
+        CHECK(slip.sim, plan_says(slip.sim, "ends first"));
+        wait_out_slow_stop(&slip);
+        AWAIT(slip.sim, mr_tree_size(slip.sim->instances) == 0 &&
+                                !mr_tree_get(slip.sim->claims, "data-c-brokers-0"));
+}
+
+static void a_discard_needs_only_one_slow_stop(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+        const size_t n = count_starts(slip.sim, "c-brokers-1");
+
+        sim_large_begin(slip.sim);
+        step(&slip, "discard c-brokers-1");
+        wait_out_slow_stop(&slip);
+        AWAIT(slip.sim, count_starts(slip.sim, "c-brokers-1") > n);
+        CHECK(slip.sim, slip.sim->n_data_removed == 1);
+}
+
+static void an_adoption_starts_its_node_after_the_old_one_has_stopped(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up_foreign(1);
+
+        sim_large_begin(slip.sim);
+        TREE_EACH (document, slip.original)
+                slip_apply(&slip, document);
+        wait_out_slow_stop(&slip);
+        AWAIT(slip.sim, mr_tree_size(slip.sim->instances) == 3);
+}
+
+static void a_node_goes_back_after_its_slow_stop(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-adopted"), 1);
+
+        sim_large_begin(slip.sim);
+        step(&slip, "undo");
+        wait_out_slow_stop(&slip);
+        AWAIT(slip.sim, sim_origins_count(slip.sim, "taken") == 0);
+}
+
+static void the_stop_before_a_removal_is_final(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-zookeeper"), 1);
+
+        slip_play(&slip, "set Kafka/c spec.kafka.replicas=4; revert");
+        CHECK(slip.sim, strstr(mr_buf_text(&slip.sim->trace), "stop c-kafka-3 final"));
+}
+
+static void report_kill(Sim *sim, int64_t time) {
+        mr_tree_set_int(mr_tree_get(sim->instances, "c-dual-1"), "killed", time);
+        sim_host_changed(sim);
+        sim_run(sim, 5 * SIM_SEC);
+}
+
+static void a_killed_stop_names_the_setting_for_a_day(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        const int64_t time = sim_node(slip.sim, "c-dual-1")->since;
+
+        report_kill(slip.sim, time);
+        CHECK(slip.sim, status_says(slip.sim, "raise template.pod.terminationGracePeriodSeconds"));
+        report_kill(slip.sim, time - 86400);
+        CHECK(slip.sim, !status_says(slip.sim, "StopTimedOut"));
+}
+
+static void a_restart_waits_for_a_usable_java(void **state _unused_) {
+        static const char *const cases[][2] = {
+                {"{\"java\": {\"version\": \"11.0.2\"}}", "is Java 11.0.2; install Java 17"},
+                {"{\"java\": {\"version\": \"1.8.0_402\"}}", "is Java 1.8.0_402"},
+                {"{\"java\": {\"missing\": true}}", "is missing; install Java 17"}};
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-dual"), 1);
+        Sim *sim = slip.sim;
+        const size_t n = count_starts(sim, "c-dual-1");
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                sim->host_facts = cases[i][0];
+                step(&slip, "restart c-dual-1");
+                sim_run(sim, 40 * SIM_SEC);
+                CHECK(sim, count_starts(sim, "c-dual-1") == n && plan_says(sim, cases[i][1]));
+                CHECK(sim, status_says(sim, "JavaUnusable"));
+        }
+        sim->host_facts = "{\"java\": {\"version\": \"21\"}}";
+        AWAIT(sim, count_starts(sim, "c-dual-1") > n);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(an_outage_shows_during_a_slow_stop),
+                cmocka_unit_test(a_deletion_removes_claims_only_after_their_stops),
+                cmocka_unit_test(a_discard_needs_only_one_slow_stop),
+                cmocka_unit_test(an_adoption_starts_its_node_after_the_old_one_has_stopped),
+                cmocka_unit_test(a_node_goes_back_after_its_slow_stop),
+                cmocka_unit_test(the_stop_before_a_removal_is_final),
+                cmocka_unit_test(a_killed_stop_names_the_setting_for_a_day),
+                cmocka_unit_test(a_restart_waits_for_a_usable_java),
+        };
+
+        return cmocka_run_group_tests_name("stops", tests, NULL, NULL);
+}

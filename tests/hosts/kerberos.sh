@@ -12,18 +12,18 @@ kdc_install() {
         "${apt[@]}" "${download[@]}" || { "${apt[@]}" update && "${apt[@]}" "${download[@]}"; } || return
         cp "$scratch"/kdc/*.deb "$root/srv/"
         printf '%s\n' '[libdefaults]' 'default_realm = EXAMPLE.COM' {rdns,dns_canonicalize_hostname,dns_lookup_kdc}' = false' \
-                'qualify_shortname = ""' '[realms]' 'EXAMPLE.COM = {' 'kdc = 127.0.0.1' '}' >"$root/etc/krb5.conf"
+                '[realms]' 'EXAMPLE.COM = {' 'kdc = 127.0.0.1' '}' >"$root/etc/krb5.conf"
         h1 sh -ec 'DEBIAN_FRONTEND=noninteractive dpkg -i --force-unsafe-io --no-triggers /srv/*.deb
                 kdb5_util create -s -P master; kadmin.local addprinc -pw wonder alice; systemctl restart krb5-kdc'
 }
 recipe() { sed -n "/checked: $1 /,/^\`\`\`\$/p" "$MILLRACE_REPOSITORY/packaging/doc/listeners.md" | sed '1,2d; $d'; }
 # Each call gives the principal a new key.
-store_keytab() { h1 env -C /root sh -c "$(recipe keytab | sed 's/broker-0.kafka.example.com/h1/; s/^kadmin/&.local/')"; }
+store_keytab() { h1 env -C /root sh -c "$(recipe keytab | sed "s/broker-0.kafka.example.com/$fqdn/; s/^kadmin/&.local/")"; }
 cluster() {
         example kraft-single-node | sed '/^    listeners:/,/tls: true/d'
         recipe kerberos | sed 's/^    jvmOptions:/&\n      -Xmx: 256m\n      -XX: {TieredStopAtLevel: 1}/'
 }
-client() { h1 timeout 120 kcat -b h1:9097 -X sasl.kerberos.min.time.before.relogin=0 "${security[@]}" "$@"; }
+client() { h1 timeout 120 kcat -b $fqdn:9097 -X sasl.kerberos.min.time.before.relogin=0 "${security[@]}" "$@"; }
 # It gets fresh tickets.
 is_served() { h1 kinit alice <<<wonder && seq 100 | client -P -t "$1" && prints "$(seq 100)" client -C -t "$1" -e -q; } # TOPIC
 is_ready() { ctl wait kafka/my-cluster --for=condition=Ready --timeout=4m; }
@@ -32,17 +32,18 @@ pid() { property kafka@$node MainPID; }
 has_restarted() { [ "$(pid)" != 0 ] && [ "$(pid)" != "$before" ]; }
 explain() { ctl describe kafka my-cluster; h1 journalctl -u 'kafka*' -n 40 --no-pager; }
 
-node=my-cluster-dual-role-0
+node=my-cluster-dual-role-0 fqdn=h1.millrace.test
 security=(-X security.protocol=SASL_SSL -X ssl.ca.location=/root/ca/ca.crt)
 MILLRACE_VERSIONS=4.3.1 host_with_package h1
 root=$(root_of h1)
+sed -i "s/^address: .*/address: $fqdn/" "$root/etc/millrace/hostd.yaml"
 set_up "the KDC" kdc_install
 mkdir -p "$root/mnt/other" "$root/root/ca"
 
 must "the recipe stores a keytab" store_keytab
 must "the recipe's cluster gets ready" eval 'apply cluster && is_ready && ctl secret get my-cluster-cluster-ca-cert -o /root/ca'
 check "a client without a ticket cannot log in" contains "No Kerberos credentials" < <(client -L 2>&1)
-must "a client with a ticket writes and reads" is_served first
+check "a client with a ticket writes and reads" is_served first
 before=$(pid)
 check "the broker still sees the rest of /mnt" h1 test -d "/proc/$before/root/mnt/other"
 check "the host's /mnt has no keytab" prints_nothing h1 find /mnt -name keytab
@@ -62,10 +63,10 @@ must "the cluster is deleted" eval 'cluster | ctl delete -f - && wait_for 30 "th
 own_kerberos() {
         own_install h1 4.3.1 && h1 install -D -o "$OWN_USER" -m 0600 /root/0.keytab /home/streams/keytab &&
                 own_kraft h1 1 MkU3OEVBNTcwNTJENDM2Qg controller.quorum.voters=1@h1:9093 sasl.kerberos.service.name=kafka \
-                        listeners=PLAINTEXT://h1:9092,CONTROLLER://h1:9093,SASL_PLAINTEXT://h1:9097 \
+                        listeners=PLAINTEXT://h1:9092,CONTROLLER://h1:9093,SASL_PLAINTEXT://$fqdn:9097 \
                         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT \
                         "listener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required \
-                                useKeyTab=true storeKey=true keyTab=\"/home/streams/keytab\" principal=\"kafka/h1\";" &&
+                                useKeyTab=true storeKey=true keyTab=\"/home/streams/keytab\" principal=\"kafka/$fqdn\";" &&
                 own_start h1 kafka && wait_for 60 "the broker" h1 kcat -L -b h1:9092
 }
 security=(-X security.protocol=SASL_PLAINTEXT)

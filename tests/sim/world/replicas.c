@@ -378,6 +378,9 @@ static void describe_fixed(const Sim *sim, MrTree *metadata) {
 void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
         bool is_asked = mr_strings_has(&probe->also, "replicas");
 
+        /* The fixed partitions never change their leaders. */
+        if (!sim->replicas && mr_strings_has(&probe->also, "leaders"))
+                mr_tree_set(view, "leaders", kafka_view_leaders(NULL));
         if (!sim->replicas && !is_asked)
                 return;
         _cleanup_(mr_tree_freep) MrTree *metadata = mr_tree_new_map(), *moves = mr_tree_new_map(),

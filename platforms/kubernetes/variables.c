@@ -150,6 +150,7 @@ static const struct {
                     MrError *err);
 } variables[] = {
         {"MILLRACE_LAUNCHER_IMAGE", MEMBER(launcher_image), read_text},
+        {"MILLRACE_LAUNCHER_ARCH", MEMBER(launcher_arch), read_text},
         {MR_VARIABLE_PREFIX "DEFAULT_BUILDAH_IMAGE", MEMBER(builder_image), read_text},
         {MR_VARIABLE_PREFIX "DEFAULT_MAVEN_BUILDER", MEMBER(fetch_image), read_text},
         {MR_VARIABLE_PREFIX "NETWORK_POLICY_GENERATION", MEMBER(network_policies), read_switch},

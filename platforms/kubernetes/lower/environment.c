@@ -2,6 +2,7 @@
 
 const MrFactField kube_environment_fields[] = {
         MR_FACT("launcher_image", KubeEnvironment, launcher_image),
+        MR_FACT("launcher_arch", KubeEnvironment, launcher_arch),
         MR_FACT("builder_image", KubeEnvironment, builder_image),
         MR_FACT("fetch_image", KubeEnvironment, fetch_image),
         MR_FACT("image_pull_policy", KubeEnvironment, image_pull_policy),

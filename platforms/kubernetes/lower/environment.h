@@ -7,6 +7,7 @@
 typedef struct KubeEnvironment {
         /* From the settings. */
         const char *launcher_image;
+        const char *launcher_arch; /* set if that image has only one architecture */
         const char *builder_image;
         const char *fetch_image;
         const char *image_pull_policy;

@@ -343,6 +343,8 @@ MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFile
 void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template);
 /* Whether the node has the long time to stop that its operand gives to nodes with data. */
 bool pod_has_long_default(const MrWorkload *workload);
+/* Keeps a pod on machines that can run the launcher. */
+void pod_select_architecture(const Lowering *lowering, MrTree *spec);
 /* Adds a user's template and the default pull secrets to the spec of a pod. */
 void pod_add_details(Lowering *lowering, const MrWorkload *workload, MrTree *spec);
 /* user.c: whether we name the node's user. Otherwise the platform assigns it. */

@@ -318,11 +318,20 @@ static void mount_used_token(const MrWorkload *workload, MrTree *spec) {
                 mr_tree_set_bool(spec, "automountServiceAccountToken", true);
 }
 
+void pod_select_architecture(const Lowering *lowering, MrTree *spec) {
+        static const char key[] = "kubernetes.io/arch";
+
+        if (lowering->kube.launcher_arch && !mr_tree_get(mr_tree_get(spec, "nodeSelector"), key))
+                mr_tree_set_string(mr_tree_need_map(spec, "nodeSelector"), key,
+                                   lowering->kube.launcher_arch);
+}
+
 void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template) {
         MrTree *spec = mr_tree_get(template, "spec");
         MrTree *before = mr_tree_need_list(spec, "initContainers");
 
         set_grace(workload, spec);
+        pod_select_architecture(lowering, spec);
         mount_used_token(workload, spec);
         allow_eviction(lowering, template);
         mr_tree_set_string(mr_tree_at(mr_tree_get(spec, "containers"), 0), "image",

@@ -76,6 +76,7 @@ static MrTree *pod_of(Lowering *lowering, const MrWorkload *workload, const MrVo
                *spec = mr_tree_need_map(body, "spec");
         for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
                 object_copy(spec, mr_tree_get(like, "spec"), keys[i]);
+        pod_select_architecture(lowering, spec);
         user_fit_project(lowering, workload, spec);
         if (user_is_ours(lowering, workload->node))
                 join_groups(mr_tree_get(spec, "securityContext"));

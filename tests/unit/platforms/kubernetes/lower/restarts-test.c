@@ -238,8 +238,12 @@ static void another_launcher_is_no_reason_to_restart(void **state _unused_) {
         kube_add_node(&w, "n");
         kube_must_lower(&w);
         _cleanup_free_ char *first = mr_strdup(kube_fingerprint(&w));
-        kube_see_host(&w, "{\"launcher_image\": \"r/l:2\"}");
+        kube_see_host(&w, "{\"launcher_image\": \"r/l:2\", \"launcher_arch\": \"arm64\"}");
         kube_must_lower(&w);
+        assert_string_equal(kube_text_at(&w, "StatefulSet", "n",
+                                         "spec.template.spec.nodeSelector[\"kubernetes.io/arch\"]")
+                                    ?: "",
+                            "arm64");
         assert_string_equal(kube_text_at(&w, "StatefulSet", "n", INIT "image"), "r/l:2");
         assert_string_equal(kube_fingerprint(&w), first);
 }

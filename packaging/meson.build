@@ -3,7 +3,8 @@
 subdir('sdk')
 
 install_man('man/millraced.8', 'man/millrace-hostd.8', 'man/millrace-fetch.8', 'man/millctl.1',
-  'man/millraced.yaml.5', 'man/hostd.yaml.5')
+  'man/kubectl-millrace.1', 'man/millraced.yaml.5', 'man/hostd.yaml.5')
+install_data('kubectl-millrace', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 install_data('completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
 
 install_subdir('cockpit', strip_directory: true, exclude_files: ['README.md', 'port.conf'],

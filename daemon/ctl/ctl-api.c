@@ -6,7 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "ctl/relay.h"
 #include "ctl/remote.h"
+#include "io/command-name.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "tree/json-read.h"
@@ -14,7 +16,7 @@
 const char *api_namespace(const Ctl *ctl) {
         if (ctl->options.ns)
                 return ctl->options.ns;
-        return ctl->remote && ctl->remote->ns ? ctl->remote->ns : "default";
+        return ctl->remote && ctl->remote->ns ? ctl->remote->ns : ctl->relay.ns ?: "default";
 }
 
 static void add_segment(MrBuf *target, const char *text) {
@@ -113,6 +115,11 @@ static int read_reply(HttpClient *client, ApiReply *reply, MrError *err) {
         for (size_t i = 0; http_client_warning(client, i); i++)
                 mr_tree_append(reply->warnings, mr_tree_new_string(http_client_warning(client, i)));
         int r = http_client_read(client, &text, err);
+        /* millraced answers in JSON. An API server says "404 page not found" for our group. */
+        if (r == 0 && reply->status == 404 && *mr_buf_text(&text) != '{')
+                return mr_fail(err, MR_INVALID, NULL,
+                               "this server is not millraced; for a daemon on Kubernetes, run the "
+                               "same verb with '" COMMAND_PLUGIN "'");
         if (r == 0)
                 r = read_large_json(mr_buf_text(&text), text.size, &reply->body, err);
         if (r == 0 && reply->status >= 400)
@@ -125,8 +132,8 @@ static int open_call(const Ctl *ctl, const HttpCall *call, HttpClient **ret, MrE
                            : http_client_open(ctl->socket, call, ret, err);
 }
 
-int api_call(Ctl *ctl, const char *method, const char *target, const char *type, const MrTree *body,
-             ApiReply *ret, MrError *err) {
+static int call_daemon(Ctl *ctl, const char *method, const char *target, const char *type,
+                       const MrTree *body, ApiReply *ret, MrError *err) {
         _cleanup_(http_client_freep) HttpClient *client = NULL;
         _cleanup_buf_ MrBuf text = {};
         HttpCall call = {.method = method, .target = target, .content_type = body ? type : NULL};
@@ -141,10 +148,26 @@ int api_call(Ctl *ctl, const char *method, const char *target, const char *type,
         return r < 0 ? r : read_reply(client, ret, err);
 }
 
+/* The daemon gets each patch first, because it also has resources from files, and deleted ones. */
+int api_call(Ctl *ctl, const char *method, const char *target, const char *type, const MrTree *body,
+             ApiReply *ret, MrError *err) {
+        _cleanup_error_ MrError why = MR_ERROR_INIT;
+
+        if (!relay_takes(ctl, method, target))
+                return call_daemon(ctl, method, target, type, body, ret, err);
+        if (mr_streq(method, "POST"))
+                return relay_call(ctl, method, target, body, ret, err);
+        int r = call_daemon(ctl, method, target, type, body, ret, &why);
+        if (r < 0 && mr_ends_with(why.message, COMMAND_USE_KUBECTL))
+                return relay_call(ctl, method, target, body, ret, err);
+        mr_error_move(err, &why);
+        return r;
+}
+
 int api_get(Ctl *ctl, const char *target, MrTree **ret, MrError *err) {
         _cleanup_reply_ ApiReply reply = {};
 
-        int r = api_call(ctl, "GET", target, NULL, NULL, &reply, err);
+        int r = call_daemon(ctl, "GET", target, NULL, NULL, &reply, err);
         if (r < 0)
                 return r;
         *ret = TAKE(reply.body);

@@ -7,7 +7,9 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "ctl/relay.h"
 #include "ctl/remote.h"
+#include "io/command-name.h"
 #include "reconcile/ignored.h"
 #include "reconcile/offline.h"
 #include "sdk/alloc.h"
@@ -243,11 +245,34 @@ static bool needs_control_host(const Verb *verb, const Options *options) {
         return mr_is_among(verb->name, local, MR_ELEMENTS(local));
 }
 
+/* Messages, resources and the screen of top must arrive unchanged. */
+static bool prints_data(const Ctl *ctl, const Verb *verb) {
+        return mr_matches(verb->name, "adopt|crd|kafka|migrate|secret|top|relocate|.*-step") ||
+               !mr_matches(ctl->options.output ?: "text", "text|wide");
+}
+
+static int run_here(Ctl *ctl, const Verb *verb) {
+        FILE *out = ctl->out;
+
+        if (ctl->relay.command && !mr_matches(verb->name, VERBS_OF_PLUGIN))
+                return ctl_fail_text(ctl,
+                                     "the kubectl plugin has no %s; run 'millctl %s' on a Linux "
+                                     "machine with the package",
+                                     verb->name, verb->name);
+        if (!prints_data(ctl, verb))
+                ctl->out = relay_stream(ctl, out);
+        int code = verb->run(ctl);
+        if (ctl->out != out)
+                (void) fclose(ctl->out);
+        ctl->out = out;
+        return code;
+}
+
 static int run_verb(Ctl *ctl, const Verb *verb) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         if (!ctl->kubeconfig)
-                return verb->run(ctl);
+                return run_here(ctl, verb);
         if (needs_control_host(verb, &ctl->options))
                 return ctl_misused(
                         ctl,

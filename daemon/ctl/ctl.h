@@ -21,6 +21,12 @@ enum {
         CTL_TIMEOUT = 3,
 };
 
+/* See relay.h. It is empty unless the kubectl plugin has started this program. */
+typedef struct Relay {
+        const char *command, *ns, *mark;
+        int answers;
+} Relay;
+
 typedef struct Ctl {
         FILE *out, *errors;
         const char *socket;
@@ -30,6 +36,7 @@ typedef struct Ctl {
         Registry *registry;       /* NULL until ctl_registry() */
         Plugins plugins;
         Options options; /* of the verb */
+        Relay relay;
 } Ctl;
 
 void ctl_done(Ctl *ctl);

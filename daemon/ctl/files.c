@@ -1,6 +1,7 @@
 /* The files behind -f. */
 
 #include "ctl/ctl.h"
+#include "ctl/relay.h"
 #include "ctl/remote.h"
 #include "sdk/alloc.h"
 
@@ -8,8 +9,9 @@ static int read_one(const Ctl *ctl, const Registry *registry, const char *path, 
                     MrError *err) {
         size_t n = ret->n;
 
-        ret->default_ns = ctl->remote ? ctl->remote->ns : NULL;
-        int r = documents_read_path(registry, path, ctl->options.ns, ret, err);
+        ret->default_ns = ctl->remote ? ctl->remote->ns : ctl->relay.ns;
+        int r = ctl->relay.command ? relay_read_files(ctl, ret, err)
+                                   : documents_read_path(registry, path, ctl->options.ns, ret, err);
         return r < 0 ? r : documents_require(ret, n, path, err);
 }
 

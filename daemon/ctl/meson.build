@@ -16,6 +16,7 @@ ctl_sources += files(
   'parser.c',
   'procedures.c',
   'reference.c',
+  'relay.c',
   'remote.c',
   'table.c',
   'verbs.c',

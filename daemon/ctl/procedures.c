@@ -5,6 +5,7 @@
 #include "ctl/ctl-api.h"
 #include "kafka/trees.h"
 #include "sdk/alloc.h"
+#include "sdk/procedure.h"
 #include "sdk/str.h"
 
 char *procedures_command(const Ctl *ctl, const char *verb, const char *kind, const char *name) {
@@ -39,13 +40,25 @@ static void print_words(Ctl *ctl, const char *indent, const char *label, const M
         fputc('\n', ctl->out);
 }
 
+bool procedures_may_steer(const Ctl *ctl, const MrTree *description) {
+        return ctl->relay.mark || !mr_streq(mr_tree_get_string(description, "source"), "platform");
+}
+
+static char *steering_command(const Ctl *ctl, const MrTree *description, const char *verb) {
+        const char *kind = mr_tree_get_string(description, "kind"),
+                   *name = mr_tree_get_string(description, "name");
+
+        if (procedures_may_steer(ctl, description))
+                return procedures_command(ctl, verb, kind, name);
+        return mr_strf("'kubectl annotate --overwrite -n %s %s %s " MR_PROCEDURE_ANNOTATION "=%s'",
+                       api_namespace(ctl), kind, name, verb);
+}
+
 static void print_verbs(Ctl *ctl, const MrTree *description, const MrTree *procedure,
                         const char *indent) {
-        const char *kind = mr_tree_get_string(description, "kind"),
-                   *name = mr_tree_get_string(description, "name"),
-                   *no_way_back = mr_tree_get_string(procedure, "noWayBack");
-        _cleanup_free_ char *undo = procedures_command(ctl, "undo", kind, name),
-                            *finish = procedures_command(ctl, "finish", kind, name);
+        const char *no_way_back = mr_tree_get_string(procedure, "noWayBack");
+        _cleanup_free_ char *undo = steering_command(ctl, description, "undo"),
+                            *finish = steering_command(ctl, description, "finish");
 
         if (mr_tree_get_bool(procedure, "needsFinish", false) &&
             mr_tree_get_bool(procedure, "isFinishAsked", false))

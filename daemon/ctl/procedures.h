@@ -10,3 +10,5 @@ char *procedures_command(const Ctl *ctl, const char *verb, const char *kind, con
 void procedures_print_choice(const Ctl *ctl, const char *kind, const char *name, FILE *out);
 /* Each line begins with `indent`. */
 void procedures_print(Ctl *ctl, const MrTree *description, const char *indent);
+/* Whether this millctl can annotate the described cluster. */
+bool procedures_may_steer(const Ctl *ctl, const MrTree *description);

@@ -24,10 +24,10 @@ static const MrTree *find_named(const MrTree *config, const char *section, const
 }
 
 static int fail_lacks(const char *what, MrError *err) {
-        return mr_fail(
-                err, MR_INVALID, NULL,
-                "the current context has no valid %s; use a file that 'millctl kubeconfig' wrote",
-                what);
+        return mr_fail(err, MR_INVALID, NULL,
+                       "the current context has no valid %s; use a file that 'millctl kubeconfig' "
+                       "wrote, or 'kubectl millrace' for a daemon on Kubernetes",
+                       what);
 }
 
 static int read_data(const MrTree *map, const char *key, MrBuf *out, MrError *err) {

@@ -1,6 +1,7 @@
 core_sources += files(
   'backup-files.c',
   'columns.c',
+  'command-name.c',
   'directory-watch.c',
   'documents.c',
   'elf-symbol.c',

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "io/command-name.h"
 #include "model/failed.h"
 #include "model/protections.h"
 #include "sdk/alloc.h"
@@ -44,7 +45,7 @@ static char *message_of(const MrTree *resource, const MrTree *stored, const MrEr
                 if (!protection_is_set(resource, row) &&
                     (stored ? protection_is_set(stored, row) : is_recorded(resource, row)))
                         mr_buf_printf(&text, "; %s=%s" STAYS, row->key, row->value);
-        return mr_buf_take(&text);
+        return command_for_cluster(mr_buf_text(&text));
 }
 
 MrTree *refusal_new(const MrTree *resource, const MrTree *stored, const MrError *err,

@@ -17,6 +17,7 @@
 #include "sdk/binding.h"
 #include "sdk/str.h"
 #include "sdk/take-over.h"
+#include "source/reword.h"
 
 struct Resources {
         MrFollowing following;
@@ -58,7 +59,8 @@ static char *key_of(const MrKind *kind, const MrTree *resource) {
 static void write_status(Resources *resources, const MrKind *kind, const char *ns,
                          const char *name) {
         _cleanup_free_ char *key = mr_resource_key(kind->name, ns, name);
-        const MrTree *refusal = mr_tree_get(resources->refusals, key), *status = NULL;
+        const MrTree *refusal = mr_tree_get(resources->refusals, key);
+        MrTree *status = NULL;
         _cleanup_resource_ StoreResource stored = {};
         _cleanup_(mr_tree_freep) MrTree *refused = NULL;
 
@@ -70,6 +72,7 @@ static void write_status(Resources *resources, const MrKind *kind, const char *n
         if (refusal)
                 status = refused = refusal_status(
                         refusal, status, registry_shows_failure(resources->registry, kind));
+        status_reword(status, command_for_cluster);
         if (status)
                 resources->ops->write_status(resources->platform, kind->name, ns, name, status);
 }
@@ -205,8 +208,10 @@ static void wait_for_former(Resources *resources, const MrKind *kind, const char
 }
 
 static void take_status(Resources *resources, const MrKind *kind, const MrTree *resource) {
-        const MrTree *status = mr_tree_get(resource, "status");
+        const MrTree *found = mr_tree_get(resource, "status");
+        _cleanup_(mr_tree_freep) MrTree *status = found ? mr_tree_copy(found) : NULL;
 
+        status_reword(status, command_from_cluster);
         if (status && !kind->is_data)
                 (void) store_update_status(resources->store, kind->name, namespace_of(resource),
                                            mr_tree_get_string(metadata_of(resource), "name"),

@@ -7,6 +7,7 @@
 #include <sys/random.h>
 
 #include "base/clock.h"
+#include "io/command-name.h"
 #include "model/approvals.h"
 #include "model/file-grace.h"
 #include "model/overrides.h"
@@ -188,7 +189,7 @@ static int check_not_from_file(const StoreResource *stored, MrError *err) {
         if (mr_streq(stored->source, STORE_SOURCE_PLATFORM))
                 return store_fail(err, EPERM, MR_DENIED,
                                   "%s %s/%s is kept by the API server of the cluster and is "
-                                  "read-only here; change it there, with kubectl",
+                                  "read-only here; " COMMAND_USE_KUBECTL,
                                   stored->kind, stored->ns, stored->name);
         if (!mr_starts_with(stored->source, "file:"))
                 return 0;

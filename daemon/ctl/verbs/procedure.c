@@ -53,7 +53,7 @@ static int ask(ProcedureCommand *command, MrError *err) {
 
         if (mr_streq(follower_annotation(cluster, MR_PROCEDURE_ANNOTATION), value))
                 return 0;
-        if (!mr_streq(procedure_source(command), "platform"))
+        if (procedures_may_steer(cluster->ctl, command->description))
                 return follower_patch(cluster, patch_annotate(NULL, MR_PROCEDURE_ANNOTATION, value),
                                       err);
         return mr_fail(

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/message-ids.h"
 #include "events.h"
+#include "io/command-name.h"
 #include "reconcile/identity.h"
 #include "reconcile/readiness.h"
 #include "reconcile/secrets/request.h"
@@ -118,6 +119,8 @@ static void emit(Emitter *emitter, const Tracked *tracked, MrEvent event) {
         event.kind = tracked->kind->name;
         event.ns = tracked->ns;
         event.name = tracked->name;
+        _cleanup_free_ char *message = command_for_cluster(event.message);
+        event.message = message;
         ops->tell(observer_platform(emitter->observer), &event);
 }
 

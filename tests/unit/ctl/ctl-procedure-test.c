@@ -292,8 +292,11 @@ static void resume_approves_the_retry_of_a_failed_adoption(void **state) {
 }
 
 static void on_kubernetes_it_names_the_command_of_kubectl_and_then_follows(void **state) {
-        CtlFixture *fixture = cluster(*state, MOVES("Moving", "") "source: platform");
+        CtlFixture *fixture =
+                cluster(*state, MOVES("Moving", "") "source: platform\nkind: Kafka\nname: c");
 
+        expect(fixture, "describe kafka c", CTL_OK,
+               "'kubectl annotate --overwrite -n default Kafka c millrace.io/procedure=undo'");
         refused(fixture, "procedure pause kafka c",
                 "\n  kubectl annotate --overwrite -n default kafkas c "
                 "millrace.io/procedure=pause\n");

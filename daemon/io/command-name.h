@@ -1,0 +1,29 @@
+#pragma once
+
+/* Messages name commands of millctl. If the daemon runs in a pod, their readers have the kubectl
+ * plugin instead. So each message is rewritten where it leaves for such a reader. */
+
+#include <stdbool.h>
+
+#define COMMAND_MILLCTL "millctl"
+#define COMMAND_PLUGIN "kubectl millrace"
+/* Ends the daemon's refusal to change its copy of a resource. The plugin then does as it says. */
+#define COMMAND_USE_KUBECTL "change it there, with kubectl"
+
+/* Patterns of verbs: those that need the user's kubectl, and all that the plugin takes. */
+#define VERBS_WITH_KUBECTL "annotate|apply|delete|edit|logs|migrate|pause|procedure|resume|scale"
+#define VERBS_OF_PLUGIN                                                                            \
+        VERBS_WITH_KUBECTL "|approve|crd|delete-data|describe|discard|explain|get|help|hold|kafka" \
+                           "|list|plan|rebalance|release|renew|restart|review|secret|start-empty"  \
+                           "|top|version|wait|withdraw"
+
+/* Whether this process runs in the daemon's container. */
+bool command_is_in_pod(void);
+
+/* Replaces each `from` that one of `verbs` follows. The caller frees the result. */
+char *command_rename(const char *text, const char *from, const char *to, const char *verbs);
+
+/* A message for a status or an event in the API server, and the reverse. The caller frees the
+ * result, which is NULL for NULL. */
+char *command_for_cluster(const char *message);
+char *command_from_cluster(const char *message);

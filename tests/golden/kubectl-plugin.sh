@@ -1,0 +1,64 @@
+#!/bin/bash
+# The kubectl plugin with the real millctl. Scripts stand for kubectl and the daemon; cluster/pods-laptop has the real ones.
+. "$(dirname "$0")/../lint/tap.sh"
+
+MILLRACE_PLUGINS=$(realpath "$build")
+export MILLRACE_PLUGINS calls=$scratch/calls PATH=$scratch:$MILLRACE_PLUGINS:$PATH
+cat >"$scratch/kubectl" <<'T'
+#!/bin/bash
+echo "$*" >>"$calls"
+case " $* " in
+*" config view "*) printf shop ;;
+*" get pods "*) printf '%s\n' ${daemons:-ops/a} ;;
+*" get leases "*) printf 'other b' ;;
+*" patch "*) [ -z "$denied" ] ;;
+*" exec "*)
+        while [ "$1" != millctl ]; do shift; done
+        [ -n "$request" ] || exec env -C / "${@:1:5}" --socket "$calls.sock" "${@:6}"
+        echo "${request/MARK/$5}" >&2
+        [[ $request != MARK* ]] || echo "answer $(head -c 1)"
+        ;;
+esac
+T
+chmod +x "$scratch/kubectl"
+
+shows() { # TEXT ARGUMENT...: in the output or among the calls of kubectl
+        : >"$calls"
+        packaging/kubectl-millrace "${@:2}" >"$scratch/said" 2>&1
+        echo "status $?" >>"$scratch/said"
+        grep -qF -- "$1" "$scratch/said" "$calls" || cat "$scratch/said" "$calls"
+}
+
+verdict "plan gets a local file, and the context's namespace" \
+        "$(shows '# StatefulSet shop/' plan --platform kubernetes -o manifests -f etc/examples/kraft-single-node.yaml)"
+verdict "advice repeats the context and the namespace" "$(shows "kubectl millrace '--context=a b' -n c pause kafka" pause --context 'a b' -n c)"
+verdict "the plugin exits with millctl's code" "$(shows 'status 2' pause)"
+verdict "the plugin uses the replica that holds the lease" "$(daemons='ops/a ops/b ops/c' shows 'exec -i -n ops b ' help plan)"
+verdict "the plugin does not choose between installations" "$(daemons='ops/a dev/b' shows 'several namespaces' help plan)"
+verdict "kubectl makes a requested change" \
+        "$(request='MARK PATCH kafkas c {}' shows 'patch -n shop kafkas.kafka.strimzi.io/c --type=merge -p {}' pause)"
+verdict "a request outside Kafka's resources is refused" "$(request='MARK POST ../roles c {}' shows 'answer n' pause; grep create "$calls")"
+verdict "a line without the mark is only printed" "$(request='millrace.x PATCH kafkas c {}' shows 'x PATCH' pause; grep patch "$calls")"
+verdict "a local password file is refused with advice" "$(shows "with '--password-file -'" kafka topics --password-file mine)"
+
+# It refuses each patch as the daemon does, and answers everything in the namespace "plain" as an API server does.
+coproc daemon {
+        exec python3 -c '
+import http.server, socketserver, sys
+class Daemon(http.server.BaseHTTPRequestHandler):
+    def answer(self, status, text):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.wfile.write(f"HTTP/1.0 {status} -\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
+    def do_PATCH(self): self.answer(403, """{"message": "change it there, with kubectl"}""")
+    def do_GET(self): self.answer(404, "404 page not found") if "/plain/" in self.path else self.answer(200, "{}")
+server = socketserver.UnixStreamServer(sys.argv[1], Daemon)
+print(flush=True)
+server.serve_forever()' "$calls.sock"
+}
+read -r <&"${daemon[0]}"
+verdict "a patch that the daemon refuses goes to kubectl" \
+        "$(shows '-p {"metadata":{"annotations":{"strimzi.io/pause-reconciliation":null}}}' resume kafka c)"
+verdict "millctl goes on after kubectl's patch" "$(shows 'c resumed' resume kafka c)"
+verdict "millctl fails with kubectl's patch" "$(denied=yes shows 'kubectl could not change c' resume kafka c)"
+verdict "millctl names the plugin if an API server answers" "$(shows 'this server is not millraced' describe kafka c -n plain)"
+kill "$daemon_PID"

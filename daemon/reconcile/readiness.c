@@ -1,5 +1,6 @@
 #include "readiness.h"
 #include "sdk/relocation.h"
+#include "sdk/restart.h"
 #include "sdk/retained.h"
 #include "sdk/str.h"
 
@@ -15,6 +16,21 @@ bool desire_node_is_ready(const Desire *desire, const MrFacts *facts, const char
         const MrNodeFact *fact = mr_facts_node(facts, node);
 
         return fact && fact->state == MR_NODE_RUNNING && (!health || health->is_ready);
+}
+
+static bool lags(const MrNodeHealth *health) {
+        return health && !health->is_ready && mr_streq(health->reason, MR_HEALTH_LAGGING);
+}
+
+bool desire_node_is_back(const Desire *desire, const MrFacts *facts, const char *node) {
+        return desire_node_is_ready(desire, facts, node) || lags(desire_health_of(desire, node));
+}
+
+bool desire_only_lags(const Desire *desire) {
+        for (size_t i = 0; i < desire->health.n; i++)
+                if (!desire->health.items[i].is_ready && !lags(&desire->health.items[i]))
+                        return false;
+        return !desire_all_ready(desire);
 }
 
 bool desire_has_node_in(const Desire *desire, const MrFacts *facts, MrNodeState state) {

@@ -15,6 +15,10 @@ bool desire_node_is_ready(const Desire *desire, const MrFacts *facts, const char
 bool desire_has_node_in(const Desire *desire, const MrFacts *facts, MrNodeState state);
 bool desire_has_running_node(const Desire *desire, const MrFacts *facts);
 bool desire_all_ready(const Desire *desire);
+/* Whether the node is ready, or has been since its start and now only lags. */
+bool desire_node_is_back(const Desire *desire, const MrFacts *facts, const char *node);
+/* Whether such lag is all that keeps nodes from being ready. */
+bool desire_only_lags(const Desire *desire);
 /* The restart that would be next, when none may be carried out. */
 const Step *plan_waiting_restart(const Plan *plan);
 /* Whether the next restart only waits for time to pass. */

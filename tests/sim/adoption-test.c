@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "sim/world/large.h"
 #include "sim/world/messages/origins.h"
 #include "slips/slips.h"
 
@@ -138,6 +139,33 @@ static void a_failed_node_goes_back_and_a_retry_needs_an_approval(void **state) 
         assert_runs(sim, 0, 1);
         approve_first(sim);
         assert_runs(sim, 3, 4);
+}
+
+static void a_node_that_catches_up_slowly_is_not_handed_back(void **state) {
+        Slip *slip = *state;
+        Sim *sim = slip->sim;
+
+        slip_adopt(slip, 1);
+        /* With this, the leader starves each follower that is out of sync. */
+        sim->kafka->is_slow = true;
+        mr_tree_set_string(sim_kafka_partition(sim, "orders", 0)->topic->config,
+                           "leader.replication.throttled.replicas", "0:0,0:1,0:2");
+        sim_run(sim, 900 * SIM_SEC);
+        assert_says(sim, "procedure.progress.message", "if it gets no further, go back with");
+        sim->kafka->is_slow = false;
+        sim_run(sim, 120 * SIM_SEC);
+        assert_runs(sim, 3, 3);
+}
+
+static void an_adoption_finishes_while_a_replica_lags(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert");
+        for (size_t i = 0; i < slip->sim->n_nodes; i++)
+                sim_kafka_lag(slip->sim, slip->sim->nodes[i]->instance, 3600 * SIM_SEC);
+        slip_play(slip, "wait 70; " ASK("finish"));
+        assert_says(slip->sim, "conditions", "not in sync");
+        assert_int_equal(sim_origins_count(slip->sim, "finished"), 3);
 }
 
 static void an_upgrade_waits_for_finish_and_does_not_block_undo(void **state) {
@@ -329,6 +357,8 @@ int main(void) {
                 TEST(deleting_the_resource_hands_all_nodes_back),
                 TEST(a_foreign_node_that_is_down_is_not_started_and_stops_the_adoption),
                 TEST(a_failed_node_goes_back_and_a_retry_needs_an_approval),
+                TEST(a_node_that_catches_up_slowly_is_not_handed_back),
+                TEST(an_adoption_finishes_while_a_replica_lags),
                 TEST(an_upgrade_waits_for_finish_and_does_not_block_undo),
                 TEST(scaling_waits_for_finish_and_does_not_block_undo),
                 TEST(crashes_around_every_phase_cause_no_further_restart),

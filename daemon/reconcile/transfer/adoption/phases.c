@@ -9,9 +9,9 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/environment.h"
+#include "sdk/verdict.h"
 
-/* A node that is not ready after this time has failed. It was stopped gracefully, so it has no
- * log to recover. */
+/* A node has failed if it neither starts, catches up nor is ready for this time. */
 #define READY_PATIENCE_SEC 600
 /* The same for a node whose objects cannot be created. */
 #define CREATE_PATIENCE_SEC 120
@@ -163,7 +163,7 @@ static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
                                 adoption->out->arena, "%s is not ready: %s", fact->node,
                                 mr_is_empty(fact->message) ? "starting" : fact->message);
                 if (fact->since >= since &&
-                    !desire_node_is_ready(adoption->usual, adoption->facts, fact->node))
+                    !desire_node_is_back(adoption->usual, adoption->facts, fact->node))
                         return mr_arena_strf(
                                 adoption->out->arena, "%s is not ready: %s", fact->node,
                                 health && health->waits ? health->waits
@@ -181,6 +181,28 @@ static bool is_other_node_down(const Adoption *adoption) {
         return false;
 }
 
+/* Loading logs and catching up can take any time, and would begin again under the old supervisor.
+ */
+static bool is_slow(const Adoption *adoption) {
+        const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->node);
+
+        return fact->state == MR_NODE_STARTING
+                       ? fact->since > 0
+                       : fact->state == MR_NODE_RUNNING &&
+                                 mr_parts_backlog_of(adoption->usual->parts, adoption->node);
+}
+
+/* No clock ends the wait for a slow node, so the user must know how to end it. */
+static const char *with_way_back(const Adoption *adoption, const char *waits) {
+        if (adoption->no_way_back || !is_slow(adoption) ||
+            mr_foreign_fact(adoption->facts, adoption->node).state != MR_FOREIGN_TAKEN ||
+            mr_facts_now(adoption->facts) - mr_facts_node(adoption->facts, adoption->node)->since <
+                    READY_PATIENCE_SEC)
+                return waits;
+        return mr_arena_strf(adoption->out->arena, "%s; if it gets no further, go back with %s",
+                             waits, command(adoption, MR_TAKE_OVER_UNDO));
+}
+
 /* For the node whose turn it is, once it is taken and until it is ready. */
 static const char *find_failure(Adoption *adoption) {
         const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->node);
@@ -194,8 +216,8 @@ static const char *find_failure(Adoption *adoption) {
                 return mr_is_empty(fact->message) ? "its process keeps exiting" : fact->message;
         if (!has_own && adoption->frozen)
                 return adoption->frozen;
-        /* It may need that node to catch up, so its time starts again afterwards. */
-        if (has_own && is_other_node_down(adoption)) {
+        /* Its time starts again afterwards. It may need the other node to catch up. */
+        if (has_own && (is_slow(adoption) || is_other_node_down(adoption))) {
                 mr_tree_remove(data, DATA_TAKEN);
                 return NULL;
         }
@@ -218,7 +240,7 @@ static bool follow_node(Adoption *adoption) {
                 mr_tree_remove(data, DATA_TAKEN);
                 return !mr_strings_has(&adoption->nodes, adoption->node);
         }
-        if (desire_node_is_ready(adoption->usual, adoption->facts, adoption->node))
+        if (desire_node_is_back(adoption->usual, adoption->facts, adoption->node))
                 return true;
         const char *failure = adoption->no_way_back ? NULL : find_failure(adoption);
         if (failure) {
@@ -240,7 +262,7 @@ static const char *move(MrRun *run) {
                 block(adoption, "AdoptionWaits", "the adoption takes no further node: %s",
                       adoption->halted);
         if (adoption->node && !follow_node(adoption))
-                return unready ?: MR_RUN_BUSY;
+                return unready ? with_way_back(adoption, unready) : MR_RUN_BUSY;
         if (adoption->node)
                 enter(adoption, MR_ADOPTION_MOVING);
         /* The order depends on who leads, which only a healthy cluster tells. */

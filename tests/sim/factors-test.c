@@ -228,6 +228,19 @@ static void the_change_is_direct_if_a_broker_stays_away(void **state) {
         assert_direct_change_ends(*state);
 }
 
+static void the_change_waits_for_a_slow_restart(void **state) {
+        Sim *sim = *state;
+
+        sim->start_usec = 800 * SIM_SEC;
+        sim_ask_restart(sim, "c-kafka-2", "a test");
+        run(sim, 10);
+        ask(sim, 2);
+        run(sim, 350);
+        assert_has(stored(sim, "Kafka", "c", "status.procedure.progress.message"),
+                   "c-kafka-2 is not ready");
+        assert_string_equal(in_kafka(sim, "Topic", "t", "replicas"), "1");
+}
+
 static void the_change_is_direct_if_the_cluster_keeps_failing(void **state) {
         Sim *sim = *state;
 
@@ -315,6 +328,7 @@ int main(void) {
                 TEST_TOPIC(a_restored_topic_moves_nothing_without_consent),
                 TEST_TOPIC(the_change_waits_until_the_record_is_saved),
                 TEST_TOPIC(the_change_is_direct_if_a_broker_stays_away),
+                TEST_TOPIC(the_change_waits_for_a_slow_restart),
                 TEST_TOPIC(the_change_is_direct_if_the_cluster_keeps_failing),
                 TEST_TOPIC(a_change_that_an_earlier_version_began_finishes),
                 TEST_TOPIC(a_batch_removes_the_rates_that_a_direct_change_left),

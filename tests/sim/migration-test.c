@@ -339,6 +339,14 @@ static void names_that_are_too_large_for_a_status_are_compared_in_groups(void **
         reach_despite(sim, "SwitchingBrokers", NULL);
 }
 
+static void passing_lag_does_not_hold_a_phase(void **state) {
+        Sim *sim = *state;
+
+        sim_run(sim, 5 * SIM_SEC);
+        sim_node(sim, "c-kafka-0")->unwell_since = sim->now;
+        reach(sim, ASK("migration"), "CopyingMetadata");
+}
+
 static void the_controllers_stay_while_zookeeper_lags(void **state) {
         Sim *sim = *state;
 
@@ -662,6 +670,7 @@ int main(void) {
                 WITH_POOLS(a_topic_that_millrace_deletes_does_not_stop_a_migration),
                 WITH_POOLS(among_many_topics_only_those_that_a_step_lost_are_named),
                 WITH_POOLS(names_that_are_too_large_for_a_status_are_compared_in_groups),
+                WITH_POOLS(passing_lag_does_not_hold_a_phase),
                 WITH_POOLS(the_controllers_stay_while_zookeeper_lags),
                 WITH_POOLS(failed_probes_do_not_end_the_wait_for_zookeeper),
                 WITH_POOLS(controllers_that_stay_down_go_only_with_an_approval),

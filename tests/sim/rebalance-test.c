@@ -204,6 +204,34 @@ static void no_follower_is_throttled_when_writes_begin_to_wait_for_it(void **sta
         assert_int_equal(mr_tree_get_int(sim->replicas, "stalled", -1), 0);
 }
 
+static void passing_lag_holds_back_only_its_own_partitions(void **state) {
+        Sim *sim = *state;
+
+        propose(sim, "mode: remove-brokers, brokers: [0]");
+        sim_node(sim, "c-kafka-0")->unwell_since = sim->now;
+        ask(sim, "approve");
+        run(sim, 120);
+        assert_int_equal(count_on(sim, 0, NULL), 0);
+}
+
+/* Each new topic changes the count of the partitions that are not in sync. */
+static void probes_slow_down_while_a_broker_catches_up(void **state) {
+        Sim *sim = *state;
+        const Tracked *tracked = cache_get_key(sim->engine->cache, "Kafka/default/c");
+        int n_probed = 0;
+
+        sim->catch_up_usec = 1200 * SIM_SEC;
+        sim_ask_restart(sim, "c-kafka-0", "a test");
+        run(sim, 90);
+        for (int i = 0; i < 40; i++) {
+                uint64_t last = views_since(monitor_views(tracked));
+                sim_add_topic(sim, (SimTopic){NUMBER_KEY(i), 1, 3, MIB});
+                run(sim, 1);
+                n_probed += views_since(monitor_views(tracked)) != last;
+        }
+        assert_in_range(n_probed, 5, 10);
+}
+
 static void an_approval_does_not_count_for_a_later_proposal(void **state) {
         propose(*state, "");
         sim_patch(*state, KIND, "r",
@@ -491,6 +519,8 @@ int main(void) {
                 UNEVEN(a_running_rebalance_skips_a_topic_that_was_created_again),
                 UNEVEN(a_pause_waits_for_only_one_huge_partition_of_a_broker),
                 UNEVEN(no_follower_is_throttled_when_writes_begin_to_wait_for_it),
+                UNEVEN(passing_lag_holds_back_only_its_own_partitions),
+                UNEVEN(probes_slow_down_while_a_broker_catches_up),
                 UNEVEN(an_approval_does_not_count_for_a_later_proposal),
                 UNEVEN(add_brokers_fills_only_those_and_spares_excluded_topics),
                 UNEVEN(remove_brokers_is_ready_only_when_they_are_empty),

@@ -56,6 +56,9 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
               !monitor_is_unseen(tracked, desire)) ||
              resource_is_paused(&tracked->document->resource)))
                 return LOOK_SETTLED_USEC;
+        /* In a busy cluster, some replica lags every few minutes. */
+        if (plan_size(plan) == 0 && !is_waited_for(desire) && desire_only_lags(desire))
+                return LOOK_STUCK_USEC;
         const uint64_t unchanged = now_usec() - tracked->probing->state_usec;
         if (unchanged / LOOK_SHARE > LOOK_STUCK_USEC)
                 return LOOK_STUCK_USEC;

@@ -5,6 +5,7 @@
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
+#include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/relocation/outer.h"
 #include "plugins/kafka/relocation/relocation.h"
 
@@ -59,7 +60,7 @@ static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth 
         (void) kafka_declare(cluster, &dynamic_quorum_work, DYNAMIC_CONVERTING);
         /* The leader must have heard the directory id of every voter. */
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (!health->items[i].is_ready)
+                if (!starts_is_working(cluster, health, i))
                         return mr_arena_strf(cluster->arena, "%s is not ready",
                                              cluster->nodes[i].name);
         return mr_work_pause(&dynamic_quorum_work, cluster->resource);

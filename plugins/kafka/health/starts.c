@@ -7,6 +7,8 @@
 #include "sdk/unready.h"
 
 #define STARTS_KEY "brokerStarts"
+/* Lag that stays the same for this long does not count as passing. */
+#define PASSING_SEC 300
 /* Kafka may refuse an election, which must not hold a roll for long. */
 #define ELECTION_SEC 60
 /* A new configuration counts as harmful if the broker gets no further with it for this long. */
@@ -129,4 +131,10 @@ void starts_note_elected(MrDesired *out, const KafkaNode *node) {
 
         if (mr_tree_get(record, "caughtUp"))
                 mr_tree_set_bool(record, "elected", true);
+}
+
+bool starts_is_working(const KafkaCluster *cluster, const MrHealth *health, size_t i) {
+        return health->items[i].is_ready ||
+               (i < cluster->n_nodes && mr_streq(health->items[i].reason, MR_HEALTH_LAGGING) &&
+                starts_stalled_sec(cluster, &cluster->nodes[i]) < PASSING_SEC);
 }

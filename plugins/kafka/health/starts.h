@@ -20,3 +20,5 @@ int64_t starts_stalled_sec(const KafkaCluster *cluster, const KafkaNode *node);
  * back, or the time for that is over. */
 bool starts_awaits_leaders(const MrDesired *out, const KafkaNode *node);
 void starts_note_elected(MrDesired *out, const KafkaNode *node);
+/* Whether the node at this index is ready, or has only passing lag. Long work goes on then. */
+bool starts_is_working(const KafkaCluster *cluster, const MrHealth *health, size_t i);

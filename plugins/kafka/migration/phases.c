@@ -6,6 +6,7 @@
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/health/probe.h"
+#include "plugins/kafka/health/starts.h"
 #include "sdk/stored.h"
 
 #define PROTOCOL "inter.broker.protocol.version"
@@ -45,7 +46,7 @@ static const char *await_node(const Run *run, size_t i, MetadataMode mode) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         MrTruth migrates = MR_GET(cluster->migration_view->migrating, node->name).is;
 
-        if (!run->out->health.items[i].is_ready)
+        if (!starts_is_working(cluster, &run->out->health, i))
                 return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
         if (migration_mode(fact->settings) != mode || migration_mode(mr_node_told(fact)) != mode)
                 return mr_arena_strf(cluster->arena, "%s has yet to restart", node->name);
@@ -59,7 +60,7 @@ static const char *await_nodes(const Run *run, MetadataMode brokers) {
         const char *waits = NULL;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                if (waits && run->out->health.items[i].is_ready)
+                if (waits && starts_is_working(cluster, &run->out->health, i))
                         continue;
                 waits = await_node(run, i,
                                    cluster->nodes[i].is_broker ? brokers : cluster->nodes[i].mode);

@@ -4,8 +4,13 @@
 #include <stdlib.h>
 
 #include "cordon.h"
+#include "plugins/kafka/health/starts.h"
 #include "sdk/request.h"
 #include "sdk/stored.h"
+#include "sdk/unready.h"
+
+/* A large broker may need this long to load its logs, and again to catch up. */
+#define RESTART_SEC 3600
 
 #define INTERNAL_DEFAULT 3
 /* The record names so many topics that cannot change. */
@@ -231,8 +236,25 @@ static int64_t bytes_left(const Job *job) {
         return bytes;
 }
 
+static bool is_any_restarting(const Job *job) {
+        const KafkaCluster *cluster = job->cluster;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (!fact || fact->restarts > 0 || starts_is_working(cluster, &job->out->health, i))
+                        continue;
+                if (fact->state == MR_NODE_STOPPING
+                            ? !mr_node_is_unready(cluster->facts, fact->node)
+                            : (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_RUNNING) &&
+                                      fact->since > mr_facts_now(cluster->facts) - RESTART_SEC)
+                        return true;
+        }
+        return false;
+}
+
+/* A topic changes without batches if a node stays away. A slow restart is no reason for that. */
 static void report(const Job *job) {
-        const char *unready = job->mover->unready;
+        const char *unready = is_any_restarting(job) ? NULL : job->mover->unready;
 
         if (!job->notes)
                 return;

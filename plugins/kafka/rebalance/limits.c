@@ -138,7 +138,7 @@ void limits_watch(const Mover *mover) {
         Backlog *last = &mover->record->batch.backlog;
 
         /* The throttle is not what stops a copy to a broker that is down. */
-        if (mover->unready)
+        if (mover->unready || mover->lags)
                 *last = (Backlog){};
         else if (sample_growth(mover, last) > 0)
                 mr_parts_warn(mover->parts, LIMITS_REASON,

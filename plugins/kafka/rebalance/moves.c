@@ -9,6 +9,7 @@
 #include "lowered.h"
 #include "plugins/kafka/health/faults.h"
 #include "plugins/kafka/health/probe.h"
+#include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "scale-down.h"
 #include "scale-up.h"
@@ -123,7 +124,8 @@ const char *moves_weakness(const Rebalance *planned, MrArena *arena) {
 
 /* --- between batches */
 
-static const char *find_unready(const Mover *mover, const MrHealth *health) {
+/* It also sets `lags`. */
+static const char *find_unready(Mover *mover, const MrHealth *health) {
         const KafkaCluster *cluster = mover->cluster;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -135,8 +137,9 @@ static const char *find_unready(const Mover *mover, const MrHealth *health) {
                  * partition moves that would wait for it. */
                 if (faults_is_offline(cluster, node, -1))
                         continue;
-                if (!health->items[i].is_ready)
+                if (!starts_is_working(cluster, health, i))
                         return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
+                mover->lags |= !health->items[i].is_ready;
                 if (node->is_broker && !MR_FIND(cluster->view->disks, ID_KEY(node->id)))
                         return mr_arena_strf(cluster->arena, "%s does not report its disks",
                                              node->name);

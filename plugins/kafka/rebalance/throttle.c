@@ -315,7 +315,7 @@ static void claim_leftovers(const Mover *mover) {
         }
 }
 
-/* A node is unready when one of its replicas falls out of sync. A user's rate is the upper limit.
+/* The copy may be why a replica falls out of sync. A user's rate is the upper limit.
  */
 static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
         int64_t since = mr_number_or(mover->record->rate_since, 0),
@@ -327,7 +327,7 @@ static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
         if (mover->procedure->phase != BATCH_MOVING ||
             since > mr_facts_now(mover->cluster->facts) - ADAPT_SEC)
                 return rate;
-        if (mover->unready)
+        if (mover->unready || mover->lags)
                 return rate / 2 < first / RATE_RANGE ? rate : rate / 2;
         return rate * 2 > most ? most : rate * 2;
 }

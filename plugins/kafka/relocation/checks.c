@@ -7,6 +7,7 @@
 #include "environment.h"
 #include "outer.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/rebalance/layout.h"
 #include "sdk/chain.h"
 #include "sdk/stored.h"
@@ -121,7 +122,7 @@ static void check_certificates(const KafkaCluster *cluster, Problems p) {
 static void check_nodes(const KafkaCluster *cluster, const MrHealth *health, Problems p) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
-                if (!health->items[i].is_ready)
+                if (!starts_is_working(cluster, health, i))
                         add(p, "%s is not ready: %s", node->name, health->items[i].waits);
                 else if (!outer_is_in_force(cluster, node))
                         add(p, "its nodes restart for their new addresses; let that end");

@@ -1,6 +1,7 @@
 /* The phases of the target. */
 
 #include "pass.h"
+#include "plugins/kafka/health/starts.h"
 #include "sdk/stored.h"
 #include "tags.h"
 
@@ -115,7 +116,7 @@ static void keep_running(const Pass *p, const char *why) {
 
         for (size_t i = 0; kafka_member_at(p->cluster, i, &node); i++) {
                 MrNodeHealth *health = &p->out->health.items[i];
-                if (!health->is_ready || !health->may_stop)
+                if (!starts_is_working(p->cluster, &p->out->health, i) || !health->may_stop)
                         continue;
                 health->may_stop = false;
                 health->in_the_way = why;

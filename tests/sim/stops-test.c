@@ -100,6 +100,9 @@ static void an_adoption_starts_its_node_after_the_old_one_has_stopped(void **sta
         sim_large_begin(slip.sim);
         TREE_EACH (document, slip.original)
                 slip_apply(&slip, document);
+        AWAIT(slip.sim, stopping(slip.sim));
+        sim_run(slip.sim, 5 * SIM_SEC);
+        CHECK(slip.sim, !plan_says(slip.sim, "the old process of"));
         wait_out_slow_stop(&slip);
         AWAIT(slip.sim, mr_tree_size(slip.sim->instances) == 3);
 }

@@ -1,5 +1,6 @@
 /* The step that hostd names in an error becomes a number. */
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -29,8 +30,18 @@ static void without_a_step_in_the_path_the_next_one_failed(void **state _unused_
         check("version", 2, "version");
 }
 
+static void a_batch_that_a_slow_stop_has_ended_is_not_complete(void **state _unused_) {
+        size_t n_done = 0;
+
+        assert_int_equal(reply_read_outcome("{\"done\": 2, \"error\": null, \"stopping\": true}",
+                                            &n_done, NULL),
+                         -EINPROGRESS);
+        assert_int_equal(n_done, 2);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_batch_that_a_slow_stop_has_ended_is_not_complete),
                 cmocka_unit_test(the_step_in_the_path_is_the_one_that_failed),
                 cmocka_unit_test(without_a_step_in_the_path_the_next_one_failed),
         };

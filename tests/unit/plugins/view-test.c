@@ -101,7 +101,7 @@ static int probe_all(void **state) {
 
 static void note_lost(const char *path, const MrTree *a _unused_, const MrTree *b _unused_,
                       void *userdata) {
-        mr_tree_set(userdata, strrchr(path, '.') ?: path, NULL);
+        mr_tree_set(userdata, mr_starts_with(path, "behind.") ? "behind" : strrchr(path, '.') ?: path, NULL);
 }
 
 static void the_table_reads_all_that_the_probes_write_except_a_few_named_keys(void **state) {
@@ -114,8 +114,8 @@ static void the_table_reads_all_that_the_probes_write_except_a_few_named_keys(vo
                         mr_fact_write(view_fields, view_read(view, arena), mr_tree_new_map());
                 mr_tree_diff(view, again, note_lost, lost);
         }
-        expect_flow(lost,
-                    "{.adding_replicas, .host, .leader_epoch, .partition_index, .port, .total}");
+        expect_flow(lost, "{.adding_replicas, .host, .leader_epoch, .partition_index, .port, "
+                          ".total, behind}");
 }
 
 /* Maps each row to its key, or to null once a value was found for it. */

@@ -13,6 +13,7 @@
 #include "kubernetes/foreign/others.h"
 #include "kubernetes/foreign/shown.h"
 #include "kubernetes/observe/keep.h"
+#include "kubernetes/observe/observe.h"
 #include "timer.h"
 #include "unreadable.h"
 
@@ -96,6 +97,7 @@ static int on_look(sd_event_source *source, void *userdata) {
                         shown_observe(platform, &observation);
                 observation.unseen = TAKE(unseen);
                 platform->has_observed = true;
+                revisions_update(platform);
                 finish(platform, 0, NULL, &observation);
         }
         return 0;
@@ -148,12 +150,13 @@ static void on_object(void *userdata, const Object *object) {
                                   object_cluster(&platform->cache, object));
 }
 
-/* A plan depends on a set's revision only if the pod has lost its fingerprint. */
+/* A plan depends on a set's revision only if the pod has lost its fingerprint. The next
+ * observation also updates the revisions of pods. */
 static void on_progress(void *userdata, const Object *set) {
         MrPlatform *platform = userdata;
         const Object *pod = cache_pod(&platform->cache, set->ns, set->name);
 
-        if (pod && !mr_tree_get(pod->state, "fingerprint"))
+        if ((pod && !mr_tree_get(pod->state, "fingerprint")) || pod_lacks_revision(set, pod))
                 on_object(platform, set);
         else
                 batches_look(platform);

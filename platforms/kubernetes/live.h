@@ -71,6 +71,7 @@ void orphans_look(const MrPlatform *platform, const Object *set);
 void kept_claims_note(MrPlatform *platform, Watched *watched, const MrTree *status);
 int kept_claims_look(sd_event_source *source, uint64_t usec, void *userdata);
 /* apply/annotate.c */
+void revisions_update(MrPlatform *platform);
 void annotation_patches_done(MrPlatform *platform);
 /* apply/apply.c */
 void batches_done(MrPlatform *platform);

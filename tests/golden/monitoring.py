@@ -28,6 +28,7 @@ WANTED = {
         "strimzi_io_kind": "KafkaConnect.*", "strimzi_io_cluster": ".+", "kubernetes_pod_name": r".+-connect-\d"},
     "parity/workers-bridge-full.yaml": {"container": ".+-bridge"},
 }
+WITHOUT_METRICS = "parity/workers-bridge-https.yaml"
 
 
 def load(path):
@@ -83,8 +84,8 @@ def job_of(monitor, endpoint, spec, item, address):
     if (not monitor["selector"]["matchLabels"].items() <= pod["metadata"]["labels"].items()
             or endpoint["port"] not in [port["name"] for port in container["ports"]]):
         return None
-    found = {"__meta_kubernetes_pod_label_" + re.sub(r"\W", "_", key): value
-             for key, value in pod["metadata"]["labels"].items()}
+    found = {f"__meta_kubernetes_pod_{tag}_" + re.sub(r"\W", "_", key): value
+             for tag in ("label", "annotation") for key, value in pod["metadata"][tag + "s"].items()}
     found |= {"__meta_kubernetes_pod_name": name, "pod": name, "container": container["name"], "spec": spec}
     return {"job_name": f"{spec}/{name}/{endpoint['port']}", "static_configs": [{"targets": [address], "labels": found}],
             "relabel_configs": [{key.replace("Label", "_label"): value for key, value in step.items()}
@@ -100,11 +101,11 @@ def targets_of(jobs, address):
                 time.sleep(0.5)
                 assert server.poll() is None, "Prometheus has exited"
                 try:
-                    targets = json.load(direct.open(f"http://{address}/api/v1/targets"))["data"]["activeTargets"]
+                    targets = json.load(direct.open(f"http://{address}/api/v1/targets"))["data"]
                 except OSError:
                     continue
-                if len(targets) == len(jobs):
-                    return [target["labels"] for target in targets]
+                if len(targets["activeTargets"] + targets["droppedTargets"]) == len(jobs):
+                    return [target["labels"] for target in targets["activeTargets"]]
         finally:
             server.kill()
     sys.exit("Prometheus does not list all targets")
@@ -114,10 +115,11 @@ def labels():
     with socket.create_server(("127.0.0.1", 0)) as free:
         address = f"127.0.0.1:{free.getsockname()[1]}"
     monitor = load(FOLDER / "nodes.yaml")["spec"]
-    pods = {spec: pods_of(spec) for spec in WANTED}
+    pods = {spec: pods_of(spec) for spec in [*WANTED, WITHOUT_METRICS]}
     jobs = [job_of(monitor, endpoint, spec, item, address)
             for spec in pods for item in pods[spec] for endpoint in monitor["podMetricsEndpoints"]]
     targets = targets_of([job for job in jobs if job], address)
+    assert pods[WITHOUT_METRICS] and all(target["spec"] in WANTED for target in targets), "a bridge without metrics is scraped"
     for spec, matchers in WANTED.items():
         found = [target for target in targets if target["spec"] == spec]
         assert len(found) == len(pods[spec]) > 0, f"{spec}: {len(found)} targets for {len(pods[spec])} pods"

@@ -17,10 +17,11 @@ spec:
     - {sourceLabels: [strimzi_io_pod_name], targetLabel: node}
     - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node_name}
     - {sourceLabels: [__meta_kubernetes_pod_host_ip], targetLabel: node_ip}
-  # The HTTP bridge.
+  # The HTTP bridge. It has this port without metrics too, and would then fire TargetDown.
   - port: rest-api-mgmt
     path: /metrics
     relabelings:
+    - {action: keep, sourceLabels: [__meta_kubernetes_pod_annotation_millrace_io_settings], regex: '.*"bridge\.metrics".*'}
     - {action: labelmap, regex: __meta_kubernetes_pod_label_(strimzi_io_.+)}
     - {sourceLabels: [strimzi_io_pod_name], targetLabel: kubernetes_pod_name}
     - {sourceLabels: [strimzi_io_pod_name], targetLabel: node}

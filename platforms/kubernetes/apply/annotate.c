@@ -1,8 +1,9 @@
-/* Patches single annotations: removes handled requests, and updates the fingerprint of a pod. After
- * a failure, the core requests the patch again. */
+/* Patches single annotations and labels: removes handled requests, and updates the fingerprint and
+ * the revision of a pod. After a failure, a later pass requests the patch again. */
 
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
+#include "kubernetes/observe/observe.h"
 
 #define TIMEOUT_SEC 30
 /* The minimum delay before a failed patch is retried. */
@@ -65,15 +66,10 @@ static bool is_under_way(MrPlatform *platform, const char *what) {
         return false;
 }
 
-/* A NULL `value` removes the annotation. */
-static Request *send_annotation(AnnotationPatch *pending, const ApiKind *kind, const char *ns,
-                                const char *name, const char *annotation, const char *value) {
-        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+static Request *send_patch(AnnotationPatch *pending, const ApiKind *kind, const char *ns,
+                           const char *name, const MrTree *patch) {
         _cleanup_free_ char *path = api_path(kind, ns, name);
-        MrTree *metadata = mr_tree_need_map(patch, "metadata");
 
-        mr_tree_set(mr_tree_need_map(metadata, "annotations"), annotation,
-                    value ? mr_tree_new_string(value) : mr_tree_new_null());
         return client_request(pending->platform->client,
                               &(RequestArgs){
                                       .method = "PATCH",
@@ -87,9 +83,9 @@ static Request *send_annotation(AnnotationPatch *pending, const ApiKind *kind, c
                               });
 }
 
-static void annotate(MrPlatform *platform, const char *kind, const char *ns, const char *name,
-                     const char *annotation, const char *value) {
-        _cleanup_free_ char *what = mr_strf("%s/%s/%s %s", kind, ns, name, annotation);
+static void begin_patch(MrPlatform *platform, const char *kind, const char *ns, const char *name,
+                        const char *subject, const MrTree *patch) {
+        _cleanup_free_ char *what = mr_strf("%s/%s/%s %s", kind, ns, name, subject);
         const Followed *followed =
                 platform->follow ? follow_find_kind(platform->follow, kind) : NULL;
         const ApiKind *api = followed ? &followed->api : NULL;
@@ -103,7 +99,35 @@ static void annotate(MrPlatform *platform, const char *kind, const char *ns, con
         *pending = (AnnotationPatch){
                 .platform = platform, .next = platform->annotation_patches, .what = TAKE(what)};
         platform->annotation_patches = pending;
-        pending->request = send_annotation(pending, api, ns, name, annotation, value);
+        pending->request = send_patch(pending, api, ns, name, patch);
+}
+
+/* A NULL `value` removes the annotation. */
+static void annotate(MrPlatform *platform, const char *kind, const char *ns, const char *name,
+                     const char *annotation, const char *value) {
+        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+
+        mr_tree_set(mr_tree_need_map(mr_tree_need_map(patch, "metadata"), "annotations"),
+                    annotation, value ? mr_tree_new_string(value) : mr_tree_new_null());
+        begin_patch(platform, kind, ns, name, annotation, patch);
+}
+
+/* A template may change without a restart, as for a new launcher. Kubernetes would then report a
+ * rollout that never ends, and the stock alert KubeStatefulSetUpdateNotRolledOut would fire. */
+void revisions_update(MrPlatform *platform) {
+        for (size_t i = 0; i < platform->cache.n; i++) {
+                const Object *set = platform->cache.items[i],
+                             *pod = set->revision ? cache_pod(&platform->cache, set->ns, set->name)
+                                                  : NULL;
+                if (!pod_lacks_revision(set, pod))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+                MrTree *metadata = mr_tree_need_map(patch, "metadata");
+                mr_tree_set_string(metadata, "uid", pod->uid);
+                mr_tree_set_string(mr_tree_need_map(metadata, "labels"), REVISION_LABEL,
+                                   set->revision);
+                begin_patch(platform, "Pod", pod->ns, pod->name, set->revision, patch);
+        }
 }
 
 void kubernetes_answer(MrPlatform *platform, const char *kind, const char *ns, const char *name,

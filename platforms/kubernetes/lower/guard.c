@@ -63,13 +63,17 @@ static void label_pod(Lowering *lowering, const MrNodeFact *fact) {
         mr_manifests_gate_drains(lowering->out, pod, NULL);
 }
 
+static bool is_labelled(const MrNodeFact *fact) {
+        return fact && mr_tree_get(mr_tree_get(fact->object, "labels"), CAUGHT_UP_LABEL);
+}
+
 /* Returns why the first budget must stay closed, or NULL. */
 static const char *label_pods(Lowering *lowering, const MrStrings *nodes) {
         const char *waits = NULL;
 
         for (size_t i = 0; i < nodes->n; i++) {
                 const MrNodeFact *fact = mr_facts_node(lowering->facts, nodes->items[i]);
-                if (fact && mr_tree_get(mr_tree_get(fact->object, "labels"), CAUGHT_UP_LABEL))
+                if (is_labelled(fact))
                         continue;
                 waits = mr_arena_strf(lowering->arena, "the pod of %s is being checked",
                                       nodes->items[i]);
@@ -115,6 +119,17 @@ static void close_budget(const Lowering *lowering, const MrDrain *drain, const M
         leave_out(body, POD_NAME_LABEL, &exempt);
 }
 
+/* Stock alerts fire on a budget that lacks healthy pods, so one without pods must not need any. It
+ * still keeps each new pod. This change also makes the disruption controller count again, which it
+ * does not do when a pod leaves a selector. */
+static void need_none_if_empty(const Lowering *lowering, const MrStrings *nodes, MrTree *second) {
+        for (size_t i = 0; i < nodes->n; i++)
+                if (!is_labelled(mr_facts_node(lowering->facts, nodes->items[i])))
+                        return;
+        mr_tree_remove(mr_tree_get(second, "spec"), "minAvailable");
+        mr_tree_set_int(mr_tree_get(second, "spec"), "maxUnavailable", 0);
+}
+
 static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const char *name) {
         MrTree *body = object_new(lowering, "policy/v1", "PodDisruptionBudget", name, &guard->tags);
 
@@ -147,6 +162,7 @@ static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drai
         if (waits)
                 close_budget(lowering, drain, nodes, take_first);
         close_budget(lowering, drain, nodes, second);
+        need_none_if_empty(lowering, nodes, second);
         leave_out(second, CAUGHT_UP_LABEL, &(MrStrings){(const char *[]){"true"}, 1});
         mr_manifests_gate_drains(lowering->out, add_budget(lowering, second, RANK_SHARED - 1),
                                  waits);

@@ -9,9 +9,6 @@
 #include "state.h"
 #include "unready.h"
 
-/* The StatefulSet controller labels each pod with the revision of its template. */
-#define REVISION_LABEL "controller-revision-hash"
-
 static MrNodeState node_state(const Object *set, const Object *pod) {
         if (!pod)
                 return mr_tree_get_int(set->state, "replicas", 0) > 0 && !set->is_deleting
@@ -31,6 +28,13 @@ static bool is_of_revision(const Object *set, const Object *pod) {
         const char *revision = set ? set->revision : NULL;
 
         return revision && mr_streq(revision, mr_tree_get_string(labels, REVISION_LABEL));
+}
+
+bool pod_lacks_revision(const Object *set, const Object *pod) {
+        const char *own = pod ? mr_tree_get_string(pod->state, "fingerprint") : NULL;
+
+        return own && set->revision && !pod->is_deleting && !is_of_revision(set, pod) &&
+               mr_streq(own, mr_tree_get_string(set->state, "fingerprint"));
 }
 
 /* The fingerprint of the running pod. A rejected resize or an unknown fingerprint gives a value

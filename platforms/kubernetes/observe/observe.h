@@ -54,3 +54,9 @@ void observe_content(Seen *seen, const char *key, const Object *object, MrClaimF
 /* As observe_build(), for the pod that reads a claim. */
 bool observe_reader(Seen *seen, const ApiKind *kind, const char *ns, const char *name,
                     const Object *object);
+
+/* The StatefulSet controller labels each pod with the revision of its template. */
+#define REVISION_LABEL "controller-revision-hash"
+/* Whether the pod needs no restart for the set's template, but has another revision. `pod` may be
+ * NULL. */
+bool pod_lacks_revision(const Object *set, const Object *pod);

@@ -124,6 +124,18 @@ static void an_open_budget_counts_only_pods_that_have_caught_up(void **state _un
                 "millrace.io/caught-up");
 }
 
+static void a_budget_without_pods_needs_none_and_spares_none(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
+                "c-db-1", CAUGHT_UP) "," POD("c-db-2", CAUGHT_UP) "}");
+        _cleanup_world_ w = world_of_three(1);
+
+        see_nodes(&w, seen);
+        drains_set(w.parts, "c-db", (MrDrain){.waits = "data moves"});
+        assert_int_equal(least(&w), 3);
+        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.minAvailable"), -1);
+        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.maxUnavailable"), 0);
+}
+
 static void a_budget_stays_closed_until_each_pod_has_its_label(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
                 "c-db-1", "") "," POD("c-db-2", CAUGHT_UP) "}");
@@ -178,6 +190,7 @@ int main(void) {
                 cmocka_unit_test(a_node_that_leaves_counts_until_it_has_ended),
                 cmocka_unit_test(running_nodes_count_when_no_workload_is_left),
                 cmocka_unit_test(an_open_budget_counts_only_pods_that_have_caught_up),
+                cmocka_unit_test(a_budget_without_pods_needs_none_and_spares_none),
                 cmocka_unit_test(a_budget_stays_closed_until_each_pod_has_its_label),
                 cmocka_unit_test(a_closed_budget_leaves_out_the_exempt_pods),
                 cmocka_unit_test(a_budget_of_zero_follows_no_verdict),

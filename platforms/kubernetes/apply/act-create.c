@@ -10,12 +10,15 @@
 #include <string.h>
 
 #include "act.h"
+#include "ca-keys.h"
 #include "kubernetes/foreign/others.h"
 #include "kubernetes/foreign/shown.h"
 #include "kubernetes/observe/keep.h"
 
 /* No object has this version. An apply that names it can create an object, but not change one. */
 #define NO_VERSION 1
+#define PART_OF "app.kubernetes.io/part-of"
+#define CA_KEY "ca.key"
 
 static const char *tag_of(const MrTree *object, const char *map, const char *key) {
         return mr_tree_get_string(mr_tree_get(mr_tree_get(object, "metadata"), map), key);
@@ -72,6 +75,31 @@ static bool is_key_of(const char *key, const char *kind, const char *name) {
         return mr_below(key, kind) && mr_streq(strrchr(key, '/') + 1, name);
 }
 
+/* A restored Secret has no owner. Its part-of label, "PREFIX-NAME", still names its resource. */
+static bool is_part_of_another(const MrTree *found, const MrTree *wanted) {
+        const char *its = tag_of(found, "labels", PART_OF),
+                   *ours = tag_of(wanted, "labels", PART_OF);
+
+        return its && ours && !mr_streq(its, ours) &&
+               strncmp(its, ours, strcspn(ours, "-") + 1) == 0;
+}
+
+/* Whether somebody has made this Secret for a tenant, with the labels of its cluster and kind. */
+static bool is_prepared(const Act *act, const MrTree *found, const char *kind) {
+        const MrTree *wanted = action_of(act)->manifest->body;
+        const Follow *follow = act->batch->platform->follow;
+        const Followed *followed = follow ? follow_find_kind(follow, kind) : NULL;
+
+        if (!is_copy(act) || !followed || !followed->kind->about_label ||
+            mr_tree_size(mr_tree_find(found, "metadata.ownerReferences", false)) > 0 ||
+            mr_tree_get(mr_tree_get(found, "data"), CA_KEY) ||
+            mr_is_ca_key(NULL, act->name, CA_KEY))
+                return false;
+        return mr_streq(tag_of(found, "labels", MR_FOREIGN_KIND_LABEL), kind) &&
+               has_same_label(found, wanted, followed->kind->about_label) &&
+               !is_part_of_another(found, wanted);
+}
+
 static bool belongs(const Act *act, const MrTree *found) {
         const MrTree *wanted = action_of(act)->manifest->body,
                      *owners = mr_tree_get(mr_tree_get(found, "metadata"), "ownerReferences");
@@ -94,7 +122,8 @@ static bool belongs(const Act *act, const MrTree *found) {
         return is_claim(act) ||
                mr_streq(mr_tree_get_string(mr_tree_element(owners, "kind", kind), "name"), name) ||
                (has_own_labels && has_same_label(found, wanted, "app.kubernetes.io/instance") &&
-                has_same_label(found, wanted, "app.kubernetes.io/part-of"));
+                has_same_label(found, wanted, PART_OF)) ||
+               (has_own_labels && is_prepared(act, found, kind));
 }
 
 /* Whether the object makes its cluster foreign, once the watch reports it. */

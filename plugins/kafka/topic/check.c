@@ -91,6 +91,20 @@ static void check_options(const MrTree *spec, MrPairs fields, const KafkaPolicy 
         }
 }
 
+static void check_nulls(const MrTree *config, MrParts *parts) {
+        for (size_t i = 0; i < mr_tree_size(config) && mr_parts_warnings(parts) < MR_ERRORS_MAX;
+             i++) {
+                _cleanup_buf_ MrBuf path = {};
+                if (mr_tree_type(mr_tree_at(config, i)) != MR_TREE_NULL)
+                        continue;
+                mr_buf_puts(&path, "spec.config");
+                mr_tree_path_key(&path, mr_tree_key(config, i));
+                mr_parts_warn(parts, "InvalidOption",
+                              "%s: null counts as not set; give the option a value, or remove it",
+                              path.data);
+        }
+}
+
 /* '.' and '_' are the same in the names of Kafka's metrics. */
 static bool names_collide(const char *a, const char *b) {
         size_t i = 0;
@@ -147,6 +161,7 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
         MrPairs fields = topic_fields(spec, mr_parts_arena(parts));
         check_minimum(fields, replicas, parts);
         check_options(spec, fields, policy, found, parts);
+        check_nulls(mr_tree_get(spec, "config"), parts);
         if (!found)
                 check_name(resource, facts, parts);
 }

@@ -39,7 +39,8 @@ static int insert(Store *store, const MrTree *object, const ObjectKey *key, Stor
         return r < 0 ? r : 1;
 }
 
-/* No plan depends on finalizers, and most of these changes are the daemon's own. */
+/* Most of these changes are the daemon's own, and the platform wakes a tenant that waits for one.
+ */
 static bool differs_in_finalizers_only(const MrTree *object, const MrTree *stored) {
         _cleanup_(mr_tree_freep) MrTree *a = mr_tree_copy(object), *b = mr_tree_copy(stored);
 

@@ -51,7 +51,7 @@ settle() { # PLURAL READY RESOURCES
         done
 }
 
-# Starts the daemon. Sets $took to the seconds until the last status.
+# Starts the daemon. Sets $took to the seconds until the last status, which follows its finalizer.
 run_until_ready() { # PLURAL READY RESOURCES
         daemon_down
         first=$EPOCHREALTIME
@@ -76,12 +76,12 @@ topics() { # N
         told "(t) the same without Kafka's own time" "$(awk '{print $1 - $2}' "$scratch/figures" | median)" ms
 }
 
-# The same topics and statuses on a fresh server and broker, by a client that sends 16 requests at a time.
+# The same finalizers, topics and statuses on a fresh server and broker, by a client that sends 16 requests at a time.
 by_plain_requests() { # N
         local created written
         begin "$(sample "$1")"
         read -r created written < <(load raw "$scratch/statuses" "$plain" "$(sample "$1")") || die "plain requests fail"
-        note "CreateTopics took $created s, the statuses $written s"
+        note "CreateTopics took $created s, the finalizers and statuses $written s"
         figure_against "(t) $1 topics to Ready" "$topics_took" s "$(difference "-$created" "$written")" 1.5 0
 }
 

@@ -18,6 +18,7 @@ sim_tests += [
   'existing',
   'factors',
   'files',
+  'finalizers',
   'fleet',
   'full-disks',
   'going-on',

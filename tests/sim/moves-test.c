@@ -157,7 +157,7 @@ static void a_drift_of_the_minimum_is_undone_only_when_all_have_leaders(void **s
         mr_tree_set_string(topic_options(state, "single"), MINIMUM, "2");
         run(state, 60);
         assert_true(sim_ids_has(&seen(state, "single", 0)->elr, 4));
-        assert_unready(sim_of(state), TOPIC, "single", "1 offline partition");
+        assert_under_way(sim_of(state), "single", "1 offline partition");
         assert_plan_says(state, "would make Kafka forget");
         play(state, "heal c-b-4");
         assert_string_equal(option(broker_options(state, ""), MINIMUM), "2");

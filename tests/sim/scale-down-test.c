@@ -664,7 +664,7 @@ static void a_new_replication_factor_waits_for_the_batch(void **state) {
         begin_slowly(sim);
         put(sim, TOPIC, "single", "replicas: 2");
         run(sim, 20);
-        assert_unready(sim, TOPIC, "single", "the cluster is moving partitions");
+        assert_under_way(sim, "single", "the cluster is moving partitions");
         assert_string_equal(in_kafka(sim, "Topic", "single", "replicas"), "1");
         run(sim, 120);
         assert_string_equal(in_kafka(sim, "Topic", "single", "replicas"), "2");

@@ -80,6 +80,12 @@ static inline const char *in_kafka(Sim *sim, const char *kind, const char *name,
                 assert_has(stored(sim, kind, name, "status.conditions[Ready].status"), "False");   \
                 assert_has(stored(sim, kind, name, "status.conditions[Ready]"), words);            \
         } while (0)
+#define assert_under_way(sim, name, words)                                                         \
+        do {                                                                                       \
+                assert_has(stored(sim, TOPIC, name, "status.conditions[Ready].status"),            \
+                           "Unknown");                                                             \
+                assert_has(stored(sim, TOPIC, name, "status.conditions[Ready]"), words);           \
+        } while (0)
 
 static inline void assert_event(Sim *sim, const char *kind, const char *name, const char *words) {
         _cleanup_(mr_tree_freep) MrTree *events = sim_events(sim, kind, name);

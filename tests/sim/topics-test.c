@@ -53,6 +53,12 @@ static void a_resource_alone_gets_a_topic(void **state) {
         assert_at_rest(sim);
 }
 
+static void an_option_that_is_null_gets_a_warning(void **state) {
+        create(*state, "config: {cleanup.policy: null}");
+        assert_has(stored(*state, TOPIC, "t", "status.conditions[Warning].message"),
+                   "spec.config[\"cleanup.policy\"]: null counts as not set");
+}
+
 static bool status_lags(const MrPlatform *platform _unused_, const char *kind,
                         const char *ns _unused_, const char *name _unused_) {
         return !mr_streq(kind, TOPIC);
@@ -66,6 +72,7 @@ static void a_change_waits_until_the_platform_has_its_status(void **state) {
         put(sim, TOPIC, "t", "config: {x: 2}");
         sweep(sim);
         assert_string_equal(in_kafka(sim, "Topic", "t", "config.x"), "1");
+        assert_under_way(sim, "t", "Updating");
         sim->ops.has_status = NULL;
         sweep(sim);
         assert_string_equal(in_kafka(sim, "Topic", "t", "config.x"), "2");
@@ -477,6 +484,7 @@ int main(void) {
                 TENANT_TEST(nothing_anywhere_changes_nothing),
                 TENANT_TEST(a_topic_alone_gets_a_resource),
                 TENANT_TEST(a_resource_alone_gets_a_topic),
+                TENANT_TEST(an_option_that_is_null_gets_a_warning),
                 TENANT_TEST(a_change_waits_until_the_platform_has_its_status),
                 TENANT_TEST(a_new_topic_stays_ready_while_a_broker_lags),
                 TENANT_TEST(topics_settle_soon_after_a_lagging_broker_has_caught_up),

@@ -25,7 +25,7 @@ struct Tenant {
         bool is_deleted, is_passive,
                 has_lost; /* these and `created` rank the owners of an entity */
         uint8_t needs;    /* see tenant_set_needs() */
-        bool is_read_only, is_unreadable;
+        bool is_read_only, is_unreadable, is_of_platform;
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
                 is_behind; /* its last pass could not read an entity; because a node lags */

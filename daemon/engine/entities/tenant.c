@@ -4,6 +4,7 @@
 
 #include "private.h"
 #include "reconcile/readiness.h"
+#include "sdk/take-over.h"
 
 #define ROUNDS_MAX 8U
 #define UNKNOWN_RETRY_USEC (15 * SEC)
@@ -28,6 +29,7 @@ int tenant_load(Tracked *tracked, MrError *err) {
         tenants->n_unreadable = tenants->n_unreadable - tenant->is_unreadable + (r < 0);
         tenant->is_unreadable = r < 0;
         tenant->is_read_only = stored.source && mr_starts_with(stored.source, "file:");
+        tenant->is_of_platform = mr_streq(stored.source, STORE_SOURCE_PLATFORM);
         if (r < 0)
                 tenant->is_deleted = stored.is_deleting;
         return r;
@@ -35,6 +37,11 @@ int tenant_load(Tracked *tracked, MrError *err) {
 
 bool tenant_is_deleted(const Tenant *tenant) {
         return tenant->is_deleted;
+}
+
+bool tenant_has_data(const Tenant *tenant) {
+        return tenant->n_entries > 0 &&
+               mr_streq(tenant->entries[0]->kind, tenant->system->ops->data_entity);
 }
 
 void tenant_reset_writes(Tenant *tenant) {
@@ -179,8 +186,47 @@ static bool declines_finalizers(const Tenant *tenant) {
                !mr_tree_get_bool(tenant->tenants->args->standalone, "finalizers", true);
 }
 
+static bool lacks_finalizer(const Tenant *tenant) {
+        const MrResource *resource = &tenant->tracked->document->resource;
+
+        return tenant->is_of_platform &&
+               !mr_pairs_get(&resource->annotations, MR_FOREIGN_ANNOTATION) &&
+               !mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
+                                   resource->kind->finalizer);
+}
+
+/* The order is Secret, finalizer, entities. A finalizer without the Secret looks like a restored
+ * backup, and an entity without the finalizer could outlast its resource. */
+static void add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, Plan *plan) {
+        const Tracked *tracked = tenant->tracked;
+        bool lacks_secret = false;
+
+        for (size_t i = 0; i < plan_size(plan); i++)
+                lacks_secret |= plan_at(plan, i)->verb == MR_VERB_CREATE &&
+                                plan_at(plan, i)->manifest &&
+                                step_carrier(plan_at(plan, i)) != MR_CARRIER_SYSTEM;
+        if (!lacks_secret)
+                ops->hold(observer_platform(tenant->tenants->observer), tracked->kind->name,
+                          tracked->ns, tracked->name);
+        for (size_t i = 0; i < plan_size(plan) && lacks_finalizer(tenant); i++) {
+                const Step *step = plan_at(plan, i);
+                if (step->waits || step->verb != MR_VERB_CREATE ||
+                    step_carrier(step) != MR_CARRIER_SYSTEM)
+                        continue;
+                plan_hold_step(
+                        plan, i,
+                        plan_waitf(
+                                plan, (Wait){WAIT_SAVE, "Finalizer"}, "%s",
+                                lacks_secret
+                                        ? "the Secret is created first"
+                                        : "the resource gets its finalizer first; if this lasts, "
+                                          "allow the daemon to patch the resource"));
+                workqueue_retry_after(tracked, UNKNOWN_RETRY_USEC);
+        }
+}
+
 /* A finalizer with nothing to remove would only block a deletion while the daemon is away. */
-void tenant_set_finalizer(const Tenant *tenant) {
+void tenant_set_finalizer(const Tenant *tenant, Plan *plan) {
         const Tenants *tenants = tenant->tenants;
         const MrPlatformOps *ops = tenants->args->platform->platform;
 
@@ -190,8 +236,7 @@ void tenant_set_finalizer(const Tenant *tenant) {
                 ops->release(observer_platform(tenants->observer), tenant->tracked->kind->name,
                              tenant->tracked->ns, tenant->tracked->name);
         else if (tenant->n_entries > 0)
-                ops->hold(observer_platform(tenants->observer), tenant->tracked->kind->name,
-                          tenant->tracked->ns, tenant->tracked->name);
+                add_finalizer(tenant, ops, plan);
 }
 
 bool tenant_read_first(Tenant *tenant) {

@@ -281,6 +281,7 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         bool is_too_early =
                 !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);
 
+        tenant_set_finalizer(tracked->tenant, plan);
         if (plan_ready(plan) == 0)
                 engine_clear_failure(tracked);
         planner_record_approvals(tracked, pass->desire, plan, pass->facts, pass->desire->status);
@@ -292,7 +293,6 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         if (plan_has_ready(plan, ~STEP_BIT(MR_VERB_CREATE), STEP_ANY) ||
             plan_has_ready(plan, STEP_ANY, ~STEP_BIT(MR_CARRIER_SYSTEM)))
                 status_commit(engine->writer);
-        tenant_set_finalizer(tracked->tenant);
         tracked_set_settled(tracked, plan_size(plan) == 0 && pass->desire->recheck_sec == 0);
         if (!waits_for_status(engine, tracked, plan))
                 return PASS_GOES_ON;

@@ -2,8 +2,10 @@
 
 #include <string.h>
 
+#include "model/approvals.h"
 #include "private.h"
 #include "reconcile/readiness.h"
+#include "sdk/tenant.h"
 
 /* The first node that is not ready, in words, or NULL; `broken`: only one that does not run and
  * says why. */
@@ -90,4 +92,21 @@ char *status_missing(const Desire *desire, const Plan *plan, const MrFacts *fact
                         return mr_strf("%s %s: %s", mr_verb_name(plan_at(plan, i)->verb),
                                        plan_at(plan, i)->subject, step_cause(plan_at(plan, i)));
         return NULL;
+}
+
+bool status_is_under_way(const Tracked *tracked, const Desire *desire, const Plan *plan,
+                         const MrFacts *facts) {
+        const MrTree *approvals = mr_tree_get(desire->status, MR_APPROVALS_KEY);
+
+        if (tracked->error)
+                return false;
+        for (size_t i = 0; i < mr_tree_size(approvals); i++)
+                if (approval_is_open(mr_tree_at(approvals, i)) && plan_ready(plan) == 0)
+                        return false;
+        for (size_t i = 0; i < plan_size(plan); i++)
+                for (const WaitList *one = plan_at(plan, i)->waits_for; one; one = one->next)
+                        if (one->wait->kind == WAIT_HOLD || one->wait->kind == WAIT_APPROVAL)
+                                return false;
+        const MrNodeHealth *lack = desire_health_of(desire, NULL);
+        return !lack || (!lack->reason && facts_entities_have(facts, MR_ENTITY_BEHIND));
 }

@@ -11,6 +11,7 @@ typedef struct Standing {
         const char *activity; /* the current activity */
         const char *progress; /* its progress; NULL if idle or without nodes */
         bool is_served;       /* clients are served meanwhile */
+        bool is_under_way;    /* Ready is Unknown, and not False */
         bool has_nodes;
         bool is_of_steps;      /* see Failure */
         const MrParts *paused; /* what a paused tenant would do; otherwise NULL */
@@ -66,3 +67,6 @@ void status_sort_warnings(MrTree *status);
 
 /* missing.c: what keeps the resource from being ready, or NULL. The caller frees it. */
 char *status_missing(const Desire *desire, const Plan *plan, const MrFacts *facts);
+/* Whether a tenant that is not ready only needs time, and no help from a user. */
+bool status_is_under_way(const Tracked *tracked, const Desire *desire, const Plan *plan,
+                         const MrFacts *facts);

@@ -157,7 +157,8 @@ static void add_ready(MrTree *status, const MrTree *old, const Standing *standin
         if (!standing->missing || standing->is_served)
                 add_condition(status, old, CONDITION_READY, "True", NULL, NULL);
         else
-                add_condition(status, old, CONDITION_READY, "False", standing->reason,
+                add_condition(status, old, CONDITION_READY,
+                              standing->is_under_way ? "Unknown" : "False", standing->reason,
                               standing->missing);
         if (!standing->missing || standing->is_served || !standing->failure)
                 return;
@@ -444,6 +445,10 @@ void status_report_tenant(Reporter *reporter, Tracked *tracked, const Desire *de
         else if (lack)
                 standing = (Standing){.missing = lack->waits,
                                       .reason = lack->reason ? lack->reason : NOT_READY};
+        /* Strimzi's clients read Ready=False of a topic as a failure. */
+        standing.is_under_way = tenant_has_data(tracked->tenant) &&
+                                !mr_streq(reason, REASON_FILE_REMOVED) &&
+                                status_is_under_way(tracked, desire, plan, facts);
         standing.paused = resource_is_paused(resource) ? desire->parts : NULL;
         standing.failure = failed_tenant(reporter, tracked, desire, plan);
         report_status(reporter, tracked, standing.paused ? NULL : desire, &standing, old);

@@ -50,9 +50,10 @@ typedef struct Watched {
         char *wanted; /* JSON, which is smaller than a tree; NULL: there is nothing to write */
         uint64_t wanted_digest, sent, became; /* 0: none */
         bool needs_finalizer, is_released;
-        bool is_awaited; /* the core acts once the status is stored */
-        MrTree *sending; /* the status, until its write has ended */
-        Pruned *pruned;  /* see pruned.h; NULL: no field is kept there */
+        bool is_creating, is_ready; /* what the wanted status of a tenant says */
+        bool is_awaited;            /* the core acts once the status is stored */
+        MrTree *sending;            /* the status, until its write has ended */
+        Pruned *pruned;             /* see pruned.h; NULL: no field is kept there */
         /* A status that only reports progress may wait until then. 0: it does not. */
         uint64_t yields_usec;
         ListEntry write; /* entry in a list of Follow.writes */
@@ -86,7 +87,7 @@ struct Followed {
 typedef enum WriteRank {
         WRITE_AT_ONCE,   /* not for a tenant */
         WRITE_STATUS,    /* of a tenant; also the end of its deletion */
-        WRITE_FINALIZER, /* of a tenant; it only matters once the daemon is away */
+        WRITE_FINALIZER, /* of a tenant; those that have theirs are finished first */
         _WRITE_RANK_MAX,
 } WriteRank;
 

@@ -26,7 +26,6 @@
  * write that is delayed already adds this much. So the server gets about one "Creating" a second.
  */
 #define CREATING_EACH_USEC SEC
-#define FINALIZER_EACH_USEC (SEC / 200)
 
 static uint64_t digest_of(const MrBuf *json) {
         char hex[MR_DIGEST_MAX];
@@ -83,10 +82,20 @@ static bool wants_any(const Watched *watched) {
         return wants_status(watched) || wants_release(watched) || wants_hold(watched);
 }
 
+/* A creation waits for the finalizer, and a ready tenant must have it. Any other status goes first,
+ * because a finalizer without a status looks like a restored backup. After failures the two take
+ * turns, because only one of them may be denied. */
+static bool holds_next(const Watched *watched) {
+        bool is_first = watched->is_creating || watched->is_ready || watched->sent;
+
+        return wants_hold(watched) &&
+               (!wants_status(watched) || (is_first && watched->failures % 2 == 0));
+}
+
 static WriteRank rank_of(const Watched *watched) {
         if (!is_tenant(watched))
                 return WRITE_AT_ONCE;
-        return wants_status(watched) || wants_release(watched) ? WRITE_STATUS : WRITE_FINALIZER;
+        return holds_next(watched) ? WRITE_FINALIZER : WRITE_STATUS;
 }
 
 /* The core sends the status again with each change of the resource, so it need not be kept. */
@@ -110,17 +119,24 @@ static void write_within(Watched *watched, uint64_t usec) {
                 watched->not_before_usec = moment(watched) + usec;
 }
 
+static void delay_unready(Watched *watched) {
+        watched->not_before_usec =
+                moment(watched) + UNREADY_USEC +
+                (watched->is_creating ? n_delayed(watched) * CREATING_EACH_USEC : 0);
+}
+
 static void pace_tenant(Watched *watched, const MrTree *status) {
         const MrTree *ready = mr_tree_find(status, "conditions[Ready]", false);
-        bool is_creating = mr_streq(mr_tree_get_string(ready, "reason"), "Creating");
 
-        if (mr_streq(mr_tree_get_string(ready, "status"), "True"))
+        watched->is_creating = mr_streq(mr_tree_get_string(ready, "reason"), "Creating");
+        watched->is_ready = mr_streq(mr_tree_get_string(ready, "status"), "True");
+        if (watched->failures)
+                return;
+        if (watched->is_ready)
                 watched->not_before_usec = 0;
         else if (!wants_status(watched))
-                watched->not_before_usec =
-                        moment(watched) + UNREADY_USEC +
-                        (is_creating ? n_delayed(watched) * CREATING_EACH_USEC : 0);
-        else if (!is_creating)
+                delay_unready(watched);
+        else if (!watched->is_creating)
                 write_within(watched, UNREADY_USEC);
 }
 
@@ -152,10 +168,10 @@ void watched_want_status(Watched *watched, const MrTree *status) {
         }
         mr_json_write(status, 0, &json);
         uint64_t digest = digest_of(&json);
-        bool is_new = digest != watched->wanted_digest && !watched->failures;
+        bool is_new = digest != watched->wanted_digest;
         if (is_new && is_tenant(watched))
                 pace_tenant(watched, status);
-        else if (is_new)
+        else if (is_new && !watched->failures)
                 pace_cluster(watched, status);
         free(watched->wanted);
         watched->wanted = mr_strdup(mr_buf_text(&json));
@@ -188,6 +204,9 @@ void watched_hold(Watched *watched) {
 void watched_release(Watched *watched) {
         watched->needs_finalizer = false;
         watched->is_released = watched_has_our_finalizer(watched);
+        /* A status "Creating" may be minutes away. */
+        if (watched->is_released && !watched->failures)
+                write_within(watched, UNREADY_USEC);
         watched_check(watched);
 }
 
@@ -322,9 +341,6 @@ static void on_status(void *userdata, int r, const MrError *err, unsigned status
                                          : 0;
                 else if (watched->became != watched->status)
                         watched->not_before_usec = moment(watched) + OVERWRITTEN_USEC;
-                else if (wants_hold(watched))
-                        watched->not_before_usec =
-                                moment(watched) + n_delayed(watched) * FINALIZER_EACH_USEC;
         }
         go_on(watched);
 }
@@ -339,14 +355,21 @@ static void on_released(void *userdata, int r, const MrError *err, unsigned stat
         go_on(watched);
 }
 
-/* A status that waits follows at once. */
+/* The core can now create the entities. Any status but "Creating" follows at once. */
 static void on_held(void *userdata, int r, const MrError *err, unsigned status _unused_,
                     MrTree *take_answer) {
         Watched *watched = userdata;
+        const Follow *follow = watched->of->follow;
 
-        if (end_write(watched, r, err, take_answer))
+        if (!end_write(watched, r, err, take_answer))
+                return go_on(watched);
+        if (watched->is_creating && !watched->is_awaited)
+                delay_unready(watched);
+        else
                 watched->not_before_usec = 0;
         go_on(watched);
+        if (is_tenant(watched))
+                follow->concerns(follow->concerned, watched->ns, watched->name);
 }
 
 static void begin_release(Watched *watched) {
@@ -386,13 +409,6 @@ static void begin_status(Watched *watched) {
         /* The answer to the last write says nothing about this one. */
         watched->became = 0;
         pruned_save(watched);
-}
-
-/* Users wait for the first status, so it goes before the finalizer. After failures the two take
- * turns, because only one of them may be denied. */
-static bool holds_next(const Watched *watched) {
-        return wants_hold(watched) &&
-               (!wants_status(watched) || (watched->sent && watched->failures % 2 == 0));
 }
 
 /* Whether its progress has to wait. Otherwise it is counted as written. */

@@ -29,7 +29,9 @@ static void wake(Follow *follow, uint64_t at_usec) {
 void writes_add(Watched *watched, WriteRank rank) {
         Follow *follow = watched->of->follow;
         WriteQueue *queue = &follow->writes;
-        bool is_due = watched->not_before_usec <= moment(follow);
+        /* A finalizer does not wait for the time of the status that follows it. */
+        bool is_due = watched->not_before_usec <= moment(follow) ||
+                      (rank == WRITE_FINALIZER && !watched->failures);
         List *list = is_due ? &queue->due[rank] : &queue->delayed;
 
         if (watched->write.in != list) {
@@ -38,7 +40,7 @@ void writes_add(Watched *watched, WriteRank rank) {
         }
         if (!is_due && watched->not_before_usec < queue->search_usec)
                 queue->search_usec = watched->not_before_usec;
-        wake(follow, watched->not_before_usec);
+        wake(follow, is_due ? 0 : watched->not_before_usec);
 }
 
 void writes_remove(Watched *watched) {

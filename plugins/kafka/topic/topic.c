@@ -132,16 +132,43 @@ static void keep_status(const Topic *topic) {
 
 /* --- deletion, in both directions */
 
+static bool spec_agrees_with(const Topic *topic, MrPairs fields) {
+        TopicMerge merge = {.spec = alterable(topic, topic_fields(topic->spec, topic->arena)),
+                            .kafka = alterable(topic, fields)};
+
+        topic_merge(&merge, NULL, topic->arena);
+        return merge.sending.n == 0 && !merge.shrinks;
+}
+
+/* A crash right after the creation leaves a finalizer and no status. While the deletion goes on, an
+ * empty `sync` remembers that. */
+static bool is_unrecorded(const Topic *topic) {
+        if (topic->old)
+                return mr_tree_get(topic->old, "sync") && !mr_tree_get(topic->old, "topicName");
+        return mr_tree_has_string(mr_tree_find(topic->resource->tree, "metadata.finalizers", false),
+                                  topic_kind.finalizer);
+}
+
+/* Without a record, only a topic that is exactly as specified counts as the resource's. A running
+ * daemon would have taken that one without asking. */
+static bool is_own(const Topic *topic) {
+        if (is_unrecorded(topic))
+                return topic->fact.found &&
+                       spec_agrees_with(topic, topic_fields(topic->fact.found, topic->arena));
+        return is_known(topic) && !is_recreated(topic);
+}
+
 static void delete_topic(const Topic *topic) {
         const MrTree *sync = mr_tree_get(topic->old, "sync");
 
         keep_status(topic);
+        if (is_unrecorded(topic))
+                sync = mr_tree_need_map(topic->out->status, "sync");
         if (topic->policy.missing || topic->fact.owner || mr_tree_get(sync, "deletedInKafka") ||
             !(sync || mr_tree_get(topic->old, "topicId")))
                 return;
         desired_lacks(topic->out, NULL, topic->fact.unknown);
-        if (is_known(topic) && !is_recreated(topic) &&
-            !mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
+        if (is_own(topic) && !mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
                 add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
 }
 
@@ -152,10 +179,7 @@ static bool was_deleted_in_kafka(const Topic *topic) {
         if (!topic->is_two_way || topic->fact.found || !topic->cluster_id || !agreed ||
             !mr_tree_get(topic->old, "topicId") || is_other_cluster(topic))
                 return false;
-        TopicMerge merge = {.spec = alterable(topic, topic_fields(topic->spec, topic->arena)),
-                            .kafka = alterable(topic, mr_pairs_of(topic->arena, agreed))};
-        topic_merge(&merge, NULL, topic->arena);
-        return merge.sending.n == 0 && !merge.shrinks;
+        return spec_agrees_with(topic, mr_pairs_of(topic->arena, agreed));
 }
 
 static void delete_resource(const Topic *topic) {

@@ -176,16 +176,18 @@ static void few_of_many_new_tenants_report_their_progress(void **state) {
         fake_api_wait(w->fake.api, "/c100/status?", 1);
 }
 
-static void statuses_go_before_finalizers(void **state) {
+static void a_finalizer_goes_before_ready_and_after_a_failure(void **state) {
         World *w = *state;
 
         begin_with_crabs(w);
-        for (unsigned i = 0; i < CRABS; i++)
-                watched_hold(crab(w, i));
-        want_ready(crab(w, CRABS - 1), "True");
-        fake_api_wait(w->fake.api, "/c199/status?", 1);
-        assert_true(fake_api_heard(w->fake.api, "/metadata/finalizers") < CRABS / 2);
-        fake_api_wait(w->fake.api, "/c198?", 1);
+        want_ready(crab(w, 1), "True");
+        watched_hold(crab(w, 1));
+        want_ready(crab(w, 2), "False");
+        watched_hold(crab(w, 2));
+        fake_api_wait(w->fake.api, "/c1/status?", 1);
+        assert_true(fake_api_heard(w->fake.api, "/c1?") > 0);
+        fake_api_wait(w->fake.api, "/c2?", 1);
+        assert_true(fake_api_heard(w->fake.api, "/c2/status?") > 0);
 }
 
 static void an_awaited_status_is_written_at_once(void **state) {
@@ -219,7 +221,7 @@ int main(void) {
                 TEST(the_progress_of_a_cluster_yields_to_other_writes),
                 TEST(the_progress_of_clusters_has_a_common_rate),
                 TEST(few_of_many_new_tenants_report_their_progress),
-                TEST(statuses_go_before_finalizers),
+                TEST(a_finalizer_goes_before_ready_and_after_a_failure),
                 TEST(an_awaited_status_is_written_at_once),
         };
 

@@ -54,8 +54,6 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts);
 /* Asks the platform to add or remove its finalizer. Creations of entities wait until it is there.
  */
 void tenant_set_finalizer(const Tenant *tenant, Plan *plan);
-/* Whether its entity holds data, as a topic does. */
-bool tenant_has_data(const Tenant *tenant);
 /* Returns whether the tenant now waits for its entities to be read. A new owner always queues once
  * more, so that other owners in the queue are known before its first pass. */
 bool tenant_read_first(Tenant *tenant);

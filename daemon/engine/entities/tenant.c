@@ -39,11 +39,6 @@ bool tenant_is_deleted(const Tenant *tenant) {
         return tenant->is_deleted;
 }
 
-bool tenant_has_data(const Tenant *tenant) {
-        return tenant->n_entries > 0 &&
-               mr_streq(tenant->entries[0]->kind, tenant->system->ops->data_entity);
-}
-
 void tenant_reset_writes(Tenant *tenant) {
         if (tenant)
                 tenant->rounds = 0;

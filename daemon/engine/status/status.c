@@ -446,7 +446,7 @@ void status_report_tenant(Reporter *reporter, Tracked *tracked, const Desire *de
                 standing = (Standing){.missing = lack->waits,
                                       .reason = lack->reason ? lack->reason : NOT_READY};
         /* Strimzi's clients read Ready=False of a topic as a failure. */
-        standing.is_under_way = tenant_has_data(tracked->tenant) &&
+        standing.is_under_way = !registry_shows_failure(reporter->args->registry, tracked->kind) &&
                                 !mr_streq(reason, REASON_FILE_REMOVED) &&
                                 status_is_under_way(tracked, desire, plan, facts);
         standing.paused = resource_is_paused(resource) ? desire->parts : NULL;

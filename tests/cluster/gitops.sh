@@ -47,6 +47,12 @@ check "a new launcher changes the StatefulSet" eval 'down all; up all MILLRACE_L
         gets "sts/$node" "(.spec | tostring | contains(\"newer:1\")) and .status.observedGeneration == .metadata.generation"'
 check "the rollout ends with the same pod" eval 'wait_for 30 "the rollout" lacks NotRolledOut -- eval "echo alerts; stock_alerts" && prints "$uid" uid_of "pod/$node-0"'
 
+returning=pdb/my-cluster-kafka-returning
+check "a budget keeps the pod that has not caught up" eval 'kubectl annotate kafka/my-cluster millrace.io/safe-drain=true &&
+        gets $returning ".status | .expectedPods == 1 and .disruptionsAllowed == 0"'
+check "that budget needs no pod once this one has left it" eval 'kubectl label "pod/$node-0" millrace.io/caught-up=true &&
+        gets $returning ".status | [.expectedPods, .desiredHealthy, .disruptionsAllowed] == [0, 0, 0]"'
+
 check "the cluster and a topic are paused" kubectl annotate kafka/my-cluster kafkatopic/t1 strimzi.io/pause-reconciliation=true
 check "a daemon for all namespaces lets a namespace go" kubectl delete namespace wide --timeout=120s
 check "the cluster's ClusterRoleBinding has gone with it" prints_nothing kubectl get clusterrolebindings -l strimzi.io/cluster -o name

@@ -23,16 +23,16 @@ cluster() {
         example kraft-single-node | sed '/^    listeners:/,/tls: true/d'
         recipe kerberos | sed 's/^    jvmOptions:/&\n      -Xmx: 256m\n      -XX: {TieredStopAtLevel: 1}/'
 }
-client() { h1 timeout 120 kcat -b $fqdn:9097 -X sasl.kerberos.min.time.before.relogin=0 "${security[@]}" "$@"; }
+client() { h1 timeout 120 kcat -b "$fqdn:$port" -X sasl.kerberos.min.time.before.relogin=0 "${security[@]}" "$@"; }
 # It gets fresh tickets.
 is_served() { h1 kinit alice <<<wonder && seq 100 | client -P -t "$1" && prints "$(seq 100)" client -C -t "$1" -e -q; } # TOPIC
 is_ready() { ctl wait kafka/my-cluster --for=condition=Ready --timeout=4m; }
 says() { ctl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; }
 pid() { property kafka@$node MainPID; }
 has_restarted() { [ "$(pid)" != 0 ] && [ "$(pid)" != "$before" ]; }
-explain() { ctl describe kafka my-cluster; h1 journalctl -u 'kafka*' -n 40 --no-pager; }
+explain() { ctl get kafka -o yaml; h1 journalctl -u 'kafka*' -n 40 --no-pager; }
 
-node=my-cluster-dual-role-0 fqdn=h1.millrace.test
+node=my-cluster-dual-role-0 fqdn=h1.millrace.test port=9097
 security=(-X security.protocol=SASL_SSL -X ssl.ca.location=/root/ca/ca.crt)
 MILLRACE_VERSIONS=4.3.1 host_with_package h1
 root=$(root_of h1)
@@ -63,12 +63,14 @@ must "the cluster is deleted" eval 'cluster | ctl delete -f - && wait_for 30 "th
 own_kerberos() {
         own_install h1 4.3.1 && h1 install -D -o "$OWN_USER" -m 0600 /root/0.keytab /home/streams/keytab &&
                 own_kraft h1 1 MkU3OEVBNTcwNTJENDM2Qg controller.quorum.voters=1@h1:9093 sasl.kerberos.service.name=kafka \
-                        listeners=PLAINTEXT://h1:9092,CONTROLLER://h1:9093,SASL_PLAINTEXT://$fqdn:9097 \
+                        listeners=PLAINTEXT://h1:9092,CONTROLLER://h1:9093,SASL_PLAINTEXT://$fqdn:$port \
                         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT \
                         "listener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required \
                                 useKeyTab=true storeKey=true keyTab=\"/home/streams/keytab\" principal=\"kafka/$fqdn\";" &&
                 own_start h1 kafka && wait_for 60 "the broker" h1 kcat -L -b h1:9092
 }
+# The deleted cluster keeps its ports with its data.
+port=9098
 security=(-X security.protocol=SASL_PLAINTEXT)
 set_up "a hand-made broker" own_kerberos
 must "a Kerberos listener blocks no adoption" h1 sh -c 'millctl adopt inspect --name old >/root/old.yaml && millctl adopt start -f /root/old.yaml --timeout 4m'

@@ -6,6 +6,7 @@
 #include "disks.h"
 #include "lowered.h"
 #include "plugins/kafka/policy.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "proposal.h"
 
 #define MINIMUM "min.insync.replicas"
@@ -101,6 +102,9 @@ void throttle_record(const Mover *mover, const RebalancePartition *partition) {
         for (size_t i = 0; i < partition->target.n; i++)
                 if (!replicas_have(partition->replicas, partition->target.ids[i]))
                         list_replica(mover, partition, FOLLOWERS, partition->target.ids[i]);
+        /* A take-back knows the lists of a lost target by its ids, and followers leave theirs. */
+        for (size_t i = 0; relocation_work(mover->cluster) && i < partition->target.n; i++)
+                list_replica(mover, partition, LEADERS, partition->target.ids[i]);
 }
 
 /* Returns true if nothing is left. */

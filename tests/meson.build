@@ -50,7 +50,7 @@ foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_t
       kwargs: suite == 'sim' ? sim_build : test_build,
       override_options: suite == 'golden' ? [] : ['optimization=0'])
     test(name, program, suite: name in simulates_weeks ? 'sim-long' : suite,
-      kwargs: test_run + (name in ['pairs', 'relocation_slips'] ? {'timeout': 400} : {}))
+      kwargs: test_run + (name in ['pairs', 'patience', 'relocation_slips', 'slips'] ? {'timeout': 400} : {}))
   endforeach
 endforeach
 

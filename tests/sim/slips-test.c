@@ -6,7 +6,7 @@
  *      MILLRACE_SLIPS=list            prints it
  *      MILLRACE_SLIPS=-               plays the lines of the standard input
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
- *      MILLRACE_PROFILE=large         plays them in the large profile
+ *      MILLRACE_PROFILE=large         plays them only in that profile; or "small"
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
 
 #include <regex.h>
@@ -30,6 +30,9 @@
 #ifndef N_SLIPS
 #define N_SLIPS "300"
 #endif
+
+/* A slip in the large profile costs as much as twenty others. */
+#define SMALL_PER_LARGE 150
 
 static uint64_t seed(void) {
         return strtoull(getenv("MILLRACE_SIM_SEED") ?: "1", NULL, 10);
@@ -89,6 +92,10 @@ static MrTree *choose(const char *amount) {
         if (mr_streq(getenv("MILLRACE_PROFILE"), "large")) {
                 _cleanup_(mr_tree_freep) MrTree *small = slips;
                 add_large(small, slips = mr_tree_new_list());
+        } else if (!getenv("MILLRACE_PROFILE")) {
+                _cleanup_(mr_tree_freep) MrTree *few = mr_tree_new_list();
+                draw(core, n / SMALL_PER_LARGE, few);
+                add_large(few, slips);
         }
         return slips;
 }

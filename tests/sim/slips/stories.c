@@ -23,6 +23,10 @@ enum {
 #define LONGER CONFIG("log.retention.ms", "9592000000")
 #define NEW_TOPIC "set KafkaTopic/pairs metadata.name=\"other\""
 #define SKIP "set Kafka/c metadata.annotations[\"strimzi.io/skip-broker-scaledown-check\"]=\"true\""
+#define CLOSED                                                                                     \
+        "set Kafka/c "                                                                             \
+        "metadata.annotations[\"millrace.io/"                                                      \
+        "roll-windows\"]=\"*\\u0020*\\u00203\\u00201\\u00201\\u0020?\""
 #define SAFE SLIP_SAFE_DRAIN "; "
 #define EVICT_ALL "evict $A & evict $B & evict $C"
 #define APPROVE "approve Kafka/c"
@@ -138,6 +142,9 @@ static const struct {
         {MACHINES, "misname $A $C; reissue $A"},
         {MACHINES | BROKERS, "misname $A $C & misname $B $C; " ROLL},
         {NATIVE | ONCE, "stuck $A & wait 1 & restart $A"},
+        /* Slow brokers */
+        {OWN | ONCE, CLOSED " & " ROLL "; lag $B 60 & expect-no-stop $B 90"},
+        {MACHINES | ONCE, "drain $B & wait 20 & kill $A & expect-outage"},
         /* Adoptions */
         {ADOPTING, "finish; $R"},
         {ADOPTING, "finish & wait 0.5 & $R"},

@@ -36,6 +36,8 @@ def main():
     scrapes = sys.stdin.read().split("# SCRAPE ")[1:]
     groups = yaml.safe_load((ROOT / "packaging/kubernetes/monitoring/rules.yaml").read_text())["spec"]["groups"]
     rules = [rule for group in groups for rule in group["rules"] if rule.get("labels", {}).get("severity") != "info"]
+    # The simulated user makes no backups.
+    rules = [rule for rule in rules if rule.get("alert") != "MillraceBackupOld"]
     # promtool prints a result only if it is unexpected. So the test expects none.
     query = {"expr": f'min by (alertname) (min_over_time(timestamp(ALERTS{{alertstate="firing"}})[{len(scrapes)}m:1m])) / 60',
              "eval_time": f"{len(scrapes) - 1}m", "exp_samples": []}

@@ -66,6 +66,7 @@ void sim_host_observe_instance(Sim *sim, const char *name, MrTree *instances) {
         mr_tree_set_int(tree, "pid", node->pid);
         mr_tree_need_map(tree, "files");
         mr_tree_set(tree, "running", node->running ? mr_tree_copy(node->running) : NULL);
+        sim_large_observe(sim, name, tree);
 }
 
 MrTree *sim_host_describe(MrTree *answer, const char *name, const MrTree *distributions) {

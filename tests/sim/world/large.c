@@ -1,9 +1,12 @@
 #include "large.h"
 
+#include "base/clock.h"
 #include "messages/origins.h"
 #include "messages/private.h"
+#include "sdk/unready.h"
 
-#define ON_TIME_USEC (10 * SIM_SEC)
+#define ON_TIME_USEC (20 * SIM_SEC)
+#define N_LOGS 4000
 
 void sim_large_begin(Sim *sim) {
         sim->is_large = true;
@@ -77,14 +80,38 @@ bool sim_large_leave(Sim *sim, const MrTree *step) {
         return mr_streq(op, "stop") || mr_streq(op, "origin.take");
 }
 
+void sim_large_observe(const Sim *sim, const char *node, MrTree *instance) {
+        if (!sim->is_large || !sim->kafka)
+                return;
+        SIM_EACH (process, sim->kafka->processes)
+                if (mr_streq(process->name, node) && process->has_ended &&
+                    process->exits_usec <= sim->now)
+                        mr_tree_set_int(instance, "killed",
+                                        process->is_killed
+                                                ? now_realtime_sec() -
+                                                          (int64_t) (sim->now / SIM_SEC -
+                                                                     process->exits_usec / SIM_SEC)
+                                                : 0);
+
+        const SimProcess *process = process_find(sim->kafka, node);
+        if (!process || !process_recovers(process))
+                return;
+        const int n_left =
+                (int) (N_LOGS * (process->recovered_usec - sim->now) / SIM_RECOVERY_USEC);
+        _cleanup_free_ char *text = mr_strf(MR_LOADING_TEXT "%d of %d", N_LOGS - n_left, N_LOGS);
+        mr_tree_set_string(instance, "message", text);
+}
+
 static bool is_on_time(const SimKafka *kafka, uint64_t at) {
-        return kafka->sim->now > kafka->busy_usec + LONG_TICK_USEC ||
-               at <= kafka->changed_usec + 300 * SIM_MSEC ||
+        const bool is_busy = kafka->sim->now <= kafka->busy_usec + LONG_TICK_USEC;
+
+        return at <= kafka->changed_usec + (is_busy ? 300 * SIM_MSEC : ON_TIME_USEC) ||
+               (!is_busy && at <= kafka->busy_usec + ON_TIME_USEC) ||
                at <= kafka->request_usec + ON_TIME_USEC;
 }
 
-/* Nearly all the cost of a simulated hour is in passes that see nothing new. So while only slow
- * work goes on, a timer waits for the next change or the next full minute. */
+/* Nearly all the cost of a simulated hour is in passes that see nothing new. So while nothing
+ * changes, a timer waits for the next change or the next full minute. */
 uint64_t sim_large_timer(const Sim *sim, uint64_t at) {
         if (!sim->is_large || (sim->kafka && is_on_time(sim->kafka, at)))
                 return at;

@@ -23,6 +23,8 @@ uint64_t sim_large_wait(Sim *sim, const MrTree *step);
 #define SIM_BRIEF_USEC (2 * SIM_SEC)
 /* Does what hostd has done of that step by then. Returns whether the step counts as done. */
 bool sim_large_leave(Sim *sim, const MrTree *step);
+/* Adds what hostd reports of a recovery, and of a stop that was killed. */
+void sim_large_observe(const Sim *sim, const char *node, MrTree *instance);
 /* When a timer of the daemon goes off that is set to `at`. */
 uint64_t sim_large_timer(const Sim *sim, uint64_t at);
 

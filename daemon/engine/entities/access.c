@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "engine/metrics/metrics.h"
 #include "private.h"
 #include "protocols/access.h"
 #include "sdk/adoption.h"
@@ -174,6 +175,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         _cleanup_free_ char *down = access ? NULL : not_running(cluster);
         set_custody(system, custody_of(desire, facts),
                     mr_parts_relocation(desire->parts)->tenants_wait);
+        meter_note_transfer(cluster, system->custody == CUSTODY_MOVING);
         system->sweep_ms = desire->sweep_ms;
         system_connect(system, access, down);
         system_retry_own(system);

@@ -17,6 +17,8 @@ void meter_forget(Tracked *tracked);
 void meter_count_pass(Meter *meter, const MrKind *kind, bool has_failed);
 /* Not for tenants. */
 void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts *facts);
+/* Whether the tenants of a cluster are left alone until its nodes have been moved. */
+void meter_note_transfer(const Tracked *cluster, bool tenants_wait);
 /* Call it whenever a tenant's status is loaded or written. `status` may be NULL. */
 void meter_note_status(const Tracked *tracked, const MrTree *status);
 /* Adds `used`, `capacity` and `available`, where known, to the storage of a snapshot's node. */

@@ -17,6 +17,7 @@ typedef struct StatusCounts {
 typedef struct MeterNotes {
         StatusCounts counts; /* of a tenant */
         int64_t expiry;      /* of a user's certificate; 0 or less: it has none */
+        bool tenants_wait;   /* of a cluster; see meter_note_transfer() */
         /* Of other resources; NULL before the first pass:
          *      authorities: {SECRET: null}
          *      issuer: {issuer, state, message, expires}

@@ -1,5 +1,6 @@
 /* Tenants are counted by kind and cluster. Only a few that are not ready get a series. */
 
+#include "engine/monitor/progress.h"
 #include "private.h"
 
 #define NAMED_MAX 10U
@@ -65,6 +66,18 @@ static Group *group_of(const Meter *meter, Groups *groups, Samples *samples,
         return &groups->items[groups->n++];
 }
 
+void meter_note_transfer(const Tracked *cluster, bool tenants_wait) {
+        cluster->metrics->tenants_wait = tenants_wait;
+}
+
+/* An adoption of large brokers takes hours, and needs no attention while it goes on. */
+static bool awaits_transfer(const Meter *meter, const Tracked *tracked) {
+        const Tracked *cluster = cache_get(meter->cache, tracked->kind->about_kind, tracked->ns,
+                                           tracked->cluster ?: "");
+
+        return cluster && cluster->metrics->tenants_wait && !progress_is_stalled(cluster);
+}
+
 void meter_export_tenants(const Meter *meter, Samples *samples) {
         const Tracked *last = NULL;
         Groups groups = {};
@@ -79,12 +92,13 @@ void meter_export_tenants(const Meter *meter, Samples *samples) {
                 group->sum.warnings += counts->warnings;
                 group->sum.failed_connectors += counts->failed_connectors;
                 group->sum.failed_tasks += counts->failed_tasks;
-                group->sum.unready += counts->unready;
+                const bool is_unready = counts->unready && !awaits_transfer(meter, tracked);
+                group->sum.unready += is_unready;
                 if (tracked->metrics->expiry > 0 &&
                     (!group->first_to_expire ||
                      tracked->metrics->expiry < group->first_to_expire->metrics->expiry))
                         group->first_to_expire = tracked;
-                if (counts->unready && group->sum.unready <= NAMED_MAX)
+                if (is_unready && group->sum.unready <= NAMED_MAX)
                         samples_put(samples, FAMILY_STATE,
                                     samples_label(samples, group->labels, "name", tracked->name),
                                     0);

@@ -38,6 +38,8 @@ static void store_changed(void *userdata, const StoreEvent *event) {
         Sim *sim = userdata;
 
         sim_rule_secret(sim, event);
+        if (sim->kafka && mr_streq(event->kind, "Secret"))
+                sim->kafka->secret_usec = sim->now;
         if (!mr_streq(event->kind, "Secret") || event->json || sim->is_ending || sim->is_fault)
                 return;
         sim_note(sim, "%s secret %s", verbs[event->change], event->name);

@@ -197,6 +197,7 @@ struct SimKafka {
         uint64_t n_changes, changed_usec;
         uint64_t busy_usec;    /* when a large broker last stopped, recovered or caught up */
         uint64_t request_usec; /* when the user last asked for something */
+        uint64_t secret_usec;  /* when a Secret last changed */
         int64_t n_serials;
         size_t n_acknowledged;
         bool checks_service, checks_truth;

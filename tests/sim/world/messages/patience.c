@@ -18,14 +18,16 @@ static bool is_only_slow(const SimKafka *kafka, const SimProcess *process) {
                process->cluster && !wishes_delete(kafka, process->cluster);
 }
 
-/* Whether the process has started with all that the user wants of it. */
+/* Whether the process has started with all that is wanted of it. The next phase of a change of
+ * certificates may begin with the broker that is out of sync anyway. */
 static bool is_current(const SimKafka *kafka, const SimProcess *process) {
         const SimProcess *last = NULL;
 
         SIM_EACH (other, kafka->processes)
                 if (other != process && mr_streq(other->name, process->name))
                         last = other;
-        return last && last->ended_usec > kafka->request_usec;
+        return last && last->ended_usec > kafka->request_usec &&
+               (process_recovers(process) || last->ended_usec > kafka->secret_usec);
 }
 
 static const char *impatience(const SimKafka *kafka, const char *node, bool is_killed) {

@@ -251,7 +251,7 @@ const char *mr_mount_directory(MrArena *arena, const char *path) {
         if (!mr_matches(path, "/mnt(/\\.?[A-Za-z0-9_+=,~-][A-Za-z0-9._+=,~-]*)+"))
                 return NULL;
         const char *end = strchr(path + strlen("/mnt/"), '/');
-        return end ? mr_arena_strndup(arena, path, (size_t) (end - path)) : "/mnt";
+        return end ? mr_arena_strndup(arena, path, (size_t) (end - path)) : NULL;
 }
 
 const MrTree *mr_node_told(const MrNodeFact *fact) {

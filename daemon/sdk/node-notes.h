@@ -11,5 +11,5 @@
 #define MR_NODE_MOUNT "millrace.mount:"
 
 /* The directory that the node gets for itself, in place of the machine's: "/mnt/a" for
- * "/mnt/a/b/file", and "/mnt" for "/mnt/file". NULL for a path that cannot be mounted. */
+ * "/mnt/a/b/file". NULL for a path that cannot be mounted, such as "/mnt/file". */
 const char *mr_mount_directory(MrArena *arena, const char *path);

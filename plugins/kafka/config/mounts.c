@@ -8,6 +8,14 @@
 #include "plugins/kafka/cluster/objects.h"
 #include "plugins/kafka/listeners/template.h"
 
+typedef struct Mounts {
+        const KafkaCluster *cluster;
+        const KafkaNode *node;
+        const MrPairs *options;
+        Workspace *items; /* one for each element of volumeMounts */
+        size_t n;
+} Mounts;
+
 /* The pod template, with this node's templated volumes among the others. The caller frees. */
 static MrTree *pod_of(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrTree *asked = kafka_template(cluster, node, "pod"),
@@ -35,33 +43,76 @@ static bool names_directory(const MrTree *tree, const char *directory) {
         return is_within(mr_tree_string(tree), directory);
 }
 
-static bool is_used_by(MrMachine machine, const char *directory) {
+static bool is_used_by(const MrTree *facts, const char *directory) {
+        MrMachine machine = mr_machine_read(facts);
+
         return names_directory(machine.storage_classes, directory) ||
-               names_directory(machine.distributions, directory);
+               names_directory(machine.distributions, directory) ||
+               names_directory(mr_tree_get(facts, "java"), directory);
 }
 
 /* Whether it has data, software or the files of an adopted node. */
 static bool is_needed(const KafkaCluster *cluster, const char *directory) {
-        const MrEnvironment *environment = mr_environment(cluster->facts);
+        const MrTree *machines = mr_environment(cluster->facts)->machines;
 
-        for (size_t i = 0; i < mr_tree_size(environment->machines); i++)
-                if (is_used_by(mr_machine_read(mr_tree_at(environment->machines, i)), directory))
+        for (size_t i = 0; i < mr_tree_size(machines); i++)
+                if (is_used_by(mr_tree_at(machines, i), directory))
                         return true;
-        return is_used_by(environment->host, directory) ||
+        return is_used_by(mr_facts_host(cluster->facts), directory) ||
                names_directory(mr_tree_find(cluster->resource->tree, "spec.inherited", false),
                                directory);
 }
 
-static bool has_place(const KafkaCluster *cluster, const char *path) {
+static bool is_supplied(const Mounts *mounts, const char *path) {
+        for (size_t i = 0; i < mounts->n; i++)
+                for (size_t k = 0; k < mounts->items[i].links.n; k++)
+                        if (is_within(mounts->items[i].links.items[k].key, path))
+                                return true;
+        return false;
+}
+
+/* Whether the text names a path in the directory that only the host could have. */
+static bool reads_host(const Mounts *mounts, const char *text, const char *directory) {
+        for (const char *at = text; at && (at = strstr(at, directory)); at++) {
+                size_t n = strcspn(at, " \t\n\"'\\:;,}");
+                _cleanup_free_ char *path = mr_strndup(at, n - (at[n - 1] == '/'));
+                if (mr_below(path, directory) && !strchr(path, '$') && !is_supplied(mounts, path))
+                        return true;
+        }
+        return false;
+}
+
+static const char *option_reading_host(const Mounts *mounts, const char *directory) {
+        const JavaOptions *jvm = mounts->node->jvm;
+        const JavaProperty *properties = jvm ? jvm->properties.items : NULL;
+
+        for (size_t i = 0; i < mounts->options->n; i++)
+                if (reads_host(mounts, mounts->options->items[i].value, directory))
+                        return mounts->options->items[i].key;
+        for (size_t i = 0; properties && i < jvm->properties.n; i++)
+                if (reads_host(mounts, properties[i].value, directory))
+                        return properties[i].name;
+        return NULL;
+}
+
+static bool has_place(const Mounts *mounts, const char *path) {
+        const KafkaCluster *cluster = mounts->cluster;
         const char *hidden = mr_mount_directory(cluster->arena, path);
 
-        if (hidden && !is_needed(cluster, hidden))
-                return true;
-        java_warn(cluster->parts, "MountUnavailable",
-                  "%s is not mounted: on a host it needs a directory in /mnt that has no data or "
-                  "software of the nodes; change mountPath",
-                  path);
-        return false;
+        if (!hidden || is_needed(cluster, hidden)) {
+                java_warn(cluster->parts, "MountUnavailable",
+                          "%s is not mounted: on a host it needs a directory /mnt/NAME that has no "
+                          "data or software of the nodes; change mountPath",
+                          path);
+                return false;
+        }
+        const char *option = option_reading_host(mounts, hidden);
+        if (option)
+                java_warn(cluster->parts, "MountUnavailable",
+                          "%s is not mounted: that would hide the host's %s, where %s names "
+                          "another file; mount that file too, or change mountPath",
+                          path, hidden, option);
+        return !option;
 }
 
 /* Repeats the files that the node has from this mount. Returns whether there are any. */
@@ -87,35 +138,60 @@ static bool keep_mount(const KafkaCluster *cluster, const KafkaNode *node, const
         return has_any;
 }
 
-static void add_mount(const KafkaCluster *cluster, const KafkaNode *node, const MrTree *asked,
-                      Workspace *space, MrPairs *settings) {
-        Workspace own = workspace_of(cluster->resource, cluster->facts, cluster->parts);
-        _cleanup_(mr_tree_freep) MrTree *pod = pod_of(cluster, node);
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-        MrArena *arena = cluster->arena;
+/* An older hostd ignores the settings. The node gets them anyway, so that the upgrade of its host
+ * restarts nothing. */
+static void warn_of_old_host(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *machines = mr_environment(cluster->facts)->machines;
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const char *host = fact ? fact->host : NULL,
+                   *package = host ? mr_machine_read(mr_tree_get(machines, host)).package : NULL;
 
-        if (workspace_add_mount(&own, pod, asked, &err) < 0)
-                java_warn(cluster->parts, "MountUnavailable", "%s", err.message);
-        bool fits = true;
-        for (size_t i = 0; fits && i < own.links.n; i++)
-                fits = has_place(cluster, own.links.items[i].key);
-        if ((!fits || own.links.n == 0 || own.lacks_files) &&
-            keep_mount(cluster, node, mr_tree_get_string(asked, "mountPath"), settings))
+        if (package && strverscmp(package, "0.5") < 0)
+                java_warn(cluster->parts, "MountUnavailable",
+                          "the package of millrace on %s is too old for volumeMounts; run 'millctl "
+                          "host upgrade %s', and its nodes get the files at their next restart",
+                          host, host);
+}
+
+static void add_mount(const Mounts *mounts, const Workspace *own, const char *path,
+                      Workspace *space, MrPairs *settings) {
+        MrArena *arena = mounts->cluster->arena;
+        bool fits = own->links.n > 0;
+
+        for (size_t i = 0; fits && i < own->links.n; i++)
+                fits = has_place(mounts, own->links.items[i].key);
+        if ((!fits || own->lacks_files) &&
+            keep_mount(mounts->cluster, mounts->node, path, settings))
                 return;
-        for (size_t i = 0; fits && i < own.links.n; i++) {
-                MrPair link = own.links.items[i];
+        if (!fits)
+                return;
+        warn_of_old_host(mounts->cluster, mounts->node);
+        for (size_t i = 0; i < own->links.n; i++) {
+                MrPair link = own->links.items[i];
                 mr_pairs_set(arena, settings, mr_arena_strf(arena, MR_NODE_MOUNT "%s", link.key),
                              link.value);
                 mr_pairs_set(arena, &space->loose_files, link.value,
-                             mr_pairs_get(&own.loose_files, link.value));
+                             mr_pairs_get(&own->loose_files, link.value));
         }
 }
 
-void mounts_add(const KafkaCluster *cluster, const KafkaNode *node, Workspace *space,
-                MrPairs *settings) {
-        const MrTree *mounts =
+void mounts_add(const KafkaCluster *cluster, const KafkaNode *node, const MrPairs *options,
+                Workspace *space, MrPairs *settings) {
+        const MrTree *asked =
                 mr_tree_get(kafka_template(cluster, node, "kafkaContainer"), "volumeMounts");
+        Mounts mounts = {cluster, node, options, .n = mr_tree_size(asked)};
 
-        for (size_t i = 0; i < mr_tree_size(mounts); i++)
-                add_mount(cluster, node, mr_tree_at(mounts, i), space, settings);
+        if (mounts.n == 0)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *pod = pod_of(cluster, node);
+        mounts.items = mr_arena_new_array(cluster->arena, Workspace, mounts.n);
+        for (size_t i = 0; i < mounts.n; i++) {
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
+                mounts.items[i] = workspace_of(cluster->resource, cluster->facts, cluster->parts);
+                if (workspace_add_mount(&mounts.items[i], pod, mr_tree_at(asked, i), &err) < 0)
+                        java_warn(cluster->parts, "MountUnavailable", "%s", err.message);
+        }
+        for (size_t i = 0; i < mounts.n; i++)
+                add_mount(&mounts, &mounts.items[i],
+                          mr_tree_get_string(mr_tree_at(asked, i), "mountPath"), space, settings);
 }

@@ -8,5 +8,5 @@
 #include "plugins/kafka/cluster/cluster.h"
 
 /* Adds the files to `space`. A mount that cannot be made only warns. */
-void mounts_add(const KafkaCluster *cluster, const KafkaNode *node, Workspace *space,
-                MrPairs *settings);
+void mounts_add(const KafkaCluster *cluster, const KafkaNode *node, const MrPairs *options,
+                Workspace *space, MrPairs *settings);

@@ -48,7 +48,7 @@ int providers_add(const KafkaCluster *cluster, const KafkaNode *node, ServerProp
                         cluster->parts, "IgnoredOption",
                         "template.kafkaContainer.env has no effect on a host unless an option has "
                         "${" ENV_ALIAS ":NAME}; use jvmOptions for options of Java");
-        mounts_add(cluster, node, &space, &properties->restart);
+        mounts_add(cluster, node, &properties->all, &space, &properties->restart);
         int r = reads_variables ? workspace_add_variables(&space, container, err) : 0;
         if (r >= 0 && space.links.n + space.variables.n > 0)
                 workspace_add_parts(&space, node->name);

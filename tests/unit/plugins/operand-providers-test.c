@@ -54,10 +54,12 @@ static void a_provider_that_the_spec_declares_gets_its_variables(void **state _u
         assert_int_equal(n, 1);
 }
 
-#define MOUNTED(source)                                                                            \
+#define MOUNTED_AT(source, path, more)                                                             \
         KRAFT_CLUSTER("version: 4.3.1, template: {pod: {templatedVolumes: [{name: v, " source      \
-                      "}]}, kafkaContainer: {volumeMounts: [{name: v, mountPath: /mnt/k/}]}}, ")   \
+                      "}]}, kafkaContainer: {volumeMounts: [{name: v, mountPath: " path            \
+                      "}]}}, " more)                                                               \
         POOL("a", "1", "broker, controller", "")
+#define MOUNTED(source) MOUNTED_AT(source, "/mnt/k/", "")
 #define OWN_SECRET "secret: {secretName: 's-{nodeId}'}"
 #define KEYTAB                                                                                     \
         "---\napiVersion: v1\nkind: Secret\nmetadata: {name: s-0}\ndata: {keytab: BQIAAP8=}\n"
@@ -104,6 +106,43 @@ static void a_mount_hides_no_data(void **state _unused_) {
         assert_true(is_warned(parts, "MountUnavailable", "change mountPath"));
 }
 
+static void a_mount_hides_nothing_that_the_node_reads(void **state _unused_) {
+        static const struct {
+                const char *path, *more, *host, *warning;
+        } cases[] = {
+                {"/mnt", "", "{}", "needs a directory /mnt/NAME"},
+                {"/mnt/k", "", "{\"java\": {\"path\": \"/mnt/k/bin/java\"}}", "or software"},
+                {"/mnt/k", "config: {own: 'a keyTab=\"/mnt/k/key\";'}, ", "{}", "where own names"},
+                {"/mnt/k/a", "jvmOptions: {javaSystemProperties: [{name: own, value: /mnt/k/b}]}, ",
+                 "{}", "where own names"},
+                {"/mnt/k", "config: {own: '\"/mnt/k/keytab\" ${d:/mnt/k/:p} /mnt/kk/x'}, ", "{}"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *yaml = mr_strf(MOUNTED_AT(OWN_SECRET, "%s", "%s") KEYTAB,
+                                                    cases[i].path, cases[i].more),
+                                    *key = mr_strf("millrace.mount:%s/keytab", cases[i].path);
+                _cleanup_(world_freep) World *world = world_of(yaml);
+                world_see_host(world, cases[i].host);
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                assert_int_equal(!setting_of(parts, "c-a-0", key), cases[i].warning != NULL);
+                assert_int_equal(is_warned(parts, "MountUnavailable", cases[i].warning ?: ""),
+                                 cases[i].warning != NULL);
+        }
+}
+
+static void an_old_host_gets_the_same_settings_and_a_warning(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(MOUNTED(OWN_SECRET) KEYTAB);
+
+        world_see_host(world, "{\"machines\": {\"h2\": {\"package\": \"0.4.0\"}}}");
+        world_see_nodes(world,
+                        "{\"c-a-0\": {\"state\": \"running\", \"host\": \"h2\", \"applied\": {" BOTH
+                        "}}}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_string_equal(setting_of(parts, "c-a-0", MOUNT), "secret_s-0_keytab");
+        assert_true(is_warned(parts, "MountUnavailable", "millctl host upgrade h2"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_node_gets_only_the_providers_that_its_options_use),
@@ -112,6 +151,8 @@ int main(void) {
                 cmocka_unit_test(a_node_mounts_its_own_binary_secret),
                 cmocka_unit_test(a_mount_that_cannot_be_made_changes_no_setting),
                 cmocka_unit_test(a_mount_hides_no_data),
+                cmocka_unit_test(a_mount_hides_nothing_that_the_node_reads),
+                cmocka_unit_test(an_old_host_gets_the_same_settings_and_a_warning),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

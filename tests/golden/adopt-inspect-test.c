@@ -83,8 +83,13 @@ static void one_of_two_clusters_must_be_chosen(void **state _unused_) {
         assert_non_null(strstr(mr_tree_string(mr_tree_at(chosen.nodes, 0)), "b.service"));
 }
 
+static void each_broker_keeps_its_own_keytab(void **state _unused_) {
+        assert_recorded("keytabs", false);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(each_broker_keeps_its_own_keytab),
                 cmocka_unit_test(hand_written_units_give_a_valid_spec),
                 cmocka_unit_test(the_layout_of_amq_streams_gives_a_valid_spec),
                 cmocka_unit_test(the_layout_of_cp_ansible_gives_a_valid_spec),

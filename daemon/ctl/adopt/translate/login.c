@@ -7,20 +7,21 @@
 #define RESOLVED_MAX ((size_t) 1024 * 1024)
 
 /* The value of PROVIDER:PATH:KEY, from a file or a directory. */
-static const char *provided(Survey *survey, const char *reference) {
+static const char *provided(Survey *survey, const Found *node, const char *reference) {
         const MrTree *parts = survey_split(survey, reference, ':');
         const char *path = mr_tree_string(mr_tree_at(parts, 1)),
                    *key = mr_tree_string(mr_tree_at(parts, 2));
 
         if (!key)
                 return NULL;
-        return mr_tree_get_string(found_properties(survey, survey->broker, path), key)
-                       ?: found_text(survey, survey->broker,
+        return mr_tree_get_string(found_properties(survey, node, path), key)
+                       ?: found_text(survey, node,
                                      mr_arena_strf(survey->arena, "%s/%s", path, key));
 }
 
-static const char *resolved(Survey *survey, const char *listener, const char *key) {
-        const char *at = listener_option(survey, survey->broker, listener, key);
+static const char *resolved_on(Survey *survey, const Found *node, const char *listener,
+                               const char *key) {
+        const char *at = listener_option(survey, node, listener, key);
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
         if (!at)
@@ -28,13 +29,18 @@ static const char *resolved(Survey *survey, const char *listener, const char *ke
         for (const char *start, *end;
              text.size < RESOLVED_MAX && (start = strstr(at, "${")) && (end = strchr(start, '}'));
              at = end + 1) {
-                const char *value = provided(survey, mr_arena_strndup(survey->arena, start + 2,
-                                                                      (size_t) (end - start) - 2));
+                const char *value = provided(
+                        survey, node,
+                        mr_arena_strndup(survey->arena, start + 2, (size_t) (end - start) - 2));
                 mr_buf_append(&text, at, (size_t) ((value ? start : end + 1) - at));
                 mr_buf_puts(&text, value ?: "");
         }
         mr_buf_puts(&text, at);
         return mr_tree_string(mr_tree_at(survey_split(survey, mr_buf_text(&text), '\0'), 0));
+}
+
+static const char *resolved(Survey *survey, const char *listener, const char *key) {
+        return resolved_on(survey, survey->broker, listener, key);
 }
 
 static void add_address(Survey *survey, const Found *node, const char *listener) {
@@ -77,9 +83,9 @@ static void add_store(Survey *survey, const char *listener, const char *key, con
 
 static MrTree *find_module(Survey *survey, const Found *node, const char *listener,
                            const char *mechanism) {
-        const char *option = resolved(survey, listener,
-                                      mr_arena_strf(survey->arena, "%s.sasl.jaas.config",
-                                                    survey_lower(survey, mechanism))),
+        const char *option = resolved_on(survey, node, listener,
+                                         mr_arena_strf(survey->arena, "%s.sasl.jaas.config",
+                                                       survey_lower(survey, mechanism))),
                    *path = found_property(node, JAAS_PROPERTY) ?: "",
                    *file = found_text(survey, node, path + (path[0] == '=')) ?: "";
 

@@ -1,6 +1,7 @@
 // The pure modules of the Cockpit page.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import test from "node:test";
 import { yaml } from "../../packaging/cockpit/lib/yaml.js";
 import { clientSettings, fileCommands } from "../../packaging/cockpit/model/client.js";
@@ -8,7 +9,7 @@ import { curves } from "../../packaging/cockpit/model/curves.js";
 import { diskUse } from "../../packaging/cockpit/model/disks.js";
 import { lossesOf } from "../../packaging/cockpit/model/losses.js";
 import { choices } from "../../packaging/cockpit/model/procedures.js";
-import { newCluster, newTopic, whatFits } from "../../packaging/cockpit/model/proposals.js";
+import { KNOWN_RELEASE, newCluster, newTopic, releaseOptions, whatFits } from "../../packaging/cockpit/model/proposals.js";
 import { clusterVerdict, interruptions, rolesOf, topicVerdict } from "../../packaging/cockpit/model/verdict.js";
 import { longWork } from "../../packaging/cockpit/views/procedures.js";
 
@@ -84,6 +85,19 @@ test("a new cluster fits the hosts that take nodes, and the releases that all of
     { names: ["a", "b", "c"], releases: ["4.10.0", "4.9.0"], sizes: [3, 1] });
   assert.deepEqual(whatFits([host("a"), host("b"), ...out], offered).sizes, [1]);
   assert.deepEqual(whatFits(out, offered).sizes, []);
+});
+
+test("an unknown release is offered, but never as the default", () => {
+  const values = (...releases) => releaseOptions(releases).map(([value]) => value);
+  assert.deepEqual(values("4.99.0", "4.3.2.redhat-1", "4.3.1"), ["4.3.1", "4.99.0", "4.3.2.redhat-1"]);
+  assert.deepEqual(values("4.99.0"), ["", "4.99.0"]);
+});
+
+test("KNOWN_RELEASE has the releases of the daemon", () => {
+  const table = readFileSync(new URL("../../plugins/common/version.c", import.meta.url), "utf8")
+    .match(/(?<=\{")[\d.]+(?=", \d+, \d+, ")/g);
+  const all = Array.from({ length: 1000 }, (_, n) => [...String(n)].join("."));
+  assert.deepEqual(all.filter(one => KNOWN_RELEASE.test(one)), table);
 });
 
 test("a new cluster of five nodes keeps three copies, and a new resource avoids names that are taken", () => {

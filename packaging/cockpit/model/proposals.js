@@ -9,6 +9,8 @@ import { condition } from "./verdict.js";
 /** @typedef {{ apiVersion: string, kind: string, metadata: Record<string, any>, spec: object }} Proposal */
 
 const DAY_MS = 86_400_000;
+/** The releases of plugins/common/version.c. A test compares them. */
+export const KNOWN_RELEASE = /^(3\.[48]\.[01]|3\.[5679]\.[0-2]|4\.[0-3]\.[0-2]|4\.4\.0)$/;
 
 /** @type {(kind: string, name: string, namespace: string | undefined, cluster: string | undefined, spec: object) => Proposal} */
 const proposal = (kind, name, namespace, cluster, spec) => ({
@@ -33,6 +35,13 @@ export function whatFits(hosts, distributions) {
     .filter(version => names.every(name => ready.some(one => one.host === name && one.version === version)));
   const room = hosts.length > 0 ? names.length : 1;
   return { names, releases: releases.sort(compareText).reverse(), sizes: [3, 5, 1].filter(size => size <= room) };
+}
+
+/** The first option is the default, and that is never an unknown release. @type {(releases: string[]) => string[][]} */
+export function releaseOptions(releases) {
+  const known = releases.filter(one => KNOWN_RELEASE.test(one)).map(one => [one]);
+  const unknown = releases.filter(one => !KNOWN_RELEASE.test(one)).map(one => [one, `${one} (unknown to millrace)`]);
+  return [...known.length > 0 ? known : [["", "Choose one"]], ...unknown];
 }
 
 /** The pool comes first, because a Kafka without one is an error. @type {(choices: Choices, pools: Resource[]) => Proposal[]} */

@@ -4,7 +4,7 @@ import { listPath } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { count } from "../lib/format.js";
 import { pollList, reread } from "../lib/live.js";
-import { newCluster, whatFits } from "../model/proposals.js";
+import { newCluster, releaseOptions, whatFits } from "../model/proposals.js";
 import { card, list, loaded, note } from "../widgets/parts.js";
 import { creation } from "./create.js";
 
@@ -24,7 +24,10 @@ export const NAME = {
 /** @type {(releases: string[], sizes: number[]) => Field[]} */
 const fields = (releases, sizes) => [
   NAME,
-  { name: "release", label: "Kafka release", hint: "Those that are installed", options: releases.map(one => [one]) },
+  {
+    name: "release", label: "Kafka release", hint: "Those that are installed", options: releaseOptions(releases),
+    input: { required: true },
+  },
   {
     name: "nodes", label: "Nodes", options: sizes.map(size => [String(size)]),
     hint: sizes.length > 1 ? "Each is broker and controller, on its own host" : "Three nodes need three hosts",

@@ -11,7 +11,7 @@ import { h } from "../lib/dom.js";
  * @property {string} [hint]
  * @property {string} [initial]
  * @property {string[][]} [options] values with their labels. The first is the default
- * @property {Props} [input] attributes of a field without options
+ * @property {Props} [input] further attributes
  */
 
 /** What the user has entered, and defaults for the rest. @type {(fields: Field[], entered: Choices) => Choices} */
@@ -23,7 +23,7 @@ function control({ name, label, hint, options, input }, value, change) {
   /** @type {Props} */
   const props = { value, "aria-label": label, "aria-description": hint, oninput: e => change({ [name]: e.target.value }) };
   return h("label", { key: name }, h("strong", {}, label),
-    options ? h("select", props, options.map(([key, text = key]) => h("option", { key, value: key }, text)))
+    options ? h("select", { ...input, ...props }, options.map(([key, text = key]) => h("option", { key, value: key }, text)))
       : h("input", { autocomplete: "off", spellcheck: "false", ...input, ...props }),
     hint && h("small", { class: "muted" }, hint));
 }

@@ -61,11 +61,11 @@ check "wait ends when the cluster is ready" plugin wait kafka/my-cluster --timeo
 check "describe shows the nodes" ends 0 "$broker" plugin describe kafka my-cluster
 check "logs prints a node's last lines" same 3 "$(plugin logs --lines 3 "$broker" 2>/dev/null | wc -l)"
 check "plan reads a local directory" ends 0 restart plugin plan -f "$scratch/my files"
-check "plan reads standard input" ends 0 "Nothing to do" plugin plan -f - <"$spec"
+check "plan reads standard input" wait_for 30 "an empty plan" eval 'ends 0 "Nothing to do" plugin plan -f - <"$spec"'
 check "kafka creates a topic" plugin kafka topics create t
 check "kafka produce reads standard input" plugin kafka produce t <<<"millctl plan"
 check "kafka consume prints the message unchanged" same "millctl plan" "$(plugin kafka consume t)"
-check "top prints the brokers" ends 0 BROKER plugin top
+check "top prints the brokers" wait_for 30 "the first sample" ends 0 BROKER plugin top
 
 # --- changing
 

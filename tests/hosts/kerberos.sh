@@ -73,6 +73,7 @@ own_kerberos() {
 port=9098
 security=(-X security.protocol=SASL_PLAINTEXT)
 set_up "a hand-made broker" own_kerberos
+check "the hand-made broker serves a client with a ticket" is_served before
 must "a Kerberos listener blocks no adoption" h1 sh -c 'millctl adopt inspect --name old >/root/old.yaml && millctl adopt start -f /root/old.yaml --timeout 4m'
 check "the old unit has stopped" prints 0 property kafka MainPID
 check "the adopted broker serves a client with a ticket" is_served fifth

@@ -43,7 +43,7 @@ rules:
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkarebalances, kafkas, kafkausers]
   verbs: [patch]
-# Two-way sync: a KafkaTopic follows its topic in Kafka.
+# Two-way sync: a KafkaTopic follows its topic in Kafka. Its finalizer needs patch even without that.
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkatopics]
   verbs: [create, patch, delete]

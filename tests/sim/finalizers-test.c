@@ -1,5 +1,6 @@
 /* Topics and users that a platform stores: their finalizer comes before Kafka has them. */
 
+#include "approvals.h"
 #include "tenant-cluster.h"
 
 #define OF_TOPIC "strimzi.io/topic-operator"
@@ -54,30 +55,52 @@ static void a_user_is_created_after_its_finalizer(void **state) {
         assert_ready(sim, USER, "u");
 }
 
-static void a_deletion_without_a_status_takes_only_the_topic_as_specified(void **state) {
-        static const char *const names[] = {"made", "other", "unheld"};
-        Sim *sim = *state;
-
-        for (size_t i = 0; i < MR_ELEMENTS(names); i++) {
-                sim_put_entity(sim, "Topic", names[i],
-                               tree_of("{partitions: 3, config: {x: '1'}}"));
-                report(sim, TOPIC, names[i],
-                       i == 1 ? "partitions: 3" : "partitions: 3, config: {x: 1}",
-                       i == 2 ? NULL : OF_TOPIC);
-                report_deletion(sim, names[i]);
-        }
+/* As after a crash or a restore: no daemon has seen the resource before its deletion. */
+static void delete_unseen(Sim *sim, const char *name, const char *spec, const char *held_by) {
+        sim_put_entity(sim, "Topic", name, tree_of("{partitions: 3, config: {x: '1'}}"));
+        report(sim, TOPIC, name, spec, held_by);
+        report_deletion(sim, name);
         sim_crash(sim);
         sweep(sim);
-        assert_null(sim_entity(sim, "Topic", "made"));
-        assert_non_null(sim_entity(sim, "Topic", "other"));
-        assert_non_null(sim_entity(sim, "Topic", "unheld"));
+}
+
+static void a_deletion_without_a_status_waits_for_an_approval(void **state) {
+        Sim *sim = *state;
+
+        delete_unseen(sim, "t", "config: {x: 1}", OF_TOPIC);
+        sim_crash(sim);
+        sweep(sim);
+        assert_non_null(sim_entity(sim, "Topic", "t"));
+        assert_unready(sim, TOPIC, "t", "no status shows that this resource has managed it");
+        assert_true(sim_give_approval(sim, TOPIC, "t",
+                                      sim_approval(sim, TOPIC, "t", "DeleteInCluster", "token")) >=
+                    0);
+        sweep(sim);
+        assert_null(sim_entity(sim, "Topic", "t"));
+        assert_string_equal(stored(sim, TOPIC, "t", "metadata.name"), "");
+}
+
+static void a_deletion_without_a_status_keeps_the_topics_of_others(void **state) {
+        static const char *const names[] = {"differs", "unheld", "duplicate"};
+        Sim *sim = *state;
+
+        delete_unseen(sim, "differs", "partitions: 3", OF_TOPIC);
+        delete_unseen(sim, "unheld", "config: {x: 1}", NULL);
+        put(sim, TOPIC, "owner", "topicName: duplicate, config: {x: 1}");
+        delete_unseen(sim, "duplicate", "config: {x: 1}", OF_TOPIC);
+        assert_int_equal(sim->n_entity_changes, 0);
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++) {
+                assert_non_null(sim_entity(sim, "Topic", names[i]));
+                assert_string_equal(stored(sim, TOPIC, names[i], "metadata.deletionTimestamp"), "");
+        }
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(a_topic_is_created_after_its_finalizer),
                 TENANT_TEST(a_user_is_created_after_its_finalizer),
-                TENANT_TEST(a_deletion_without_a_status_takes_only_the_topic_as_specified),
+                TENANT_TEST(a_deletion_without_a_status_waits_for_an_approval),
+                TENANT_TEST(a_deletion_without_a_status_keeps_the_topics_of_others),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

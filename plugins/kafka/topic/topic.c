@@ -11,6 +11,7 @@
 #define MANAGED_ANNOTATION "strimzi.io/managed"
 #define ID_ANNOTATION "millrace.io/topic-id"
 #define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
+#define DELETION_ANNOTATION "millrace.io/confirm-deletion"
 #define OFFLINE_RECHECK_SEC 5
 
 typedef struct Topic {
@@ -149,13 +150,23 @@ static bool is_unrecorded(const Topic *topic) {
                                   topic_kind.finalizer);
 }
 
-/* Without a record, only a topic that is exactly as specified counts as the resource's. A running
- * daemon would have taken that one without asking. */
-static bool is_own(const Topic *topic) {
-        if (is_unrecorded(topic))
-                return topic->fact.found &&
-                       spec_agrees_with(topic, topic_fields(topic->fact.found, topic->arena));
-        return is_known(topic) && !is_recreated(topic);
+/* A restored or copied resource looks the same, and may name another's topic. So the user decides.
+ * This is the approval that the core asks for in a mass deletion, so one answer serves both. */
+static bool may_delete_unrecorded(const Topic *topic) {
+        if (!spec_agrees_with(topic, topic_fields(topic->fact.found, topic->arena)))
+                return false;
+        if (mr_streq(mr_pairs_get(&topic->resource->annotations, DELETION_ANNOTATION), "true"))
+                return true;
+        const char *loss = mr_arena_strf(
+                topic->arena,
+                "topic %s would be deleted, but no status shows that this resource has managed it; "
+                "the annotation " DELETION_ANNOTATION "=false keeps the topic",
+                topic->name);
+        const char *waits = mr_approval_wait(
+                topic->out->parts, topic->facts,
+                (MrApproval){"DeleteInCluster", topic->resource->name, .loss = loss});
+        desired_lacks(topic->out, "UnconfirmedDeletion", waits);
+        return !waits;
 }
 
 static void delete_topic(const Topic *topic) {
@@ -168,7 +179,10 @@ static void delete_topic(const Topic *topic) {
             !(sync || mr_tree_get(topic->old, "topicId")))
                 return;
         desired_lacks(topic->out, NULL, topic->fact.unknown);
-        if (is_own(topic) && !mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
+        if (!topic->fact.found || mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
+                return;
+        if (is_unrecorded(topic) ? may_delete_unrecorded(topic)
+                                 : is_known(topic) && !is_recreated(topic))
                 add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
 }
 

@@ -345,8 +345,10 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
         if (r >= 0 && args->following)
                 r = follow_new(platform->event, platform->client, args, on_changed, platform,
                                &platform->follow, err);
-        if (r >= 0 && platform->follow)
+        if (r >= 0 && platform->follow) {
+                platform->follow->collects = orphans_expect;
                 r = others_open(platform, err);
+        }
         if (r < 0)
                 kubernetes_close(platform);
         else

@@ -67,6 +67,8 @@ MrTree *removal_of_uid(const char *uid);
 void signings_done(MrPlatform *platform);
 /* apply/orphans.c: if this set is deleted with its cluster, shortens its pod's grace period. */
 void orphans_look(const MrPlatform *platform, const Object *set);
+/* The same for all sets of a cluster, as Follow.collects. */
+void orphans_expect(void *userdata, const Watched *cluster);
 /* apply/kept-claims.c: takes note of a status from the core; the second is a timer's handler. */
 void kept_claims_note(MrPlatform *platform, Watched *watched, const MrTree *status);
 int kept_claims_look(sd_event_source *source, uint64_t usec, void *userdata);

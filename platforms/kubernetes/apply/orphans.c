@@ -5,8 +5,6 @@
 #include "kubernetes/live.h"
 
 #define TIMEOUT_SEC 30
-/* With this finalizer, the garbage collector deletes the dependents before the resource. */
-#define FOREGROUND "foregroundDeletion"
 
 static bool is_cluster_gone(const MrPlatform *platform, const Object *set) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_body_unpack(set->body);
@@ -19,7 +17,7 @@ static bool is_cluster_gone(const MrPlatform *platform, const Object *set) {
         if (!watched)
                 return follow_state(platform->follow, NULL, NULL) > 0;
         return !mr_streq(watched->uid, mr_tree_get_string(owner, "uid")) ||
-               (watched->is_deleting && watched_has_finalizer(watched, FOREGROUND));
+               watched_is_collected(watched);
 }
 
 static void on_answer(void *userdata _unused_, int r _unused_, const MrError *err _unused_,
@@ -54,4 +52,21 @@ void orphans_look(const MrPlatform *platform, const Object *set) {
         if (pod && (!pod->is_deleting || mr_tree_get_int(pod->state, "grace", 0) > GRACE_SEC) &&
             is_cluster_gone(platform, set))
                 end(platform, set, pod);
+}
+
+/* The garbage collector must delete the sets first, so this has a head start. */
+void orphans_expect(void *userdata, const Watched *cluster) {
+        const MrPlatform *platform = userdata;
+        CacheRange sets =
+                cache_range(&platform->cache, api_kind_of_manifest("StatefulSet"), cluster->ns, "");
+
+        for (size_t i = 0; i < sets.n; i++) {
+                const Object *set = sets.items[i],
+                             *pod = cache_pod(&platform->cache, set->ns, set->name);
+                _cleanup_(mr_tree_freep) MrTree *body = mr_body_unpack(set->body);
+                if (pod && !pod->is_deleting && mr_tree_get_bool(set->state, "collected", false) &&
+                    mr_tree_element(mr_tree_find(body, "metadata.ownerReferences", false), "uid",
+                                    cluster->uid))
+                        end(platform, set, pod);
+        }
 }

@@ -105,6 +105,8 @@ struct Follow {
         Client *client;
         const MrFollowing *core;
         void (*changed)(void *userdata); /* the state of a watch changed */
+        /* The garbage collector is about to delete the objects of this cluster. May be NULL. */
+        void (*collects)(void *userdata, const Watched *cluster);
         void *userdata;
         MrChanged concerns; /* a resource's references are loaded */
         void *concerned;
@@ -216,6 +218,8 @@ void watched_hold(Watched *watched);
 void watched_release(Watched *watched);
 /* Schedules a write if one is needed. Call after the resource changes. */
 void watched_check(Watched *watched);
+/* Whether the garbage collector deletes its objects while it still exists. */
+bool watched_is_collected(const Watched *watched);
 bool watched_has_our_finalizer(const Watched *watched);
 bool watched_has_finalizer(const Watched *watched, const char *name);
 /* Adds our finalizer. The caller handles the response. */

@@ -346,6 +346,18 @@ bool watched_has_finalizer(const Watched *watched, const char *name) {
         return mr_tree_has_string(watched->finalizers, name);
 }
 
+bool watched_is_collected(const Watched *watched) {
+        return watched->is_deleting && watched_has_finalizer(watched, "foregroundDeletion");
+}
+
+static void tell_collection(const Watched *watched) {
+        const Follow *follow = watched->of->follow;
+
+        if (follow->collects && watched->is_reported && !watched->owner &&
+            !watched->orphans_objects)
+                follow->collects(follow->userdata, watched);
+}
+
 static MrTree *share_finalizers(Followed *kind, const MrTree *finalizers) {
         return mr_tree_size(finalizers) > 0
                        ? mr_tree_share_equal(&kind->finalizers, mr_tree_copy(finalizers))
@@ -419,6 +431,8 @@ static void on_put(void *userdata, MrTree *resource) {
         watched_read_adoption(watched, resource);
         note_owner(watched, resource);
         fill(watched, resource);
+        if (watched_is_collected(watched))
+                tell_collection(watched);
         strip(resource);
         if (pruned_merge(watched, resource))
                 watched_consider(watched, resource);
@@ -439,8 +453,11 @@ static void on_remove(void *userdata, const MrTree *resource) {
         size_t i = ns && name ? place_of(kind, ns, name, &is_there) : 0;
 
         /* A new resource of this name may exist already. */
-        if (is_there && kind->items[i]->number <= cache_version_of(resource))
-                drop_at(kind, i);
+        if (!is_there || kind->items[i]->number > cache_version_of(resource))
+                return;
+        /* Only a watch can tell this. A list may have missed that the objects were orphaned. */
+        tell_collection(kind->items[i]);
+        drop_at(kind, i);
 }
 
 static void on_begins(void *userdata, const char *ns) {

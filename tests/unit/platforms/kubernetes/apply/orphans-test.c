@@ -46,6 +46,10 @@ static void on_listed(void *userdata, const MrKind *kind _unused_,
         ((World *) userdata)->is_listed = true;
 }
 
+static void on_gone(void *userdata _unused_, const MrKind *kind _unused_, const char *ns _unused_,
+                    const char *name _unused_) {
+}
+
 static void on_changed(void *userdata _unused_) {
 }
 
@@ -65,13 +69,18 @@ static int set_up(void **state) {
         for (size_t i = 0; i < 2; i++)
                 fake_api_answer(w->fake.api, (FakeAnswer){.request = "watch=true", .body = "\n"});
         w->settings = mr_tree_new_map();
-        w->following = (MrFollowing){
-                .kinds = fish_kinds, .seen = on_seen, .listed = on_listed, .userdata = w};
+        w->following = (MrFollowing){.kinds = fish_kinds,
+                                     .seen = on_seen,
+                                     .gone = on_gone,
+                                     .left = on_gone,
+                                     .listed = on_listed,
+                                     .userdata = w};
         w->platform = (MrPlatform){.event = w->fake.event, .client = w->fake.client};
         MrPlatformArgs args = {.config = w->settings, .following = &w->following};
-        assert_int_equal(follow_new(w->fake.event, w->fake.client, &args, on_changed, w,
+        assert_int_equal(follow_new(w->fake.event, w->fake.client, &args, on_changed, &w->platform,
                                     &w->platform.follow, NULL),
                          0);
+        w->platform.follow->collects = orphans_expect;
         while (!w->is_listed)
                 assert_true(sd_event_run(w->fake.event, 20 * UINT64_C(1000000)) > 0);
         *state = w;
@@ -130,12 +139,54 @@ static void who_stays_is_left_alone(void **state) {
         assert_int_equal(told(*state, SET("before", "")), 0);
 }
 
+/* The watch reports the cluster's deletion before anything happens to the set. */
+static size_t told_early(World *w, const char *set, const char *finalizer, bool is_gone) {
+        Followed *kind = follow_find(w->platform.follow, "Fish", "d", "cod")->of;
+        _cleanup_free_ char *text =
+                mr_strf("{\"metadata\": {\"namespace\": \"d\", \"name\": \"cod\", \"uid\": \"u\", "
+                        "\"resourceVersion\": \"4\", \"finalizers\": [\"%s\"]" GOING "}}",
+                        finalizer);
+        _cleanup_(mr_tree_freep) MrTree *cluster = mr_json_parse(text);
+
+        (void) put(w, "Pod", "n-0", POD);
+        (void) put(w, "StatefulSet", "n", set);
+        watched_sink.put(kind, cluster);
+        if (is_gone)
+                watched_sink.remove(kind, cluster);
+        return told(w, set);
+}
+
+static void a_pod_ends_as_soon_as_its_cluster_is_gone(void **state) {
+        assert_int_equal(told_early(*state, SET("u", ""), "a.io/b", true), 1);
+}
+
+static void a_pod_ends_as_soon_as_a_foreground_deletion_begins(void **state) {
+        assert_int_equal(told_early(*state, SET("u", ""), "foregroundDeletion", false), 1);
+}
+
+static void a_pod_stays_while_a_finalizer_holds_its_cluster(void **state) {
+        assert_int_equal(told_early(*state, SET("u", ""), "a.io/b", false), 0);
+}
+
+static void an_orphaned_pod_stays(void **state) {
+        assert_int_equal(told_early(*state, SET("u", ""), "orphan", true), 0);
+}
+
+static void the_pod_of_another_cluster_stays(void **state) {
+        assert_int_equal(told_early(*state, SET("other", ""), "a.io/b", true), 0);
+}
+
 int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
                 TEST(who_goes_with_its_cluster_has_half_a_minute),
                 TEST(who_goes_alone_has_its_time),
                 TEST(who_stays_is_left_alone),
+                TEST(a_pod_ends_as_soon_as_its_cluster_is_gone),
+                TEST(a_pod_ends_as_soon_as_a_foreground_deletion_begins),
+                TEST(a_pod_stays_while_a_finalizer_holds_its_cluster),
+                TEST(an_orphaned_pod_stays),
+                TEST(the_pod_of_another_cluster_stays),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -159,6 +159,19 @@ static void a_restart_waits_for_a_usable_java(void **state _unused_) {
         AWAIT(sim, count_starts(sim, "c-dual-1") > n);
 }
 
+static void a_discard_waits_for_a_usable_java(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+        Sim *sim = slip.sim;
+
+        sim->host_facts = "{\"java\": {\"missing\": true}}";
+        sim_host_changed(sim);
+        step(&slip, "discard c-brokers-1");
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, sim->n_data_removed == 0 && plan_says(sim, "is missing; install Java 17"));
+        sim->host_facts = "{\"java\": {\"version\": \"21\"}}";
+        AWAIT(sim, sim->n_data_removed == 1);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_outage_shows_during_a_slow_stop),
@@ -169,6 +182,7 @@ int main(void) {
                 cmocka_unit_test(the_stop_before_a_removal_is_final),
                 cmocka_unit_test(a_killed_stop_names_the_setting_for_a_day),
                 cmocka_unit_test(a_restart_waits_for_a_usable_java),
+                cmocka_unit_test(a_discard_waits_for_a_usable_java),
         };
 
         return cmocka_run_group_tests_name("stops", tests, NULL, NULL);

@@ -117,6 +117,18 @@ static const char *move_waits(Order *order, const MrNodeWanted *wanted) {
         return is_up ? gates_turn(input, order->plan, wanted) : NULL;
 }
 
+/* A running node stays if its machine could not start it again. With a fingerprint and no object of
+ * its own, that is all that it can be pending for. Any other cause may be a disk, which a discard
+ * replaces. */
+static const char *machine_waits(Order *order, const MrNodeWanted *wanted) {
+        const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
+
+        if (!fact || fact->state != MR_NODE_RUNNING || fact->object || !wanted->fingerprint)
+                return NULL;
+        return plan_wait(order->plan,
+                         (Wait){WAIT_DEPENDENCY, "Pending", wanted->pending, wanted->pending});
+}
+
 static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
         if (order->leaving)
                 return gates_after(order->plan, order->leaving, "comes");
@@ -125,8 +137,10 @@ static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool disca
                 return name;
         if (wanted->leaves)
                 return move_waits(order, wanted);
-        return discards ? gates_discard(order->input, order->plan, wanted->node)
-                        : gates_turn(order->input, order->plan, wanted);
+        if (!discards)
+                return gates_turn(order->input, order->plan, wanted);
+        return gates_discard(order->input, order->plan, wanted->node)
+                       ?: machine_waits(order, wanted);
 }
 
 static void plan_one(Order *order, const MrNodeWanted *wanted) {

@@ -22,7 +22,7 @@ test_watchdog() {
         check "the daemon's hang has restarted no node" kept_running "$before"
 }
 
-# Brokers hand over before they go, which needs ZooKeeper: the stop timeout of a broker is 300 s, and nothing waits for it.
+# Brokers hand over before they go, which needs ZooKeeper: the stop timeout of a broker is 900 s, and nothing waits for it.
 test_poweroff() {
         mark
         from=$(seconds)

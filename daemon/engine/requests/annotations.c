@@ -6,6 +6,7 @@
 
 #include "model/annotations.h"
 #include "private.h"
+#include "reconcile/order/stops.h"
 
 /* An annotated resource, and the owner whose nodes it affects. */
 typedef struct Annotated {
@@ -34,7 +35,7 @@ static int restart_nodes(const Annotated *annotated, const char *value _unused_,
                 if (is_meant(annotated, node))
                         r = requests_store(annotated->requests, MR_RECORD_RESTART,
                                            annotated->resource->ns, node,
-                                           "the annotation " ANNOTATION_ROLL, err);
+                                           "the annotation " ANNOTATION_ROLL RESTART_OF_ALL, err);
         }
         return r;
 }

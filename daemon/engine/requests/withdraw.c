@@ -51,13 +51,13 @@ int requests_end(Requests *requests, MrRecordType type, const char *ns, const ch
         return r < 0 ? r : store_record_set(requests->args->store, type, ns, node, NULL, err);
 }
 
-/* Returns 1 if there was such a request. With a `reason`, it must have that one. */
+/* Returns 1 if there was such a request. With a `reason`, its own must begin so. */
 static int withdraw(Requests *requests, MrRecordType type, const char *ns, const char *node,
                     const char *reason, MrError *err) {
         _cleanup_free_ char *value = NULL;
 
         int r = store_record_get(requests->args->store, type, ns, node, &value, err);
-        if (r < 0 || !value || (reason && !mr_streq(value, reason)))
+        if (r < 0 || !value || (reason && !mr_starts_with(value, reason)))
                 return r < 0 ? r : 0;
         r = type == MR_RECORD_DISCARD || type == MR_RECORD_MOVE
                     ? is_too_late(requests, ns, node, err)

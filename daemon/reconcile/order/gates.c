@@ -2,6 +2,8 @@
 
 #include "gates.h"
 
+#include <string.h>
+
 #include "claim-fact.h"
 #include "model/facts-unready.h"
 #include "naming.h"
@@ -12,6 +14,8 @@
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
+#include "sdk/unready.h"
+#include "stops.h"
 #include "str.h"
 #include "unreadable.h"
 
@@ -333,8 +337,17 @@ bool gates_is_urgent(const PlanInput *input, const char *node) {
                (health && health->may_stop && is_broken(input, health));
 }
 
+/* A recovery would begin again, so only a request for this very node interrupts it. */
+static bool is_asked_to_interrupt(const PlanInput *input, const MrNodeFact *fact) {
+        const char *asked = input->restarts ? mr_pairs_get(input->restarts, fact->node) : NULL,
+                   *count = strstr(fact->message ?: "", MR_LOADING_TEXT);
+        bool loads = count && !mr_starts_with(count, MR_LOADING_TEXT "0 ");
+
+        return asked && !(loads && strstr(asked, RESTART_OF_ALL));
+}
+
 static const char *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {
-        bool is_asked = input->restarts && mr_pairs_get(input->restarts, fact->node);
+        bool is_asked = is_asked_to_interrupt(input, fact);
         int64_t patience = fact->since + STARTING_PATIENCE_SEC - mr_facts_now(input->facts);
 
         if (fact->state != MR_NODE_STARTING)

@@ -47,7 +47,7 @@ static const char *waits_of(MrArena *arena, const MrHealth *members) {
 
         for (size_t i = 0; i < members->n; i++) {
                 const MrNodeHealth *health = &members->items[i];
-                if (is_awaited(health))
+                if (is_awaited(health) && !mr_streq(health->reason, MR_HEALTH_LAGGING))
                         return mr_arena_strf(arena, "%s is not ready: %s", health->node,
                                              health->waits ?: "it is starting");
                 if (!health->may_stop && !waits)
@@ -86,7 +86,8 @@ static MrDrain verdict_of(MrParts *parts, const MrFacts *facts, MrHealth members
 
         for (size_t i = 0; i < members.n; i++)
                 n_awaited += is_awaited(&members.items[i]);
-        for (size_t i = 0; i < members.n; i++)
+        /* Beside an open guard, an exempt node could go together with another. */
+        for (size_t i = 0; drain.waits && i < members.n; i++)
                 if (is_exempt(parts, facts, &members.items[i], n_awaited == 1))
                         mr_strings_add(mr_parts_arena(parts), &drain.exempt, members.items[i].node);
         return drain;

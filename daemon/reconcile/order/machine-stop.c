@@ -5,6 +5,7 @@
 
 #include "gates.h"
 #include "pace.h"
+#include "sdk/restart.h"
 #include "str.h"
 
 #define DUTY_DATA "data"
@@ -172,7 +173,9 @@ static Node node_of(const PlanInput *input, const MrWorkload *workload) {
 
         if (!node.machine && wanted)
                 node.machine = wanted->machine;
-        node.is_ready = node.state == MR_NODE_RUNNING && (!node.health || node.health->is_ready);
+        node.is_ready = node.state == MR_NODE_RUNNING &&
+                        (!node.health || node.health->is_ready ||
+                         gates_has_reason(input, node.name, MR_HEALTH_LAGGING));
         return node;
 }
 

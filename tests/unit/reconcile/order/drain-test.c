@@ -108,6 +108,14 @@ static void beside_another_a_failed_node_keeps_needed_ephemeral_data(void **stat
         assert_int_equal(mr_parts_drain(parts, "c")->exempt.n, 0);
 }
 
+static void later_lag_holds_no_drain_and_exempts_no_node(void **state _unused_) {
+        _cleanup_world_ *w = world_new();
+
+        lag(w, 1);
+        w->health[1].reason = MR_HEALTH_LAGGING;
+        assert_verdict(w, "running", "-;");
+}
+
 static void an_impaired_node_holds_no_drain(void **state _unused_) {
         _cleanup_world_ *w = world_new();
 
@@ -160,6 +168,7 @@ int main(void) {
                 cmocka_unit_test(of_two_nodes_that_lag_none_may_go),
                 cmocka_unit_test(a_failed_node_may_go_although_another_lags),
                 cmocka_unit_test(beside_another_a_failed_node_keeps_needed_ephemeral_data),
+                cmocka_unit_test(later_lag_holds_no_drain_and_exempts_no_node),
                 cmocka_unit_test(an_impaired_node_holds_no_drain),
                 cmocka_unit_test(a_guard_closes_on_any_view),
                 cmocka_unit_test(a_guard_opens_only_on_a_fresh_view),

@@ -90,6 +90,42 @@ static void a_recovery_makes_progress_while_it_loads_logs(void **state) {
         expect_stall(sim, "loading logs: 3 of 9");
 }
 
+static void a_second_change_waits_for_its_window_while_a_backlog_shrinks(void **state) {
+        Sim *sim = *state;
+
+        sim_run(sim, MINUTE);
+        begin_roll(sim, &sim->catch_up_usec);
+        const uint64_t started = sim_node(sim, FIRST)->epoch;
+        sim_patch(sim, "Kafka", "c",
+                  ANNOTATION("millrace.io/roll-windows",
+                             "* * 3 29 2 ?") "\n"
+                                             "spec: {kafka: {config: {queued.max.requests: 400}}}");
+        for (int n = 5000; n > 0; n -= 1000) {
+                set_behind(sim, n);
+                sim_run(sim, MINUTE);
+        }
+        assert_int_equal(sim_node(sim, FIRST)->epoch, started);
+        sim_run(sim, 2 * MINUTE);
+        assert_int_not_equal(sim_node(sim, FIRST)->epoch, started);
+}
+
+static void only_a_request_for_the_node_interrupts_its_recovery(void **state) {
+        Sim *sim = *state;
+
+        begin_roll(sim, &sim->start_usec);
+        mr_tree_set_string(mr_tree_get(sim->instances, FIRST), "message", "loading logs: 1 of 9");
+        sim_run(sim, 3 * MINUTE);
+        const uint64_t started = sim_node(sim, FIRST)->epoch;
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/manual-rolling-update", "true"));
+        sim_run(sim, MINUTE);
+        assert_true(engine_restart(sim->engine, "default", "c", NULL, NULL, NULL) >= 0);
+        sim_run(sim, MINUTE);
+        assert_int_equal(sim_node(sim, FIRST)->epoch, started);
+        sim_ask_restart(sim, FIRST, "it hangs");
+        sim_run(sim, MINUTE);
+        assert_int_not_equal(sim_node(sim, FIRST)->epoch, started);
+}
+
 static void a_second_fault_during_a_roll_is_no_progress(void **state) {
         Sim *sim = *state;
         SimNode *other = sim_node(sim, "c-kafka-0");
@@ -220,6 +256,8 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_catch_up_makes_progress_while_its_backlog_shrinks),
                 TEST(a_recovery_makes_progress_while_it_loads_logs),
+                TEST(a_second_change_waits_for_its_window_while_a_backlog_shrinks),
+                TEST(only_a_request_for_the_node_interrupts_its_recovery),
                 TEST(a_second_fault_during_a_roll_is_no_progress),
                 TEST_EMPTY(a_crash_loop_of_a_new_cluster_is_a_failure),
                 TEST(the_clock_rests_during_a_hold_and_a_pause),

@@ -13,6 +13,8 @@
 #define ELECTION_SEC 60
 /* A new configuration counts as harmful if the broker gets no further with it for this long. */
 #define HARMED_SEC 120
+/* A shrinking backlog changes the status at most this often. */
+#define BACKLOG_SEC 30
 
 static MrTree *record_in(const MrTree *status, const KafkaNode *node) {
         return mr_tree_get(mr_tree_get(status, STARTS_KEY), node->name);
@@ -80,7 +82,23 @@ static bool note_in_sync(const KafkaCluster *cluster, const KafkaNode *node, MrT
         mr_tree_set_string(record, "configuration", configuration_of(cluster, fact));
         mr_tree_remove(record, "behind");
         mr_tree_remove(record, "behindSince");
+        mr_tree_remove(record, "backlog");
         return true;
+}
+
+/* Large partitions catch up side by side, so their number may stay the same until the end. */
+static void note_progress(const KafkaCluster *cluster, const KafkaNode *node, MrTree *record) {
+        const MrTree *all = mr_tree_get(mr_facts_view(cluster->facts, KAFKA_PROBE), "behind");
+        int64_t backlog = mr_tree_get_int(all, ID_KEY(node->id), -1),
+                last = mr_tree_get_int(record, "backlog", -1);
+        bool shrinks = backlog >= 0 && (last < 0 || backlog < last) &&
+                       age_of(cluster, record, "behindSince") >= BACKLOG_SEC;
+
+        if (!shrinks && mr_tree_get_int(record, "behind", 0) == n_behind(cluster, node))
+                return;
+        mr_tree_set_int(record, "behind", n_behind(cluster, node));
+        mr_tree_set_int(record, "behindSince", mr_facts_now(cluster->facts));
+        mr_tree_set_int(record, "backlog", backlog);
 }
 
 /* Returns the reason of its health. With NULL, its next restart is a repair. */
@@ -88,14 +106,11 @@ static const char *note_lag(const KafkaCluster *cluster, const KafkaNode *node, 
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         const char *proven = mr_tree_get_string(record, "configuration");
 
-        if (mr_tree_get_int(record, "behind", 0) != n_behind(cluster, node)) {
-                mr_tree_set_int(record, "behind", n_behind(cluster, node));
-                mr_tree_set_int(record, "behindSince", mr_facts_now(cluster->facts));
-        }
+        note_progress(cluster, node, record);
         if (mr_tree_get(record, "caughtUp") && !mr_node_is_unready(cluster->facts, node->name))
                 return MR_HEALTH_LAGGING;
         bool is_harmed = proven && !mr_streq(proven, configuration_of(cluster, fact)) &&
-                         starts_stalled_sec(cluster, node) >= HARMED_SEC;
+                         age_of(cluster, record, "behindSince") >= HARMED_SEC;
         return is_harmed ? NULL : MR_HEALTH_CATCHING_UP;
 }
 

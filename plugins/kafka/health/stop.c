@@ -19,7 +19,9 @@
 /* How long Java caches a DNS answer; see networkaddress.cache.ttl in "Networking Properties" of the
  * JDK. */
 #define CLIENT_MEMORY_SEC 30
+/* For how long one follower, or several, must get no further before their leader is suspected. */
 #define STALLED_SEC 600
+#define SEVERAL_STALLED_SEC 120
 
 /* A broker that reads its log again after a crash would start all over when it is stopped. */
 static const char *stop_of_starting(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -80,7 +82,7 @@ bool stop_may_cure_followers(const KafkaCluster *cluster, const KafkaNode *node)
                         continue;
                 if (n <= n_unfollowed && starts_stalled_sec(cluster, other) >= STALLED_SEC)
                         return true;
-                n_behind += cluster_node_is_late(cluster->facts, other->name);
+                n_behind += starts_stalled_sec(cluster, other) >= SEVERAL_STALLED_SEC;
         }
         return n_behind > 1;
 }

@@ -400,7 +400,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
                 kafka_findings(&cluster, ret->parts);
         migration_desire(&cluster, ret);
-        if (!cluster.is_adopting && !relocation_is_frozen(&cluster))
+        if (!relocation_is_frozen(&cluster))
                 moves_desire(&cluster, ret);
         relocation_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);

@@ -8,6 +8,7 @@
 #include "plugins/kafka/health/probe.h"
 #include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/health/stop.h"
+#include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "sdk/unready.h"
 
@@ -100,13 +101,19 @@ static bool was_restarted(const Mover *mover, const KafkaNode *node) {
         return fact && fact->restarts == 0 && is_within(mover, fact->since, RESTART_SEC);
 }
 
+/* An adoption elects only for the nodes that it has taken, and not on its way back. */
+static bool is_ours(const KafkaCluster *cluster, const KafkaNode *node) {
+        return !cluster->is_adopting || (mr_adoption_phase(cluster->facts) <= MR_ADOPTION_ADOPTED &&
+                                         mr_foreign_fact(cluster->facts, node->name).has_own);
+}
+
 /* Whether it is due to lead again after a planned stop. In two phases of a migration, there may be
  * no controller to ask. */
 static bool is_returning(const KafkaCluster *cluster, const MrDesired *out, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
-        return starts_awaits_leaders(out, node) && (!fact || fact->restarts == 0) &&
-               cluster->migration.phase != MIGRATION_COPYING &&
+        return starts_awaits_leaders(out, node) && is_ours(cluster, node) &&
+               (!fact || fact->restarts == 0) && cluster->migration.phase != MIGRATION_COPYING &&
                cluster->migration.phase != MIGRATION_REMOVING_CONTROLLERS;
 }
 
@@ -136,7 +143,7 @@ static void elect_all(const Mover *mover, const KafkaNode *node, const MrTree *t
         mr_json_write(topics, 0, &json);
         MrEntity entity = kafka_setting_entity(
                 (KafkaSetting){mr_arena_strf(cluster->arena, "leaders/%" PRId64, node->id),
-                               "preferred", mr_buf_text(&json)},
+                               "preferred", mr_buf_text(&json), .repairs = cluster->is_adopting},
                 NULL, mover->parts);
         /* The same election after another start is no repeated step, which the core would slow. */
         MrTree *wanted = mr_parts_own(mover->parts, mr_tree_copy(entity.wanted));
@@ -159,7 +166,7 @@ static void elect_node(const Mover *mover, const KafkaNode *node, Replicas demot
         bool returns = is_returning(cluster, out, node),
              takes_all = returns || (!kafka_elects(cluster) && was_restarted(mover, node));
 
-        if (!can_lead(cluster, health, returns))
+        if (!can_lead(cluster, health, returns) || (cluster->is_adopting && !returns))
                 return;
         const MrTree *topics = displaced_of(mover, node, takes_all ? NULL : &demoted);
         if (mr_tree_size(topics) == 0)
@@ -178,7 +185,7 @@ static void elect_node(const Mover *mover, const KafkaNode *node, Replicas demot
 void elections_desire(const Mover *mover, MrDesired *out) {
         const KafkaCluster *cluster = mover->cluster;
         Replicas demoted = demotion_brokers(cluster);
-        bool is_needed = demoted.n > 0 || !kafka_elects(cluster);
+        bool is_needed = !cluster->is_adopting && (demoted.n > 0 || !kafka_elects(cluster));
 
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 is_needed |= is_returning(cluster, out, &cluster->nodes[i]);

@@ -315,6 +315,8 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
 
         if (cluster->resource->is_deleted)
                 return;
+        if (cluster->is_adopting)
+                return elections_desire(&mover, out);
         mover.run = mr_run_make(&driver, cluster->resource, cluster->facts, out->parts, procedure,
                                 &mover);
         limits_warn(cluster, out->parts);

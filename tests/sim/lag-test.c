@@ -1,6 +1,7 @@
 /* Rolls with brokers that lag, and the return of leaders after a stop. */
 
 #include "played.h"
+#include "sim/world/large.h"
 
 #define PODS "pods-dual"
 #define ANNOTATE(name, value)                                                                      \
@@ -114,6 +115,43 @@ static void the_correction_of_a_harmful_change_needs_no_window(void **state _unu
         CHECK(sim, has_starts(sim, "131"));
 }
 
+static void two_followers_cause_advice_only_if_their_lag_lasts(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named(PODS), 1);
+        Sim *sim = slip.sim;
+
+        play(&slip, PODS, "stuck A; restart A");
+        CHECK(sim, plan_says(sim, "would lose too many replicas") && !plan_says(sim, ADVICE));
+        play(&slip, PODS, "wait 120");
+        CHECK(sim, plan_says(sim, ADVICE));
+}
+
+static void lag_holds_the_stop_of_a_host_only_for_the_minimum(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        const SimMachine *machine = sim_home_of(sim, "c-dual-0");
+
+        play(&slip, "machines-dual", "delete KafkaTopic/pairs");
+        sim_kafka_lag(sim, "c-dual-1", 3600 * SIM_SEC);
+        _cleanup_(mr_tree_freep) MrTree *before = sim_user_ok_to_stop(sim, machine);
+        CHECK(sim, strstr(mr_tree_string(mr_tree_find(before, "waits[0]", false)) ?: "",
+                          "2 of 3 in sync, needs 2"));
+        play(&slip, "machines-dual", MINIMUM_1);
+        _cleanup_(mr_tree_freep) MrTree *after = sim_user_ok_to_stop(sim, machine);
+        CHECK(sim, after && mr_tree_size(mr_tree_get(after, "waits")) == 0);
+}
+
+static void a_broker_leads_again_before_an_adoption_takes_the_next(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up_foreign(1);
+        Sim *sim = slip.sim;
+
+        slip_adopt(&slip, 1);
+        for (int i = 0; i < 1200; i++) {
+                sim_run(sim, 100 * SIM_MSEC);
+                CHECK(sim, count_displaced(sim) <= 1);
+        }
+        CHECK(sim, has_starts(sim, "222") && count_displaced(sim) == 0);
+}
+
 static void a_stuck_leader_with_one_follower_gets_advice(void **state _unused_) {
         _cleanup_slip_ slip = slip_set_up(cluster_named(PODS), 1);
         Sim *sim = slip.sim;
@@ -164,6 +202,9 @@ int main(void) {
                 cmocka_unit_test(lag_holds_other_restarts_only_for_the_minimum),
                 cmocka_unit_test(a_roll_waits_for_a_broker_that_has_not_caught_up_since_its_start),
                 cmocka_unit_test(the_correction_of_a_harmful_change_needs_no_window),
+                cmocka_unit_test(two_followers_cause_advice_only_if_their_lag_lasts),
+                cmocka_unit_test(lag_holds_the_stop_of_a_host_only_for_the_minimum),
+                cmocka_unit_test(a_broker_leads_again_before_an_adoption_takes_the_next),
                 cmocka_unit_test(a_stuck_leader_with_one_follower_gets_advice),
                 cmocka_unit_test(a_follower_that_lags_behind_all_leaders_causes_no_advice),
                 cmocka_unit_test(

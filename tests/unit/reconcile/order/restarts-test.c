@@ -206,6 +206,23 @@ static void see_starting(World *w, int64_t since) {
         w->health[1].is_ready = false;
 }
 
+static void only_a_repair_skips_the_wait_for_leaders(void **state _unused_) {
+        _cleanup_world_ *w = running("");
+
+        w->facts = facts_free(w->facts);
+        w->facts = facts_new(NOW, "paper");
+        see(w, "zk", "running", "new", NOW - 1000);
+        see(w, "a", "running", "new", NOW - 5);
+        see(w, "b", "running", "old", NOW - 1000);
+        w->health[1].is_ready = false;
+        w->health[1].reason = MR_HEALTH_RESUMING;
+        assert_plan(w, "restart b?");
+        w->health[2].has_expired = true;
+        assert_plan(w, "restart b");
+        w->health[1].reason = MR_HEALTH_CATCHING_UP;
+        assert_plan(w, "restart b?");
+}
+
 static void a_starting_node_is_left_alone(void **state _unused_) {
         _cleanup_world_ *w = running("");
 
@@ -456,6 +473,7 @@ int main(void) {
                 cmocka_unit_test(whoever_has_expired_keeps_the_other_rules),
                 cmocka_unit_test(a_node_restarts_for_what_its_platform_says),
                 cmocka_unit_test(whoever_has_expired_gives_others_time_to_start),
+                cmocka_unit_test(only_a_repair_skips_the_wait_for_leaders),
                 cmocka_unit_test(a_starting_node_is_left_alone),
                 cmocka_unit_test(a_starting_node_is_restarted_for_a_person_after_a_while),
                 cmocka_unit_test(nodes_that_do_not_come_up_do_not_wait_for_each_other),

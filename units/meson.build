@@ -2,7 +2,7 @@ unitdir = get_option('prefix') / 'lib/systemd/system'
 install_data('millraced.service', 'millrace-hostd.service', 'millrace-fetch@.service',
   'millrace-disk@.service', 'millrace-peers.service', 'millrace-zookeeper.target',
   'millrace-first.target', 'millrace-firewall.service', 'millrace-inspect.socket', 'millrace-inspect@.service',
-  'millrace-sign.socket', 'millrace-sign@.service',
+  'millrace-sign.socket', 'millrace-sign@.service', 'millrace-sysctl.service',
   install_dir: unitdir)
 # The launcher links mounted Secrets and ConfigMaps into two private directories.
 worker_unit = {'STOP_SEC': 30, 'FILES': 65536, 'DEPENDENCIES': '\n'.join([
@@ -12,7 +12,8 @@ worker_unit = {'STOP_SEC': 30, 'FILES': 65536, 'DEPENDENCIES': '\n'.join([
 foreach class, unit : {
     'kafka': {'TITLE': 'Apache Kafka', 'STOP_SEC': 300, 'FILES': 1000000, 'DEPENDENCIES': '\n'.join([
       'Wants=network-online.target millrace-peers.service',
-      'After=network-online.target time-sync.target millrace-zookeeper.target millrace-peers.service'])},
+      'After=network-online.target time-sync.target millrace-zookeeper.target millrace-peers.service',
+      'Wants=millrace-sysctl.service', 'After=millrace-sysctl.service'])},
     'zookeeper': {'TITLE': 'Apache ZooKeeper', 'STOP_SEC': 60, 'FILES': 65536, 'DEPENDENCIES': '\n'.join([
       'Wants=network-online.target',
       'After=network-online.target time-sync.target',

@@ -32,11 +32,21 @@ without_landlock() {
         printf '%s\n' '[Service]' SystemCallFilter=~landlock_create_ruleset >"$root/etc/systemd/system/kafka@.service.d/own.conf"
 }
 
+# The limit belongs to this machine's kernel, so the unit sees a file in its place.
+maps_after_start() { # LIMIT
+        install -m 0644 "$units/millrace-sysctl.service" "$root/etc/systemd/system/"
+        printf '%s\n' '[Unit]' ConditionPathIsReadWrite= '[Service]' BindPaths=/run/vm:/proc/sys/vm |
+                install -D -m 0644 /dev/stdin "$root/etc/systemd/system/millrace-sysctl.service.d/test.conf"
+        h1 sh -c "mkdir -p /run/vm && echo $1 >/run/vm/max_map_count" && start && h1 cat /run/vm/max_map_count
+}
+
 fresh
 program "$MILLRACE_BUILD/millctl"
 obedient_java
 listen
 check "two nodes start" eval 'apply "$(node 0)" "$(node 1)" && start' || bail "there are no nodes"
+check "a node's start raises the default of vm.max_map_count" prints 1048576 maps_after_start 65530
+check "a node's start keeps a higher vm.max_map_count" prints 2147483647 maps_after_start 2147483647
 check "a node reads only its own key" prints "key of 0" keys_seen
 check "a node can rename a file across directories" prints moved inside \
         'mkdir /tmp/a /tmp/b && touch /tmp/a/moved && python3 -c "import os; os.rename(\"/tmp/a/moved\", \"/tmp/b/moved\")" && ls /tmp/b'

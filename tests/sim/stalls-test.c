@@ -190,6 +190,20 @@ static void steps_that_keep_failing_time_out_and_do_not_flap(void **state) {
         }
 }
 
+static void passing_lag_does_not_hide_a_roll_that_stands_still(void **state) {
+        Sim *sim = *state;
+
+        sim->apply_fails = 1000;
+        sim->fails_at_once = true;
+        sim_apply(sim, SPEC("640m"));
+        for (int i = 0; i < 8; i++) {
+                sim_run(sim, 2 * MINUTE);
+                sim_node(sim, FIRST)->unwell_since = i % 2 == 0;
+                if (i >= 3)
+                        assert_string_equal(FAILURE("Kafka", "c"), "TimeoutException");
+        }
+}
+
 static void a_spec_that_cannot_be_planned_is_stalled(void **state) {
         Sim *sim = *state;
 
@@ -262,6 +276,7 @@ int main(void) {
                 TEST_EMPTY(a_crash_loop_of_a_new_cluster_is_a_failure),
                 TEST(the_clock_rests_during_a_hold_and_a_pause),
                 TEST(steps_that_keep_failing_time_out_and_do_not_flap),
+                TEST(passing_lag_does_not_hide_a_roll_that_stands_still),
                 TEST(a_spec_that_cannot_be_planned_is_stalled),
                 TENANT_TEST(a_failed_user_has_the_condition_and_a_failed_topic_has_not),
                 TEST_EMPTY(a_slow_creation_fails_neither_the_cluster_nor_its_user),

@@ -317,7 +317,7 @@ static void note_spec(const Tracked *tracked, Progress *progress) {
 }
 
 /* Other nodes may wait for one that restarts, so its time is theirs too. But passing lag and other
- * steps must not hide a node that is overdue. */
+ * steps must not hide a node that is overdue, or a change that something else blocks. */
 static void note_resource(const Tracked *tracked, const Pass *pass) {
         const Step *restart = plan_waiting_restart(pass->plan);
         Progress *progress = pass->progress;
@@ -329,8 +329,10 @@ static void note_resource(const Tracked *tracked, const Pass *pass) {
         NODE_EACH (node, progress)
                 has_overdue |= is_overdue(node) &&
                                !waits_for(pass->plan, node->name, (Wait){WAIT_TIME, "Window"});
+        progress->is_blocked = !moves && (progress->is_blocked || desire_all_ready(pass->desire));
         NODE_EACH (node, progress) {
-                if (!node->is_ready && (was_down(node) ? !is_looping(node) : !has_overdue))
+                if (!node->is_ready &&
+                    (was_down(node) ? !is_looping(node) : !has_overdue && !progress->is_blocked))
                         extend(progress, node->deadline_usec);
                 progress->is_rolling |=
                         was_down(node) && !(node->marks.states & BIT(MR_NODE_ABSENT));

@@ -14,7 +14,7 @@ UNSHOWN = {"Wait", "step_wait", "make_wait"}
 # The daemon drops this warning, or gives it another reason.
 INTERNAL = {"Concerns"}
 # Only the order of steps reads these reasons of a node's health.
-INTERNAL |= {"Damaged", "Impaired", "Needed", "Readdressed", "Unchecked", "Unfollowed"}
+INTERNAL |= {"CatchingUp", "Damaged", "Impaired", "Lagging", "Needed", "Readdressed", "Resuming", "Unchecked", "Unfollowed"}
 
 
 def arguments(text, start):

@@ -23,6 +23,19 @@ spec:
       transaction.state.log.min.isr: 2
       auto.create.topics.enable: false
       max.decompressed.message.bytes: 16777216         # or one crafted batch stops a broker
+      num.recovery.threads.per.data.dir: 4             # one a processor; they also load and flush logs
+      num.replica.fetchers: 2                          # a broker catches up sooner
+    logging:                                           # these write several lines for each partition
+      type: inline
+      loggers:
+        logger.state.name: state.change.logger
+        logger.state.level: WARN
+        logger.partition.name: kafka.cluster.Partition
+        logger.partition.level: WARN
+        logger.log.name: org.apache.kafka.storage.internals.log.UnifiedLog
+        logger.log.level: WARN
+        logger.producers.name: org.apache.kafka.storage.internals.log.ProducerStateManager
+        logger.producers.level: WARN
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaNodePool
@@ -30,7 +43,9 @@ metadata: {name: brokers, labels: {strimzi.io/cluster: my-cluster}}
 spec:
   replicas: 3
   roles: [broker]
-  jvmOptions: {-Xmx: 4g}
+  jvmOptions: {-Xms: 4g, -Xmx: 4g}
+  resources:
+    requests: {cpu: 2, memory: 10Gi}                   # the heap and the page cache
   storage:
     type: jbod                                         # lets you add or replace volumes later
     volumes:
@@ -42,5 +57,7 @@ metadata: {name: controllers, labels: {strimzi.io/cluster: my-cluster}}
 spec:
   replicas: 3
   roles: [controller]
-  jvmOptions: {-Xmx: 1g}
+  jvmOptions: {-Xms: 1g, -Xmx: 1g}
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
   storage: {type: persistent-claim, size: 10Gi}

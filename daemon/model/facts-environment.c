@@ -3,6 +3,8 @@
 #include "aside.h"
 #include "facts-private.h"
 #include "issuer.h"
+#include "node-notes.h"
+#include "retained.h"
 #include "str.h"
 
 static const MrFactField distribution_fields[] = {
@@ -153,6 +155,17 @@ const MrTree *mr_facts_host(const MrFacts *facts) {
 
 const char *mr_facts_domain(const MrFacts *facts) {
         return facts->environment.domain ?: "cluster.local";
+}
+
+bool mr_facts_has_final_stop(const MrFacts *facts) {
+        return mr_tree_get_bool(facts->host, MR_FINAL_STOP, false);
+}
+
+const char *mr_facts_java(const MrFacts *facts, const char *machine) {
+        const MrTree *host =
+                machine ? mr_tree_get(facts->environment.machines, machine) : facts->host;
+
+        return mr_tree_get_string(mr_tree_get(host, "java"), "path");
 }
 
 const char *facts_issuer(const MrFacts *facts, const char *issuer, const char *key) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "alloc.h"
+#include "facts.h"
 
 /* Every platform keeps an entry of MrWorkload.notes whose key begins with this. It is never named
  * as the reason for a restart. */
@@ -13,3 +14,5 @@
 /* The directory that the node gets for itself, in place of the machine's: "/mnt/a" for
  * "/mnt/a/b/file". NULL for a path that cannot be mounted, such as "/mnt/file". */
 const char *mr_mount_directory(MrArena *arena, const char *path);
+/* The path of Java, which a mount must not hide, or NULL. A NULL `machine` is the only host. */
+const char *mr_facts_java(const MrFacts *facts, const char *machine);

@@ -4,6 +4,7 @@
  * operand says so in the node's health: `may_stop` is false. While `is_ready` is false too, the
  * core starts the node with the files that it has, and restarts no other node. */
 
+#include "facts.h"
 #include "manifest.h"
 
 /* The `reason` in the health of a node that left the spec, if it can get work until its process
@@ -13,6 +14,7 @@
 /* A platform with this host fact gets that stop with a manifest of this kind. It should allow only
  * the time of a removal: a node that has lost its quorum would use up a longer one. */
 #define MR_FINAL_STOP "final_stop"
+bool mr_facts_has_final_stop(const MrFacts *facts);
 
 /* Tells probes where to reach an endpoint of a retained node. The strings must outlive the parts.
  */

@@ -198,7 +198,7 @@ static const MrManifest *manifest_of(const Batch *batch, const Step *step) {
 
         if (step->verb == MR_VERB_STOP &&
             !mr_manifests_find_node(batch->desire->wanted, step->node) &&
-            mr_tree_get_bool(mr_facts_host(batch->facts), MR_FINAL_STOP, false))
+            mr_facts_has_final_stop(batch->facts))
                 return &final_stop;
         return step->manifest;
 }

@@ -43,12 +43,13 @@ static bool names_directory(const MrTree *tree, const char *directory) {
         return is_within(mr_tree_string(tree), directory);
 }
 
-static bool is_used_by(const MrTree *facts, const char *directory) {
-        MrMachine machine = mr_machine_read(facts);
+static bool is_used_by(const MrFacts *facts, const char *name, const char *directory) {
+        const MrEnvironment *all = mr_environment(facts);
+        MrMachine machine = name ? mr_machine_read(mr_tree_get(all->machines, name)) : all->host;
 
         return names_directory(machine.storage_classes, directory) ||
                names_directory(machine.distributions, directory) ||
-               names_directory(mr_tree_get(facts, "java"), directory);
+               is_within(mr_facts_java(facts, name), directory);
 }
 
 /* Whether it has data, software or the files of an adopted node. */
@@ -56,9 +57,9 @@ static bool is_needed(const KafkaCluster *cluster, const char *directory) {
         const MrTree *machines = mr_environment(cluster->facts)->machines;
 
         for (size_t i = 0; i < mr_tree_size(machines); i++)
-                if (is_used_by(mr_tree_at(machines, i), directory))
+                if (is_used_by(cluster->facts, mr_tree_key(machines, i), directory))
                         return true;
-        return is_used_by(mr_facts_host(cluster->facts), directory) ||
+        return is_used_by(cluster->facts, NULL, directory) ||
                names_directory(mr_tree_find(cluster->resource->tree, "spec.inherited", false),
                                directory);
 }

@@ -116,7 +116,7 @@ for name in db.login DB_login "$(printf 'a%.0s' {1..60})"; do
         prints "the external volume $name keeps its path" "external-configuration/$name" "!ext-conf-$name" < <(volume "$name")
 done
 refuses "an external volume named ../a is refused" "no volume can be called" < <(volume ../a)
-platform=rhel-baremetal plans "a binary Secret on a host is a warning" "v/a.jks is missing" < <(data Secret "data: {a.jks: /u3+7QAA}" && volume v)
+platform=rhel-baremetal prints "a binary Secret is mounted on a host" v/a.jks '!is missing' < <(data Secret "data: {a.jks: /u3+7QAA}" && volume v)
 platform=rhel-baremetal plans "a binary ConfigMap on a host is a warning" "v/a.jks is missing" \
         < <(data ConfigMap "binaryData: {a.jks: /u3+7QAA}" && volume v "configMap: {name: s}")
 prints "a config value with @{...} is not taken as a directive" "a=see @{with:thing} @{label:thing} here" '!warning' '!jar thing' '!LABEL_THING' \

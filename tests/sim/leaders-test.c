@@ -140,6 +140,7 @@ static void a_request_for_leaders_levels_their_writes_and_fills_no_new_broker(vo
 static void a_demoted_broker_keeps_its_replicas_and_leads_none(void **state) {
         Sim *sim = *state;
 
+        settle(sim); /* until a probe has seen the topic */
         sim_patch(sim, "Kafka", "c", DEMOTE("[1]"));
         settle(sim);
         assert_leads(sim, 3, 0, 3);

@@ -50,7 +50,7 @@ static int compare(const void *a, const void *b) {
 }
 
 static size_t count_open(DIR *descriptors, const Words *names) {
-        _cleanup_(text_free) char *is_open = calloc(names->n, 1);
+        char *is_open = calloc(names->n, 1);
         char target[PATH_MAX];
         size_t n = 0;
 
@@ -63,6 +63,7 @@ static size_t count_open(DIR *descriptors, const Words *names) {
                         n++;
                 }
         }
+        free(is_open);
         return n;
 }
 

@@ -179,6 +179,7 @@ static MrTree *handle(FakeBroker *broker, KafkaApi api, const MrTree *request, v
         case KAFKA_LIST_PARTITION_REASSIGNMENTS:
                 return flow(world->reassignments ?: "{}");
         case KAFKA_LIST_GROUPS:
+        case KAFKA_LIST_OFFSETS:
                 return mr_tree_new_map();
         case KAFKA_DESCRIBE_LOG_DIRS:
                 return answer_change(world, request, "results");

@@ -310,7 +310,7 @@ static void a_cancelled_copy_restarts_its_broker_only_before_kafka_4_2(void **st
                                "spec: {mode: remove-disks, replicationThrottle: 102400, "
                                "moveReplicasOffVolumes: [{brokerId: 1, volumeIds: [1]}]}\n");
                 run(sim, 30);
-                assert_int_equal(sim_count_copies(sim, 1), 4);
+                assert_int_equal(sim_count_copies(sim, 1), 1); /* at this rate, one fills a batch */
                 int pid = pid_of(sim, "c-b-1");
                 sim_patch(sim, "KafkaRebalance", "r",
                           "metadata: {annotations: {strimzi.io/rebalance: stop}}");

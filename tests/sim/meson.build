@@ -85,4 +85,4 @@ subdir('slips')
 subdir('world')
 
 # These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'volumes', 'votes']
+simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'stalls', 'stops', 'volumes', 'votes']

@@ -15,7 +15,7 @@
 #define PATIENCE_SEC 30
 /* Some platforms do not say when a process has ended. */
 #define USUAL_STOP_SEC 30
-/* A node that went down this long after its stop timeout was stopped by somebody else. */
+/* A node that went down this long after its stop timeout was not stopped by the daemon. */
 #define LATE_STOP_SEC 600
 /* After this many stops in vain, each further one waits twice as long as the last. */
 #define ATTEMPTS 2

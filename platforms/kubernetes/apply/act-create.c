@@ -84,7 +84,7 @@ static bool is_part_of_another(const MrTree *found, const MrTree *wanted) {
                strncmp(its, ours, strcspn(ours, "-") + 1) == 0;
 }
 
-/* Whether somebody has made this Secret for a tenant, with the labels of its cluster and kind. */
+/* Whether a user has made this Secret for a tenant, with the labels of its cluster and kind. */
 static bool is_prepared(const Act *act, const MrTree *found, const char *kind) {
         const MrTree *wanted = action_of(act)->manifest->body;
         const Follow *follow = act->batch->platform->follow;

@@ -52,7 +52,7 @@ static inline Object *act_known(const Act *act) {
 /* Starts the step. Returns 1 if act_done() will be called later, 0 if there is nothing to do, or a
  * negative errno. */
 int act_begin(Act *act, MrError *err) _must_check_;
-/* act.c: sets the grace period of a restart in DeleteOptions. */
+/* act-grace.c: sets the grace period of a restart in DeleteOptions. */
 void act_set_grace(const Act *act, MrTree *options);
 /* If the step ends a node for good and its set has a shorter time for that, deletes the pod and
  * then begins the step again. Otherwise returns 0. */

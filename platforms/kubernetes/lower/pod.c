@@ -272,7 +272,7 @@ static void add_known(const MrWorkload *workload, MrTree *volumes) {
 
 /* The pod's grace period applies to namespace deletion, garbage collection and drains. When all
  * nodes stop at once, those without a quorum use all of it, so it is long only for a node
- * with data. Our own restarts pass the full timeout (apply/act.c). The value is not in the
+ * with data. Our own restarts pass the full timeout (apply/act-grace.c). The value is not in the
  * fingerprint, so a change restarts nothing. */
 static void set_grace(const MrWorkload *workload, MrTree *spec) {
         if (pod_has_long_default(workload))

@@ -147,7 +147,7 @@ struct SimProcess {
         SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
         uint64_t lost_files_usec; /* 0: it has them */
         int lost_files_epoch;
-        /* In the large profile, it serves nobody from its end to its exit: */
+        /* In the large profile, a stopping broker serves no client until it exits: */
         uint64_t ended_usec, exits_usec;
         bool is_killed;          /* at the timeout of its stop */
         uint64_t recovered_usec; /* when it has loaded its logs after a kill, or 0 */

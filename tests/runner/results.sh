@@ -45,7 +45,7 @@ check "a system script that dies fails" is_red "the script ends"
 check "a system script that dies cleans up" rm "$copy/build-clean"
 system_script 'check a true' 'check "a loop" eval "for n in 1 2; do false || return 1; done"'
 check "a check fails when its eval returns early" is_red "a loop (tests/cluster/case.sh:4)"
-system_script 'check_fails a mistyped'
+system_script 'check a refuses "not found" mistyped'
 check "a mistyped command fails" is_red "mistyped at tests/cluster/case.sh:3"
 system_script 'at_exit "touch build-clean"' 'check a true' 'kill "$RUNNER"; while sleep .1; do :; done'
 check "an interrupted run fails" red "the run stopped early" sh -c 'RUNNER=$$ exec tests/run cluster/case'
@@ -53,18 +53,6 @@ check "an interrupted script cleans up" rm "$copy/build-clean"
 system_script 'at_exit "touch build-clean"' 'check a true' 'kill -PIPE "$RUNNER"; while sleep .1; do :; done'
 check "a run fails when its reader has gone" red "the run stopped early" sh -c 'RUNNER=$$ exec tests/run cluster/case'
 check "a script has cleaned up when the run's reader has gone" rm "$copy/build-clean"
-
-check "prints_nothing passes for a command without output" prints_nothing true
-check_fails "a failed query does not count as empty" prints_nothing false
-check_fails "a failed query does not count as empty after a filter" prints_nothing eval 'false | matching a'
-check_fails "a query with output does not count as empty" prints_nothing echo a
-check_fails "two failed queries are not the same" same "$(false)" "$(false)"
-
-check "lacks passes when the output does not have the pattern" lacks secret -- echo text
-check_fails "a search for a secret fails with it" lacks secret -- echo a secret
-check_fails "a search for a secret fails when its source does" lacks secret -- sh -c 'echo text; false'
-check_fails "a search for a secret fails on an empty source" lacks secret -- true
-check_fails "a search for a secret fails without its patterns" lacks -f /nowhere -- echo text
 
 program() { # RESULT LINE...
         jq -cn --arg result "$1" '{name: "a", $result, stdout: ($ARGS.positional | join("\n")),

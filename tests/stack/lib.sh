@@ -117,6 +117,11 @@ same() { # EXPECTED ACTUAL
         [ "$1" = "$2" ] || { echo "expected: $1"; echo "found:    $2"; return 1; }
 }
 
+differs() { # OLD NEW: as with "same", neither may be empty
+        [ -n "${1:-}" ] && [ -n "${2:-}" ] || { echo "a text is empty: '${1:-}', '${2:-}'"; return 1; }
+        [ "$1" != "$2" ] || { echo "it is still: $1"; return 1; }
+}
+
 # CMD succeeds with exactly this output.
 prints() { # EXPECTED CMD...
         local printed
@@ -133,6 +138,27 @@ contains() { # TEXT, in what stdin says
         local all
         all=$(cat)
         [[ $all == *"$1"* ]] || { echo "'$1' is not in:"; echo "$all"; return 1; }
+}
+
+# CMD succeeds, and has TEXT in its output or its errors.
+says() { # TEXT CMD...
+        "${@:2}" 2>&1 | contains "$1" || { echo "the command ended with status ${PIPESTATUS[0]}"; return 1; }
+}
+
+# CMD fails, and has TEXT in its output or its errors. "! CMD" would also pass on a timeout or a typo.
+refuses() { # TEXT CMD...
+        local refusal
+        [ -n "$1" ] || { echo "the expected text is empty"; return 1; }
+        ! refusal=$("${@:2}" 2>&1) || { echo "the command succeeded: $refusal"; return 1; }
+        contains "$1" <<<"$refusal"
+}
+
+# CMD gets one object with kubectl or millctl, and the server answers that it does not exist.
+is_absent() { # CMD...
+        local refusal
+        ! refusal=$("$@" 2>&1) || { echo "it exists: $refusal"; return 1; }
+        grep -E '\(NotFound\): [^ ]+ "[^"]+" not found|there is no [^ ]+ [^ ]+ in namespace' <<<"$refusal" ||
+                { echo "the query failed: $refusal"; return 1; }
 }
 
 # CMD succeeds and prints something, but no line that grep finds. "! CMD | grep" would also pass when CMD fails.

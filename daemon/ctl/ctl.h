@@ -110,6 +110,7 @@ int verb_completion(Ctl *ctl);
 int verb_delete(Ctl *ctl);
 int verb_describe(Ctl *ctl);
 int verb_crd(Ctl *ctl);
+int verb_create(Ctl *ctl);
 int verb_edit(Ctl *ctl);
 int verb_scale(Ctl *ctl);
 int verb_explain(Ctl *ctl);

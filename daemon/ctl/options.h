@@ -34,6 +34,9 @@ typedef struct Options {
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
         bool standby, with_nodes;
+        const char *from_file, *from_literal, *label, *cert,
+                *key; /* of `create`; the last of each */
+        bool update, all_hosts;
         bool lose_data;
         bool dry_run, yes, finalize, rollback;
         const char *host;                            /* of `logs` */

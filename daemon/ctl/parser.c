@@ -88,11 +88,12 @@ int command_line_parse(const Syntax *syntax, char **words, size_t n, CommandLine
         _cleanup_buf_ MrBuf letters = {};
         _cleanup_free_ struct option *rows = getopt_rows(syntax, &letters);
         _cleanup_free_ char **argv = mr_new(char *, n + 2);
-        char program[] = "millctl";
+        char program[] = "millctl", dry_run[] = "--dry-run";
 
         argv[0] = program;
+        /* Users of kubectl write --dry-run=client. */
         for (size_t i = 0; i < n; i++)
-                argv[i + 1] = words[i];
+                argv[i + 1] = mr_streq(words[i], "--dry-run=client") ? dry_run : words[i];
         *ret = (CommandLine){.arguments = mr_new(char *, n + 1)};
         optind = 0; /* makes getopt forget the previous line */
         for (int c; (c = getopt_long((int) n + 1, argv, mr_buf_text(&letters), rows, NULL)) >= 0;) {

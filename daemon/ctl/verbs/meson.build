@@ -6,6 +6,7 @@ ctl_sources += files(
   'bundle.c',
   'completion.c',
   'crd.c',
+  'create.c',
   'delete.c',
   'describe.c',
   'edit.c',

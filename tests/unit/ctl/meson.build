@@ -8,6 +8,7 @@ unit_tests += [
   'ctl/ctl',
   'ctl/ctl-adopt',
   'ctl/ctl-cluster',
+  'ctl/ctl-create',
   'ctl/ctl-data',
   'ctl/ctl-edit',
   'ctl/ctl-hosts',

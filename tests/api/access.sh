@@ -31,9 +31,9 @@ check "the daemon starts" start_daemon || bail "no daemon"
 set_up "a Kafka user's certificate" kafka_user
 check "millctl writes kubeconfigs" issue || bail "no kubeconfigs"
 check "only their owner can read a kubeconfig and the CA" same "600 600" "$(stat -c %a view.kubeconfig state.db.access | xargs)"
-check "a kubeconfig overwrites no file" refused "exists already" millctl kubeconfig view --role edit
-check "an unknown role is refused" refused "view or edit" millctl kubeconfig bad --role admin
-check "a kubeconfig with an empty namespace is refused" refused namespaces millctl kubeconfig bad --role view -n ''
+check "a kubeconfig overwrites no file" refuses "exists already" millctl kubeconfig view --role edit
+check "an unknown role is refused" refuses "view or edit" millctl kubeconfig bad --role admin
+check "a kubeconfig with an empty namespace is refused" refuses namespaces millctl kubeconfig bad --role view -n ''
 check "a refused kubeconfig request leaves no file" test ! -e bad.kubeconfig
 check "the list of kubeconfigs shows their namespaces" says other,default millctl kubeconfig
 check "millctl applies through a kubeconfig" remotely inside apply -f "$here/secrets.yaml"
@@ -41,7 +41,7 @@ check "masks and namespaces hold in lists, tables and watches" routes forms
 check "the daemon restarts after kubeconfigs are issued" restart cp state.db.backup old.db
 check "a revocation ends an open watch" routes ends revoked "$MILLRACE_BUILD/millctl" --socket api.sock kubeconfig --revoke revoked
 check "the daemon starts on a state from before the revocation" restart cp old.db state.db
-check "the old state does not undo the revocation" refused "was revoked" remotely revoked get configmaps
+check "the old state does not undo the revocation" refuses "was revoked" remotely revoked get configmaps
 
 check "every route answers the role view as expected" routes table view
 check "every route answers the role edit as expected" routes table edit
@@ -73,14 +73,14 @@ check "millctl applies in the kubeconfig's namespace" remotely inside apply -f t
 check "a file's namespace wins over the kubeconfig's" remotely edit apply -f "$here/secrets.yaml"
 for kind in kafkaconnector configmap; do
         remotely view get "$kind" one -n team -o yaml >masked.yaml
-        check "a viewer's copy of a $kind cannot be applied" refused "is masked" remotely edit apply -f masked.yaml
+        check "a viewer's copy of a $kind cannot be applied" refuses "is masked" remotely edit apply -f masked.yaml
 done
-check "millctl says where --kubeconfig belongs" refused "before the verb" millctl get kafka --kubeconfig view.kubeconfig
+check "millctl says where --kubeconfig belongs" refuses "before the verb" millctl get kafka --kubeconfig view.kubeconfig
 check "millctl says that a new kubeconfig is valid in all namespaces" says "in all namespaces" millctl kubeconfig wide --role view
-check "a viewer gets no logs" refused "role edit" remotely view logs node-0
-check "a verb for the control host refuses a kubeconfig" refused "control host" remotely edit backup backup.file
+check "a viewer gets no logs" refuses "role edit" remotely view logs node-0
+check "a verb for the control host refuses a kubeconfig" refuses "control host" remotely edit backup backup.file
 sed "s/authority-data: .*/authority-data: $(base64 -w0 ca.crt)/" edit.kubeconfig >distrust.kubeconfig
-check "millctl checks the server's certificate" refused "certificate" remotely distrust get configmaps
+check "millctl checks the server's certificate" refuses "certificate" remotely distrust get configmaps
 
 check "a write is logged with its user" grep -F "by inside: PATCH /api/v1/namespaces/team/secrets/one from 127.0.0.1: status 201" daemon.log
 check "a local write is logged with its account" grep -F "by uid:$(id -u): POST /apis/millrace.io/v1/kubeconfigs (view)" daemon.log
@@ -89,8 +89,8 @@ check "the log of refusals is bounded" grep -F "Further refusals" daemon.log
 check "the log has no secret" lacks -e CANARY -e "PRIVATE KEY" -- cat daemon.log
 
 check "the daemon starts without its list of certificates" restart rm state.db.access
-check "old kubeconfigs are refused once the list of certificates is lost" refused "make a new one" remotely edit get configmaps
+check "old kubeconfigs are refused once the list of certificates is lost" refuses "make a new one" remotely edit get configmaps
 check "the daemon starts without the api setting" restart sed -i /^api:/d settings.yaml
-check "the TLS listener is off by default" refused "check its setting api" remotely edit get configmaps
-check "millctl says how to turn on the TLS listener" refused "api: {}" millctl kubeconfig new --role view
+check "the TLS listener is off by default" refuses "check its setting api" remotely edit get configmaps
+check "millctl says how to turn on the TLS listener" refuses "api: {}" millctl kubeconfig new --role view
 check "the daemon ends cleanly" stop_daemon

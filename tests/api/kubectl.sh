@@ -30,12 +30,12 @@ check "millctl writes a kubeconfig for a viewer" millctl kubeconfig view --role 
 check "kubectl version names millrace and a release of Kubernetes" says "Server Version: v1.34.0+millrace" k version || bail "no connection"
 
 check "kubectl apply creates a KafkaNodePool" gives knp/pool .spec.replicas 1 k apply -f <(pool "replicas: 1, jvmOptions: {-Xmx: 1g}")
-check "kubectl diff shows a change" refused "+  replicas: 2" k diff -f <(pool "replicas: 2")
+check "kubectl diff shows a change" refuses "+  replicas: 2" k diff -f <(pool "replicas: 2")
 check "kubectl diff writes nothing" has knp/pool .spec.replicas 1
 check "kubectl apply removes an omitted field" gives knp/pool .spec.jvmOptions "" k apply -f <(pool "replicas: 2")
 check "kubectl diff finds no change after an apply" k diff -f <(pool "replicas: 2")
-check "kubectl apply refuses an unknown field" refused 'unknown field "spec.replica"' k apply -f <(pool "replicas: 2, replica: 3")
-check "kubectl apply names an invalid field" refused spec.replicas k apply -f <(pool "replicas: many")
+check "kubectl apply refuses an unknown field" refuses 'unknown field "spec.replica"' k apply -f <(pool "replicas: 2, replica: 3")
+check "kubectl apply names an invalid field" refuses spec.replicas k apply -f <(pool "replicas: many")
 check "kubectl apply accepts a List" k apply -f <(k get knp -o yaml)
 check "kubectl apply accepts a Namespace" k apply -f <(map Namespace team "")
 
@@ -75,8 +75,8 @@ KUBE_EDITOR="sed -i /replicas:/s/0/4/" check "kubectl edit changes a field" give
 check "kubectl patch applies a merge patch" gives knp/pool .spec.replicas 5 k patch knp pool --type merge -p '{"spec":{"replicas":5}}'
 check "kubectl patch applies a JSON patch" gives knp/pool .spec.roles '["controller","broker"]' \
         k patch knp pool --type json -p '[{"op":"add","path":"/spec/roles/0","value":"controller"}]'
-check "a failed JSON patch says why" refused "lacks its path" k patch knp pool --type json -p '[{"op":"remove","path":"/spec/none"}]'
-check "a strategic patch of a KafkaNodePool is refused, with the type to use" refused "--type merge" k patch knp pool -p '{"spec":{"replicas":1}}'
+check "a failed JSON patch says why" refuses "lacks its path" k patch knp pool --type json -p '[{"op":"remove","path":"/spec/none"}]'
+check "a strategic patch of a KafkaNodePool is refused, with the type to use" refuses "--type merge" k patch knp pool -p '{"spec":{"replicas":1}}'
 check "kubectl wait sees the value of a field" k wait knp/pool --for 'jsonpath={.spec.replicas}=5'
 
 check "kubectl create makes a Secret" gives secret/s .data.a Yg== k create secret generic s --from-literal a=b
@@ -85,7 +85,7 @@ check "kubectl create accepts a Namespace" k create namespace other
 check "kubectl get -w shows a change of a Secret" watches secrets "ADDED +s " "MODIFIED +s " k label secret s a=b
 check "kubectl apply creates a Secret from stringData" k apply -f <(map Secret t "stringData: {a: b, ca.key: CANARY}")
 check "a patch of a Secret's data replaces the value from stringData" gives secret/t .data '{"a":"Yw=="}' k patch secret t -p '{"data":{"a":"Yw=="}}'
-check "a patch cannot copy a CA key" refused from k patch secret t --type json -p '[{"op":"copy","from":"/stringData/ca.key","path":"/data/b"}]'
+check "a patch cannot copy a CA key" refuses from k patch secret t --type json -p '[{"op":"copy","from":"/stringData/ca.key","path":"/data/b"}]'
 check "kubectl apply creates a Secret with a CA key" k apply -f <(map Secret u "stringData: {ca.key: CANARY}")
 check "kubectl get secrets shows no CA key, even in an annotation" lacks -e CANARY -e Q0FOQVJZ -- k get secrets -o yaml
 check "a dry run of kubectl delete deletes nothing" gives cm/c .metadata.deletionTimestamp "" k delete cm c --dry-run=server
@@ -93,13 +93,13 @@ check "kubectl delete succeeds on a ConfigMap" k delete cm/c --wait=false
 check "kubectl delete sets the ConfigMap's deletionTimestamp" says deletionTimestamp k get cm/c -o yaml
 
 check "kubectl auth can-i allows a viewer to list Kafkas" says yes viewer auth can-i list kafkas
-check "kubectl auth can-i denies a viewer the Secrets" refused "role edit" viewer auth can-i get secrets
+check "kubectl auth can-i denies a viewer the Secrets" refuses "role edit" viewer auth can-i get secrets
 check "kubectl auth whoami names the role" says "[view]" viewer auth whoami
-check "a viewer cannot scale a pool" refused Forbidden viewer scale knp/pool --replicas 1
-check "impersonation is refused" refused impersonation k --as view delete knp pool
-check "kubectl get pods is refused with a hint at millctl describe" refused "millctl describe" k get pods
-check "kubectl logs is refused with a hint at millctl logs" refused "millctl logs" k logs c-pool-0
-check "a namespace cannot be deleted" refused "delete its resources" k delete ns team
+check "a viewer cannot scale a pool" refuses Forbidden viewer scale knp/pool --replicas 1
+check "impersonation is refused" refuses impersonation k --as view delete knp pool
+check "kubectl get pods is refused with a hint at millctl describe" refuses "millctl describe" k get pods
+check "kubectl logs is refused with a hint at millctl logs" refuses "millctl logs" k logs c-pool-0
+check "a namespace cannot be deleted" refuses "delete its resources" k delete ns team
 check "millctl revokes the viewer's kubeconfig" millctl kubeconfig --revoke view
-check "kubectl is refused with a revoked kubeconfig, and shows why" refused "was revoked" viewer get knp
+check "kubectl is refused with a revoked kubeconfig, and shows why" refuses "was revoked" viewer get knp
 check "the daemon ends cleanly" stop_daemon

@@ -34,4 +34,3 @@ stop_daemon() {
 
 daemon=
 at_exit stop_daemon
-. "$here/checks.sh"

@@ -52,17 +52,17 @@ session() {
                 packaging/quickstart enter true; echo "removed: $?"' >"$scratch/said" 2>&1 </dev/null
         sed 's/^/# /' "$scratch/said"
 }
-says() { grep -q "$1" "$scratch/said"; }
+has_line() { grep -q "$1" "$scratch/said"; }
 
 check "a minimal Debian $suite is set up" made || bail "there is no bare machine"
 session
-check "the first run of quickstart succeeds" says '^first: 0$'
-check "quickstart says that it boots a host" says '^booting a systemd host '
-check "quickstart says that it installs its dependencies" says '^installing dependencies '
-check "quickstart says that it reads its messages back" says '^reading them back, and comparing '
-check "the second run of quickstart succeeds" says '^second: 0$'
-check "millctl check accepts the distribution's Java" says '^OK    Java '
-check "millctl reads the messages" says '^message 1000$'
-check "quickstart enter runs millctl and finds the cluster ready" says '^enter: 0$'
-check "quickstart remove succeeds" says '^remove: 0$'
-check_fails "quickstart enter fails after quickstart remove" says '^removed: 0$'
+check "the first run of quickstart succeeds" has_line '^first: 0$'
+check "quickstart says that it boots a host" has_line '^booting a systemd host '
+check "quickstart says that it installs its dependencies" has_line '^installing dependencies '
+check "quickstart says that it reads its messages back" has_line '^reading them back, and comparing '
+check "the second run of quickstart succeeds" has_line '^second: 0$'
+check "millctl check accepts the distribution's Java" has_line '^OK    Java '
+check "millctl reads the messages" has_line '^message 1000$'
+check "quickstart enter runs millctl and finds the cluster ready" has_line '^enter: 0$'
+check "quickstart remove succeeds" has_line '^remove: 0$'
+check "quickstart enter fails after quickstart remove" eval 'has_line "its host is not up" && has_line "^removed: 1$"'

@@ -8,15 +8,15 @@
 n=${1:-500} version=${KAFKA_VERSION:-3.9.1}
 load() { "$bench/connectors-load" "$@"; }
 requests() { journalctl -u connect@c-connect-0 --no-pager -o cat --since "@$1" | grep -oE '"(GET|PUT|POST|DELETE) /[^ ]*'; } # SINCE
-is_gone() { ! millctl get kafkaconnect c >/dev/null 2>&1; }
+is_there() { millctl get kafkaconnect c >/dev/null 2>&1; }
+is_gone() { [[ $(millctl get kafkaconnect c 2>&1) == *"there is no KafkaConnect c "* ]]; }
 has_all_ready() { [ "$(millctl get kafkaconnector | grep -c True)" = "$n" ]; }
 
 # Its own group and topics keep the connectors of one turn from the next.
 begin() { # GROUP USES-RESOURCES
         connect_spec $version 1 "$2" "jvmOptions: {-Xmx: 1g}" | sed "s/groupId: c/groupId: $1/; s/Topic: c-/Topic: $1-/g" | place connect.yaml >/dev/null
-        until_true 30 fails is_gone && millctl wait kafkaconnect/c --timeout=10m >/dev/null || die "the worker does not come up"
+        until_true 30 is_there && millctl wait kafkaconnect/c --timeout=10m >/dev/null || die "the worker does not come up"
 }
-fails() { ! "$@"; }
 end() {
         rm -f "$resources"/{connect,connectors}.yaml
         until_true 600 is_gone || die "the worker is not taken down"

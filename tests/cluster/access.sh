@@ -29,7 +29,7 @@ ann="user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, name: ann, namespace: k
 consent() { kubectl -n kafka annotate --overwrite kafkauser ann "millrace.io/access-namespaces$1"; } # =LIST|-
 field() { kubectl -n "$1" get "$2" -o json | jq -er "$3"; }                                          # NAMESPACE OBJECT FILTER
 value() { field "$1" "secret/$2" ".data[\"$3\"] | @base64d"; }                                       # NAMESPACE SECRET KEY
-says() { field web "kafkaaccess/$1" '.status.conditions[] | select(.type == "Ready") | "\(.status) \(.reason) \(.message)"' | contains "$2"; }
+status_says() { field web "kafkaaccess/$1" '.status.conditions[] | select(.type == "Ready") | "\(.status) \(.reason) \(.message)"' | contains "$2"; }
 is_copied() { same "$(value kafka ann password)" "$(value web "$1" password)"; } # SECRET
 is_gone() { prints_nothing kubectl -n web get secret "$1" --ignore-not-found -o name; }
 version() { field "$1" "$2" .metadata.resourceVersion; } # NAMESPACE OBJECT
@@ -67,43 +67,44 @@ check "the daemon restarts with cluster-wide KafkaAccess rights" eval 'kubectl c
 # --- consent
 
 check "a user's credentials are refused without its consent" eval 'access web app "$ours, $ann, template: {secret: {metadata:
-        {labels: {app.kubernetes.io/part-of: shop}, annotations: {reload: \"true\"}}}}" && soon says app "False NotShared" && soon is_gone app'
-check "a user's credentials are copied with its consent" eval 'consent =web && soon is_copied app && soon says app True'
+        {labels: {app.kubernetes.io/part-of: shop}, annotations: {reload: \"true\"}}}}" && soon status_says app "False NotShared" && soon is_gone app'
+check "a user's credentials are copied with its consent" eval 'consent =web && soon is_copied app && soon status_says app True'
 check "the Secret has the cluster's CA" same "$(value kafka c-cluster-ca-cert ca.crt)" "$(value web app ssl.truststore.crt)"
 check "the Secret has its type, the template and its owner" prints "servicebinding.io/kafka shop true KafkaAccess" field web secret/app \
         '"\(.type) \(.metadata.labels["app.kubernetes.io/part-of"]) \(.metadata.annotations.reload) \(.metadata.ownerReferences[].kind)"'
 check "the status names the Secret" prints app field web kafkaaccess/app .status.binding.name
 before=$(value web app password)
-check "a new password is copied" eval 'kubectl -n kafka delete secret ann && soon eval "! prints $before value web app password" && soon is_copied app'
+has_new_password() { differs "$before" "$(value web app password)"; }
+check "a new password is copied" eval 'kubectl -n kafka delete secret ann && soon has_new_password && soon is_copied app'
 check "a deleted Secret comes back" eval 'kubectl -n web delete secret app && soon is_copied app'
 
 # --- what others own
 
 kubectl -n web create secret generic mine --from-literal=password=mine >/dev/null
-check "a foreign Secret is refused" eval 'access web taken "$ours, $ann, secretName: mine" && soon says taken "does not belong to this resource"'
+check "a foreign Secret is refused" eval 'access web taken "$ours, $ann, secretName: mine" && soon status_says taken "does not belong to this resource"'
 check "a KafkaAccess for Strimzi's cluster is applied" access web strimzis "kafka: {name: my-cluster, namespace: default}"
 untouched() { version web secret/mine && version web kafkaaccess/strimzis && version web secret/app; }
 before=$(untouched)
-check "a daemon without state starts" eval 'restart_without_state && access web later "$ours" && soon says later True'
+check "a daemon without state starts" eval 'restart_without_state && access web later "$ours" && soon status_says later True'
 check "a new daemon changes no Secret, foreign or its own, nor Strimzi's KafkaAccess" same "$before" "$(untouched)"
 check "the KafkaAccess for Strimzi's cluster has no status and no Secret" eval 'prints true field web kafkaaccess/strimzis ".status == null" && is_gone strimzis'
 
 check "the copied Secret is deleted if the consent ended while the daemon was down" eval 'daemon_down && consent - && access web moved "$ours, $ann" &&
         strimzis_secret moved && restart_without_state && soon is_gone app'
-check "without consent the Access Operator's Secret stays" eval 'soon says moved NotShared && prints old value web moved password'
-check "with consent the Access Operator's Secret is taken over" eval 'consent =web && soon is_copied moved && soon says moved True'
+check "without consent the Access Operator's Secret stays" eval 'soon status_says moved NotShared && prints old value web moved password'
+check "with consent the Access Operator's Secret is taken over" eval 'consent =web && soon is_copied moved && soon status_says moved True'
 
 # --- selectors choose the cluster, and the resources that name it follow
 
 daemon_config "$KUBECONFIG" "selector: team=a, namespace_selector: team=a"
 check "a daemon with selectors keeps the Secret of a selected cluster" eval 'soon is_copied app && before=$(version web secret/app) &&
         kubectl -n kafka label kafka c team=a && kubectl label namespace kafka web team=a && restart_without_state &&
-        access web first "$ours" && soon says first True && prints "$before" version web secret/app'
-is_left() { fails millctl get -n web kafkaaccess app; }
+        access web first "$ours" && soon status_says first True && prints "$before" version web secret/app'
+is_left() { is_absent millctl get -n web kafkaaccess app; }
 for object in kafka/c namespace/kafka; do
         check "the daemon leaves the Secret alone once $object is not selected" eval 'kubectl -n kafka label $object team- && soon is_left &&
                 access web "new-${object%/*}" "$ours" && prints "$before" version web secret/app'
-        check "the daemon serves a new KafkaAccess when $object is selected again" eval 'kubectl -n kafka label $object team=a && soon says "new-${object%/*}" True &&
+        check "the daemon serves a new KafkaAccess when $object is selected again" eval 'kubectl -n kafka label $object team=a && soon status_says "new-${object%/*}" True &&
                 prints "$before" version web secret/app'
 done
 

@@ -129,7 +129,7 @@ answer() { kubectl patch "$set" --subresource=status --type=merge -p "$(kubectl 
 
 check "a new adoption takes all three nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
         stop_node my-cluster-dual-0 && stop_node my-cluster-dual-2 && stop_node my-cluster-dual-5' || bail "$(tail -n 20 "$scratch/log")"
-check "users are managed only after all nodes have moved" eval '! millctl get kafkauser ann && resume_in Settling && reaches Adopted &&
+check "users are managed only after all nodes have moved" eval 'is_absent millctl get kafkauser ann && resume_in Settling && reaches Adopted &&
         wait_for 30 "the user" millctl get kafkauser ann'
 check "finish waits while Strimzi answers a change of its pod set" eval 'steer =finish && wait_for 30 "the test" probe && daemon_down &&
         age_probe && answer && daemon_up && wait_for 30 "a new test" eval "probe | grep -vx 1" && reports "must ignore the cluster"'
@@ -153,6 +153,6 @@ check "a hand-back leaves no alias" eval 'request kafka/my-cluster =undo && appr
         is_withdrawn my-cluster-dual-2 && is_withdrawn my-cluster-dual-5 && gets_event my-cluster HandedBack "start Strimzi" &&
         lacks -e -alias -- kubectl get services,endpointslices -o name'
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
-check "the daemon misses no right" eval '! is_logged forbidden && ! is_logged millrace-adoption'
+check "the daemon misses no right" lacks -e forbidden -e millrace-adoption -- recent_log
 check "the log has no error" prints_nothing errors
 check "the daemon stops" daemon_down

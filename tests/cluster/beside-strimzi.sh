@@ -106,14 +106,14 @@ refuse() { # RESOURCE OPERATION
 	YAML
 }
 # Policies come into force in their order, and a moment late.
-is_refused() { wait_for 30 "the policy" eval "{ ! kubectl --as=daemon $* 2>&1; } | contains ' now'"; } # KUBECTL-ARGUMENT...
+is_refused() { wait_for 30 "the policy" refuses " now" eval "kubectl --as=daemon $*"; } # KUBECTL-ARGUMENT...
 allow() { kubectl delete "validatingadmissionpolicybinding/refused-$1"; }
 is_in() { wait_for 30 "the phase $1" prints "$1" saved .procedure.phase kafka/my-cluster && status_says "no $2 now"; } # PHASE REFUSED
 crash() { kill -KILL "$daemon" && { wait "$daemon"; daemon=; } && allow "$1" && restart_without_state; }               # REFUSED
 labelled() { kubectl get "$1" -l app.kubernetes.io/managed-by=millrace,strimzi.io/cluster=my-cluster -o name; }
 
 check "Connect, a mirror and a bridge are taken over, each on its own request" eval 'request kafkaconnect/my-connect =stopped &&
-        gets_event my-connect TakenOver Strimzi && ! kubectl get sts my-bridge-bridge-0 &&
+        gets_event my-connect TakenOver Strimzi && is_absent kubectl get sts my-bridge-bridge-0 &&
         request kafkabridge/my-bridge =stopped && request kafkamirrormaker2/my-mirror =stopped &&
         wait_for 30 "the workers" kubectl get sts my-connect-connect-0 my-bridge-bridge-0 my-mirror-mirrormaker2-0'
 check "the daemon's log has no error and no advice to install CRDs" prints_nothing errors
@@ -147,7 +147,7 @@ check "the cluster is marked as reversible after the take-over" eval 'reversible
 sets=$(kubectl get sts -o 'jsonpath={..metadata.uid}')
 check "a Strimzi pod is created for a cluster that millrace runs" kubectl run late --image=localhost/none --overrides='{"spec": {"serviceAccountName": "my-cluster-kafka"}}' \
         --labels=strimzi.io/kind=Kafka,strimzi.io/cluster=my-cluster,app.kubernetes.io/managed-by=strimzi-cluster-operator
-check "millrace stops managing a cluster that has a Strimzi pod" eval 'gets_event my-cluster TakeOverWaits "the pod late" && ! is_managed kafkauser ann'
+check "millrace stops managing a cluster that has a Strimzi pod" eval 'gets_event my-cluster TakeOverWaits "the pod late" && is_absent millctl get kafkauser ann'
 check "millrace manages the cluster again when Strimzi's pod is gone" eval 'kubectl delete pod late && wait_for 30 "the cluster" is_managed kafka my-cluster && is_managed kafkauser ann'
 check "StatefulSets and credentials are unchanged after Strimzi's pod is gone" eval 'own_cluster later && same "$sets" "$(kubectl get sts -o "jsonpath={..metadata.uid}")" && credentials | diff "$scratch/credentials" -'
 
@@ -181,13 +181,13 @@ check "Connect is handed back to Strimzi" eval 'request kafkaconnect/my-connect 
         wait_for 30 "its end" eval "collect && has_event my-connect HandedBack Strimzi"'
 check "Connect stays with Strimzi when its Services get another managed-by label" eval 'kubectl label --overwrite services \
         -l strimzi.io/cluster=my-connect app.kubernetes.io/managed-by=Helm && request kafkaconnect/my-connect - && own_cluster returned &&
-        ! is_managed kafkaconnect my-connect && ! kubectl get sts my-connect-connect-0'
+        is_absent millctl get kafkaconnect my-connect && is_absent kubectl get sts my-connect-connect-0'
 
 # --- Strimzi wakes up
 
 alerts() { wait_for 30 "the metric" eval "curl -sSf --unix-socket '$scratch/api.sock' http://localhost/metrics | grep '^millrace_resource_warnings.*TwoOperators'"; }
 wakes() { kubectl delete "$binding" && strimzi wake v1 "$scratch"; }
-fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; }
+fails_on_binding() { refuses roleRef strimzi wake v1 "$scratch"; }
 
 check "the cluster is taken over again after a hand-back" takes_again
 check "a Strimzi that fails on millrace's binding raises the alert and stops no node" eval 'fails_on_binding && alerts && has_nodes 3'
@@ -242,7 +242,7 @@ check "the status ConfigMap is owned by its Kafka" same "$(kubectl get "${own[@]
 moves_into_status() { begin_procedure && ctl release $node && ctl hold $node && kubectl get "${own[@]}" -o 'jsonpath={.status.requests}' | contains hold; }
 check "with millrace's CRDs, the saved fields move into the status" eval 'our_crds && restart_without_state && daemon_has ".requests[0].action" hold &&
         wait_for 30 "the status" moves_into_status'
-check "with millrace's CRDs, the status ConfigMap and StatusSaved are removed" wait_for 30 "their end" eval '! own_map get && prints_nothing saved_condition "${own[@]}"'
+check "with millrace's CRDs, the status ConfigMap and StatusSaved are removed" wait_for 30 "their end" eval 'is_absent own_map get && prints_nothing saved_condition "${own[@]}"'
 
 # --- back to the CRDs of Strimzi
 
@@ -250,7 +250,7 @@ specs_now() { kubectl get strimzi -A -o json | jq -cS '.items[] | [.metadata.uid
 check "the daemon stops" daemon_down
 specs_now >"$scratch/specs"
 check "the CRDs of Strimzi 1.x can be applied after millrace's" eval 'our_crds && strimzi_crds v1'
-check "store-version refuses a version that is not served" eval '{ ! "$store_version" v1beta2 2>&1; } | contains "does not serve v1beta2"'
+check "store-version refuses a version that is not served" refuses "does not serve v1beta2" "$store_version" v1beta2
 check "store-version lets the CRDs of Strimzi 0.45 follow millrace's" eval 'our_crds && "$store_version" v1beta2 &&
         kubectl delete crd strimzipodsets.core.strimzi.io && strimzi_crds v1beta2'
 check "every resource keeps its uid and spec through the changes of CRDs" eval 'specs_now | diff "$scratch/specs" -'
@@ -261,5 +261,5 @@ crd_versions() { kubectl get crd -o 'jsonpath={..metadata.resourceVersion}'; }
 before=$(crd_versions)
 manifest=$("$MILLRACE_REPOSITORY/packaging/build" --kubernetes "$scratch")
 check "the manual's commands install and uninstall the daemon" eval 'kubectl apply -f "$manifest" -l "!strimzi.io/crd-install" &&
-        kubectl -n millrace get deployment millrace && remove -f "$manifest" -l app.kubernetes.io/name=millrace && ! kubectl -n millrace get deployment millrace'
+        kubectl -n millrace get deployment millrace && remove -f "$manifest" -l app.kubernetes.io/name=millrace && is_absent kubectl -n millrace get deployment millrace'
 check "installing and uninstalling the daemon leaves the CRDs unchanged" same "$before" "$(crd_versions)"

@@ -85,8 +85,8 @@ END
                 name: "c-connect-build", image: "x", imageID: "", ready: false, restartCount: 0, state: {terminated: {exitCode: $code, message: $message}}}]}}' >end.json
         kubectl patch pod "$(jq -r .metadata.name pod.json)" --subresource=status --type=merge --patch-file=end.json && return $code
 }
-says() { kubectl get kafkaconnect c -o json | jq -r '.status.conditions[] | select(.reason == "BuildFailed") | .message' | contains "$1"; }
-fails_with() { fails build "$1" && wait_for 15 "the status" says "$2"; } # ARTIFACTS TEXT
+status_says() { kubectl get kafkaconnect c -o json | jq -r '.status.conditions[] | select(.reason == "BuildFailed") | .message' | contains "$1"; }
+fails_with() { ! build "$1" && wait_for 15 "the status" status_says "$2"; } # ARTIFACTS TEXT
 worker_image() { kubectl get statefulset c-connect-0 -o 'jsonpath={.spec.template.spec.containers[0].image}'; }
 # Pulls the image of the termination message, and lists the files that all users can read.
 files() {

@@ -32,7 +32,7 @@ END
 }
 jar() { echo "{type: jar, url: 'https://${2:+$2@}example.com/$1.jar', sha512sum: ab}"; } # NAME [LOGIN]
 
-says() { has kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
+status_says() { has kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
 runs() { k get "$run_kind" -l app.kubernetes.io/name=kafka-connect-build -o name; }
 # Sets $run to the only build, which is not the former one.
 next_run() { found=$(runs) && [ "$(wc -w <<<"$found")" = 1 ] && [ "$(uid_of "-n millrace $found")" != "${run_uid:-}" ] && run=$found && run_uid=$(uid_of "-n millrace $run"); }
@@ -63,13 +63,13 @@ pod_ends() { # EXIT-CODE MESSAGE [TIME]
 
 check "the daemon runs with the rights for Kubernetes" install_for kubernetes
 check "a KafkaConnect with a build is accepted" connect "$(jar one)" "$templates"
-check "the build waits for its push secret" soon says "the key .dockerconfigjson of secret push"
+check "the build waits for its push secret" soon status_says "the key .dockerconfigjson of secret push"
 k create secret docker-registry push --docker-server=registry.example.com --docker-username=me --docker-password=x >/dev/null
 check "a build pod is created once the push secret exists" soon next_run || { k get kafkaconnect c -o yaml; bail "there is no build"; }
 check "the build pod has the templates, resources and options of the spec" has "$run" '.metadata.labels.a == "b" and .spec.tolerations[0].key == "t" and
         (.spec.containers[0] | .env[1].name == "A" and .resources.limits.memory == "1Gi" and (.args[2] | test("build .*--retry=2.*\n.*push .*--tls-verify=false")))'
 check "the build's ServiceAccount has the annotation of its template" has serviceaccount/c-connect-build '.metadata.annotations.role == "pusher"'
-check "the status names the build pod" soon says "which pod ${run#*/} builds"
+check "the status names the build pod" soon status_says "which pod ${run#*/} builds"
 check "no worker exists before the first build ends" prints_nothing k get statefulsets -o name
 check "a new daemon keeps the running build pod" eval 'restart && same "$run_uid" "$(uid_of "-n millrace $run")" && same "$run" "$(runs)"'
 pod_ends 0 "$image@$(digest 1)" >/dev/null
@@ -82,7 +82,7 @@ check "a changed artifact starts a new build" soon next_run
 check "the artifact's login is in a Secret" eval 'k get secret c-connect-build-logins -o json | jq -r ".data[] | @base64d" | contains s3cret'
 check "the artifact's password is in no pod, ConfigMap, event, status or log" lacks s3cret -- eval 'k get pods,configmaps,events -o json && k get kafkaconnect/c -o json | jq -e .status && cat "$scratch/log"'
 pod_ends 1 $'STEP 4\nmillrace: db.artifacts[0]: the checksum is wrong\nError: exit status 1\n' >/dev/null
-check "the status has the error of the failed build pod" soon says "failed to build: db.artifacts[0]: the checksum is wrong"
+check "the status has the error of the failed build pod" soon status_says "failed to build: db.artifacts[0]: the checksum is wrong"
 check "the worker keeps its image and its options after a failed build" same "$before" "$(state)"
 check "the failed build pod stays for its log" same "$run_uid" "$(uid_of "-n millrace $run")"
 connect "$(jar two me:other)" "$templates config: {a: b}," >/dev/null
@@ -90,9 +90,9 @@ check "a new password repeats the build at once" soon next_run
 pod_ends 1 "no network" 2020-01-01T00:00:00Z >/dev/null
 check "a build that failed long ago is retried at once" soon next_run
 pod_ends 0 "no digest" >/dev/null
-check "a build result without a digest is a failure" soon says "it reported no image with a digest"
+check "a build result without a digest is a failure" soon status_says "it reported no image with a digest"
 connect "$(jar one)" "$templates" >/dev/null
-check "the former spec needs no build and no restart" eval 'soon no_run && soon fails k get secret c-connect-build-logins && same "$before" "$(state)"'
+check "the former spec needs no build and no restart" eval 'soon no_run && soon is_absent k get secret c-connect-build-logins && same "$before" "$(state)"'
 
 for n in 2 3; do
         k annotate kafkaconnect c strimzi.io/force-rebuild=true >/dev/null
@@ -106,7 +106,7 @@ connect "$(jar one)" "plugins: [{name: oci, artifacts: [{type: image, reference:
 check "spec.plugins gives a pod with an image volume" soon has $worker 'any(.spec.volumes[]; .image.reference == "example.com/plugin:1")'
 check "spec.plugins starts no build and keeps the worker's image" eval 'worker_runs && no_run && worker_has "$image@$(digest 3)"'
 output="type: imagestream, image: 'connect:1'" connect "$(jar one)" >/dev/null
-check "an image stream is refused on Kubernetes" soon says "Kubernetes has no image streams"
+check "an image stream is refused on Kubernetes" soon status_says "Kubernetes has no image streams"
 k patch kafkaconnect c --type=json -p '[{"op": "remove", "path": "/spec/build"}]' >/dev/null
 check "without spec.build the worker gets Kafka's image" soon has $worker '.spec.containers[0].image | startswith("docker.io/apache/kafka")'
 check "the objects of the build are removed" soon prints_nothing k get configmaps,serviceaccounts -l app.kubernetes.io/name=kafka-connect-build -o name
@@ -134,7 +134,7 @@ check "the Build has the ImageStream output, template, resources and logins" has
         .resources.limits == {memory: "1Gi", cpu: "1"} and (.strategy.dockerStrategy | .pullSecret.name == "pull" and .volumes[0].source.secret.secretName == "c-connect-build-logins"))'
 check "the BuildConfig has the same spec as the Build" same "$(has "$run" .spec)" "$(has buildconfig/c-connect-build '.spec | del(.runPolicy)')"
 set_status "$run" '{"phase": "New", "reason": "InvalidOutputReference"}' >/dev/null
-check "the status reports a missing ImageStream" soon says "create the ImageStream"
+check "the status reports a missing ImageStream" soon status_says "create the ImageStream"
 build_ends 4 >/dev/null
 check "the worker gets the image by its digest, and the Build is deleted" rolls_to "$image@$(digest 4)"
 check "restricted-v2 admits the worker" has $worker '.metadata.annotations["openshift.io/scc"] == "restricted-v2" and .spec.containers[0].securityContext.runAsUser == 1000680000'
@@ -147,11 +147,11 @@ output="type: docker, image: '$image:latest', pushSecret: push"
 connect "$(jar one)" >/dev/null
 check "a docker output gives a new Build with its image and push secret" eval 'soon next_run && has "$run" ".spec.output == {to: {kind: \"DockerImage\", name: \"$image:latest\"}, pushSecret: {name: \"push\"}}"'
 set_status "$run" "{\"phase\": \"Failed\", \"reason\": \"DockerBuildFailed\", \"logSnippet\": \"millrace: db.artifacts[0]: the download: 404\\nerror: build error\"}" >/dev/null
-check "the status has the error of the failed Build" soon says "DockerBuildFailed: db.artifacts[0]: the download: 404"
+check "the status has the error of the failed Build" soon status_says "DockerBuildFailed: db.artifacts[0]: the download: 404"
 check "the worker is unchanged after a failed Build" same "$before" "$(state)"
 k annotate kafkaconnect c strimzi.io/force-rebuild=true >/dev/null
 check "force-rebuild repeats the failed Build" soon next_run
 build_ends 5 >/dev/null
 check "the worker rolls to the image of the repeated Build" rolls_to "$image@$(digest 5)"
 check "deleting the KafkaConnect leaves none of its objects on OpenShift" eval 'k delete kafkaconnect c && soon all_gone pods,configmaps,builds,buildconfigs'
-check "nothing that the daemon needs is forbidden" eval '! grep forbidden "$scratch/log"'
+check "nothing that the daemon needs is forbidden" lacks forbidden -- cat "$scratch/log"

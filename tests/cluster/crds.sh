@@ -41,11 +41,7 @@ check "the scale subresource has the replicas and selector of the status" eval '
 
 # --- what is refused
 
-refuses() { # TEXT, the document from stdin
-        kubectl apply --server-side --dry-run=server --validate=strict -f - >"$scratch/refused" 2>&1 &&
-                { echo "it is accepted"; return 1; }
-        contains "$1" <"$scratch/refused"
-}
+dry_run() { "$@" | kubectl apply --server-side --dry-run=server --validate=strict -f -; } # CMD...: prints the document
 user() { # AUTHENTICATION
         printf '%s\n' "apiVersion: kafka.strimzi.io/v1" "kind: KafkaUser" "metadata: {name: u}" "spec: {authentication: $1}"
 }
@@ -53,11 +49,11 @@ kafka() { # FIELD
         printf '%s\n' "apiVersion: kafka.strimzi.io/v1beta2" "kind: Kafka" "metadata: {name: k}" \
                 "spec: {kafka: {listeners: [{name: a, port: 9092, type: internal, tls: false}], $1}}"
 }
-check "validityDays without renewalDays is refused" eval 'user "{type: tls, validityDays: 3}" | refuses "go together"'
-check "renewalDays above validityDays is refused" eval 'user "{type: tls, validityDays: 3, renewalDays: 4}" | refuses "must be less"'
-check "validityDays for a SCRAM user is refused" eval 'user "{type: scram-sha-512, validityDays: 3, renewalDays: 1}" | refuses "belong to type tls"'
-check "a rack without a topologyKey is refused" eval 'kafka "rack: {type: topology-label}" | refuses "topologyKey is missing"'
-check "a JMX exporter without valueFrom is refused" eval 'kafka "metricsConfig: {type: jmxPrometheusExporter}" | refuses "add it"'
-check "an unknown authentication type is refused" eval 'user "{type: kerberos}" | refuses "supported values"'
-check "an unknown field is refused" eval 'kafka "colour: red" | refuses "field not declared in schema"'
+check "validityDays without renewalDays is refused" refuses "go together" dry_run user "{type: tls, validityDays: 3}"
+check "renewalDays above validityDays is refused" refuses "must be less" dry_run user "{type: tls, validityDays: 3, renewalDays: 4}"
+check "validityDays for a SCRAM user is refused" refuses "belong to type tls" dry_run user "{type: scram-sha-512, validityDays: 3, renewalDays: 1}"
+check "a rack without a topologyKey is refused" refuses "topologyKey is missing" dry_run kafka "rack: {type: topology-label}"
+check "a JMX exporter without valueFrom is refused" refuses "add it" dry_run kafka "metricsConfig: {type: jmxPrometheusExporter}"
+check "an unknown authentication type is refused" refuses "supported values" dry_run user "{type: kerberos}"
+check "an unknown field is refused" refuses "field not declared in schema" dry_run kafka "colour: red"
 check "a valid Kafka with a rack is accepted" eval 'kafka "rack: {topologyKey: zone}" | kubectl apply --server-side --dry-run=server --validate=strict -f -'

@@ -17,15 +17,14 @@ set_up "the registry" wait_for 10 "the registry" curl -sf "http://$registry/v2/"
 
 deploy() { "$MILLRACE_REPOSITORY/packaging/deploy" --from "$MILLRACE_BUILD" "$@" 2>&1 | tee "$scratch/said"; }
 deploy_all() { deploy --insecure --kafka "$MILLRACE_TEST_CACHE/dist/kafka-4.3.2" "$registry/team"; }
-refuses() { fails deploy "${@:2}" && contains "$1" <"$scratch/said"; } # TEXT ARGUMENT...
 in_millrace() { kubectl -n millrace "$@"; }
 millctl() { in_millrace exec -i deployment/millrace -- millctl "$@"; }
 versions() { in_millrace get deployment/millrace configmap/millrace-settings -o json | jq -c '.items[] | [.metadata.generation, .data]'; }
 edit_settings() { in_millrace get configmap millrace-settings -o json | jq '.data[] += "# edited\n" | {data}' | in_millrace patch configmap millrace-settings --patch-file /dev/stdin; }
 
-check "a URL is refused as a registry" refuses "is not a registry" "http://$registry"
-check "a directory without Kafka is refused" refuses "is not an unpacked Kafka release" --kafka "$scratch" "$registry"
-check "plain HTTP needs --insecure" refuses "add --insecure" "$registry"
+check "a URL is refused as a registry" refuses "is not a registry" deploy "http://$registry"
+check "a directory without Kafka is refused" refuses "is not an unpacked Kafka release" deploy --kafka "$scratch" "$registry"
+check "plain HTTP needs --insecure" refuses "add --insecure" deploy "$registry"
 check "a failed push applies nothing" prints_nothing kubectl get namespace/millrace crd/kafkas.kafka.strimzi.io --ignore-not-found
 check "one command installs millrace" deploy_all || bail "there is no daemon"
 check "the commands that deploy suggests give a ready cluster" sh -ec "$(grep '^  kubectl' "$scratch/said")" || bail "there is no cluster"
@@ -59,4 +58,4 @@ before=$(versions)
 check "deploy keeps the repaired image after the switch" eval 'deploy_all && same "$before" "$(versions)"'
 
 set_up "another installation" in_millrace annotate deployment millrace millrace.io/installed-by-
-check "an installation by other means is left alone" refuses "installed in another way" --insecure "$registry"
+check "an installation by other means is left alone" refuses "installed in another way" deploy --insecure "$registry"

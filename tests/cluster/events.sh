@@ -68,7 +68,7 @@ is_counted() { [ "$(tally Kafka my-cluster "$1" | cut -d' ' -f2)" -ge "$2" ] || 
 check "repeated repairs of a StatefulSet are counted in events" wait_for 30 "the count" eval 'is_counted Repaired 4 || is_counted Started 5'
 check "there are at most 25 Event objects after repeated repairs" eval 'ours | jq -r ".[] | \"\(.regarding.kind) \(.reason) \(.series.count) \(.note)\""; [ "$(ours | jq length)" -le 25 ]'
 check "kubectl get events shows the count of a repeated event" eval 'kubectl get events.v1. -o json | jq -e "[.items[] | select(.series.count > 1)] | length > 0"'
-check "no step has failed during the first start and the repairs" eval '! grep -q "a step failed" "$scratch/log"'
+check "no step has failed during the first start and the repairs" lacks "a step failed" -- cat "$scratch/log"
 
 # --- what is wrong
 
@@ -120,8 +120,7 @@ check "a cluster from a file gets no Started event on a Kafka resource" eval 'sa
 check "the daemon's rights to write events are revoked" rights "$no_events"
 forget_steps
 ours | jq -S . >"$scratch/before"
-edited() { kubectl get "$1" -o json | contains "$2"; }
-spoiled() { merge "cm/$1" '{"data":{"server.properties":"broker.id=7"}}' && wait_for 20 "the file" fails edited "cm/$1" broker.id=7; } # NODE
+spoiled() { merge "cm/$1" '{"data":{"server.properties":"broker.id=7"}}' && wait_for 20 "the file" lacks -F broker.id=7 -- kubectl get "cm/$1" -o json; } # NODE
 check "an edited ConfigMap is repaired without the right to write events" spoiled "$set_of"
 check "the daemon logs that it cannot write events" wait_for 20 "the log" is_logged "Events cannot be written"
 check "the log names events as the forbidden resource" is_logged 'resource \"events\" in API group'

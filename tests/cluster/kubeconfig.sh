@@ -49,7 +49,7 @@ check "a cluster is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples
 login_config "$(exec_v1)"
 program "cat $scratch/answer"
 daemon_config "$scratch/kubeconfig"
-fails_to_start() { ! timeout 10 "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >"$scratch/start" 2>&1 && contains "$1" <"$scratch/start"; }
+fails_to_start() { refuses "$1" timeout 10 "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml"; }
 check "the daemon refuses to start when the current context has no cluster" fails_to_start 'there is no cluster called \"none\"'
 daemon_config "$scratch/kubeconfig" "context: elsewhere"
 check "the daemon refuses to start with an unknown context" fails_to_start 'there is no context called \"elsewhere\"'
@@ -68,7 +68,7 @@ token_answer "$(cat "$scratch/one")"
 check "the test waits for the first token to expire" sleep 20
 check "the daemon works after its token has expired" works
 check "the exec plugin is run once more when its token has expired" same 2 "$(runs)"
-check "no watch or step fails when the token expires" eval '! grep -E "cannot be watched|a step failed" "$scratch/log"'
+check "no watch or step fails when the token expires" lacks -E "cannot be watched|a step failed" -- cat "$scratch/log"
 
 # --- a token that is taken back
 

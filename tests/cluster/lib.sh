@@ -103,4 +103,5 @@ daemon_down() {
 # What it has carried out since the last time this was asked.
 steps() { tail -n "+$((${told:-0} + 1))" "$scratch/log" | grep -c '"MILLRACE_STATION": "apply"'; }
 forget_steps() { told=$(wc -l <"$scratch/log"); }
-is_logged() { tail -n "+$((${told:-0} + 1))" "$scratch/log" | contains "$1"; } # TEXT
+recent_log() { tail -n "+$((${told:-0} + 1))" "$scratch/log"; }
+is_logged() { recent_log | contains "$1"; } # TEXT

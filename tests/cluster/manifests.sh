@@ -8,7 +8,7 @@ check "the third-party CRDs for routing and builds are established" established 
 
 # Why a spec is refused on paper; fails when it is not.
 refusal() { # PLATFORM FILE
-        fails millctl plan --platform "$1" -f "$2" -o manifests 2>"$scratch/refused" >"$scratch/plan" && grep -F "$2" "$scratch/refused"
+        ! millctl plan --platform "$1" -f "$2" -o manifests 2>"$scratch/refused" >"$scratch/plan" && grep -F "$2" "$scratch/refused"
 }
 
 is_explained() { # REFUSAL

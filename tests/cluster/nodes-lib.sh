@@ -111,7 +111,7 @@ settled() { # [SECONDS]
 
 ready_pods() { kubectl get pods -l app.kubernetes.io/managed-by=millrace -o json | jq '[.items[].status.conditions[]? | select(.type == "Ready" and .status == "True")] | length'; }
 are_ready() { same "$1" "$(ready_pods)"; } # NUMBER
-is_gone() { ! kubectl get "$1"; }                                     # OBJECT
+is_gone() { is_absent kubectl get "$1"; } # OBJECT
 
 # --- clients in a pod, which has the authority of the cluster and the user my-user when these are there
 

@@ -41,10 +41,9 @@ nodes_of() { # PLATFORM SPEC
 
 kubectl -n millrace get deployment/millrace -o json | pods >"$scratch/daemon.json"
 jq '.spec.securityContext.runAsUser = 1000' "$scratch/daemon.json" >"$scratch/foreign.json"
-check "a pod with a user outside the project's range is refused" wait_for 30 "the policy" eval 'fails assigned "$scratch/foreign.json" 2>"$scratch/refused" &&
-        contains "runAsUser must be in the range" <"$scratch/refused"'
+check "a pod with a user outside the project's range is refused" wait_for 30 "the policy" refuses "runAsUser must be in the range" assigned "$scratch/foreign.json"
 check "a pod with a hostPath volume is refused" eval 'jq ".spec.volumes += [{name: \"a\", hostPath: {path: \"/\"}}]" "$scratch/daemon.json" >"$scratch/foreign.json" &&
-        fails assigned "$scratch/foreign.json"'
+        refuses "a volume is of a type that is not allowed" assigned "$scratch/foreign.json"'
 check "the daemon's pod is admitted" assigned "$scratch/daemon.json"
 check "the daemon's pod gets the user and group of the project" every_pod 1 "$fills_in"
 for spec in etc/examples/kafka-persistent etc/examples/kraft-single-node tests/golden/parity/listener-route tests/golden/parity/rack-shelf; do
@@ -53,7 +52,7 @@ for spec in etc/examples/kafka-persistent etc/examples/kraft-single-node tests/g
         check "the node pods get the user and group of the project" every_pod "$(jq -s length "$scratch/pods.json")" "$fills_in"
 done
 check "pods for Kubernetes are rendered from kraft-single-node" nodes_of kubernetes "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
-check_fails "the node pods rendered for Kubernetes are not admitted" assigned "$scratch/pods.json"
+check "the node pods rendered for Kubernetes are not admitted" refuses restricted-v2 assigned "$scratch/pods.json"
 
 # --- rights
 
@@ -109,6 +108,7 @@ all_made() { same "my-cluster-mixed-0 my-cluster-mixed-1 my-cluster-mixed-2" "$(
 check "the other nodes get StatefulSets once their Routes are admitted" wait_for 20 "the sets" all_made
 founders() { kubectl -n millrace get configmap "my-cluster-mixed-$1" -o json | jq -r .data.launch | grep -A 1 -- " --initial-controllers"; } # ID
 check "the first and the last node have the same initial controllers" eval 'founders 0 | contains ",2@" && same "$(founders 0)" "$(founders 2)"'
+status_of() { kubectl -n millrace get kafka my-cluster -o json | jq -c ".status$1"; } # FILTER
 is_in_status() { kubectl -n millrace get kafka my-cluster -o json | jq -e '.status.listeners[] | select(.name == "rth") | .bootstrapServers == "rboot.example.com:443"'; }
 check "the status has the bootstrap address of the route listener" wait_for 20 "the status" is_in_status
 refuse() { # ROUTE
@@ -126,18 +126,18 @@ for route in my-cluster-kafka-rth-bootstrap my-cluster-mixed-rt-0; do
         check "a Route is marked as refused by the router" refuse "$route"
         check "the status quotes the router's reason for refusing a Route" wait_for 10 "the status" is_warned "$route"
 done
-check_fails "the status lacks the bootstrap address while its Route is refused" is_in_status
+check "the status lacks the bootstrap address while its Route is refused" lacks -F '"bootstrapServers":"rboot.example.com:443"' -- status_of .listeners
 check "a node keeps its configuration when its Route is refused" same "$before" "$(properties)"
 check "the bootstrap address returns to the status once its Route is admitted" eval 'admit && wait_for 10 "the status" is_in_status'
-check_fails "the warning about a refused Route ends once the Route is admitted" is_warned my-cluster-kafka-rth-bootstrap
+check "the warning about a refused Route ends once the Route is admitted" lacks "route my-cluster-kafka-rth-bootstrap does not lead to" -- status_of .conditions
 
 # routes.sh and optional-kinds.sh have more cases.
-says() { kubectl -n millrace get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
+status_says() { kubectl -n millrace get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
 edit() { sed "$1" "$MILLRACE_REPOSITORY/tests/golden/parity/listener-route.yaml" | kubectl -n millrace apply -f -; } # SED
 keeps_host() { same "$before" "$(properties)" && same rb0.example.com "$(route my-cluster-mixed-rth-0 "{.spec.host}")"; }
 check "a broker gets another host in the spec" edit s/rb0.example/taken.example/
-check "the broker keeps its old host until a router answers" eval 'wait_for 10 "the status" says "waits for a router to admit taken.example.com" && keeps_host'
-check "the broker keeps its old host when the router refuses the new one" eval 'refuse my-cluster-mixed-rth-0-spare && wait_for 10 "the status" says "clients stay on rb0.example.com: HostAlreadyClaimed" && keeps_host'
+check "the broker keeps its old host until a router answers" eval 'wait_for 10 "the status" status_says "waits for a router to admit taken.example.com" && keeps_host'
+check "the broker keeps its old host when the router refuses the new one" eval 'refuse my-cluster-mixed-rth-0-spare && wait_for 10 "the status" status_says "clients stay on rb0.example.com: HostAlreadyClaimed" && keeps_host'
 check "a Route whose host is removed from the spec gets a generated one" eval 'edit /rboot.example/d && wait_for 20 "the host" \
         eval "route my-cluster-kafka-rth-bootstrap {.spec.host} | contains my-cluster-kafka-rth-bootstrap-millrace.apps.example.com"'
 # The aggregator answers 503 for a group whose Service does not exist.
@@ -150,9 +150,9 @@ routes_up() { kubectl delete apiservice v1.route.openshift.io && wait_for 20 "Ro
 check "the API server of Routes goes down" eval 'daemon_down && routes_down'
 check "a new daemon restores a deleted Service while the Route API is down" eval 'kubectl -n millrace delete service my-cluster-kafka-bootstrap && daemon_up &&
         wait_for 10 "the Service" kubectl -n millrace get service my-cluster-kafka-bootstrap'
-check "the status says that Routes cannot be watched" wait_for 10 "the status" says "routes cannot be watched: the API server answers 503"
+check "the status says that Routes cannot be watched" wait_for 10 "the status" status_says "routes cannot be watched: the API server answers 503"
 check "the broker keeps its hosts while the Route API is down" same "$before" "$(properties)"
-check "the warning is cleared when the Route API is back" eval 'routes_up && wait_for 20 "the status" fails says "cannot be watched"'
+check "the warning is cleared when the Route API is back" eval 'routes_up && wait_for 20 "the status" lacks "cannot be watched" -- status_of .conditions'
 
 check "a node's pod security context names no user" wait_for 20 "the set" eval 'kubectl -n millrace get statefulset my-cluster-mixed-0 -o json >"$scratch/set" &&
         jq -e ".spec.template.spec.securityContext == {fsGroupChangePolicy: \"OnRootMismatch\", runAsNonRoot: true, seccompProfile: {type: \"RuntimeDefault\"}}" "$scratch/set"'
@@ -162,9 +162,9 @@ check "a KafkaUser with TLS authentication is applied" kubectl -n millrace apply
         "metadata": {"name": "ann", "labels": {"strimzi.io/cluster": "my-cluster"}}, "spec": {"authentication": {"type": "tls"}}}'
 check "the KafkaUser gets a certificate signed by the clients CA" wait_for 20 "its Secret" is_signed
 check "the Secret of a deleted KafkaUser is removed" eval 'kubectl -n millrace delete kafkauser ann --wait=false &&
-        wait_for 20 "the Secret to go" fails kubectl -n millrace get secret ann'
+        wait_for 20 "the Secret to go" is_absent kubectl -n millrace get secret ann'
 sleep 1
-check "the daemon's log has no forbidden request" eval '! grep forbidden "$scratch/log"'
+check "the daemon's log has no forbidden request" lacks forbidden -- cat "$scratch/log"
 without_routes() {
         kubectl -n millrace get role millrace -o json | jq 'del(.rules[] | select(.apiGroups == ["route.openshift.io"]))' | kubectl replace -f -
 }

@@ -49,8 +49,8 @@ check "brokers have Routes" soon eval 'router && kubectl get pod/c-c-0-0 pod/old
 before=$(state)
 
 outage 503
-check "a cluster with Routes reports a 503 on Routes in its status" soon says kafka/c "routes cannot be watched: the API server answers 503"
-check "a KafkaConnect with a build reports that Builds are unreadable" soon says kafkaconnect/k "Unreadable build"
+check "a cluster with Routes reports a 503 on Routes in its status" soon status_says kafka/c "routes cannot be watched: the API server answers 503"
+check "a KafkaConnect with a build reports that Builds are unreadable" soon status_says kafkaconnect/k "Unreadable build"
 check "a cluster without Routes reports nothing unreadable during the outage" lacks Unreadable -- conditions kafka/inner
 check "a deleted Service of a cluster without Routes comes back during the outage" comes_back service/inner-kafka-bootstrap
 check "a deleted Service of a cluster with Routes comes back during the outage" comes_back service/c-kafka-bootstrap
@@ -62,13 +62,13 @@ kubectl annotate service/old-kafka-out-bootstrap millrace.io/host- >/dev/null
 certificate=$(kubectl get secret/old-old-0 -o 'jsonpath={.data}')
 outage silence
 check "a new daemon restores a Service while the optional API groups do not answer" eval 'remove service/c-kafka-bootstrap && daemon_up && soon kubectl get service/c-kafka-bootstrap'
-check "the status says that the optional API groups do not answer" soon eval 'says kafka/c "routes cannot be watched: the API server does not answer" &&
-        says kafkaconnect/k "does not answer" && says kafka/old "does not answer"'
+check "the status says that the optional API groups do not answer" soon eval 'status_says kafka/c "routes cannot be watched: the API server does not answer" &&
+        status_says kafkaconnect/k "does not answer" && status_says kafka/old "does not answer"'
 check "brokers, addresses and workers stay unchanged during the outage" same "$before" "$(state)"
 check "no restart is planned during the outage" lacks -E '^ *restart' -- millctl describe kafka c
 check "a broker's certificate is kept while the host of its Route is unknown" same "$certificate" "$(kubectl get secret/old-old-0 -o 'jsonpath={.data}')"
 check "a cluster without Routes is deleted during the outage" eval 'kubectl delete kafka/inner && soon is_logged "Kafka/default/inner is deleted"'
-check "the deletion of a cluster with Routes waits during the outage" eval 'kubectl delete kafka/old && soon fails kubectl get statefulset/old-old-0 && fails is_logged "Kafka/default/old is deleted"'
+check "the deletion of a cluster with Routes waits during the outage" eval 'kubectl delete kafka/old && soon is_absent kubectl get statefulset/old-old-0 && lacks "Kafka/default/old is deleted" -- recent_log'
 
 rm "$scratch/outage"
 check "the waiting Route is created after the outage" soon kubectl get route/new-new-out-0
@@ -82,7 +82,7 @@ for code in 403 404; do
         check "$code on Routes: a Route is deleted while the daemon is down" eval 'daemon_down && remove route/c-kafka-out-bootstrap &&
                 echo "$code route.openshift.io" >"$scratch/outage" && daemon_up'
         check "$code on Routes: a deleted Service comes back" comes_back service/c-kafka-bootstrap
-        check "$code on Routes: the status reports the API server's answer" soon says kafka/c "routes cannot be watched: the API server answers $code"
+        check "$code on Routes: the status reports the API server's answer" soon status_says kafka/c "routes cannot be watched: the API server answers $code"
         rm "$scratch/outage"
         check "$code on Routes: the deleted Route comes back after the outage" wait_for 30 "the Route" kubectl get route/c-kafka-out-bootstrap
 done
@@ -92,7 +92,7 @@ echo "writes route.openshift.io" >"$scratch/outage"
 check "a deleted Service comes back while the write of a Route hangs" eval 'remove route/c-kafka-out-bootstrap &&
         remove service/c-kafka-bootstrap && wait_for 100 "the Service" kubectl get service/c-kafka-bootstrap'
 echo "403 route.openshift.io" >"$scratch/outage"
-check "a deletion that waits for a 403 on Routes names the missing right" eval 'soon says kafka/new 403 && kubectl delete kafka/new &&
+check "a deletion that waits for a 403 on Routes names the missing right" eval 'soon status_says kafka/new 403 && kubectl delete kafka/new &&
         soon eval "millctl plan | grep -A1 \"^remove *route new\" | grep \"waits: .*account list and watch routes\""'
 rm "$scratch/outage"
 check "the waiting deletion finishes once the 403 on Routes ends" wait_for 60 "the deletion" is_logged "Kafka/default/new is deleted"

@@ -31,7 +31,7 @@ budget() { # NAMESPACE N
                 -p "{\"spec\": {\"kafka\": {\"template\": {\"podDisruptionBudget\": {\"metadata\": {\"labels\": {\"budget\": \"$2\"}}}}}}}"
 }
 budget_is() { same "$2" "$(field "$1" pdb/my-cluster-kafka '{.metadata.labels.budget}')"; } # NAMESPACE N
-says() { # NAMESPACE WORDS: the condition of the cluster
+status_says() { # NAMESPACE WORDS: the condition of the cluster
         kubectl get -n "$1" kafka my-cluster -o json | jq -r '.status.conditions[] | select(.type == "Ready") | .message' | contains "$2"
 }
 edit_file() { kubectl patch -n "$1" "cm/$set_of" --type=merge -p '{"data":{"server.properties":"broker.id=7"}}'; } # NAMESPACE
@@ -104,7 +104,7 @@ start=$(moment)
 fight=$(seconds)
 quarrel &
 check "the daemon logs that another client keeps changing a ConfigMap" wait_for 15 "the log" grep -q "another client keeps changing configMap $set_of" "$scratch/main/log"
-check "the status says that another client keeps changing an object" wait_for 10 "the status" says two "another client keeps changing it"
+check "the status says that another client keeps changing an object" wait_for 10 "the status" status_says two "another client keeps changing it"
 
 # --- meanwhile, a right is missing
 
@@ -112,21 +112,21 @@ without_services() { jq '(.items[] | select(.metadata.name == "millrace") | .rul
         [{apiGroups: [""], resources: ["services"], verbs: ["get", "list", "watch", "delete"]}])' "$scratch/rights" | kubectl apply -f -; }
 check "the daemon's right to write Services is revoked" without_services
 check "the bootstrap Service is deleted" kubectl delete -n one svc my-cluster-kafka-bootstrap
-check "the status names the missing right to patch Services" wait_for 10 "the status" says one 'cannot patch resource "services"'
+check "the status names the missing right to patch Services" wait_for 10 "the status" status_says one 'cannot patch resource "services"'
 check "the cluster with the contested ConfigMap still takes a spec change" eval 'budget two 3 && wait_for 15 "the budget" budget_is two 3'
 check "the daemon logs the missing right once" same 1 "$(told main 'Kafka/one/my-cluster: a step failed')"
 check "the right to write Services is granted again" kubectl apply -f "$scratch/rights"
 check "the deleted Service is recreated once the right is back" wait_for 20 "the service" is_there one svc/my-cluster-kafka-bootstrap
-check "the status no longer names the missing right" wait_for 10 "the status" eval '! says one "cannot patch"'
+check "the status no longer names the missing right" wait_for 10 "the status" lacks "cannot patch" -- field kafka/my-cluster '{.status.conditions[?(@.type=="Ready")]}' -n one
 
 # --- a quota, and a policy
 
-refuses() { ! kubectl create -n four pdb probe --selector=a=b --min-available=1 --dry-run=server; }
-check "an admission policy refuses PodDisruptionBudgets" eval 'forbid four policy poddisruptionbudgets && wait_for 20 "it" refuses'
+is_forbidden() { refuses "in this place" kubectl create -n four pdb probe --selector=a=b --min-available=1 --dry-run=server; }
+check "an admission policy refuses PodDisruptionBudgets" eval 'forbid four policy poddisruptionbudgets && wait_for 20 "it" is_forbidden'
 check "a quota of one Service is created" kubectl create quota -n three small --hard=count/services=1
 check "clusters are applied in the namespaces with the quota and the policy" eval 'apply three && apply four'
-check "the status quotes the API server's error for an exceeded quota" wait_for 15 "the status" says three "exceeded quota: small"
-check "the status quotes the refusal of the admission policy" wait_for 15 "the status" says four "no poddisruptionbudgets in this place"
+check "the status quotes the API server's error for an exceeded quota" wait_for 15 "the status" status_says three "exceeded quota: small"
+check "the status quotes the refusal of the admission policy" wait_for 15 "the status" status_says four "no poddisruptionbudgets in this place"
 check "another cluster takes a spec change while two are blocked" eval 'budget one 1 && wait_for 10 "the budget" budget_is one 1'
 sleep 5
 check "the daemon logs the quota error and the policy error once each" same "1 1" "$(told main "Kafka/three/my-cluster: a step failed") $(told main "Kafka/four/my-cluster: a step failed")"
@@ -147,7 +147,7 @@ knows_data() { [ -n "$(field three "cm/$set_of" '{.data.known}')" ]; }
 id=$(id_of three)
 check "a node's data is recorded once its pod is ready" was_ready
 check "a namespace is deleted" kubectl delete namespace three --timeout=60s
-check "the daemon forgets the cluster of the deleted namespace" eval 'forget_three() { ! millctl main get kafka my-cluster -n three; }; wait_for 10 "it" forget_three'
+check "the daemon forgets the cluster of the deleted namespace" wait_for 10 "it" is_absent millctl main get kafka my-cluster -n three
 check "the namespace is recreated and its cluster applied again" eval 'kubectl create namespace three && apply three'
 check "the cluster in the recreated namespace gets its StatefulSet" wait_for 30 "the set" is_there three
 check "the cluster in the recreated namespace has a new cluster id" lacks -F "$id" -- id_of three

@@ -56,7 +56,7 @@ for name in $balancers; do
         check "the Service $name is created with type LoadBalancer" wait_for 20 "the service" is_balancer "$name"
 done
 set_of=my-cluster-both-0
-check "a broker gets no StatefulSet before its load balancer has an address" eval 'sleep 2; fails kubectl get "sts/$set_of"'
+check "a broker gets no StatefulSet before its load balancer has an address" eval 'sleep 2; is_absent kubectl get "sts/$set_of"'
 
 # As a cloud says it.
 assign() { # SERVICE ADDRESS

@@ -55,10 +55,10 @@ is_modest() { # OBJECTS: one a line
                 all(.volumes[]; has("hostPath") | not) and all(.containers[];
                         .securityContext == {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: ["ALL"]}} and
                         .resources == {requests: {cpu: "10m", memory: "64Mi"}, limits: {memory: "512Mi"}} and
-                        .livenessProbe.httpGet.path == "/healthz" and .readinessProbe.httpGet.path == "/readyz"))' >"$scratch/modest"
+                        .livenessProbe.httpGet.path == "/healthz" and .readinessProbe.httpGet.path == "/readyz"))'
 }
 check "the daemon's pod is non-root, read-only, unprivileged, small and has probes" eval 'kustomized kubernetes/namespaced | is_modest'
-check_fails "the check of the daemon's pod detects a writable root file system" eval 'kustomized kubernetes/namespaced | sed "s/\"readOnlyRootFilesystem\": *true/\"readOnlyRootFilesystem\": false/" | is_modest'
+check "the check of the daemon's pod detects a writable root file system" refuses false eval 'kustomized kubernetes/namespaced | sed "s/\"readOnlyRootFilesystem\": *true/\"readOnlyRootFilesystem\": false/" | is_modest'
 # Beside nodes, the policies of a cluster let in whoever has certain labels, in any namespace.
 peers() { # KIND-OF-CLUSTER
         millctl plan --platform kubernetes -f "$MILLRACE_REPOSITORY/etc/examples/$1.yaml" -o manifests | documents objects |
@@ -72,8 +72,8 @@ is_let_in() { # LABELS: the daemon's pod, by the policies of all clusters
 }
 labels=$(kustomized kubernetes/namespaced | jq -c 'select(.kind == "Deployment") | .spec.template.metadata.labels')
 check "the NetworkPolicies of clusters admit the daemon's pod" is_let_in "$labels"
-check_fails "the NetworkPolicies of clusters do not admit a pod with only the name label" is_let_in '{"app.kubernetes.io/name": "millrace"}'
-check_fails "the comparison of chart and kustomization detects other replicas" equal kubernetes/namespaced --set replicas=2
+check "the NetworkPolicies of clusters do not admit a pod with only the name label" refuses false is_let_in '{"app.kubernetes.io/name": "millrace"}'
+check "the comparison of chart and kustomization detects other replicas" refuses '"replicas":2' equal kubernetes/namespaced --set replicas=2
 # The patch of the manual.
 without_adoption() { # FOLDER
         mkdir -p "$scratch/narrow" && ln -sfn "$packaging" "$scratch/packaging" &&
@@ -87,7 +87,7 @@ for scope in namespaced cluster-wide; do
         check "$scope: Helm's value drops the rights for cert-manager" lacks -E 'certificaterequests|millrace-cert-manager' -- \
                 rendered --set "scope=$scope,certManager=false"
 done
-check_fails "the comparison of chart and kustomization detects another platform" equal kubernetes/namespaced --set platform=openshift
+check "the comparison of chart and kustomization detects another platform" refuses route.openshift.io equal kubernetes/namespaced --set platform=openshift
 
 # --- an installation, as the manual has it
 
@@ -133,10 +133,6 @@ YAML
 with_all() { rendered -f "$scratch/values.yaml" >"$scratch/all.yaml" && accepted "$scratch/all.yaml"; }
 all_of() { documents objects <"$scratch/all.yaml" | jq -c "select(.kind == \"$1\") | $2"; } # KIND EXPRESSION
 all_has() { same true "$(all_of "$@")"; }
-refuses() { # TEXT VALUE...
-        fails rendered "${@:2}" >"$scratch/refused" 2>&1 || return
-        contains "$1" <"$scratch/refused"
-}
 settings_hold() { # the daemon itself reads them
         documents objects <"$scratch/all.yaml" | jq 'select(.kind == "ConfigMap") | .data["millraced.yaml"] | .platform_config.kubeconfig = "/nonexistent/kubeconfig" |
                 .state = ":memory:" | .resources = "/nonexistent" | .socket = "/nonexistent/socket"' >"$scratch/millraced.yaml"
@@ -151,10 +147,10 @@ check "the daemon parses the settings that the chart renders" settings_hold
 check "the container's port follows the chart's http.port setting" all_has Deployment '.spec.template.spec.containers[0].ports == [{name: "http", containerPort: 9000}]'
 check "the chart lists one Kafka image per version in STRIMZI_KAFKA_IMAGES" all_has Deployment '.spec.template.spec.containers[0].env | any(.name == "STRIMZI_KAFKA_IMAGES" and
         .value == "3.9.1=registry.example.com/kafka:3.9.1\n4.3.2=registry.example.com/kafka:4.3.2")'
-check "the chart refuses an unknown value" refuses colour --set colour=red
-check "the chart refuses an unknown platform" refuses platform --set platform=nomad
-check "the chart refuses an invalid Kafka version in kafkaImages" refuses "does not match" --set-string kafkaImages.latest=a
-check "the chart refuses a list of namespaces for a cluster-wide daemon" refuses "cares for all" --set 'scope=cluster-wide,namespaces={a}'
+check "the chart refuses an unknown value" refuses colour rendered --set colour=red
+check "the chart refuses an unknown platform" refuses platform rendered --set platform=nomad
+check "the chart refuses an invalid Kafka version in kafkaImages" refuses "does not match" rendered --set-string kafkaImages.latest=a
+check "the chart refuses a list of namespaces for a cluster-wide daemon" refuses "cares for all" rendered --set 'scope=cluster-wide,namespaces={a}'
 
 # An archive has no links, and is what is installed.
 archive() { archive=$("$packaging/build" --helm "$scratch/$1" | tail -n 1) && [ -f "$archive" ]; } # DIRECTORY
@@ -166,7 +162,7 @@ kubectl delete -f "$crds" >"$scratch/deleted" 2>&1
 check "Helm installs the chart's archive" helm install millrace "$archive" --namespace millrace
 check "the CRDs are established after helm install" established "$crds"/*.yaml
 check "the Helm release has all nine objects" eval 'same 9 "$(release)"'
-check_fails "Helm refuses a second release in the same namespace" helm install other "$archive" --namespace millrace
+check "Helm refuses a second release in the same namespace" refuses "invalid ownership metadata" helm install other "$archive" --namespace millrace
 check "Helm upgrades the release" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
 check "helm uninstall removes the release's objects" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
 check "the CRDs are established after helm uninstall" established "$crds"/*.yaml
@@ -177,11 +173,11 @@ bundle() { bundle=$("$packaging/build" --olm "$scratch/$1" | tail -n 1) && [ -d 
 # It ends well whatever it finds; what it says of itself is no fault of ours.
 verified() { # BUNDLE
         operator-verify manifests --operatorhub_validate --object_validate "$1" >"$scratch/verified" 2>&1 || { cat "$scratch/verified"; return 1; }
-        fails grep -v 'validator is deprecated' "$scratch/verified"
+        prints_nothing matching -v 'validator is deprecated' "$scratch/verified"
 }
 refuted() { # TEXT, after a change by SED-EXPRESSION of FILE
         rm -rf "$scratch/broken" && cp -r "$bundle" "$scratch/broken" && sed -i "$2" "$scratch/broken/manifests/"$3 || return
-        fails verified "$scratch/broken" >"$scratch/refuted" && contains "$1" <"$scratch/refuted"
+        refuses "$1" verified "$scratch/broken"
 }
 csv() { documents objects <"$bundle/manifests/millrace.v$version.clusterserviceversion.yaml" | jq -cS "$1"; } # EXPRESSION
 version=$(sed -n "s/^  version: '\(.*\)',/\1/p" "$MILLRACE_REPOSITORY/meson.build" | head -n 1)
@@ -268,7 +264,7 @@ check "the chart, the bundle and the image have the version of meson.build" same
         "$(documents objects <"$chart/Chart.yaml" | jq -r '"\(.version) \(.appVersion)"') $(csv .spec.version | jq -r .) $(of Deployment millrace '.spec.template.spec.containers[0].image' | jq -r .)"
 monitoring() { kustomized kubernetes/monitoring | jq 'select(.apiVersion != "v1")' | jq -r '"---\n\(tojson)"'; }
 check "the monitors and rules have only fields that the Prometheus Operator knows" eval 'monitoring | documents monitoring'
-check_fails "the check of the monitors detects an unknown field" eval 'monitoring | sed "s/podMetricsEndpoints/endpoints/" | documents monitoring'
+check "the check of the monitors detects an unknown field" refuses endpoints eval 'monitoring | sed "s/podMetricsEndpoints/endpoints/" | documents monitoring'
 # A monitor that selects nothing is a valid object.
 finds='def finds($selector; $labels): $selector | length > 0 and (to_entries | all($labels[.key] == .value)); '
 one() { jq -c "select(.kind == \"$1\")"; } # KIND

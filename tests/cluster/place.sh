@@ -42,12 +42,11 @@ may() { same "$1" "$(kubectl auth can-i "${@:2}" --as=system:serviceaccount:defa
 
 check "a Node with a label and addresses is created" machine
 check "a ServiceAccount with a token is created" token
-check_fails "millrace-place fails without the right to read the Node" place A=label:example.com/shelf
-check "millrace-place names the ClusterRole to bind when it may not read the Node" contains "bind the ClusterRole millrace-machine-reader" < <(place A=label:example.com/shelf 2>&1)
+check "millrace-place names the ClusterRole to bind when it may not read the Node" refuses "bind the ClusterRole millrace-machine-reader" place A=label:example.com/shelf
 check "the ClusterRoleBinding that millctl plans for a rack is applied" binding
 check "millrace-place succeeds once it may read the Node" wait_for 20 "the right" place A=label:example.com/shelf B=address: C=address:InternalIP D=label:none
 check "millrace-place writes the Node's label and addresses" same "A=s7 B=m1.example.com C=10.0.0.7 D= " "$(tr '\n' ' ' <"$scratch/place")"
 check "the pod's ServiceAccount may not list Nodes" may no list nodes
 check "the pod's ServiceAccount may not read Secrets" may no get secrets
 rm "$account/token"
-check_fails "millrace-place fails without a token" place A=label:example.com/shelf
+check "millrace-place fails without a token" refuses "$account/token" place A=label:example.com/shelf

@@ -35,7 +35,7 @@ unpack() {
         config=$(jq .config "$blobs/$(jq -r '.config.digest | ltrimstr("sha256:")' "$manifest")")
 }
 within() { unshare --mount --pid --fork --mount-proc="$scratch/root/proc" chroot --userspec=1000:1000 "$scratch/root" "$@"; }
-says() { # VERSION
+runs_kafka() { # VERSION
         unpack && mkdir "$scratch/root/proc" && same "$1" "$(within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' kafka.Kafka --version)"
 }
 
@@ -65,7 +65,7 @@ has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/lib
 [ "$(id -u)" = 0 ] || bail "chroot needs root"
 for version in 3.9.1 4.3.1; do
         last=$version
-        check "$version: the Kafka image is built" image_make "$version" --no-archive && check "$version: java in the image runs Kafka $version" says "$version"
+        check "$version: the Kafka image is built" image_make "$version" --no-archive && check "$version: java in the image runs Kafka $version" runs_kafka "$version"
         check "$version: the image has no unexpected files" nothing_else
         check "$version: a script like those of the release runs in the image" is_script "$version"
         check "$version: tar copies a file out of the image" is_copied
@@ -92,7 +92,7 @@ archive_make() {
 }
 damage() { dd if=/dev/zero of="$root/opt/kafka/kafka.jsa" bs=1M seek=1 count=50 conv=notrunc status=none; }
 
-check "an image with a class-data archive is built" eval 'image_make "$last" && says "$last" && cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"'
+check "an image with a class-data archive is built" eval 'image_make "$last" && runs_kafka "$last" && cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"'
 jar=$root/opt/kafka/libs/kafka-clients-$last.jar
 check "a node takes Kafka's classes from the class-data archive" loads_from "shared objects file"
 check "a node takes Kafka's classes from the archive that the Containerfile makes" eval 'archive_make && loads_from "shared objects file"'

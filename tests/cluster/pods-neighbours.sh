@@ -38,7 +38,7 @@ spec: {policyName: sidecar}
 END
 }
 pods() { kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -c "$1"; } # FILTER
-says() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
+status_says() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
 
 check "a policy that injects a sidecar is applied" inject
 sed -e '/tls: true/d' -e '/^  storage:/{a\  resources: {requests: {cpu: 10m}}' -e 'q}' "$specs/kraft-combined.yaml" >"$scratch/three.yaml"
@@ -57,14 +57,14 @@ resize() { # CPU
 is_resize_pending() { pods '.items[0].status.conditions' | contains PodResizePending; }
 check "a resize to more CPU than the machine has stays pending" eval 'resize 900 && wait_for 30 "the kubelet" is_resize_pending'
 check "the cluster stays settled while a pod's resize is pending" is_settled
-check "the pending resize is reverted" eval 'resize 10m && wait_for 30 "the kubelet" fails is_resize_pending'
+check "the pending resize is reverted" eval 'resize 10m && wait_for 30 "the kubelet" lacks PodResizePending -- pods ".items[0].status.conditions"'
 
 # --- a quota
 
 has_quota() { same 33m "$(kubectl get quota full -o 'jsonpath={.status.used.requests\.cpu}')"; }
 check "a CPU quota is created and is fully used" eval 'kubectl create quota full --hard=requests.cpu=33m && wait_for 30 "the quota" has_quota'
-check "the status says that a resize exceeds the quota" eval 'change "s/cpu: 10m/cpu: 20m/" && wait_for 30 "the status" says "exceeded quota"'
-check "the status says that a roll's next pod would not be admitted" eval 'roll_begin 400 && wait_for 60 "the status" says "its next pod is not admitted"'
+check "the status says that a resize exceeds the quota" eval 'change "s/cpu: 10m/cpu: 20m/" && wait_for 30 "the status" status_says "exceeded quota"'
+check "the status says that a roll's next pod would not be admitted" eval 'roll_begin 400 && wait_for 60 "the status" status_says "its next pod is not admitted"'
 
 # --- a policy about who creates pods
 
@@ -78,7 +78,7 @@ only_controllers() { # [EXCEPTION]
   spec: {policyName: callers, validationActions: [Deny]}}
 END
 }
-check "the status says what to do about a policy that refuses the daemon's dry run" eval 'only_controllers && wait_for 90 "the status" says request.dryRun'
+check "the status says what to do about a policy that refuses the daemon's dry run" eval 'only_controllers && wait_for 90 "the status" status_says request.dryRun'
 check "the admission policy is changed to admit dry runs" only_controllers request.dryRun
 check "the cluster settles when the refused changes are reverted" eval 'change "s/cpu: 20m/cpu: 10m/; /queued.max.requests/d" && settled 60'
 check "no pod is replaced for the resize, the quota or the admission policy" same "$before" "$(uids)"
@@ -95,7 +95,7 @@ serving() { pods '[.items[] | select(.metadata.deletionTimestamp == null and any
 are_replaced() { serving >>"$scratch/serving" && [ "$(tail -n 1 "$scratch/serving")" = 3 ] && [ -z "$(comm -12 <(echo "$before") <(uids))" ]; }
 
 check "all sidecars crash" break_sidecars
-check "the status names the sidecar that is not ready" wait_for 30 "the status" says "its container shipper is not ready"
+check "the status names the sidecar that is not ready" wait_for 30 "the status" status_says "its container shipper is not ready"
 line=$(wc -l <"$scratch/acks")
 check "all brokers are asked to restart" kubectl annotate pods -l strimzi.io/cluster=my-cluster strimzi.io/manual-rolling-update=true
 check "all brokers restart although the quota has no room for a fourth pod" eval 'wait_for 600 "the roll" are_replaced || { daemon_log | tail; false; }'

@@ -26,7 +26,7 @@ project() { # NAMESPACE
         kubectl label namespace "$1" scc=restricted-v2 && kubectl annotate namespace "$1" openshift.io/sa.scc.uid-range=1000680000/10000 \
                 openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15
 }
-refuses_root() { ! kubectl -n shop run root --image=localhost/clients:1 --dry-run=server; }
+refuses_root() { refuses restricted-v2 kubectl -n shop run root --image=localhost/clients:1 --dry-run=server; }
 
 # Somebody outside, who knows names as a company's name server would tell them.
 outside() {
@@ -66,7 +66,7 @@ tenant KafkaTopic wide "partitions: 6, replicas: 3" >"$scratch/topic.yaml"
 check "a KafkaTopic with replicas on all three brokers becomes ready" eval 'kubectl apply -f "$scratch/topic.yaml" && kubectl wait --for=condition=Ready kafkatopic/wide --timeout=120s'
 check "an outside client writes and reads messages through the Routes" passes outside "$(first_contact)" wide "$(outside_options)"
 check "the router was asked for each broker by the host of its Route" each_was_asked
-check "the Route listener refuses a client without a certificate" fails outside "kcat -L -m 5 -b $(first_contact) -X security.protocol=ssl -X ssl.ca.location=$scratch/ca.crt"
+check "the Route listener refuses a client without a certificate" refuses "SSL alert" outside "kcat -L -m 5 -b $(first_contact) -X security.protocol=ssl -X ssl.ca.location=$scratch/ca.crt"
 
 set_host() { # [HOST] of broker 0
         kubectl patch kafka/my-cluster --type=json -p "[{op: add, path: /spec/kafka/listeners/4/configuration, value: {brokers: [{broker: 0${1:+, host: $1}}]}}]"

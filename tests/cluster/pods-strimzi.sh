@@ -31,7 +31,7 @@ strimzi_is_ready() { kubectl wait --for=condition=Ready pods my-cluster-dual-{0,
 takes_over() { manual take-over strimzi.md && settled 300 && request kafka/my-cluster -; }
 ca() { kubectl get secret "my-cluster-$1-cert" -o 'jsonpath={.data.ca\.crt}' | base64 -d; } # NAME
 is_renewed() { # NAME
-        ! ca "$1" | cmp -s - "$scratch/$1.crt" && same "$(openssl x509 -noout -pubkey <"$scratch/$1.crt")" "$(ca "$1" | openssl x509 -noout -pubkey)" &&
+        differs "$(cat "$scratch/$1.crt")" "$(ca "$1")" && same "$(openssl x509 -noout -pubkey <"$scratch/$1.crt")" "$(ca "$1" | openssl x509 -noout -pubkey)" &&
                 kubectl get secret "my-cluster-$1-cert" -o 'jsonpath={.metadata.annotations.millrace\.io/kept}' | contains 'ca-cert-generation":"3"'
 }
 
@@ -56,7 +56,7 @@ check "the cluster is handed back" eval 'manual hand-back strimzi.md && approve 
         prints_nothing kubectl get pods -l strimzi.io/cluster=my-cluster -o name && wait_for 30 "the finalizers" prints_nothing finalizers' || bail "it stays"
 check "Strimzi runs the handed-back cluster with all messages" eval 'strimzi wake v1 "$scratch" && strimzi_is_ready && reads 200'
 check "the cluster is taken over a second time" takes_over || bail "the cluster does not come up"
-check "millrace gives way when Strimzi wakes up" eval '! strimzi wake v1 "$scratch" &&
+check "millrace gives way when Strimzi wakes up" eval 'refuses roleRef strimzi wake v1 "$scratch" &&
         gets_event my-cluster TwoOperators "gives up" && kubectl delete "$binding" && strimzi wake v1 "$scratch" &&
         wait_for 120 "the end of our nodes" prints_nothing kubectl get sts -o name'
 check "no message is lost when millrace gives way to Strimzi" eval 'strimzi_is_ready && reads 200'

@@ -29,7 +29,7 @@ daemon_down() {
 leads() { same "$1" "$(kubectl get lease millrace -o 'jsonpath={.spec.holderIdentity}')"; } # WHO
 millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/$leader/api.sock" "$@"; }
 daemon_log() { cat "$scratch/$leader/log"; }
-says() { condition Ready | contains "$1"; } # WORDS
+status_says() { condition Ready | contains "$1"; } # WORDS
 
 brokers_up
 
@@ -38,28 +38,27 @@ brokers_up
 counts() { kubectl get quota small -o json | jq -e .status.used.pods; }
 # A drain gets no second one while one of three cannot be made.
 is_spared() { # POD
-        fails kubectl create --raw "/api/v1/namespaces/default/pods/$1/eviction" -f - >"$scratch/evicted" 2>&1 \
-                <<<"{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}" || return
-        contains "disruption budget" <"$scratch/evicted"
+        refuses "disruption budget" kubectl create --raw "/api/v1/namespaces/default/pods/$1/eviction" -f - \
+                <<<"{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}"
 }
 crowded() {
         kubectl create quota small --hard=pods=4 && wait_for 10 "the quota" counts && remove pod/my-cluster-dual-0-0 &&
-                wait_for 60 "the status" says "exceeded quota: small" && are_ready 2 && is_spared my-cluster-dual-1-0 && goes_on && kubectl delete quota small
+                wait_for 60 "the status" status_says "exceeded quota: small" && are_ready 2 && is_spared my-cluster-dual-1-0 && goes_on && kubectl delete quota small
 }
 survives "a quota that blocks a broker's pod is reported, and no other is evicted" crowded
 
 # --- a roll that is in somebody's way: it waits where it is
 
-refuses() { ! kubectl annotate cm load --overwrite probe=yes --dry-run=server; }
+is_forbidden() { refuses "in this place" kubectl annotate cm load --overwrite probe=yes --dry-run=server; }
 untouched() { # WORDS: it is told, and no broker restarts
         local before
         before=$(uids)
-        wait_for 30 "the status" says "$1" && goes_on && same "$before" "$(uids)"
+        wait_for 30 "the status" status_says "$1" && goes_on && same "$before" "$(uids)"
 }
 without_pods() { jq '(.items[] | select(.metadata.name == "millrace" and .rules) | .rules) |= map(select(.resources != ["pods/eviction"]) |
         if .resources == ["pods"] then .verbs -= ["delete"] else . end)' "$scratch/rights" | kubectl apply -f -; }
-may_not() { ! kubectl auth can-i delete pods --as=a; }
-forbidden() { forbid default "" configmaps && wait_for 20 "it" refuses && roll_begin 401 && untouched "no configmaps in this place"; }
+may_not() { same no "$(kubectl auth can-i delete pods --as=a | cut -d' ' -f1)"; }
+forbidden() { forbid default "" configmaps && wait_for 20 "it" is_forbidden && roll_begin 401 && untouched "no configmaps in this place"; }
 unable() { without_pods && wait_for 10 "it" may_not && forbid_no_more && untouched 'cannot delete resource "pods"'; }
 check "a policy against ConfigMaps holds a roll, and the status names it" forbidden
 check "a missing right to delete pods holds a roll, and the status names it" unable

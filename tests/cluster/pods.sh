@@ -53,8 +53,8 @@ check "combined: messages are written and read over TLS" passes in_clients $boot
 check "combined: messages are written and read over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
 check "combined: a SCRAM password is set for a user" scram_set
 check "combined: messages are written and read with SCRAM" scram "$password"
-check "combined: a SCRAM client with a wrong password fails" fails scram other
+check "combined: a SCRAM client with a wrong password fails" refuses "invalid credentials" scram other
 check "combined: an outside client writes and reads through a node port" passes outside "$(outside_address)" demo "$(outside_options) -X ssl.endpoint.identification.algorithm=none"
-check "combined: the mTLS listener refuses a client without a certificate" fails in_clients "kcat -L -m 5 -b $bootstrap:9094 $tls"
+check "combined: the mTLS listener refuses a client without a certificate" refuses "SSL alert" in_clients "kcat -L -m 5 -b $bootstrap:9094 $tls"
 cluster_end "combined"
 check "the daemon stops cleanly" daemon_down

@@ -68,13 +68,13 @@ refused=$(grep -c ' 429 ' "$scratch/requests")
 note "$total requests, $refused of them refused"
 check "the proxy has refused at least 20 requests" eval '[ "$refused" -ge 20 ]'
 # The same request, apart from how far a watch has come, is not made again before it may be.
-early() { awk '{sub(/resourceVersion=[0-9]*/, ""); key = $3 " " $4} key in until && $1 < until[key] {print "after", $1 - until[key] + 2.9, "s:", $0; n++} {delete until[key]}
-        $2 == 429 {until[key] = $1 + 2.9} END {exit n == 0}' "$scratch/requests"; }
-check_fails "the daemon retries no refused request before its Retry-After" early
+early() { awk '{sub(/resourceVersion=[0-9]*/, ""); key = $3 " " $4} key in until && $1 < until[key] {print "after", $1 - until[key] + 2.9, "s:", $0} {delete until[key]}
+        $2 == 429 {until[key] = $1 + 2.9}' "$scratch/requests"; }
+check "the daemon retries no refused request before its Retry-After" prints_nothing early
 most() { awk '{sec = int($1); n[sec]++} END {for (sec in n) if (n[sec] > most) most = n[sec]; print most}' "$scratch/requests"; }
 note "in the worst second: $(most)"
 check "the daemon sends the proxy at most 150 requests in any second" eval '[ "$(most)" -le 150 ]'
 # Each kind has its own watch. While that of the pools is refused, the daemon sees a cluster without its pool.
-failed_steps() { tail -n "+$told" "$scratch/log" | grep "a step failed" | grep -v -e later -e "the cluster has no nodes"; }
-check_fails "no step fails because of a refused request" failed_steps
+failed_steps() { tail -n "+$told" "$scratch/log" | matching "a step failed" | matching -v -e later -e "the cluster has no nodes"; }
+check "no step fails because of a refused request" prints_nothing failed_steps
 check "the daemon exits cleanly behind the refusing proxy" daemon_down

@@ -44,11 +44,11 @@ grant() {
 }
 check "a project is created with the user ann as its administrator" eval 'make_project && overlay && k create rolebinding admin --clusterrole=admin --user=ann'
 check "OpenShift's role admin lets the project administrator create Routes" soon k auth can-i create routes.route.openshift.io --as=ann
-check "the role admin alone cannot grant the daemon's rights" eval 'fails ann_installs 2>"$scratch/refused" && contains "not currently held" <"$scratch/refused"'
+check "the role admin alone cannot grant the daemon's rights" refuses "not currently held" ann_installs
 check "a cluster administrator binds the shipped ClusterRole" grant
 check "the project administrator installs millrace once the ClusterRole is bound" wait_for 10 "the installation" ann_installs || { ann_installs; kubectl apply --server-side -k "$scratch/overlay"; } >&2
 check "the project administrator may create a KafkaConnect" connect "" --as=ann --dry-run=server
-check_fails "the project administrator may not create a Kafka in another project" kubectl auth can-i create kafkas.kafka.strimzi.io -n default --as=ann
+check "the project administrator may not create a Kafka in another project" same no "$(kubectl auth can-i create kafkas.kafka.strimzi.io -n default --as=ann | cut -d' ' -f1)"
 
 # --- image streams, with the rights that ann gave the daemon
 

@@ -35,8 +35,8 @@ cluster() {
                         configuration: {brokerCertChainAndKey: {secretName: served, certificate: tls.crt, key: tls.key}}}]}}}"
 }
 copy() { kubectl -n web get secret "$1" -o json | jq -er ".data[\"${2:-password}\"] // empty | @base64d"; } # NAME [KEY]
-says() { kubectl get "${@:2}" -o 'jsonpath={.status.conditions}' | contains "$1"; }                         # TEXT OBJECT...
-is_withheld() { says NotShared -n web kafkaaccess "$1" && prints_nothing kubectl -n web get secret "$1" --ignore-not-found -o name; }
+status_says() { kubectl get "${@:2}" -o 'jsonpath={.status.conditions}' | contains "$1"; }                         # TEXT OBJECT...
+is_withheld() { status_says NotShared -n web kafkaaccess "$1" && prints_nothing kubectl -n web get secret "$1" --ignore-not-found -o name; }
 holders() {
         kubectl get secrets -A -o json | jq -r '(.items[] | select(.metadata.name == "c-cluster-ca").data["ca.key"] | @base64d | split("\n")[1]) as $line |
                 [.items[] | select(any(.data[]?; @base64d | contains($line))).metadata | "\(.namespace)/\(.name)"] | join(" ")'
@@ -55,13 +55,13 @@ before=$(versions ann)
 
 check "the daemon is upgraded" restart_without_state
 check "only the CA's Secret has its key" soon prints default/c-cluster-ca holders
-check "the user's status advises a new key" soon says "give that CA a new key" kafkauser eve
-check "the pod's template loses the mounted key, with a warning" eval 'soon prints millrace-withheld mounted && soon says AuthorityKey kafka c'
-check "a new user with the key of a CA is refused" eval 'user bob c-clients-ca ca.key && soon says "holds the key of a CA" kafkauser bob'
-check "an old copy stays unchanged, with a warning" eval 'soon says "older than that rule" -n web kafkaaccess ann && prints "$before" versions ann'
+check "the user's status advises a new key" soon status_says "give that CA a new key" kafkauser eve
+check "the pod's template loses the mounted key, with a warning" eval 'soon prints millrace-withheld mounted && soon status_says AuthorityKey kafka c'
+check "a new user with the key of a CA is refused" eval 'user bob c-clients-ca ca.key && soon status_says "holds the key of a CA" kafkauser bob'
+check "an old copy stays unchanged, with a warning" eval 'soon status_says "older than that rule" -n web kafkaaccess ann && prints "$before" versions ann'
 check "a password in a Secret with the user's name gets a JAAS line" soon eval 'copy till sasl.jaas.config | contains "password=\"one\";"'
 check "the trust store has the CA of an own certificate" soon prints "$(cat "$scratch/ca.crt")" copy own ssl.truststore.crt
-check "old copies follow passwords that change while the daemon is down" eval 'soon says "older than that rule" -n web kafkaaccess till &&
+check "old copies follow passwords that change while the daemon is down" eval 'soon status_says "older than that rule" -n web kafkaaccess till &&
         daemon_down && secret db two && secret till two && restart_without_state && soon prints two copy ann && soon prints two copy till'
 check "a new copy of the same Secret needs consent" eval 'access new ann && soon is_withheld new'
 check "an old copy ends with a changed reference" eval 'secret next three && user ann next password && soon is_withheld ann'

@@ -7,8 +7,8 @@ server_up
 node=my-cluster-dual-role-0
 
 soon() { wait_for 90 "$*" "$@"; }
-says() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[] | "\(.reason) \(.message)"' | contains "$1"; } # TEXT
-refuses() { ! kubectl create serviceaccount probe --dry-run=server; }
+status_says() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[] | "\(.reason) \(.message)"' | contains "$1"; } # TEXT
+is_forbidden() { refuses "in this place" kubectl create serviceaccount probe --dry-run=server; }
 comes_back() { # OBJECT
         local was
         was=$(uid_of "$1")
@@ -34,14 +34,14 @@ check "the daemon starts" daemon_up
 check "a cluster is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
 check "the broker's pod is marked as running and ready" soon runs
 
-check "a policy refuses ServiceAccounts" eval 'forbid default "" serviceaccounts && soon refuses'
-check "the status quotes the refusal to recreate a deleted ServiceAccount" eval 'remove serviceaccount/my-cluster-kafka && soon says "no serviceaccounts in this place"'
+check "a policy refuses ServiceAccounts" eval 'forbid default "" serviceaccounts && soon is_forbidden'
+check "the status quotes the refusal to recreate a deleted ServiceAccount" eval 'remove serviceaccount/my-cluster-kafka && soon status_says "no serviceaccounts in this place"'
 check "a deleted Service is recreated while the ServiceAccount is refused" comes_back service/my-cluster-kafka-bootstrap
 check "a broker's deleted ConfigMap is recreated while the ServiceAccount is refused" comes_back "configmap/$node"
 sed 's/my-cluster/new/; s/dual-role/fresh/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" | kubectl apply -f - >/dev/null
 check "a new cluster gets its bootstrap Service while its ServiceAccount is refused" soon kubectl get service/new-kafka-bootstrap
-check "a new broker gets no StatefulSet while its ServiceAccount is refused" fails kubectl get statefulset/new-fresh-0
+check "a new broker gets no StatefulSet while its ServiceAccount is refused" is_absent kubectl get statefulset/new-fresh-0
 check "the refused objects are created once the policy is gone" eval 'forbid_no_more && soon kubectl get serviceaccount/my-cluster-kafka statefulset/new-fresh-0'
 
 check "the broker's pod is marked as crash-looping on a full volume" keeps_exiting
-check "the status names the broker's volume as full" soon says "VolumeFull volume 0 of $node is full"
+check "the status names the broker's volume as full" soon status_says "VolumeFull volume 0 of $node is full"

@@ -17,7 +17,7 @@ is_observed() { # OBJECT
         kubectl get "$@" -o json | jq -e '.status.observedGeneration == .metadata.generation'
 }
 is_stored() { millctl get "$1" "$2" -n "${3:-default}"; } # KIND NAME [NAMESPACE]
-is_not_stored() { ! is_stored "$@"; }
+is_not_stored() { is_absent is_stored "$@"; }
 no_pods() { same 0 "$(kubectl get pods -A --no-headers 2>/dev/null | wc -l)"; }
 
 # --- kinds the server does not have
@@ -64,8 +64,7 @@ check "an apply without validation still refuses an unknown field" contains "not
         kubectl apply --server-side --validate=ignore -f - <<<"{apiVersion: v1, kind: ConfigMap, metadata: {name: typo}, dta: {}}" 2>&1)
 check "a PVC without deleteClaim has no owner" prints_nothing owners "pvc/data-0-$set_of"
 check "millctl gets a Kafka that was applied with kubectl" is_stored kafka my-cluster
-check_fails "millctl refuses to delete a Kafka that was applied with kubectl" eval 'millctl delete kafka my-cluster >"$scratch/refused" 2>&1'
-check "millctl's refusal to delete a Kafka points to kubectl" eval 'contains kubectl <"$scratch/refused"'
+check "millctl refuses to delete a Kafka that was applied with kubectl, and points to kubectl" refuses kubectl millctl delete kafka my-cluster
 
 # --- nothing is done twice
 
@@ -149,7 +148,6 @@ check "the daemon drops a ConfigMap that no resource refers to any more" wait_fo
 # --- annotations
 
 check "the Kafka is annotated with pause-reconciliation" kubectl annotate kafka my-cluster strimzi.io/pause-reconciliation=true
-is_stored_ask() { millctl get secret my-cluster-cluster-ca-cert -o json | contains force-renew; }
 is_paused() { kubectl get kafka my-cluster -o json | jq -e '.status.conditions[] | select(.type == "ReconciliationPaused" and .status == "True")'; }
 check "a paused Kafka has the condition ReconciliationPaused" wait_for 10 "its status" is_paused
 check "a node's ConfigMap is edited while the Kafka is paused" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
@@ -158,33 +156,33 @@ check "the daemon does not revert an edited ConfigMap while the Kafka is paused"
 check "the pause-reconciliation annotation is removed" kubectl annotate kafka my-cluster strimzi.io/pause-reconciliation-
 is_restored() { lacks -F broker.id=7 -- field "cm/$set_of" "{.data}"; }
 check "the daemon reverts an edited ConfigMap after the pause" wait_for 20 "the node" is_restored
-check_fails "the status no longer says ReconciliationPaused after the pause" is_paused
+check "the status no longer says ReconciliationPaused after the pause" lacks '"ReconciliationPaused"' -- field kafka/my-cluster '{.status.conditions}'
 
-asks() { field "$1" '{.metadata.annotations}' | contains "$2"; }
+lacks_annotation() { lacks "$2" -- field "$1" '{.metadata.name} {.metadata.annotations}'; } # OBJECT KEY
 authority() { field secret/my-cluster-cluster-ca-cert '{.data.ca\.crt}'; }
 is_renewed() { [ "$(authority)" != "$before" ]; }
 for round in first second; do
         before=$(authority)
         check "the CA certificate is annotated with force-renew for the $round time" kubectl annotate secret my-cluster-cluster-ca-cert strimzi.io/force-renew=true
         check "force-renew renews the CA certificate" wait_for 20 "the certificate" is_renewed
-        check "the daemon removes force-renew from the CA certificate's Secret" wait_for 10 "the secret" fails asks secret/my-cluster-cluster-ca-cert force-renew
-        check "the stored copy of the CA certificate's Secret loses force-renew" wait_for 10 "the store" fails is_stored_ask
+        check "the daemon removes force-renew from the CA certificate's Secret" wait_for 10 "the secret" lacks_annotation secret/my-cluster-cluster-ca-cert force-renew
+        check "the stored copy of the CA certificate's Secret loses force-renew" wait_for 10 "the store" lacks force-renew -- millctl get secret my-cluster-cluster-ca-cert -o json
 done
 value() { field "secret/$1" "{.data.$2}"; } # SECRET KEY
-is_another() { [ "$(value "$1" "$2")" != "$before" ]; } # SECRET KEY
+is_another() { differs "$before" "$(value "$1" "$2")"; } # SECRET KEY
 made_anew() { # WHAT SECRET ANNOTATION KEY
         before=$(value "$2" "$4")
         check "$1 is requested by an annotation" kubectl annotate secret "$2" "strimzi.io/$3=true"
         check "an annotated Secret gets a new key or certificate" wait_for 20 "it" is_another "$2" "$4"
-        check "the daemon removes the annotation that asked for a new key or certificate" wait_for 10 "the secret" fails asks "secret/$2" "$3"
+        check "the daemon removes the annotation that asked for a new key or certificate" wait_for 10 "the secret" lacks_annotation "secret/$2" "$3"
         before=$(value "$2" "$4")
         sleep 2
-        check_fails "an annotation replaces a key or certificate only once" is_another "$2" "$4"
+        check "an annotation replaces a key or certificate only once" same "$before" "$(value "$2" "$4")"
 }
 made_anew "a new key for the cluster CA" my-cluster-cluster-ca force-replace 'ca\.key'
 made_anew "a new certificate for a user" ann force-renew 'user\.crt'
 check "a StatefulSet is annotated with manual-rolling-update" kubectl annotate sts "$set_of" strimzi.io/manual-rolling-update=true
-check "the daemon removes manual-rolling-update from the StatefulSet" wait_for 10 "the set" fails asks "sts/$set_of" manual-rolling-update
+check "the daemon removes manual-rolling-update from the StatefulSet" wait_for 10 "the set" lacks_annotation "sts/$set_of" manual-rolling-update
 check "the daemon logs that it accepted manual-rolling-update" is_logged "manual-rolling-update of StatefulSet default/$set_of was accepted"
 check "a pod without data is annotated with delete-pod-and-pvc" kubectl annotate pod "$set_of-0" strimzi.io/delete-pod-and-pvc=true
 check "the daemon logs that delete-pod-and-pvc has no data to discard" wait_for 10 "the log" is_logged "has data, so there is nothing to discard"
@@ -212,16 +210,16 @@ check "the StatefulSet stays after a deletion with --cascade=orphan" same "$made
 check "a Kafka of the same name is applied over the orphaned objects" kubectl apply -f "$example"
 check "the new Kafka owns the orphaned bootstrap Service" wait_for 20 "the service" eval 'same "Kafka $(uid_of kafka/my-cluster)" "$(owners svc/my-cluster-kafka-bootstrap)"'
 check "the new Kafka keeps the orphaned StatefulSet" same "$made" "$(uid_of "sts/$set_of")"
-check_fails "the new Kafka keeps the key of the orphaned cluster CA" is_another my-cluster-cluster-ca 'ca\.key'
+check "the new Kafka keeps the key of the orphaned cluster CA" same "$before" "$(value my-cluster-cluster-ca 'ca\.key')"
 
 # --- it goes
 
 check "the Kafka and its pool are deleted while the daemon runs" kubectl delete --wait=false -f "$example"
 check "only the PVC and one Secret remain of a deleted cluster" wait_for 60 "the objects" eval 'same "0 1 0 0 1 0 0 0" "$(counts)"'
 check "the daemon drops a deleted Kafka from its store" wait_for 10 "the store" is_not_stored kafka my-cluster
-check "no finalizer holds a deleted Kafka" eval '! kubectl get kafka my-cluster'
+check "no finalizer holds a deleted Kafka" eval 'is_absent kubectl get kafka my-cluster'
 kubectl delete kafkauser ann --wait=false >/dev/null
-check "a deleted KafkaUser's Secret is removed" wait_for 20 "the secret" fails kubectl get secret ann
+check "a deleted KafkaUser's Secret is removed" wait_for 20 "the secret" is_absent kubectl get secret ann
 
 last_words() { tail -n 15 "$scratch/log" | jq -r '"# \(.TIME) \(.MESSAGE)"'; }
 start=$(seconds)
@@ -261,7 +259,7 @@ check "the Kafka with a finalizer is deleted while the daemon is down" eval 'dae
 sleep 3
 check "the finalizer and the ClusterRoleBinding stay while the daemon is down" eval 'same 1 "$(bindings)" && has_hold'
 check "the daemon starts while a deleted Kafka waits for its finalizer" daemon_up
-check "the Kafka with a finalizer is removed once the daemon is back" wait_for 60 "the cluster" fails kubectl get kafka machines
+check "the Kafka with a finalizer is removed once the daemon is back" wait_for 60 "the cluster" is_absent kubectl get kafka machines
 check "a deleted Kafka's ClusterRoleBinding is removed" same 0 "$(bindings)"
 kubectl delete knp --all --wait=false >/dev/null
 check "no StatefulSet or Service remains of the Kafka that had a finalizer" wait_for 60 "the objects" eval 'same 0 "$(count statefulset)" && same 0 "$(count service)"'
@@ -277,8 +275,8 @@ check "the daemon starts with a list of two namespaces" eval 'daemon_down; daemo
 check "a cluster is applied in each of three namespaces" eval 'in_namespace red && in_namespace blue && in_namespace green'
 check "the cluster in the first listed namespace gets a StatefulSet" wait_for 30 "the set" has_set red
 check "the cluster in the second listed namespace gets a StatefulSet" wait_for 30 "the set" has_set blue
-check_fails "the cluster in an unlisted namespace gets no StatefulSet" has_set green
-check_fails "the cluster in an unlisted namespace gets no conditions" eval 'field kafka/my-cluster "{.status}" -n green | contains conditions'
+check "the cluster in an unlisted namespace gets no StatefulSet" is_absent has_set green
+check "the cluster in an unlisted namespace gets no conditions" prints_nothing field kafka/my-cluster "{.status.conditions}" -n green
 sets >"$scratch/sets"
 check "the daemon restarts with one namespace removed from its list" eval 'daemon_down; daemon_config "$KUBECONFIG" "namespaces: [red]"; daemon_up'
 check "the daemon drops the Kafka of a namespace that is no longer listed" wait_for 15 "the store" is_not_stored kafka my-cluster blue

@@ -11,9 +11,9 @@ ns=kafka
 k() { kubectl -n "$ns" "$@"; }
 soon() { wait_for 90 "$*" "$@"; }
 enter() { ns=$1; kubectl create namespace "$ns" >/dev/null; }
-says() { k get "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}' | contains "$2"; } # RESOURCE TEXT
+status_says() { k get "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}' | contains "$2"; } # RESOURCE TEXT
 value() { k get secret "$1" -o json | jq -er --arg key "$2" '.data[$key]'; } # SECRET KEY
-differs() { local now; now=$(value "$1" "$2") && [ "$now" != "$3" ]; } # SECRET KEY VALUE
+has_changed() { differs "$3" "$(value "$1" "$2")"; } # SECRET KEY VALUE
 is_answered() { k get "$1" -o json | jq -e --arg key "$2" '.metadata.annotations[$key] == null'; } # OBJECT ANNOTATION
 versions() { k get "$@" -o 'jsonpath={..metadata.resourceVersion}'; }
 credentials() { k get secret ann bob my-cluster-{cluster,clients}-ca{,-cert} -o json | jq -c '.items[].data' | sha256sum; }
@@ -41,7 +41,7 @@ is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
         remove_users --all && k delete -f "$example" &&
                 soon eval 'prints_nothing k get secrets,sts -o name' &&
-                soon fails millctl get kafka my-cluster -n "$ns"
+                soon is_absent millctl get kafka my-cluster -n "$ns"
 }
 bind_claim() {
         kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},
@@ -66,7 +66,7 @@ check "everything but the claim is deleted" lose_all_but_claims
 check "the manual's command restores the backup" manual restore-apply
 check "the restored CAs and credentials are those of the backup" is_restored
 check "the resources are restored without their Secrets" eval 'lose_all_but_claims && restore KafkaNodePool Kafka KafkaUser'
-check "a cluster with a bound claim waits and says how to go on" soon says kafka/my-cluster millrace.io/new-secrets=true
+check "a cluster with a bound claim waits and says how to go on" soon status_says kafka/my-cluster millrace.io/new-secrets=true
 check "the manual's command asks for new Secrets" manual restore-lost
 check "the cluster and its users get new Secrets" soon is_complete
 check "the new-secrets annotation is removed once it is used" soon is_answered kafka/my-cluster millrace.io/new-secrets
@@ -75,12 +75,12 @@ check "the new-secrets annotation is removed once it is used" soon is_answered k
 
 enter late
 check "users, claim and cluster are restored first" restore KafkaUser PersistentVolumeClaim KafkaNodePool Kafka
-check "the cluster names its claim and the missing CA" soon says kafka/my-cluster \
+check "the cluster names its claim and the missing CA" soon status_says kafka/my-cluster \
         "data-0-$node has data of this cluster, but the Secret my-cluster-cluster-ca is missing"
-check "a restored user names its missing Secret" soon says kafkauser/ann "the Secret ann is missing"
+check "a restored user names its missing Secret" soon status_says kafkauser/ann "the Secret ann is missing"
 check "no Secret, StatefulSet or Service is created while the CA is missing" prints_nothing k get secrets,sts,svc -o name
 check "the cluster still waits when a CA's key is restored without its certificate" eval 'restore "Secret/.*-ca" &&
-        soon says kafka/my-cluster "the Secret my-cluster-cluster-ca-cert is missing"'
+        soon status_says kafka/my-cluster "the Secret my-cluster-cluster-ca-cert is missing"'
 check "the cluster gets its StatefulSet once the CAs' keys and certificates are back" eval 'restore "Secret/.*-ca-cert" && soon k get sts "$node"'
 check "the users' Secrets are restored last" restore Secret/ann Secret/bob
 check "Secrets that come after their resources are used" is_restored
@@ -88,7 +88,7 @@ check "Secrets that come after their resources are used" is_restored
 enter first
 jq '.items[].metadata.labels["velero.io/restore-name"] = "r"' "$scratch/all.json" >"$scratch/labelled" && mv "$scratch/labelled" "$scratch/all.json"
 check "a cluster with Velero's label waits even before its claim is restored" eval 'restore KafkaNodePool Kafka KafkaUser &&
-        soon says kafka/my-cluster "this cluster comes from a backup"'
+        soon status_says kafka/my-cluster "this cluster comes from a backup"'
 check "the claim and the Secrets are restored after the cluster" restore PersistentVolumeClaim Secret
 check "a cluster that was restored first uses its Secrets" is_restored
 check "a user's Secret that loses its label keeps its password" eval 'k label secret ann app.kubernetes.io/managed-by- &&
@@ -99,14 +99,14 @@ check "a user's Secret that loses its label keeps its password" eval 'k label se
 for pair in ann/password bob/user.key; do
         who=${pair%/*} key=${pair#*/}
         before=$(value "$who" "$key")
-        check "deleting a Secret makes a new $key" eval 'k delete secret "$who" && soon differs "$who" "$key" "$before"'
+        check "deleting a Secret makes a new $key" eval 'k delete secret "$who" && soon has_changed "$who" "$key" "$before"'
         before=$(value "$who" "$key")
         check "force-renew makes a new $key" eval 'k annotate secret "$who" strimzi.io/force-renew=true &&
-                soon differs "$who" "$key" "$before" && soon is_answered "secret/$who" strimzi.io/force-renew'
+                soon has_changed "$who" "$key" "$before" && soon is_answered "secret/$who" strimzi.io/force-renew'
 done
 before=$(value ann password) authority=$(value my-cluster-cluster-ca ca.key)
 check "Secrets are deleted while the daemon is down" eval 'daemon_down; k delete secret ann my-cluster-cluster-ca && daemon_up'
-check "the state file does not bring the password back" soon differs ann password "$before"
+check "the state file does not bring the password back" soon has_changed ann password "$before"
 check "the state file brings the CA back" soon eval 'same "$authority" "$(value my-cluster-cluster-ca ca.key)"'
 
 # --- names that are taken
@@ -115,9 +115,9 @@ for name in billing web; do k create secret generic $name --from-literal=passwor
 before=$(versions secret billing web)
 check "two KafkaUsers with the names of unrelated Secrets are applied" eval 'user billing scram-sha-512 && user web tls'
 for name in billing web; do
-        check "the user $name is refused because an unrelated Secret has its name" soon says kafkauser/$name "the Secret $name exists and does not belong to this resource"
+        check "the user $name is refused because an unrelated Secret has its name" soon status_says kafkauser/$name "the Secret $name exists and does not belong to this resource"
 done
-check "a user's refusal warns that a Secret handed over is overwritten and deleted" soon says kafkauser/web "overwrite and delete it"
+check "a user's refusal warns that a Secret handed over is overwritten and deleted" soon status_says kafkauser/web "overwrite and delete it"
 check "refused users can be deleted" remove_users billing web
 check "the unrelated Secrets were never written" same "$before" "$(versions secret billing web)"
 check "a Secret that is handed over keeps its password" eval 'k annotate secret billing "millrace.io/resource=KafkaUser/$ns/billing" &&
@@ -132,7 +132,7 @@ objects=(ServiceAccount/my-cluster-kafka Service/my-cluster-kafka-bootstrap "Con
 for object in "${objects[@]}"; do version[$object]=$(versions "$object"); done
 check "a cluster is applied whose object names are already taken" k apply -f "$example"
 for object in "${objects[@]}"; do
-        check "the Kafka's status names the unrelated $object" soon says kafka/my-cluster "the ${object/\// } exists and does not belong"
+        check "the Kafka's status names the unrelated $object" soon status_says kafka/my-cluster "the ${object/\// } exists and does not belong"
         check "the unrelated $object was not written" same "${version[$object]}" "$(versions "$object")"
         k annotate "$object" millrace.io/resource=Kafka/taken/my-cluster >/dev/null
 done

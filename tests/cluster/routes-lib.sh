@@ -27,7 +27,7 @@ END
 }
 is_planned() { kubectl get "$1" -o json | jq -e '.status.observedGeneration == .metadata.generation'; } # RESOURCE
 conditions() { kubectl get "$1" -o json | jq -r '.status.conditions[] | "\(.reason) \(.message)"'; } # RESOURCE
-says() { conditions "$1" | contains "$2"; } # RESOURCE TEXT
+status_says() { conditions "$1" | contains "$2"; } # RESOURCE TEXT
 first_contact() { kubectl get kafka/c -o json | jq -r '.status.listeners[0].bootstrapServers'; }
 advertises() { kubectl get configmap/c-c-0 -o json | jq -r '.data["server.properties"]' | grep ^advertised | contains "//$1:443"; } # HOST
 # What a restart of the broker would change.

@@ -21,7 +21,8 @@ served() { # SERVICE
                 select(.conditions[0].status == "True") | .host] | sort | join(" ")'
 }
 serves() { router && same "$2" "$(served "$1")"; } # SERVICE HOSTS
-is_asked_for() { kubectl get routes,tlsroutes -o json | jq '.items[].spec' | contains "\"$1\""; } # HOST
+route_specs() { kubectl get routes,tlsroutes -o json | jq '.items[].spec'; }
+is_asked_for() { route_specs | contains "\"$1\""; } # HOST
 host_of() { kubectl get "route/$1" -o 'jsonpath={.spec.host}'; }
 has_name() { kubectl get secret/c-c-0 -o json | jq -r '.data["c-c-0.pem"] | @base64d' | openssl x509 -noout -ext subjectAltName | contains "DNS:$1"; }
 # A pod that only starts is never restarted, and one that has failed is replaced at once.
@@ -41,14 +42,14 @@ before=$(broker_state)
 
 check "the daemon asks for a broker host that another project holds" eval 'listener taken.example.com taken-too.example.com && soon is_asked_for taken.example.com'
 check "the broker is unchanged while the router has not answered" is_untouched
-check "the status says that it waits for a router to admit the host" soon says kafka/c "waits for a router to admit taken.example.com"
+check "the status says that it waits for a router to admit the host" soon status_says kafka/c "waits for a router to admit taken.example.com"
 router
-check "the status reports the router's refusal of a host" soon says kafka/c "a route in another namespace holds taken.example.com"
+check "the status reports the router's refusal of a host" soon status_says kafka/c "a route in another namespace holds taken.example.com"
 check "the broker is unchanged after the router refuses its new host" is_untouched
 check "the broker's old host is still served after the refusal" serves c-c-out-0 "$generated"
 check "the old bootstrap host is still served and in the status after the refusal" eval 'serves c-kafka-out-bootstrap "$bootstrap" && same "$bootstrap:443" "$(first_contact)"'
 check "a restart of the daemon leaves the broker with a refused host unchanged" eval 'daemon_down && daemon_up && soon is_untouched'
-check "removing the refused hosts from the spec restarts nothing" eval 'listener && soon fails is_asked_for taken.example.com && soon is_settled && is_untouched'
+check "removing the refused hosts from the spec restarts nothing" eval 'listener && soon lacks -F taken.example.com -- route_specs && soon is_settled && is_untouched'
 
 # --- admitted hosts
 
@@ -86,7 +87,7 @@ kubectl patch route/c-kafka-out-bootstrap --type=merge -p '{"spec": {"host": "le
 kubectl annotate service/c-kafka-out-bootstrap millrace.io/host- >/dev/null
 router
 daemon_up >/dev/null
-check "a host that an earlier release dropped gives a warning" soon says kafka/c "HostNotInSpec route c-kafka-out-bootstrap keeps the host left.example.com"
+check "a host that an earlier release dropped gives a warning" soon status_says kafka/c "HostNotInSpec route c-kafka-out-bootstrap keeps the host left.example.com"
 check "a host that an earlier release dropped is still served and in the status" eval 'serves c-kafka-out-bootstrap left.example.com && same left.example.com:443 "$(first_contact)"'
 
 # --- gateways
@@ -102,8 +103,8 @@ type=tlsroute
 check "the listener moves to a gateway" eval 'listener g0.example.com g.example.com && soon has_name g0.example.com && turn && soon is_settled && gateway'
 before=$(broker_state)
 check "the status reports the gateway's refusal of a host" eval 'listener g0.example.org g.example.com && soon is_asked_for g0.example.org && gateway &&
-        soon says kafka/c NoMatchingListenerHostname'
+        soon status_says kafka/c NoMatchingListenerHostname'
 check "the broker keeps its old host when the gateway refuses the new one" eval 'is_untouched && is_asked_for g0.example.com'
 check "the broker moves to a host that the gateway accepts" eval 'listener g1.example.com g.example.com && soon is_asked_for g1.example.com && gateway &&
-        soon has_name g1.example.com && turn && advertises g1.example.com && soon fails is_asked_for g0.example.com'
+        soon has_name g1.example.com && turn && advertises g1.example.com && soon lacks -F g0.example.com -- route_specs'
 check "no step has failed, apart from the pods that this script fails" lacks -P "a step failed(?!.*no such image)" -- cat "$scratch/log"

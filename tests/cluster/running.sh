@@ -202,7 +202,7 @@ check "the claim is marked as FileSystemResizePending" waits_for_start
 check "the daemon logs a restart to grow the file system" wait_for 90 "the restart" restarts_for_disk
 check "the pod is replaced to grow the file system" wait_for 20 "the pod" is_another "pod/$pod" "$uid"
 check "the daemon logs only one restart to grow the file system" eval 'sleep 3; [ "$(restarts_for_disk | wc -l)" = 1 ]'
-check "the cluster with the grown claim is deleted" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" eval "! kubectl get sts/growing-disk-0" &&
+check "the cluster with the grown claim is deleted" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" is_absent kubectl get sts/growing-disk-0 &&
         kubectl delete "pvc/$claim"'
 
 # --- who may not do what it should
@@ -260,7 +260,7 @@ all_ready() {
 }
 last=scaled-b-1
 is_last_known() { [ -n "$(field "cm/$last" "{.data.known}")" ]; }
-is_last_gone() { ! kubectl get "sts/$last" && ! kubectl get "pvc/data-$last" && ! kubectl get "secret/$last"; }
+is_last_gone() { is_absent kubectl get "sts/$last" && is_absent kubectl get "pvc/data-$last" && is_absent kubectl get "secret/$last"; }
 check "a pool of two brokers gets the pod of its last broker" eval 'scale_to 2 && wait_for 30 "the pod" kubectl get "pod/$last-0"'
 check "the data of the last broker is recorded once the pods are ready" eval 'all_ready && wait_for 20 "their data to be known" is_last_known'
 # No Kafka runs here, so nothing shows that the broker and its claim are empty.
@@ -269,7 +269,7 @@ check "the removal of a broker waits for approval" eval 'scale_to 1 "millrace.io
 check "the removal of the broker is approved" millctl approve kafka scaled "$(removal_token)"
 check "the removed broker's StatefulSet, claim and Secret are deleted" wait_for 60 "the end" is_last_gone
 check "the removed broker gets a new claim when the pool grows again" eval 'scale_to 2 && wait_for 30 "the claim" kubectl get "pvc/data-$last"'
-check "the scaled cluster is deleted" eval 'rm "$scratch/resources.d/scaled.yaml" && wait_for 60 "its objects" eval "! kubectl get sts/scaled-b-0"'
+check "the scaled cluster is deleted" eval 'rm "$scratch/resources.d/scaled.yaml" && wait_for 60 "its objects" is_absent kubectl get sts/scaled-b-0'
 
 # --- larger ones
 
@@ -331,7 +331,7 @@ check "the Service ends with one port that targets the new listener name" wait_f
 check "a nodeport listener gets its own bootstrap Service" eval 'listens "name: out, port: 9095, type: nodeport" && pods_fail && wait_for 60 "the plan" is_settled && is_there && pods_run'
 check "an internal listener replaces the nodeport listener" eval 'listens "name: in, port: 9095, type: internal" && wait_for 20 "the service" ports_are "tcp-in 9095 tcp-in"'
 check "the nodeport Service stays while pods with that listener run" eval 'sleep 2; is_there'
-check "the nodeport Service is deleted once no pod serves it" eval 'pods_fail && wait_for 60 "the service" fails is_there'
+check "the nodeport Service is deleted once no pod serves it" eval 'pods_fail && wait_for 60 "the service" is_absent is_there'
 check "the log has no unexpected failed step" eval '! grep "a step failed" "$scratch/log" | grep -v "ImagePullBackOff\|namespaces\|is not gone yet\|belongs to the cluster with id\|data-0-$set_of has data of this cluster"'
 
 # --- a daemon that begins while the API server is away, and without any of the kinds it may know

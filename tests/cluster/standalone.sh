@@ -50,7 +50,7 @@ for i in 1 2 3 4 5; do tenant KafkaTopic "t$i" ""; done | kubectl apply -f - >/d
 check "five more KafkaTopics become ready" kubectl wait --for=condition=Ready kafkatopic/t{1..5} --timeout=120s
 down one
 kubectl delete kafkatopic/t{1..5} kafkauser/bob --wait=false >/dev/null
-check "a user that was deleted without a daemon is revoked" eval 'start && goes kafkauser/bob && ! configs --describe --entity-type users | contains bob'
+check "a user that was deleted without a daemon is revoked" eval 'start && goes kafkauser/bob && configs --describe --entity-type users | prints_nothing matching bob'
 check "five KafkaTopics deleted without a daemon wait for confirmation" eval 'unready kafkatopic/t1 confirm-deletion && unready kafkatopic/t2 confirm-deletion'
 kubectl annotate kafkatopic/t1 millrace.io/confirm-deletion=true >/dev/null
 check "only the confirmed deletion removes its topic" eval 'goes kafkatopic/t1 && has_shape t1 "" && has_shape t2 "2 1"'

@@ -5,7 +5,6 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
-refuses() { local said && ! said=$("${@:2}" 2>&1) && contains "$1" <<<"$said"; } # TEXT CMD...
 procedure() { ctl procedure "$1" kafka my-cluster "${@:2}"; } # VERB OPTION...
 client() { ctl kafka -b h1:9092 "$@"; }
 stores=$MILLRACE_REPOSITORY/tests/golden/stores

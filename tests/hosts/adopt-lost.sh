@@ -11,7 +11,7 @@ export MILLRACE_STACK_DISK=8g
 explain() { ctl describe kafka second; }
 old() { on h2 millctl "$@"; }
 running() { on h1 systemctl list-units --plain --no-legend --state=running "$1" && on h2 systemctl list-units --plain --no-legend --state=running "$1"; }
-is_secured() { is_settled second && ! warning InternalTraffic second || { sleep 5; false; }; }
+is_secured() { is_settled second && lacks_warning InternalTraffic second || { sleep 5; false; }; }
 
 resources() {
         cat <<-P
@@ -57,9 +57,9 @@ stage_lose() {
         must "the control host loses its state" on h2 sh -c 'systemctl disable -q --now millraced && rm -r /var/lib/millrace'
         must "both hosts leave the lost control host" eval 'old host leave && ctl host leave'
         must "a daemon starts on the other host" h1 systemctl enable -q --now millraced
-        check "a host with nodes is not added by mistake" host_refuses "add --with-nodes" h1 millctl host add root@h2
+        check "a host with nodes is not added by mistake" refuses "add --with-nodes" on h1 millctl host add root@h2
         must "the hosts are added with their nodes" ctl host add --with-nodes root@h1 root@h2
-        check "adopt inspect refuses the old name of the cluster" host_refuses "choose another with --name" h1 millctl adopt inspect
+        check "adopt inspect refuses the old name of the cluster" refuses "choose another with --name" on h1 millctl adopt inspect
 }
 
 stage_adopt() {
@@ -67,8 +67,8 @@ stage_adopt() {
         must "adopt start moves all nodes" ctl adopt start -f /root/kafka.yaml --timeout 15m
         check "the old units have stopped" prints_nothing running 'kafka@my-cluster-*'
         must "the adoption finishes" ctl adopt finish second --timeout 5m
-        check "the daemon cannot delete the old claims" host_refuses "nothing to discard" h1 millctl delete-data my-cluster-dual-0 --yes
-        check "a quorum recovery can read an adopted log" host_says voter.2= h1 /usr/libexec/millrace/millrace-recover --instance second-kafka-0 inspect
+        check "the daemon cannot delete the old claims" refuses "nothing to discard" on h1 millctl delete-data my-cluster-dual-0 --yes
+        check "a quorum recovery can read an adopted log" says voter.2= on h1 /usr/libexec/millrace/millrace-recover --instance second-kafka-0 inspect
 }
 
 stage_secure() {

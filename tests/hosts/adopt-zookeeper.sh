@@ -76,7 +76,7 @@ stage_finish() {
 
 stage_secure() {
         must "the spec asks for mTLS on internal traffic" change '.spec.inherited.internalTraffic = "mtls"'
-        must "the first ZooKeeper member opens its TLS port" eventually fails everywhere is_closed 2182
+        must "the first ZooKeeper member opens its TLS port" eventually refuses LISTEN everywhere is_closed 2182
         check "the daemon is killed" h1 systemctl kill -s KILL millraced
         must "the secured cluster is ready" eventually is_settled
         check "ZooKeeper's plain port is closed" everywhere is_closed 2181
@@ -99,7 +99,7 @@ stage_scale() {
 }
 
 stage_acls() {
-        check_fails "ZooKeeper's ACLs hold up the migration" ctl migrate kafka my-cluster --timeout 10s
+        check "ZooKeeper's ACLs hold up the migration" refuses "the daemon goes on" ctl migrate kafka my-cluster --timeout 10s
         check "the status names the option skipACL" wait_for 10 "the reason" warning skipACL
         must "skipACL is set in the spec" change '.spec.zookeeper.config.skipACL = "yes"'
 }

@@ -3,7 +3,6 @@
 # certificate opens no route, a viewer gets no secret of the cluster, and a restored backup undoes no revocation.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../api/checks.sh"
 
 here=$MILLRACE_REPOSITORY/tests/api
 desk() { on h2 env -C /root HOME=/root LC_ALL=C.UTF-8 "$@"; }

@@ -20,7 +20,7 @@ plugins() { h1 curl -sf http://h1:8083/connector-plugins; }
 set_in_use() { h1 sed -n 's/^plugin.path=.*,//p' /etc/millrace/nodes/c-connect-0/connect.properties; }
 files_in_use() { h1 find "$(set_in_use)" -type f -printf '%P\n' | sort | xargs; }
 sets() { h1 find /var/lib/millrace-dist -maxdepth 1 -type d -name 'artifacts-*'; }
-says() { gets kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
+status_says() { gets kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
 state() { echo "$(property $worker MainPID) $(set_in_use)"; }
 has_files() { same "$1" "$(files_in_use)"; }
 rolls_to() { wait_for 60 "the new set" has_files "$1" && settles_as kafkaconnect/c && plugins | contains FileStreamSource; }
@@ -69,7 +69,7 @@ check "a worker without a build has no file connectors" eval 'plugins >"$scratch
 
 sum=$(sha512sum "$jar" | cut -d' ' -f1)
 build "{type: jar, url: '${private/s3cr/s3crx}/file.jar', sha512sum: $sum}" >/dev/null
-check "a wrong password is reported" says "files.artifacts[0]: the download: HTTP 401"
+check "a wrong password is reported" status_says "files.artifacts[0]: the download: HTTP 401"
 build "{type: jar, url: '$private/file.jar', sha512sum: $sum}" >/dev/null
 check "the worker gets the jar with the right password" rolls_to files/0/artifact.jar || { ctl describe kafkaconnect c; bail "there is no plugin"; }
 check "a connector of the downloaded jar is created" wait_for 60 "the connector" h1 curl -s --fail-with-body -X PUT -H 'Content-Type: application/json' \
@@ -79,7 +79,7 @@ check "a second pass plans nothing" second_pass
 
 before=$(state)
 build "{type: tgz, url: '$open/file.tgz', sha512sum: $sum}" >/dev/null
-check "a wrong checksum is reported" says "its SHA-512 is $(sha512sum "$www/file.tgz" | cut -d' ' -f1)"
+check "a wrong checksum is reported" status_says "its SHA-512 is $(sha512sum "$www/file.tgz" | cut -d' ' -f1)"
 check "the worker keeps running with its old artifacts after a wrong checksum" same "$before" "$(state)"
 check "a build with a wrong checksum leaves no artifact directory" only_one_set
 
@@ -87,7 +87,7 @@ build "{type: tgz, url: '$open/file.tgz'}, {type: zip, url: '$open/note.zip'}, {
 check "archives are unpacked, and the worker rolls" rolls_to "files/0/private/file.jar files/1/note files/2/read.me"
 
 build "{type: maven, repository: '$private', group: org.example, artifact: absent, version: '1.0'}" >/dev/null
-check "Maven's error is reported" wait_for 60 "Maven" says "org.example:absent:jar:1.0"
+check "Maven's error is reported" wait_for 60 "Maven" status_says "org.example:absent:jar:1.0"
 build "{type: maven, repository: '$private', group: org.example, artifact: top, version: '1.0'}" >/dev/null
 check "Maven brings a jar with its dependencies" rolls_to "files/0/file-1.0.jar files/0/late-1.0.jar files/0/top-1.0.jar"
 top="{type: maven, repository: '$open/absent', mirrors: [{url: '$private'}], includeScope: compile, group: org.example, artifact: top, version: '1.0'}"

@@ -159,12 +159,12 @@ test_renewal() {
         before=$(all_pids) key=$(authority cluster -pubkey) serial=$(authority cluster -serial) leaf=$(shown 9093)
         check "a renewal of the cluster CA is requested" ask my-cluster-cluster-ca-cert force-renew
         calm "the cluster settles after the cluster CA is renewed"
-        check "the renewed cluster CA has a new certificate" fails same "$serial" "$(authority cluster -serial)"
+        check "the renewed cluster CA has a new certificate" differs "$serial" "$(authority cluster -serial)"
         check "the renewed cluster CA keeps its key" same "$key" "$(authority cluster -pubkey)"
         check "a broker keeps its certificate when the cluster CA is renewed" same "$leaf" "$(shown 9093)"
         check "a renewal of a user's certificate is requested" ask my-user force-renew
         calm "the cluster settles after a user's certificate is renewed"
-        check "the renewed user has a new certificate" fails same "$(h1 cat $kept/user.crt)" "$(value my-user user.crt)"
+        check "the renewed user has a new certificate" differs "$(h1 cat $kept/user.crt)" "$(value my-user user.crt)"
         check "renewing the cluster CA and a user's certificate restarts no node" kept_running "$before"
 }
 
@@ -197,7 +197,7 @@ test_cluster_key() {
         check "a new key for the cluster CA is requested" ask my-cluster-cluster-ca force-replace
         check "the trust bundle ends up with only the new cluster CA" wait_for 240 "the last stage" trusted_are cluster "cluster-ca v1"
         calm "the cluster settles after the cluster CA's key is replaced"
-        check "the replaced cluster CA has a new key" fails same "$key" "$(authority cluster -pubkey)"
+        check "the replaced cluster CA has a new key" differs "$key" "$(authority cluster -pubkey)"
         check "the new cluster CA is trusted, then signs, then the old one is dropped" in_order "$replaced" "$trusted_too" "$signed_anew" "$needless"
         check "every node loads the new cluster CA before it signs a certificate" stage "$trusted_too" "$signed_anew" \
                 restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}".service.*$reloaded"
@@ -207,7 +207,7 @@ test_cluster_key() {
         check "replacing the cluster CA's key restarts no broker" same "$brokers" "$(pids $(kafka 0) $(kafka 1))"
         check "each ZooKeeper node restarts once per stage of the key replacement" each_started 3 $ensemble
         check "the brokers serve their new certificates" eval 'shows my-cluster-kafka-0 9093 && shows my-cluster-kafka-1 9103'
-        check "the old cluster CA does not verify a broker's new certificate" fails are_trusted_by /root/former.crt 9093
+        check "the old cluster CA does not verify a broker's new certificate" grep "^Verification error: " < <(looked 9093 -CAfile /root/former.crt)
         check "the new cluster CA verifies the brokers' new certificates" eval 'trust && are_trusted_by /root/trust 9093 9103'
         check "no write waits for a session timeout while the cluster CA's key is replaced" short_gap
         check "the old cluster CA is gone from the trust bundle and the CA's Secret" same "cluster-ca v1 ca.crt ca.p12 ca.password" "$(trusted cluster) $(keys my-cluster-cluster-ca-cert)"
@@ -266,8 +266,8 @@ cluster_end() { # WHAT
         mark=$begun
         clients_end "$1"
         check "$1: the journal shows no refused certificate" nobody_refused
-        check_fails "$1: a client with a self-signed certificate is refused" stranger $bootstrap
-        check_fails "$1: the journal shows the refusal of a self-signed certificate" nobody_refused
+        check "$1: a client with a self-signed certificate is refused" refuses "SSL alert" stranger $bootstrap
+        check "$1: the journal shows the refusal of a self-signed certificate" says "Failed authentication with" refusals
 }
 
 # --- with a quorum of controllers, one of them on its own and two that are brokers, too
@@ -335,7 +335,7 @@ certificates_keep() { # NAME: what the nodes show now
 }
 expired() { # DIRECTORY: all certificates in it
         local file
-        for file in "$1"/*; do fails openssl x509 -noout -checkend 0 -in "$file" || { echo "$file lives"; return 1; }; done
+        for file in "$1"/*; do refuses "will expire" openssl x509 -noout -checkend 0 -in "$file" || { echo "$file lives"; return 1; }; done
 }
 all_of() { for node in $(nodes); do same "$1" "$(issuer_of "$node" "$node")" || return; done; } # AUTHORITY
 days_of_seconds() { # SECONDS

@@ -117,12 +117,8 @@ no_answer() { # CMD...: it may end as it likes, but says nothing of ZooKeeper's
 }
 plain_text() { h1 timeout 10 bash -c "exec 3<>/dev/tcp/h1/$1 || exit; printf ${2:-ruok} >&3; timeout 5 cat <&3 | tr -d '\0'"; } # PORT
 # TLS 1.3 tells only after the handshake that a certificate was missing, so it is asked for more.
-refuses_tls() { # PORT OPTIONS...
-        local port=$1
-        shift
-        ! h1 sh -c "{ sleep 2; echo; sleep 1; } | timeout 20 openssl s_client -connect h1:$port -CAfile /root/operator/ca.crt $*" >"$scratch/tls" 2>&1 ||
-                grep -E 'alert (certificate required|bad certificate|handshake failure|unknown ca|certificate unknown)|:error:.*alert' "$scratch/tls"
-}
+tls_session() { h1 sh -c "{ sleep 2; echo; sleep 1; } | timeout 20 openssl s_client -connect h1:$1 -CAfile /root/operator/ca.crt ${*:2}"; } # PORT OPTION...
+refuses_tls() { refuses "SSL alert" tls_session "$@"; }
 
 test_zookeeper() {
         local n port
@@ -141,9 +137,9 @@ test_zookeeper() {
                 check "ZooKeeper's quorum port $port refuses a client without a certificate" refuses_tls "$port"
                 check "a ZooKeeper quorum port refuses a KafkaUser's certificate" refuses_tls "$port" "-cert /root/my-user/user.crt -key /root/my-user/user.key"
                 check "ZooKeeper's quorum port $port does not answer plain text" prints_nothing plain_text "$port"
-                check "a ZooKeeper quorum port accepts a ZooKeeper node's certificate" fails refuses_tls "$port" "$(as_node zookeeper 0)"
+                check "a ZooKeeper quorum port accepts a ZooKeeper node's certificate" tls_session "$port" "$(as_node zookeeper 0)"
         done
-        check "user nobody cannot read a ZooKeeper node's key" fails h1 setpriv --reuid=65534 --clear-groups cat "$(directory zookeeper 0)/my-cluster-zookeeper-0.pem"
+        check "user nobody cannot read a ZooKeeper node's key" refuses "Permission denied" h1 setpriv --reuid=65534 --clear-groups cat "$(directory zookeeper 0)/my-cluster-zookeeper-0.pem"
 }
 as_node() { # ROLE N
         local pem
@@ -167,7 +163,7 @@ test_stores() {
         check "a broker shows a certificate for its address" eval 'h1 sh -c "echo | openssl s_client -connect h1:9093 -CAfile /root/operator/ca.crt -verify_hostname h1 -verify_return_error" | contains "Verification: OK"'
         check "the inter-broker port refuses a client without a certificate" refuses_tls 9091
         check "the inter-broker port refuses a KafkaUser's certificate" refuses_tls 9091 "-cert /root/my-user/user.crt -key /root/my-user/user.key"
-        check "the inter-broker port accepts a broker's certificate" fails refuses_tls 9091 "$(as_node kafka 0)"
+        check "the inter-broker port accepts a broker's certificate" tls_session 9091 "$(as_node kafka 0)"
 }
 
 brokers() { same 3 "$(broker_count "$@")"; }
@@ -177,19 +173,19 @@ scram() { echo "-X security.protocol=sasl_ssl -X ssl.ca.location=/root/my-user/c
 test_listeners() {
         check "listener plain answers with all brokers" brokers h1:9092
         check "listener tls answers with all brokers" brokers h1:9093 $tls
-        check "listener tls does not answer plain text" fails brokers h1:9093 -m 5
-        check "a client without the cluster CA cannot connect to listener tls" fails brokers h1:9093 -m 5 -X security.protocol=ssl
+        check "listener tls does not answer plain text" refuses "in state APIVERSION_QUERY" brokers h1:9093 -m 5
+        check "a client without the cluster CA cannot connect to listener tls" refuses "certificate verify failed" brokers h1:9093 -m 5 -X security.protocol=ssl
         check "listener mtls answers a KafkaUser" brokers h1:9094 $(tls_options my-user)
-        check "listener mtls refuses a client without a certificate" fails brokers h1:9094 -m 5 $tls
+        check "listener mtls refuses a client without a certificate" refuses "SSL alert" brokers h1:9094 -m 5 $tls
         check "every broker answers for itself" eval 'for port in 9092 9102 9112; do brokers h1:$port || return 1; done'
         admin_settings
         check "Kafka's own tool creates a SCRAM credential" java_tool kafka.admin.ConfigCommand --bootstrap-server h1:9094 --command-config /root/admin.properties \
                 --alter --add-config "SCRAM-SHA-512=[password=$password]" --entity-type users --entity-name alice
         check "listener scram answers a client with the right password" brokers h1:9095 $(scram $password)
-        check "listener scram refuses a wrong password" fails brokers h1:9095 -m 5 $(scram wrong)
+        check "listener scram refuses a wrong password" refuses "SASL authentication error" brokers h1:9095 -m 5 $(scram wrong)
         check "millrace's own client makes a SCRAM credential" eval 'probe "" --cert /root/admin-user/user.crt --key /root/admin-user/user.key --set-scram probe h1:9094'
         check "millrace's own client logs in with SCRAM" eval 'probe "" --user probe h1:9095 | jq -e ".brokers | length == 3"'
-        check "millrace's own client reports an authentication error for a wrong password" eval '! probe wrong --user probe h1:9095 >"$scratch/probe" 2>&1 && contains uthentication <"$scratch/probe"'
+        check "millrace's own client reports an authentication error for a wrong password" refuses uthentication probe wrong --user probe h1:9095
 }
 # Passwords are lines of stdin: one's own, and the one to set.
 probe() { # OTHER-PASSWORD ARGUMENT...
@@ -257,7 +253,7 @@ test_second_cluster() {
 
 claims() { h1 ls /var/lib/millrace-data | matching "$1-" | xargs; } # CLUSTER
 cluster_id() { h1 sed -n 's/^cluster.id=//p' "/var/lib/millrace-data/data-$1-kafka-0/data/kafka-log0/meta.properties"; }
-gone() { ! ctl get kafka "$1"; }
+gone() { is_absent ctl get kafka "$1"; }
 messages() { same "$1" "$(h1 sh -c "kcat -C -q -e -o beginning -b h1:9094 -t demo $(tls_options my-user)" | wc -l)"; }
 
 test_claims() {

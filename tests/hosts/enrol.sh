@@ -20,10 +20,10 @@ mv "$(root_of h1)"/var/tmp/packages/*.deb "$scratch/millrace.deb"
 # --- add
 
 check "a host that no daemon manages accepts a batch of protocol 2" h1 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
-check "host add refuses an ssh option in place of a login" host_refuses "is not a login" h1 millctl host add -- root@-oProxyCommand=true
-check "host add refuses fewer zones than hosts" host_refuses "one zone for each host" h1 millctl host add root@h2 root@h3 --zones a
-check "host add suggests host invite when a login fails" host_refuses "millctl host invite" h1 millctl host add root@h2 root@h3:2222
-check "a failed host add adds no Host and installs nothing on h2" eval 'hosts_are && ! h2 test -e /usr/bin/millctl'
+check "host add refuses an ssh option in place of a login" refuses "is not a login" on h1 millctl host add -- root@-oProxyCommand=true
+check "host add refuses fewer zones than hosts" refuses "one zone for each host" on h1 millctl host add root@h2 root@h3 --zones a
+check "host add suggests host invite when a login fails" refuses "millctl host invite" on h1 millctl host add root@h2 root@h3:2222
+check "a failed host add adds no Host and installs nothing on h2" eval 'hosts_are && h2 test ! -e /usr/bin/millctl'
 
 check "two hosts are added without the package file" h1 millctl host add root@h1 root@h2 --zones a,b || bail "nothing more works"
 check "h2 is ready, with its zone, id and version" same "True b $(h2 cat /etc/machine-id) $version" \
@@ -32,8 +32,8 @@ check "the package on h2 is intact, apart from hostd.yaml" same /etc/millrace/ho
 check "h2 has the Kafka distributions of h1" same "4.3.1 ready" "$(observe h2 '.host.distributions[] | "\(.version) \(.state)"')"
 check "h2 reports its own address, not that of h1" same h2.millrace.test "$(observe h2 .host.address)"
 check "both added hosts are managed by the daemon on h1" eval 'follows h1 h1 && follows h2 h1'
-check "host add leaves no root login open" wait_for 5 "root's session to end" eval '! h2 pgrep -f "^sshd: root"'
-check "the daemon's ssh key cannot log in as root" host_refuses "Permission denied" h1 ssh -F none -oBatchMode=yes -oStrictHostKeyChecking=no \
+check "host add leaves no root login open" wait_for 5 "root's session to end" lacks "^sshd: root" -- h2 ps -eww -o args
+check "the daemon's ssh key cannot log in as root" refuses "Permission denied" on h1 ssh -F none -oBatchMode=yes -oStrictHostKeyChecking=no \
         -oUserKnownHostsFile=/dev/null -oIdentitiesOnly=yes -i /var/lib/millrace/brain/key root@h2 true
 check "adding a host again changes nothing" eval 'h1 millctl host add root@h2 && hosts_are h1 h2 && same 1 "$(host_field h1 h2 .metadata.generation)"'
 
@@ -41,22 +41,22 @@ check "adding a host again changes nothing" eval 'h1 millctl host add root@h2 &&
 
 own_id=$(h3 cat /etc/machine-id)
 h2 cat /etc/machine-id >"$(root_of h3)/etc/machine-id"
-check "a cloned machine id is refused" host_refuses "machine id of host h2" h1 millctl host add root@h3
+check "a cloned machine id is refused" refuses "machine id of host h2" on h1 millctl host add root@h3
 h1 cat /etc/machine-id >"$(root_of h3)/etc/machine-id"
-check "a clone of the control host's machine id is refused" host_refuses "machine id of this host" h1 millctl host add root@h3
+check "a clone of the control host's machine id is refused" refuses "machine id of this host" on h1 millctl host add root@h3
 echo "$own_id" >"$(root_of h3)/etc/machine-id"
 cp "$(root_of h2)"/etc/ssh/ssh_host_* "$(root_of h3)/etc/ssh/"
-check "a cloned host key is refused" host_refuses "host key of host h2" h1 millctl host add root@h3
+check "a cloned host key is refused" refuses "host key of host h2" on h1 millctl host add root@h3
 host_new_keys h3
-check "a host name that another machine has is refused" host_refuses "another machine" h1 millctl host add h2=root@h3
-check "a refused clone gets no Host and no package" eval 'hosts_are h1 h2 && ! h3 test -e /usr/bin/millctl'
+check "a host name that another machine has is refused" refuses "another machine" on h1 millctl host add h2=root@h3
+check "a refused clone gets no Host and no package" eval 'hosts_are h1 h2 && h3 test ! -e /usr/bin/millctl'
 
 # --- invite
 
 cp "$scratch/millrace.deb" "$(root_of h3)/var/tmp/"
 h3 dpkg -i /var/tmp/millrace.deb >/dev/null 2>&1
 line=$(h1 millctl host invite 2>/dev/null)
-check "a truncated invitation line is refused" host_refuses "copy the whole line" h3 sh -c "${line:0:100}"
+check "a truncated invitation line is refused" refuses "copy the whole line" on h3 sh -c "${line:0:100}"
 check "the line of an invitation prints a Host to apply" eval 'h3 sh -c "$line" | h1 millctl apply -f -'
 check "the invited host becomes ready" wait_for 20 h3 host_is_ready h1 h3
 
@@ -66,12 +66,12 @@ install -m 0600 "$(root_of h1)/var/lib/millrace/brain/key" "$(root_of h3)/root/s
 printf '%s\n' 'Match user millrace-remote' 'IdentityFile /root/stolen' >>"$(root_of h3)/root/.ssh/config"
 thief=(busctl -H millrace-remote@h2)
 check "a stolen key reaches hostd" h3 "${thief[@]}" call "${hostd[@]}" Observe
-check "a stolen key cannot call systemd" host_refuses "denied" h3 "${thief[@]}" call org.freedesktop.systemd1 /org/freedesktop/systemd1 \
+check "a stolen key cannot call systemd" refuses "denied" on h3 "${thief[@]}" call org.freedesktop.systemd1 /org/freedesktop/systemd1 \
         org.freedesktop.systemd1.Manager ListUnits
-check "a stolen key cannot list the names on the bus" host_refuses "denied" h3 "${thief[@]}" call org.freedesktop.DBus /org/freedesktop/DBus org.freedesktop.DBus ListNames
+check "a stolen key cannot list the names on the bus" refuses "denied" on h3 "${thief[@]}" call org.freedesktop.DBus /org/freedesktop/DBus org.freedesktop.DBus ListNames
 h3 ssh millrace-remote@h2 touch /tmp/was-here </dev/null >/dev/null 2>&1
-check "a stolen key cannot run a command" fails h2 test -e /tmp/was-here
-check "a stolen key cannot forward a port" host_refuses "forwarding failed" h3 ssh -W 127.0.0.1:22 millrace-remote@h2 </dev/null
+check "a stolen key cannot run a command" h2 test ! -e /tmp/was-here
+check "a stolen key cannot forward a port" refuses "forwarding failed" on h3 ssh -W 127.0.0.1:22 millrace-remote@h2 </dev/null
 
 # --- a changed host key, and a refused key
 
@@ -92,13 +92,13 @@ check "the host is added again at its IPv4 address" h1 millctl host add "h3=root
 
 # --- a dead link
 
-check "a host that answers is not replaced" host_refuses "is not lost" h1 millctl host replace h2 root@h3
+check "a host that answers is not replaced" refuses "is not lost" on h1 millctl host replace h2 root@h3
 host cut h2
 start=$(seconds)
 check "a host with a dead link is reported as not ready" wait_for 25 "h2 to be offline" host_is_down h1 h2 ""
 note "noticed after $(since "$start") s"
 check "the status of a host with a dead link says that it is unreachable" wait_for 15 "the reason" host_is_down h1 h2 "unreachable"
-check "h2 ends its side of the dead link" wait_for 25 "the bridge to end" fails h2 pgrep -f systemd-stdio-bridge
+check "h2 ends its side of the dead link" wait_for 25 "the bridge to end" lacks systemd-stdio-bridge -- h2 ps -eww -o args
 check "h3 stays ready while the link to h2 is dead" host_is_ready h1 h3
 host join h2
 check "h2 becomes ready again when its network is back" wait_for 60 h2 host_is_ready h1 h2
@@ -112,7 +112,7 @@ dpkg-deb -R "$scratch/millrace.deb" "$scratch/older"
 sed -i "s/^Version: .*/Version: $older/" "$scratch/older/DEBIAN/control"
 sed -i "s/${version//./\\.}\x00/$older\x00/g" "$scratch/older/usr/libexec/millrace/millrace-hostd"
 dpkg-deb -Znone -b "$scratch/older" "$(root_of h1)/var/tmp/older.deb" >/dev/null
-check "host upgrade installs the older package that --package names" host_says "h2: ready with $older" h1 millctl host upgrade h2 --package /var/tmp/older.deb
+check "host upgrade installs the older package that --package names" says "h2: ready with $older" on h1 millctl host upgrade h2 --package /var/tmp/older.deb
 h1 millctl host upgrade >"$scratch/upgrade" 2>&1
 check "host upgrade brings an older host to the current version" contains "h2: ready with $version" <"$scratch/upgrade"
 check "host upgrade skips a host that has the current version" contains "h3: has $version already" <"$scratch/upgrade"
@@ -124,28 +124,28 @@ sed -i "s/$build/0123456789ab/" "$scratch/other/usr/lib/millrace/libmillrace.so"
 dpkg-deb -Znone -b "$scratch/other" "$(root_of h1)/var/tmp/other.deb" >/dev/null
 check "a host takes another build of this version" h1 millctl host upgrade h2 --package /var/tmp/other.deb
 check "the Host's status names the other build" same 0123456789ab "$(host_field h1 h2 .status.build)"
-check "host upgrade replaces another build of the same version" host_says "h2: installing millrace" h1 millctl host upgrade
+check "host upgrade replaces another build of the same version" says "h2: installing millrace" on h1 millctl host upgrade
 check "the Host's status names the current build after the upgrade" same "$build" "$(host_field h1 h2 .status.build)"
 
 # --- drain and remove
 
 check "host drain sets spec.drain" eval 'h1 millctl host drain h3 && same true "$(host_field h1 h3 .spec.drain)"'
-check "host replace refuses a drained host, because it is not lost" host_refuses "is not lost" h1 millctl host replace h3 root@h2
+check "host replace refuses a drained host, because it is not lost" refuses "is not lost" on h1 millctl host replace h3 root@h2
 check "host undrain removes spec.drain" eval 'h1 millctl host undrain h3 && same null "$(host_field h1 h3 .spec.drain)"'
-check "the error for an unknown host lists the known hosts" host_refuses "there are: h1, h2, h3" h1 millctl host drain h9
+check "the error for an unknown host lists the known hosts" refuses "there are: h1, h2, h3" on h1 millctl host drain h9
 
 # --- two brains
 
 h3 systemctl start millraced
-check "another daemon cannot add a managed host" host_refuses "the millraced on h1 manages h2" h3 millctl host add root@h2
-check "a second daemon logs that its own host is managed from h1" wait_for 20 "the refusal" host_says "the millraced on h1" h3 journalctl -u millraced -o cat
+check "another daemon cannot add a managed host" refuses "the millraced on h1 manages h2" on h3 millctl host add root@h2
+check "a second daemon logs that its own host is managed from h1" wait_for 20 "the refusal" says "the millraced on h1" on h3 journalctl -u millraced -o cat
 h3 systemctl stop millraced
-check "a managed host refuses a local batch that names no daemon" host_refuses "the millraced on h1" h2 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
+check "a managed host refuses a local batch that names no daemon" refuses "the millraced on h1" on h2 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
 
 echo "correct horse" | tee "$(root_of h1)/root/phrase" >"$(root_of h2)/root/phrase"
 h1 millctl backup --passphrase-file /root/phrase /root/backup >/dev/null
 cp "$(root_of h1)/root/backup" "$(root_of h2)/root/"
-check "a restore on h2 begins a new term" host_says "Term " h2 millctl restore --passphrase-file /root/phrase /root/backup
+check "a restore on h2 begins a new term" says "Term " on h2 millctl restore --passphrase-file /root/phrase /root/backup
 h2 systemctl start millraced
 for name in h1 h2 h3; do
         check "$name is ready and managed from h2 after the restore" wait_for 30 "$name" eval "host_is_ready h2 $name && follows $name h2"
@@ -154,9 +154,9 @@ done
 former=$(jq -c '{version: 3, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
 h2 systemctl stop millraced
 host crash h3 && host boot h3
-check "a host keeps the term through a power failure" host_refuses "the millraced on h2" h3 busctl call "${hostd[@]}" Apply s "$former"
+check "a host keeps the term through a power failure" refuses "the millraced on h2" on h3 busctl call "${hostd[@]}" Apply s "$former"
 h2 systemctl start millraced
-check "a host without nodes is removed" host_says "h3: removed" h2 millctl host remove h3
+check "a host without nodes is removed" says "h3: removed" on h2 millctl host remove h3
 check "the ssh link to a removed host ends" wait_for 20 "one link" eval 'same 1 "$(h2 pgrep -c -u millrace -x ssh)"'
 
 # --- a new key, as the manual says
@@ -165,4 +165,4 @@ h1 systemctl stop millraced
 h2 rm -r /var/lib/millrace/brain
 for name in h1 h2; do on "$name" millctl host leave >/dev/null; done
 check "the hosts are added again with a new daemon key" h2 millctl host add root@h1 root@h2
-check "the stolen key is refused after the daemon's key is replaced" host_refuses "Permission denied" h3 ssh millrace-remote@h1 </dev/null
+check "the stolen key is refused after the daemon's key is replaced" refuses "Permission denied" on h3 ssh millrace-remote@h1 </dev/null

@@ -55,11 +55,13 @@ config() { # LINES of one distribution: kafka of some version
 fetches() { h1 systemctl start "millrace-fetch@kafka-$1"; } # VERSION
 state() { h1 jq -r ".state + \": \" + .message" "$base/kafka-$1.state.json"; }
 
-refuses() { # VERSION TEXT: fails, says why, leaves nothing
-        ! fetches "$1" || { echo "it was accepted"; return 1; }
+unit_fails() { # VERSION TEXT
+        refuses "Job for" fetches "$1" && wait_for 5 "the journal" says "$2" h1 journalctl -u "millrace-fetch@kafka-$1" --no-pager -o cat
+}
+fetch_fails() { # VERSION TEXT: fails, says why, leaves nothing
+        unit_fails "$@" || return 1
         state "$1" | contains "failed: " || return 1
         state "$1" | contains "$2" || return 1
-        h1 journalctl -u "millrace-fetch@kafka-$1" --no-pager -o cat | contains "$2" || return 1
         prints_nothing h1 find "$base" -mindepth 1 -name "*$1*" ! -name '*.state.json'
 }
 
@@ -70,7 +72,7 @@ is_mapped() { # LIBS ARCHIVE CLASS: the class comes from the archive
 }
 
 cannot_be_changed_by() { # USER
-        fails h1 runuser -u "$1" -- touch "$base/x" && fails h1 runuser -u "$1" -- touch "$base/kafka-4.3.1/libs/x.jar"
+        refuses "Permission denied" h1 runuser -u "$1" -- touch "$base/x" && refuses "Permission denied" h1 runuser -u "$1" -- touch "$base/kafka-4.3.1/libs/x.jar"
 }
 
 [ -x "$fetch" ] || bail "$fetch is missing; build first, or set MILLRACE_FETCH"
@@ -79,27 +81,28 @@ fresh >"$scratch/fresh" 2>&1
 archive_make
 
 config "1.0.0, archive: 'http://127.0.0.1:8000/kafka.tgz', sha512: $half"
-check "a wrong checksum is refused with both sums" refuses 1.0.0 "its SHA-512 is $sum, and /etc/millrace/hostd.yaml says $half"
+check "a wrong checksum is refused with both sums" fetch_fails 1.0.0 "its SHA-512 is $sum, and /etc/millrace/hostd.yaml says $half"
 config "1.1.0, archive: 'http://127.0.0.1:8000/half.tgz', sha512: $half"
-check "a truncated tarball is refused" refuses 1.1.0 "the archive is damaged or not a tarball"
+check "a truncated tarball is refused" fetch_fails 1.1.0 "the archive is damaged or not a tarball"
 config "1.2.0, archive: 'http://127.0.0.1:8000/none.tgz', sha512: $half"
-check "a download that gets HTTP 404 fails, and names the URL" refuses 1.2.0 "http://127.0.0.1:8000/none.tgz: HTTP 404"
+check "a download that gets HTTP 404 fails, and names the URL" fetch_fails 1.2.0 "http://127.0.0.1:8000/none.tgz: HTTP 404"
 config "1.3.0, archive: 'http://127.0.0.1:1/kafka.tgz', sha512: $half"
-check "a download from an unreachable server fails, and names the URL" refuses 1.3.0 "http://127.0.0.1:1/kafka.tgz: "
+check "a download from an unreachable server fails, and names the URL" fetch_fails 1.3.0 "http://127.0.0.1:1/kafka.tgz: "
 config "1.4.0, archive: /srv/none.tgz"
-check "a fetch of a missing archive fails, and names the file" refuses 1.4.0 "cannot open the archive /srv/none.tgz; put it there, world-readable, or check 'archive' in /etc/millrace/hostd.yaml: No such file"
+check "a fetch of a missing archive fails, and names the file" fetch_fails 1.4.0 "cannot open the archive /srv/none.tgz; put it there, world-readable, or check 'archive' in /etc/millrace/hostd.yaml: No such file"
 config "1.5.0, directory: /srv/www"
-check "a fetch from a directory without libs/ fails, and names the directory" refuses 1.5.0 "/srv/www holds no libs/"
+check "a fetch from a directory without libs/ fails, and names the directory" fetch_fails 1.5.0 "/srv/www holds no libs/"
 config "1.6.0, archive: 'http://127.0.0.1:8000/kafka.tgz'"
-check "a URL without a checksum is refused" fails fetches 1.6.0
-check "a release that hostd.yaml does not list is refused" fails fetches 9.9.9
+check "a URL without a checksum is refused" unit_fails 1.6.0 "needs its SHA-512"
+config "1.5.0, directory: /srv/www"
+check "a release that hostd.yaml does not list is refused" unit_fails 9.9.9 "is not listed"
 config "1.8.0, archive: 'https://localhost:8443/kafka.tgz', sha512: $sum"
-check "a server with an untrusted certificate is refused" refuses 1.8.0 "certificate"
+check "a server with an untrusted certificate is refused" fetch_fails 1.8.0 "certificate"
 
 h1 mount -t tmpfs -o size=30m,mode=755 none "$base"
 h1 chown millrace-fetch:millrace-fetch "$base"
 config "1.7.0, archive: /srv/www/kafka.tgz"
-check "a fetch onto a full disk fails, and says to make room" refuses 1.7.0 "make room in"
+check "a fetch onto a full disk fails, and says to make room" fetch_fails 1.7.0 "make room in"
 h1 umount "$base"
 
 h1 sh -c 'cp /srv/www.crt /usr/local/share/ca-certificates/ && update-ca-certificates' >/dev/null 2>&1

@@ -80,7 +80,7 @@ check "millctl get shows the error of a changed file" ctl_prints "topic.yaml:5:2
 check "millctl describe shows the error of a changed file with its resource" ctl_prints "file error  /etc/millrace/resources.d/topic.yaml:5:20" describe kafkatopic orders
 move_out new
 tenant KafkaTopic orders "" | add_file topic
-check "the file errors go once the files are fixed or removed" wait_for 30 "the files" fails ctl_prints refused get kafkatopics
+check "the file errors go once the files are fixed or removed" wait_for 30 "the files" lacks refused -- eval 'ctl get kafkatopics 2>&1'
 
 # --- the end of a grace time
 
@@ -88,7 +88,7 @@ move_out users
 check "millctl delete ends a grace time" eval 'unready kafkauser/ann "deleted after" && ctl delete kafkauser ann --timeout=60s && goes secret/ann'
 echo "file_grace_seconds: soon" >>"$etc/millraced.yaml"
 daemon=$(h1 systemctl show -P MainPID millraced)
-check "the daemon's reload fails on an invalid setting" fails h1 systemctl reload millraced
+check "the daemon's reload fails on an invalid setting" refuses "Job for millraced.service failed" h1 systemctl reload millraced
 check "the daemon keeps running after a failed reload" same "$daemon" "$(h1 systemctl show -P MainPID millraced)"
 sed -i 's/: soon$/: 5/' "$etc/millraced.yaml"
 check "the daemon reloads a short grace time" h1 systemctl reload millraced

@@ -40,39 +40,36 @@ serve() {
 set_up "the web server" serve
 
 millctl() { h1 millctl "$@" 2>&1 | tee "$scratch/said"; }
-said() { contains "$1" <"$scratch/said"; }
-says() { millctl "${@:2}" && said "$1"; }          # TEXT ARGUMENT...
-refuses() { fails millctl "${@:2}" && said "$1"; } # TEXT ARGUMENT...
 
 # --- millctl install
 
 wrong=$(printf %0128d 0)
 cp "$root/srv/www/dist/kafka/4.1.0/kafka_2.13-4.1.0.tgz" "$root/root/my kafka.tgz"
 echo more >>"$root/srv/www/dist/kafka/4.2.0/kafka_2.13-4.2.0.tgz"
-check "a download with a wrong SHA-512 is refused" refuses "is not what was expected" install kafka 4.2.0
-check "millctl install refuses an unknown release" refuses "HTTP 404" install kafka 9.9.9
-check "millctl install refuses a path as a version" refuses "a version such as" install kafka ../4.1.0
-check "a local archive with a wrong SHA-512 is refused" refuses "is not what was expected" install kafka 4.1.0 --from "/root/my kafka.tgz" --sha512 "$wrong"
-check "an archive of another version is refused" refuses "has no jar of kafka 4.1.1" install kafka 4.1.1 --from "/root/my kafka.tgz"
-check "millctl install refuses a file that is not an archive" refuses "was not installed" install kafka 4.1.0 --from /etc/hostname
-check "a download over plain HTTP needs --sha512" refuses "needs --sha512" install kafka 4.1.0 --from http://127.0.0.1/k.tgz
-check "millctl install refuses a URL with credentials" refuses "could read the login" install kafka 4.1.0 --from https://a:b@127.0.0.1/k.tgz
+check "a download with a wrong SHA-512 is refused" refuses "is not what was expected" millctl install kafka 4.2.0
+check "millctl install refuses an unknown release" refuses "HTTP 404" millctl install kafka 9.9.9
+check "millctl install refuses a path as a version" refuses "a version such as" millctl install kafka ../4.1.0
+check "a local archive with a wrong SHA-512 is refused" refuses "is not what was expected" millctl install kafka 4.1.0 --from "/root/my kafka.tgz" --sha512 "$wrong"
+check "an archive of another version is refused" refuses "has no jar of kafka 4.1.1" millctl install kafka 4.1.1 --from "/root/my kafka.tgz"
+check "millctl install refuses a file that is not an archive" refuses "was not installed" millctl install kafka 4.1.0 --from /etc/hostname
+check "a download over plain HTTP needs --sha512" refuses "needs --sha512" millctl install kafka 4.1.0 --from http://127.0.0.1/k.tgz
+check "millctl install refuses a URL with credentials" refuses "could read the login" millctl install kafka 4.1.0 --from https://a:b@127.0.0.1/k.tgz
 check "refused installations leave hostd.yaml unchanged" cmp "$scratch/shipped" "$settings"
 check "refused installations leave no files" prints_nothing h1 find /var/cache/millrace /var/lib/millrace-dist -name '*kafka*'
 
-check "a release is downloaded and checked" says "the SHA-512 is right" install kafka 4.3.1 || bail "there is no Kafka"
+check "a release is downloaded and checked" says "the SHA-512 is right" millctl install kafka 4.3.1 || bail "there is no Kafka"
 sed 's/^/# /' "$scratch/said"
 check "the download shows its progress" grep -E '[0-9]+ (of [0-9]+ )?MiB' "$scratch/said"
 check "a current release comes from the mirror" lacks 'archive.apache.org.*tgz$' -- cat "$scratch/said"
 check "a cluster is applied" millctl apply -f - < <(example kraft-single-node |
         sed 's/^      tls: true/&\n      authentication: {type: scram-sha-512}/')
-check "an older release is installed from Apache's archive" says "installed in" install kafka 4.0.0
-check "a local archive without a checksum is installed with a warning" says "is not checked" install kafka 4.1.0 --from "/root/my kafka.tgz"
+check "an older release is installed from Apache's archive" says "installed in" millctl install kafka 4.0.0
+check "a local archive without a checksum is installed with a warning" says "is not checked" millctl install kafka 4.1.0 --from "/root/my kafka.tgz"
 cp -r "$scratch/4.2.0" "$root/opt/unpacked"
-check "millctl install uses an unpacked directory in place" says "installed in /opt/unpacked" install kafka 4.2.0 --from /opt/unpacked
+check "millctl install uses an unpacked directory in place" says "installed in /opt/unpacked" millctl install kafka 4.2.0 --from /opt/unpacked
 check "millctl install keeps the existing lines of hostd.yaml" cmp -n "$(wc -c <"$scratch/shipped")" "$scratch/shipped" "$settings"
-check "a second installation of the same release succeeds" says "already listed" install kafka 4.3.1
-check "an installed release is not replaced from another source" refuses "from another source" install kafka 4.3.1 --from /opt/unpacked
+check "a second installation of the same release succeeds" says "already listed" millctl install kafka 4.3.1
+check "an installed release is not replaced from another source" refuses "from another source" millctl install kafka 4.3.1 --from /opt/unpacked
 check "the cluster becomes ready on the downloaded release" millctl wait kafka/my-cluster --timeout=8m || bail "there is no cluster"
 
 # --- millctl kafka produce and consume
@@ -82,7 +79,7 @@ json() { h1 millctl kafka consume -o json "${@:2}" | jq -c "$1"; }              
 check "millctl creates three topics at once" millctl kafka topics create lines bytes live --set max.message.bytes=1100000
 check "a topic with three partitions is created" millctl kafka topics create keyed --partitions 3
 check "consume prints nothing for an empty topic" reads "" lines
-check "produce sends 200000 lines and prints their count" says 200000 kafka produce lines < <(seq 200000)
+check "produce sends 200000 lines and prints their count" says 200000 millctl kafka produce lines < <(seq 200000)
 check "consume prints all lines in order" cmp <(seq 200000) <(h1 millctl kafka consume lines)
 check "consume --from -N reads the last messages" reads $'199999\n200000' lines --from -2
 check "consume --from and --max select a range" reads $'11\n12' lines --from 10 --max 2
@@ -97,13 +94,13 @@ set_up "a tombstone with a header" h1 sh -c 'echo k: | kcat -P -b h1:9092 -t byt
 check "consume -o json tells empty, binary and null values apart" same '["",null] [null,"/wA="] ["ü",null] [null,null]' \
         "$(json '[.value, .valueBase64]' bytes | paste -sd ' ')"
 check "consume -o json prints keys, offsets and headers" same '["k",3,[{"key":"a","value":"b"}]]' "$(json '[.key, .offset, .headers]' bytes --from -1)"
-check "produce refuses a mistyped topic" refuses "there is no topic linez" kafka produce linez <<<x
+check "produce refuses a mistyped topic" refuses "there is no topic linez" millctl kafka produce linez <<<x
 check "a mistyped topic is not created" lacks linez -- millctl kafka topics
-check "consume refuses an unknown partition" refuses "from 0 to 2" kafka consume keyed --partition 3
-check "consume refuses an invalid --from" refuses "--from takes" kafka consume keyed --from soon
-check "produce refuses a line without the key separator" refuses "lacks the key separator" kafka produce keyed --key-separator = <<<x
-check "produce fails when the broker refuses a message as too large" refuses "too large" kafka produce bytes < <(head -c 2000000 /dev/zero)
-check "produce refuses a line longer than 16 MiB" refuses "longer than 16 MiB" kafka produce bytes < <(head -c 17000000 /dev/zero)
+check "consume refuses an unknown partition" refuses "from 0 to 2" millctl kafka consume keyed --partition 3
+check "consume refuses an invalid --from" refuses "--from takes" millctl kafka consume keyed --from soon
+check "produce refuses a line without the key separator" refuses "lacks the key separator" millctl kafka produce keyed --key-separator = <<<x
+check "produce fails when the broker refuses a message as too large" refuses "too large" millctl kafka produce bytes < <(head -c 2000000 /dev/zero)
+check "produce refuses a line longer than 16 MiB" refuses "longer than 16 MiB" millctl kafka produce bytes < <(head -c 17000000 /dev/zero)
 
 set_up "a follower" h1 systemd-run -q --unit=follower -p StandardOutput=file:/root/followed millctl kafka consume live -f
 for word in one two; do
@@ -122,5 +119,5 @@ check "the broker accepts the SCRAM user's password" wait_for 20 "the login" mil
 if pkg-config --atleast-version=2.6.1 rdkafka; then
         check "consume reads as a SCRAM user" reads 1 lines --max 1 "${login[@]}"
 else
-        check "consume says that librdkafka is too old for SCRAM" refuses "install 2.6.1 or newer" kafka consume lines "${login[@]}"
+        check "consume says that librdkafka is too old for SCRAM" refuses "install 2.6.1 or newer" millctl kafka consume lines "${login[@]}"
 fi

@@ -61,7 +61,7 @@ note "$(condition my-cluster Warning)"
 check "the topic's retention is lowered" apply topic "retention.bytes: 5000000"
 check "millctl free-reserve frees the reserve of the full disk" ctl free-reserve "$node"
 note "$(cat "$scratch/check")"
-check "a second millctl free-reserve fails" fails ctl free-reserve "$node"
+check "a second millctl free-reserve fails" refuses "already freed" ctl free-reserve "$node"
 check "the cluster becomes ready after the reserve is freed" settled 200
 check "retention frees space on the full disk" wait_for 90 "retention" eval '[ "$(h1 du -sm $small | cut -f1)" -lt 30 ]'
 check "the reserve file is created again once the disk has room" eval 'second_pass && wait_for 30 "the reserve" has_reserve'

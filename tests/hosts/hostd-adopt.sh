@@ -81,7 +81,6 @@ pid_of() { h1 systemctl show -P MainPID "$1"; }
 runs() { wait_for 20 "the process of $1" observe ".host.origins[\"a-$1\"].pid"; }
 files() { h1 find $home/broker /etc/systemd/system /etc/millrace/nodes $data /var/lib/millrace-host -printf '%p %u %g %m\n' | sort; }
 
-refuses() { { ! "${@:2}" 2>&1; } | contains "$1"; } # TEXT CMD...
 millctl() { h1 /usr/libexec/millrace/millctl "$@" >/dev/null; }
 consent() { millctl adopt consent "${@/%/.service}"; } # NAME...
 inspects() { call millrace-remote Inspect '{}' | jq -r '.data[0]' | jq -r "$1"; } # FILTER
@@ -95,7 +94,7 @@ test_consent() {
         check "without consent, no service is taken" apply_fails transient "millctl adopt consent broker.service" "$(prepare broker)"
         check "only root can consent to an adoption" refuses "only root" h1 setpriv --reuid=millrace /usr/libexec/millrace/millctl adopt consent broker.service
         check "a unit that does not exist gets no consent" refuses "has no unit brokre.service" consent brokre
-        check "the user millrace cannot connect to the inspect socket" fails as millrace python3 -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/millrace-inspect.socket")'
+        check "the user millrace cannot connect to the inspect socket" refuses "Permission denied" as millrace python3 -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/millrace-inspect.socket")'
         check "a consent covers one service" eval 'consent broker && prints broker.service inspects ".processes[].unit"'
         check "Inspect names the root-equivalent groups of a service" prints docker,lxd inspects '.processes[0].root_groups'
         check "Inspect reads no service after the consent is revoked" eval 'millctl adopt revoke broker.service && prints 0 inspects ".processes | length"'

@@ -32,8 +32,8 @@ mode_of() { h1 stat -c '%U:%G %a' "$1"; }
 test_calls() {
         check "the first D-Bus call starts hostd" call root Observe
         check "user millrace may call hostd" call millrace Observe
-        check "user nobody may not call hostd" eval '! call nobody Observe 2>"$scratch/e" && contains denied <"$scratch/e"'
-        check "user nobody may not take hostd's bus name" eval '! as nobody timeout 5 /usr/libexec/millrace/millrace-hostd >"$scratch/e" 2>&1 && contains "denied" <"$scratch/e"'
+        check "user nobody may not call hostd" refuses denied call nobody Observe
+        check "user nobody may not take hostd's bus name" refuses denied as nobody timeout 5 /usr/libexec/millrace/millrace-hostd
         check "hostd's Version property is 5" eval 'as millrace busctl get-property org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Version | contains "u 5"'
         check "hostd reports the host's name, address, Java, Kafka, storage and memory" observes '.host | [.hostname, .address, .java.version, .distributions[0].state, .storage_classes.directory, (.memory > 1000000)] | join(" ")' \
                 "h1 h1.example.com 17.0.99 ready $data true"
@@ -65,9 +65,9 @@ test_first_node() {
         check "a claim's directory belongs to root" same "root:root 755" "$(mode_of $data/data-a-0)"
         check "a claim's data directory belongs to user kafka" same "kafka:kafka 750" "$(mode_of $data/data-a-0/data)"
         check "a node's file has owner root:kafka and mode 640" same "root:kafka 640" "$(mode_of /etc/millrace/nodes/a-0/server.properties)"
-        check "user nobody cannot read a node's file" fails as nobody cat /etc/millrace/nodes/a-0/server.properties
+        check "user nobody cannot read a node's file" refuses "Permission denied" as nobody cat /etc/millrace/nodes/a-0/server.properties
         check "systemd-analyze accepts a node's unit and drop-in" h1 systemd-analyze verify --man=no kafka@a-0.service
-        check "a node sees its own claim, and not another node's" eval 'apply "$(claim 9)" && h1 nsenter -t "$(node_pid 0)" -m ls '"$data"' | grep -qx data-a-0 && ! h1 nsenter -t "$(node_pid 0)" -m ls '"$data"' | grep -qx data-a-9'
+        check "a node sees its own claim, and not another node's" eval 'apply "$(claim 9)" && h1 nsenter -t "$(node_pid 0)" -m ls '"$data"' | grep -qx data-a-0 && lacks -x data-a-9 -- h1 nsenter -t "$(node_pid 0)" -m ls "$data"'
         check "repeating a batch does not restart the node" eval 'p=$(node_pid 0); apply "$(claim 0)" "$(file 0 "a=b\n")" "$(unit 0)" "$(verb start 0)" && same "$p" "$(node_pid 0)"'
         check "a node's unit is enabled for boot" h1 test -L /etc/systemd/system/multi-user.target.wants/kafka@a-0.service
 }
@@ -203,8 +203,8 @@ test_hostile() {
         files >"$scratch/after"
         check "the listing of the host's files includes a node's server.properties" contains nodes/a-0/server.properties <"$scratch/before"
         check "the refused steps changed no file" diff "$scratch/before" "$scratch/after"
-        check "user millrace cannot stop a node through systemd" fails as millrace busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager StopUnit ss kafka@a-0.service replace
-        check "user millrace cannot create a file in a node's directory" fails as millrace touch /etc/millrace/nodes/a-0/x
+        check "user millrace cannot stop a node through systemd" refuses "Interactive authentication required" as millrace busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager StopUnit ss kafka@a-0.service replace
+        check "user millrace cannot create a file in a node's directory" refuses "Permission denied" as millrace touch /etc/millrace/nodes/a-0/x
         check "hostd refuses 100 000 bytes of random input" refused "" "$(head -c 75000 /dev/urandom | base64 -w0)"
         check "hostd still answers after invalid input" call millrace Observe
         test_planted
@@ -224,7 +224,7 @@ test_planted() {
         as kafka sh -c "cd $data/data-a-7/data && ln -s /root/precious evil && ln -s /root/precious/file file && mkfifo pipe &&
                 for i in \$(seq 200); do mkdir d && cd -P d || exit; done; ln -s /root/precious deep"
         check "Observe reports a small size for a claim that contains symlinks" observes '.claims["data-a-7"].used < 3000000' true
-        check "user kafka can neither move a claim's data directory nor add a symlink beside it" fails as kafka sh -c "mv $data/data-a-7/data $data/data-a-7/away || ln -s /root $data/data-a-7/x"
+        check "user kafka can neither move a claim's data directory nor add a symlink beside it" refuses "Permission denied" as kafka sh -c "mv $data/data-a-7/data $data/data-a-7/away || ln -s /root $data/data-a-7/x"
         check "claim.remove succeeds for a claim that contains symlinks" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-7\",\"cluster_id\":\"$id\"}"
         check "a removed claim is set aside" observes '.host.aside[0].claim' data-a-7
         check "claim.purge succeeds for a claim that was set aside" apply "$(call millrace Observe | jq -c '.data[0] | fromjson | .host.aside[0] | {op: "claim.purge", storage_class, aside: .name}')"
@@ -253,11 +253,11 @@ test_end() {
                 echo \$((\$(awk '{print \$14 + \$15}' /proc/$(hostd_pid)/stat) - u)) | awk '{print \$1 * 10 / 50}'")
         note "CPU time of an observation of six nodes: $t ms"
         check "unit.remove succeeds for a node" apply '{"op":"unit.remove","instance":"a-0","class":"kafka"}'
-        check "a removed node is stopped, and its files and drop-in are gone" eval '! h1 test -e /etc/millrace/nodes/a-0 && ! h1 test -e /etc/systemd/system/kafka@a-0.service.d/50-millrace.conf && ! h1 systemctl is-active kafka@a-0'
+        check "a removed node is stopped, and its files and drop-in are gone" eval 'h1 test ! -e /etc/millrace/nodes/a-0 && h1 test ! -e /etc/systemd/system/kafka@a-0.service.d/50-millrace.conf && differs active "$(h1 systemctl is-active kafka@a-0)"'
         check "a removed node's claim stays" observes '.claims["data-a-0"].identity.cluster_id' "$id"
         check "Observe no longer lists a removed node" observes '.instances | has("a-0")' false
         check "removing a node twice succeeds" apply '{"op":"unit.remove","instance":"a-0","class":"kafka"}'
-        check "claim.remove with the right cluster id purges the claim" eval 'apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}" && ! h1 test -e '"$data"'/data-a-0'
+        check "claim.remove with the right cluster id purges the claim" eval 'apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}" && h1 test ! -e '"$data"'/data-a-0'
         check "removing a claim twice succeeds" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\"}"
 }
 

@@ -11,8 +11,8 @@ refused() { # FILE TEXT...: with its content from stdin
         shift
         mark
         put "$file"
-        says "$file" "$@" "Its previous content stays in effect" && nothing_harmed && same "$kinds" "$(kinds)" &&
-                fails said_text "create " && gone "$file"
+        gets_logged "$file" "$@" "Its previous content stays in effect" && nothing_harmed && same "$kinds" "$(kinds)" &&
+                lacks "create " -- said && gone "$file"
 }
 kinds() { ctl get kafka -o json | jq -c '[.items[] | .metadata.name + .metadata.resourceVersion]'; }
 
@@ -174,7 +174,7 @@ check "a link to a device in resources.d is ignored" ignored zero.yaml
 ln -s loop.yaml "$(resources)/loop.yaml"
 check "a link to itself in resources.d is ignored" ignored loop.yaml
 example kafka-single | other >"$(resources)/.private" && chmod 600 "$(resources)/.private" && mv "$(resources)/.private" "$(resources)/private.yaml"
-check "the journal names a file that only root can read, and the remedy" says "private.yaml" "chgrp millrace"
+check "the journal names a file that only root can read, and the remedy" gets_logged "private.yaml" "chgrp millrace"
 gone private.yaml
 
 # --- files under way
@@ -189,14 +189,14 @@ check "a slowly written file takes effect once it is complete" wait_for 20 "the 
 example kafka-single >"$(resources)/cluster.yaml"
 mark
 example kafka-single | head -n 8 >"$(resources)/cluster.yaml"
-check "a file that was left half written is refused" says "cluster.yaml:" "Its previous content stays in effect"
+check "a file that was left half written is refused" gets_logged "cluster.yaml:" "Its previous content stays in effect"
 : >"$(resources)/cluster.yaml"
-check "the journal says to remove or rewrite an emptied file" says "remove the file, otherwise write it again"
+check "the journal says to remove or rewrite an emptied file" gets_logged "remove the file, otherwise write it again"
 example kafka-single >"$(resources)/cluster.yaml"
 check "a truncated or emptied file takes nothing down" kept
 mark
 example kafka-single | put twin.yaml
-check "the same resource twice is refused, with both places" says "twin.yaml:2:1: " "is in /etc/millrace/resources.d/cluster.yaml:2 already; remove one of the two"
+check "the same resource twice is refused, with both places" gets_logged "twin.yaml:2:1: " "is in /etc/millrace/resources.d/cluster.yaml:2 already; remove one of the two"
 gone cluster.yaml
 check "a duplicate resource takes over when the first file is removed" wait_for 10 "the source" source_is twin.yaml
 mv "$(resources)/twin.yaml" "$(resources)/a.yaml"
@@ -211,7 +211,7 @@ kraft() { sed 's/version: 4.3.2/version: 3.9.1/' "$MILLRACE_REPOSITORY/etc/examp
 mark
 kraft | put z.yaml
 check "a running cluster is not converted by another file" shows my-cluster "belongs to a cluster with ZooKeeper"
-check "the journal says how to take back a conversion" says "put spec.zookeeper and the annotation strimzi.io/kraft back"
+check "the journal says how to take back a conversion" gets_logged "put spec.zookeeper and the annotation strimzi.io/kraft back"
 check "a refused conversion to KRaft restarts nothing and keeps the claims" nothing_harmed
 example kafka-single | put z.yaml
 check "the cluster is ready when the refused conversion is taken back" ready my-cluster

@@ -19,12 +19,12 @@ is_saved() { h1 sh -c "grep -qs 'log.retention.ms\":$1' $state/state.db $state/s
 file_has() { h1 grep -q "$1" "$properties"; }
 repaired() { wait_for 30 "$properties" file_has broker.id=0; }
 drift() { h1 rm "$properties"; }
-no_error() { fails describes my-cluster "│   error "; }
-error_says() { wait_for 30 "the error" describes my-cluster "$1" && says "$1"; }
-refuses() { same 22 "$(h1 curl -s -o /dev/null -f --unix-socket /run/millrace/api.sock http://localhost/readyz; echo $?)"; }
+no_error() { lacks "│   error " -- ctl describe kafka my-cluster; }
+error_says() { wait_for 30 "the error" describes my-cluster "$1" && gets_logged "$1"; }
+is_unready() { same 22 "$(h1 curl -s -o /dev/null -f --unix-socket /run/millrace/api.sock http://localhost/readyz; echo $?)"; }
 healthy() { wait_for 40 "no error" no_error && is_ready my-cluster; }
 lives_on() { nothing_harmed && never_crashed; }
-daemon_says() { says "$@" && same "$nodes_before" "$(pids $nodes)"; }
+daemon_says() { gets_logged "$@" && same "$nodes_before" "$(pids $nodes)"; }
 remember_all() { remember; nodes_before=$(pids $nodes); }
 
 MILLRACE_START=no host_with_package h1
@@ -42,7 +42,7 @@ remember_all
 mark
 h1 dd if=/dev/zero of=$state/fill bs=4k 2>/dev/null
 retained 7200000 | put cluster.yaml
-check "the daemon logs that its disk is full" says "no space left for $state/state.db; until that is fixed, changed resources are kept in memory"
+check "the daemon logs that its disk is full" gets_logged "no space left for $state/state.db; until that is fixed, changed resources are kept in memory"
 check "millctl apply is refused while the daemon's disk is full" contains "no space left" < <(example kafka-single | sed 's/my-cluster/other/' | ctl apply -f - 2>&1)
 check "a changed resource file is kept in memory while the daemon's disk is full" spec_has 7200000
 check "a full disk of the daemon restarts neither the daemon nor a node" nothing_harmed
@@ -69,7 +69,7 @@ mark
 h1 systemctl mask --now millrace-hostd 2>/dev/null
 drift
 check "the error names a masked host service, and the remedy" error_says "run 'systemctl unmask millrace-hostd'"
-check "/readyz fails while the host service is masked" refuses
+check "/readyz fails while the host service is masked" is_unready
 check "a masked host service restarts neither the daemon nor a node" nothing_harmed
 h1 systemctl unmask millrace-hostd 2>/dev/null
 check "drift is repaired once the host service is unmasked" repaired
@@ -97,7 +97,7 @@ h1 dd if=/dev/urandom of=$state/state.db bs=1k seek=8 count=20 conv=notrunc 2>/d
 damaged=$(h1 sha256sum $state/state.db)
 h1 systemctl start millraced 2>/dev/null
 check "the daemon logs that its database is damaged, and no node restarts" daemon_says "the state file $state/state.db is damaged"
-check "the daemon's log says how to restore the database from its backup" says "copy $state/state.db.backup to $state/state.db with the same owner and mode, and start it again"
+check "the daemon's log says how to restore the database from its backup" gets_logged "copy $state/state.db.backup to $state/state.db with the same owner and mode, and start it again"
 check "the daemon leaves a damaged database unchanged" same "$damaged" "$(h1 sha256sum $state/state.db)"
 h1 systemctl stop millraced
 h1 sh -c "cd $state && mv state.db damaged && rm -f state.db-wal && cp -p state.db.backup state.db"
@@ -106,7 +106,7 @@ check "the cluster is ready after the database is restored from its backup" wait
 check "the restored database has the last spec" spec_has 3600000
 sleep 2
 check "the daemon starts on the restored database, and no node restarts" daemon_says "is ready, on rhel-baremetal"
-check_fails "the daemon logs no create step after the database is restored" said_text "create "
+check "the daemon logs no create step after the database is restored" lacks "create " -- said
 h1 systemctl stop millraced
 h1 mount -o remount,ro $state
 mark

@@ -64,11 +64,11 @@ old_java
 mark
 h1 mount -t tmpfs -o size=200m,mode=755 data /var/lib/millrace-data
 h1 systemctl restart millraced
-check "the daemon logs a plugin that is not a shared object" says "The plugin $plugins/text.so is not used: $plugins/text.so is not a shared object of this machine"
-check "the daemon logs a truncated plugin" says "The plugin $plugins/half.so is not used: "
-check "the daemon logs a plugin that other users can write" says "other users can write $plugins/open.so; run 'chmod go-w $plugins/open.so'"
-check "the daemon logs a plugin whose name differs from its file's" says "a plugin is named like its file"
-check "the daemon becomes ready without the bad plugins" says "is ready, on rhel-baremetal"
+check "the daemon logs a plugin that is not a shared object" gets_logged "The plugin $plugins/text.so is not used: $plugins/text.so is not a shared object of this machine"
+check "the daemon logs a truncated plugin" gets_logged "The plugin $plugins/half.so is not used: "
+check "the daemon logs a plugin that other users can write" gets_logged "other users can write $plugins/open.so; run 'chmod go-w $plugins/open.so'"
+check "the daemon logs a plugin whose name differs from its file's" gets_logged "a plugin is named like its file"
+check "the daemon becomes ready without the bad plugins" gets_logged "is ready, on rhel-baremetal"
 mark
 
 foreign_claim

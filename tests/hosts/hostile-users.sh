@@ -118,7 +118,7 @@ check "user kafka writes only its volume and its run-time directory" \
 check "no private key is in a process's command line" quiet told_by_processes cmdline
 check "no private key is in a process's environment" quiet told_by_processes environ
 check "another user reads the environment of no millrace or Java process" prints_nothing environments nobody
-check "user kafka cannot read the daemon's environment" fails as kafka cat "/proc/$(property millraced MainPID)/environ"
+check "user kafka cannot read the daemon's environment" refuses "Permission denied" as kafka cat "/proc/$(property millraced MainPID)/environ"
 check "no private key is in the journal" quiet h1 journalctl -q --no-pager -o cat
 check "another user cannot read the daemon's journal" prints_nothing try_as nobody journalctl -q --no-pager -u millraced
 check "the daemon's unit has core dumps disabled" same 0 "$(property millraced LimitCORE)"

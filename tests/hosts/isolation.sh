@@ -51,7 +51,7 @@ check "a node reads only its own key" prints "key of 0" keys_seen
 check "a node can rename a file across directories" prints moved inside \
         'mkdir /tmp/a /tmp/b && touch /tmp/a/moved && python3 -c "import os; os.rename(\"/tmp/a/moved\", \"/tmp/b/moved\")" && ls /tmp/b'
 check "a node cannot make a user namespace" contains "not permitted" < <(inside "unshare -U true")
-check "a process of the nodes' user outside a node reads no key" fails as kafka cat /etc/millrace/nodes/a-1/key
+check "a process of the nodes' user outside a node reads no key" refuses "Permission denied" as kafka cat /etc/millrace/nodes/a-1/key
 check "millctl check says that the nodes are isolated" finds "^OK .*isolated"
 
 h1 sh -c 'groupadd -f docker && usermod -aG docker,adm kafka && install -m 0640 -g docker /etc/hostname /srv/docker && install -m 0640 -g adm /etc/hostname /srv/adm'

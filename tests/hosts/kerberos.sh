@@ -27,7 +27,7 @@ client() { h1 timeout 120 kcat -b "$fqdn:$port" -X sasl.kerberos.min.time.before
 # It gets fresh tickets.
 is_served() { h1 kinit alice <<<wonder && seq 100 | client -P -t "$1" && prints "$(seq 100)" client -C -t "$1" -e -q; } # TOPIC
 is_ready() { ctl wait kafka/my-cluster --for=condition=Ready --timeout=4m; }
-says() { ctl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; }
+status_says() { ctl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; }
 pid() { property kafka@$node MainPID; }
 has_restarted() { [ "$(pid)" != 0 ] && [ "$(pid)" != "$before" ]; }
 explain() { ctl get kafka -o yaml; h1 journalctl -u 'kafka*' -n 40 --no-pager; }
@@ -52,7 +52,7 @@ must "a new key is stored" store_keytab
 check "the new keytab reaches the node" wait_for 10 "the keytab" h1 cmp /root/0.keytab /etc/millrace/nodes/$node/secret_kerberos-0_keytab
 check "a ticket for the new key works" is_served second
 must "the Secret is deleted" ctl delete secret kerberos-0
-check "the missing Secret gives a warning" wait_for 10 "the warning" says "needs the Secret kerberos-0"
+check "the missing Secret gives a warning" wait_for 10 "the warning" status_says "needs the Secret kerberos-0"
 check "the cluster stays ready and serves" eval 'is_ready && is_served third'
 check "neither change restarts the broker" prints "$before" pid
 must "a change that needs a restart is applied" eval 'cluster | sed s/256m/260m/ | ctl apply -f -'

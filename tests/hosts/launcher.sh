@@ -21,7 +21,7 @@ becomes() { # UNIT PROPERTY VALUE, within 60 s
         is "$@" || h1 journalctl -u "$1" -n 15 --no-pager -o cat
         return 1
 }
-says() { # UNIT TEXT: within 20 s, since the last mark
+unit_logs() { # UNIT TEXT: within 20 s, since the last mark
         for _ in {1..100}; do
                 h1 journalctl -u "$1" --no-pager -o cat --since "@$mark" | grep -qF -- "$2" && return 0
                 sleep .2
@@ -304,14 +304,14 @@ check "systemctl stop stops a broker" h1 systemctl stop kafka@k0
 check "the unit of a stopped broker has the result 'success'" is kafka@k0 Result success
 sleep 3
 check "a broker that was stopped by hand stays stopped" is kafka@k0 ActiveState inactive
-check "the runtime directory of a stopped broker is gone" fails h1 test -e /run/kafka/k0
+check "the runtime directory of a stopped broker is gone" h1 test ! -e /run/kafka/k0
 
 mark
 h1 systemd-run -q --unit=squatter python3 -c 'import socket,time
 s=socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1); s.bind(("127.0.0.1", 9092)); s.listen(); time.sleep(600)'
 sleep 1
 h1 systemctl start --no-block kafka@k0
-check "the launcher logs that a port is taken" says kafka@k0 "port 9092 is taken by another process"
+check "the launcher logs that a port is taken" unit_logs kafka@k0 "port 9092 is taken by another process"
 check "the unit's status text names the taken port" wait_for 10 "the status" status_says kafka@k0 "port 9092 is taken"
 h1 systemctl stop squatter
 check "once the port is free the node starts by itself" becomes kafka@k0 ActiveState active
@@ -320,7 +320,7 @@ h1 systemctl stop kafka@k0
 mark
 java=/nowhere/java kafka_launch ""
 h1 systemctl start --no-block kafka@k0
-check "the launcher logs that java is missing, and what to set" says kafka@k0 "java not found at /nowhere/java; set 'java: /usr/lib/jvm/"
+check "the launcher logs that java is missing, and what to set" unit_logs kafka@k0 "java not found at /nowhere/java; set 'java: /usr/lib/jvm/"
 h1 systemctl stop kafka@k0
 
 mark
@@ -333,20 +333,20 @@ h1 systemctl stop kafka@k0
 mark
 kafka_launch "colour blue"
 h1 systemctl start --no-block kafka@k0
-check "the launcher refuses an unknown key and names its line" says kafka@k0 "launch:13: colour: unknown key"
+check "the launcher refuses an unknown key and names its line" unit_logs kafka@k0 "launch:13: colour: unknown key"
 check "a unit with an unknown key fails and is not retried" becomes kafka@k0 ActiveState failed
 
 mark
 kafka_launch $'prepared /var/lib/millrace-data/k0/data/other/meta.properties\nexpect-prepared yes\n'
 h1 systemctl start --no-block kafka@k0
-check "the launcher logs that the disk of a known node is empty" says kafka@k0 "the disk of a known node is empty"
+check "the launcher logs that the disk of a known node is empty" unit_logs kafka@k0 "the disk of a known node is empty"
 check "the unit of a known node with an empty disk fails and is not retried" becomes kafka@k0 ActiveState failed
 
 mark
 kafka_launch ""
 h1 mv /var/lib/millrace-data/k0/data /var/lib/millrace-data/k0/gone
 h1 systemctl start --no-block kafka@k0
-check "the launcher logs that a volume is missing" says kafka@k0 "its parent is missing; is the disk mounted?"
+check "the launcher logs that a volume is missing" unit_logs kafka@k0 "its parent is missing; is the disk mounted?"
 h1 mv /var/lib/millrace-data/k0/gone /var/lib/millrace-data/k0/data
 check "a node starts by itself once its missing volume is back" becomes kafka@k0 ActiveState active
 h1 systemctl stop kafka@k0 zookeeper@z0

@@ -59,7 +59,7 @@ check "the accepted retention is set" wait_for 30 "the retention" retention_is l
 check "the accepted retention deletes the messages of the topic logs" wait_for 90 "the retention" holds h1 logs 0
 check "the corrected topic has its messages" holds h1 orders 100
 check "the topic created after the backup has its messages" holds h1 newer 100
-check "the code of earlier plans is refused" eval '{ ! ctl review accept "$code" 2>&1; } | contains "is not the code"'
+check "the code of earlier plans is refused" refuses "is not the code" ctl review accept "$code"
 check "users and ACLs are unchanged after the consent to the retention" same "$access" "$(access)"
 check "the current review code is accepted" same "KafkaUser/default/ann accepted" "$(ctl review accept "$(ctl review | awk 'END {print $NF}')")"
 check "the accepted plan grants the ACL of the backup" wait_for 30 "the ACL" eval 'ctl kafka acls | grep "ann.*Write"'

@@ -159,10 +159,10 @@ daemon=$(daemon_pid)
 check "a member of group millrace may restart the daemon" as keeper keeper restart millraced
 check "the daemon has a new process after a group member has restarted it" daemon_is_another "$daemon"
 check "a member of group millrace may restart the host service" as keeper keeper restart millrace-hostd
-check_fails "a member of group millrace may not stop a node" as keeper keeper stop kafka@my-cluster-kafka-0
-check_fails "a member of group millrace may not enable the daemon's unit" as keeper keeper enable millraced
-check_fails "a user outside of group millrace may not restart the daemon" as nobody nogroup restart millraced
-check_fails "the daemon's user may not stop the host service" as millrace millrace stop millrace-hostd
+check "a member of group millrace may not stop a node" refuses "Interactive authentication required" as keeper keeper stop kafka@my-cluster-kafka-0
+check "a member of group millrace may not enable the daemon's unit" refuses "Interactive authentication required" as keeper keeper enable millraced
+check "a user outside of group millrace may not restart the daemon" refuses "Interactive authentication required" as nobody nogroup restart millraced
+check "the daemon's user may not stop the host service" refuses "Interactive authentication required" as millrace millrace stop millrace-hostd
 check "no node has restarted during the polkit checks" same "$before" "$(node_pids)"
 
 check "the package is removed" h1 dpkg -r millrace

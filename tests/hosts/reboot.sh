@@ -32,12 +32,12 @@ test_poweroff() {
         check "the host with brokers and ZooKeeper shuts down in under 90 s" [ "${took%.*}" -lt 90 ]
         check "the host boots after the shutdown" host boot h1
         calm "the cluster settles after the host was shut down"
-        check "no node had to be killed during the shutdown" fails stack_says "stop-sigterm.*timed out\|Main process exited, code=killed"
+        check "no node had to be killed during the shutdown" lacks "stop-sigterm.*timed out\|Main process exited, code=killed" -- nodes_log
         check "no ZooKeeper node began to stop before the last broker had stopped" zookeeper_went_last
-        check "the daemon does not log the shutdown as a node stopped by hand" fails journal_says "stopped by hand"
+        check "the daemon does not log the shutdown as a node stopped by hand" lacks "stopped by hand" -- journal_says .
         note "Ready $(since "$from") s after it was told to shut down"
 }
-stack_says() { h1 journalctl -u 'kafka@*' -u 'zookeeper@*' --no-pager -o cat --since "@$mark" | grep -- "$1"; }
+nodes_log() { h1 journalctl -u 'kafka@*' -u 'zookeeper@*' --no-pager -o cat --since "@$mark"; }
 stopped() { h1 journalctl -u "$1" --no-pager -o short-unix --since "@$mark" | sed -n "s/^\([0-9.]*\) .* systemd\[1\]: $2 .*/\1/p" | sort -n; } # UNITS WORD
 zookeeper_went_last() {
         local last first

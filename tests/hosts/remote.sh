@@ -40,17 +40,17 @@ check "the node's port 9091 is open after a reload of firewalld" has_port 9091
 
 whole() { diff <(h2 millctl logs "$node" "$@") <(h1 millctl logs "$node" "$@"); }
 check "millctl logs prints the same for a remote node as on the node's own host" wait_for 10 "equal logs" whole
-check "the log of a remote node has Kafka's start line" host_says "Kafka Server started" h1 millctl logs "$node"
+check "the log of a remote node has Kafka's start line" says "Kafka Server started" on h1 millctl logs "$node"
 check "logs --lines prints the same for a remote node as on the node's own host" wait_for 10 "equal ends" whole --lines 3
 check "logs --since tomorrow prints nothing for a remote node" prints_nothing eval 'h1 millctl logs "$node" --since tomorrow 2>&1'
-check "logs --since refuses an invalid time" host_refuses "--since takes" h1 millctl logs "$node" --since soon
+check "logs --since refuses an invalid time" refuses "--since takes" on h1 millctl logs "$node" --since soon
 check "logs --host prints nothing for a unit that is not a node" prints_nothing eval 'h1 millctl logs ssh --host h2 2>&1'
 h1 timeout 600 millctl logs "$node" -f --lines 0 >"$scratch/followed" 2>&1 &
 follower=$!
 write_more() { h1 millctl kafka topics create "t$((++made))" --replicas 1 && grep -q "Created log for partition t" "$scratch/followed"; }
 made=0
 check "logs -f prints a remote node's new lines" wait_for 20 "a new line" write_more
-check "logs -f --lines 0 prints no old lines" fails grep "Kafka Server started" "$scratch/followed"
+check "logs -f --lines 0 prints no old lines" lacks "Kafka Server started" -- cat "$scratch/followed"
 h1 systemctl restart millraced
 check "logs -f keeps following a remote node after a restart of the daemon" wait_for 20 "the new topic" eval \
         'h1 millctl kafka topics create later --replicas 1; grep -q "Created log for partition later" "$scratch/followed"'
@@ -58,15 +58,15 @@ kill "$follower"
 
 # --- describe
 
-check "describe shows a remote node's unit and pid" host_says "kafka@$node.service, pid $(h2 systemctl show -P MainPID "kafka@$node")" \
-        h1 millctl describe kafka my-cluster
-check "describe node lists a remote node's files" host_says server.properties h1 millctl describe node "$node"
+check "describe shows a remote node's unit and pid" says "kafka@$node.service, pid $(h2 systemctl show -P MainPID "kafka@$node")" \
+        on h1 millctl describe kafka my-cluster
+check "describe node lists a remote node's files" says server.properties on h1 millctl describe node "$node"
 check "describe node prints a remote node's server.properties" same "$(h2 cat "/etc/millrace/nodes/$node/server.properties")" \
         "$(h1 millctl describe node "$node" server.properties)"
-check "describe node refuses to print a remote node's private key" host_refuses "may hold a secret" h1 millctl describe node "$node" "$node.pem"
+check "describe node refuses to print a remote node's private key" refuses "may hold a secret" on h1 millctl describe node "$node" "$node.pem"
 h2 systemctl kill --signal=KILL "kafka@$node"
 check "the report of a killed remote node suggests millctl logs" wait_for 10 "the advice" \
-        eval 'h1 journalctl -u millraced | contains "see: millctl logs $node" || host_says "see: millctl logs $node" h1 millctl describe kafka my-cluster'
+        eval 'h1 journalctl -u millraced | contains "see: millctl logs $node" || says "see: millctl logs $node" on h1 millctl describe kafka my-cluster'
 check "the cluster is ready again after its remote node was killed" h1 millctl wait kafka/my-cluster --timeout 10m
 
 # --- upgrade, remove, replace
@@ -75,16 +75,16 @@ pid() { h2 systemctl show -P MainPID "kafka@$node"; }
 before=$(pid)
 check "host upgrade reinstalls the package on h2" h1 sh -c 'millctl host upgrade h2 --package /var/tmp/packages/*.deb'
 check "host upgrade does not restart the node" same "$before" "$(pid)"
-check "host remove refuses a host that has nodes" host_refuses "has the nodes default/$node" h1 millctl host remove h2
+check "host remove refuses a host that has nodes" refuses "has the nodes default/$node" on h1 millctl host remove h2
 
 h2 systemctl stop ssh.service
 h2 loginctl terminate-user millrace-remote
 wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
-check "millctl logs says that an offline host is not connected" host_refuses "not connected" h1 millctl logs "$node"
+check "millctl logs says that an offline host is not connected" refuses "not connected" on h1 millctl logs "$node"
 h1 millctl host replace h2 root@h3 >"$scratch/replace" 2>&1
 check "host replace lists the partitions that have no other replica" grep -E '^default/my-cluster +t1 +0 +no other replica$' "$scratch/replace"
 check "host replace asks for --lose-data when partitions have no other replica" contains --lose-data <"$scratch/replace"
-check "a refused host replace installs nothing on the new host" fails on h3 test -e /usr/bin/millctl
+check "a refused host replace installs nothing on the new host" on h3 test ! -e /usr/bin/millctl
 h2 systemctl start ssh.service
 wait_for 60 h2 host_is_ready h1 h2
 
@@ -94,8 +94,8 @@ check "deleting the cluster closes the node's ports, but not the administrator's
 
 host crash h2
 wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
-check "a preview of a replacement adds no host" eval 'h1 millctl host replace h2 root@h3 --dry-run && fails h1 millctl get host h3'
+check "a preview of a replacement adds no host" eval 'h1 millctl host replace h2 root@h3 --dry-run && is_absent h1 millctl get host h3'
 check "a preview of a replacement installs nothing" on h3 test ! -e /usr/bin/millctl
-check "a preview of a replacement fails when the login cannot become root" host_refuses "cannot run commands as root" h1 millctl host replace h2 nobody@h3 --dry-run
+check "a preview of a replacement fails when the login cannot become root" refuses "cannot run commands as root" on h1 millctl host replace h2 nobody@h3 --dry-run
 check "a lost host is replaced" h1 millctl host replace h2 root@h3
 check "the new Host names the replaced host in spec.replaces" same h2 "$(host_field h1 h3 .spec.replaces)"

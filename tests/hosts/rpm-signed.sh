@@ -3,7 +3,6 @@
 . "$(dirname "$0")/../stack/lib.sh"
 
 build() { "$MILLRACE_REPOSITORY/packaging/build" --from "${MILLRACE_BUILD:-$MILLRACE_REPOSITORY/build}" "$@"; }
-refuses() { ! "${@:2}" >"$scratch/said" 2>&1 && contains "$1" <"$scratch/said"; } # TEXT CMD...
 enrol() { h1 "$MILLRACE_REPOSITORY/packaging/ssh/millrace-enrol" install <"$1"; }
 repack_gives() { h1 env -C /srv /usr/libexec/millrace/millrace-repack /root/copy.rpm && cmp "$1" "$root/root/copy.rpm"; }
 missing() { grep "root is needed" < <(h1 setpriv --reuid nobody "$MILLRACE_REPOSITORY/packaging/dependencies" test 2>&1); }

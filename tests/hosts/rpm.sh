@@ -108,7 +108,7 @@ repack() { h1 env -C "$1" "PATH=/opt/rhel:$PATH" /usr/libexec/millrace/millrace-
 repack_finds_original() { repack /var/tmp && h1 cmp /var/tmp/millrace.rpm /root/copy.rpm; }
 contents() { h1 rpm -qp --scripts --qf '[%{FILENAMES} %{FILEMODES} %{FILEDIGESTS}\n]' "$1"; }
 repack_rebuilds() {
-        repack / && ! h1 cmp -s /var/tmp/millrace.rpm /root/copy.rpm &&
+        repack / && refuses " differ: " h1 cmp /var/tmp/millrace.rpm /root/copy.rpm &&
                 diff <(contents /var/tmp/millrace.rpm) <(contents /root/copy.rpm) && rpm_there -U --force --test /root/copy.rpm
 }
 

@@ -25,7 +25,7 @@ clients_begin
 check "a group reads the first records" group_reads -c 10
 change "Kafka is upgraded" apply cluster "$KAFKA_VERSION"
 check "the quorum is still static after the upgrade of Kafka" votes '[]'
-check "the annotation millrace.io/quorum=static is refused" fails ctl annotate kafka my-cluster millrace.io/quorum=static
+check "the annotation millrace.io/quorum=static is refused" refuses "has an unknown value" ctl annotate kafka my-cluster millrace.io/quorum=static
 change "the quorum is made dynamic" ctl annotate kafka my-cluster millrace.io/quorum=dynamic
 check "the dynamic quorum's voter has a directory id" votes '[1]'
 check "the broker has no controller.quorum.voters once the quorum is dynamic" lacks controller.quorum.voters -- h1 cat "$(directory kafka 0)/server.properties"

@@ -22,7 +22,7 @@ recovers() { # WHAT
         check "$1: recover succeeds" ctl recover my-cluster --lose-data || bail "there is no quorum"
         sed 's/^/# /' "$scratch/check"
         calm "$1: the cluster is ready"
-        check "$1: no node is held" host_says "No node is held" h1 millctl hold
+        check "$1: no node is held" says "No node is held" on h1 millctl hold
         check "$1: every message is there" orders_are 300
 }
 
@@ -40,7 +40,7 @@ volume="type: persistent-claim, size: 1Gi, deleteClaim: true"
 cluster_begin 3
 host down h2
 check "the lost host is noticed" wait_for 60 "h2" host_is_down h1 h2 ""
-check "recover refuses while a host may come back" host_refuses "may have the newest log" h1 millctl recover my-cluster --lose-data
+check "recover refuses while a host may come back" refuses "may have the newest log" on h1 millctl recover my-cluster --lose-data
 check "the host is replaced" ctl host replace h2 root@h3 --lose-data
 check "the status reports the lost majority" wait_for 60 "the warning" warning "QuorumLost: 2 of 4"
 check "a recovery is interrupted" interrupt_at "temporary controllers"

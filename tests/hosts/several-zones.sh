@@ -19,7 +19,7 @@ check "the nodes wait for the rack label" wait_for 60 "the plan" plan_says "lack
 settings=$(root_of h2)/etc/millrace/hostd.yaml
 cp "$settings" "$scratch/settings"
 echo '[' >>"$settings"
-check "a host add that fails at its second host says that nodes wait" host_refuses "no new node is placed" h1 "${add[@]}" --zones a,b,c
+check "a host add that fails at its second host says that nodes wait" refuses "no new node is placed" on h1 "${add[@]}" --zones a,b,c
 check "the plan names the failed host add" wait_for 60 "the plan" plan_says "has not finished for h1;"
 check "the first host of a failed host add gets no node" is_unplaced
 cp "$scratch/settings" "$settings"

@@ -11,7 +11,7 @@ spec=$scratch/spec.yaml
 
 change() { sed -i "$1" "$spec" && apply_spec; } # SED
 pid() { property "$(unit "$1")" MainPID; }
-says() { own plan | jq -r '.steps[] | select(.waits) | "\(.verb) \(.subject) waits: \(.waits)"' | contains "$1"; } # TEXT
+step_waits() { own plan | jq -r '.steps[] | select(.waits) | "\(.verb) \(.subject) waits: \(.waits)"' | contains "$1"; } # TEXT
 disks() { h1 grep -h "^log.dirs=" "/etc/millrace/nodes/my-cluster-$1/server.properties" | tr ',' '\n' | grep -c .; } # NODE
 has_disks() { same "$2" "$(disks "$1")"; } # NODE NUMBER
 meta() { h1 sh -c "sed -n 's/^$2=//p' $data/$1/data/kafka-log*/meta.properties"; } # CLAIM KEY
@@ -36,7 +36,7 @@ quorum_of() { # NUMBER
         same "$1" "$(grep -oE '"id": *[0-9]+|[[,] *[0-9]+ *[],]' <<<"$seen" | wc -l)" || { echo "$seen"; return 1; }
 }
 down() { h1 systemctl stop "$(unit "$1")"; } # NODE
-refused() { # NODE STATUS: what the launcher says when it is started by hand, while the daemon is away
+refused() { # NODE STATUS: what the launcher step_waits when it is started by hand, while the daemon is away
         h1 systemctl start "$(unit "$1")"
         wait_for 30 "$1 to give up" ended_with "$1" "$2"
 }
@@ -73,7 +73,7 @@ test_dedicated() {
         check "clients see two brokers, and no controller among them" eval 'same 2 "$(broker_count $(bootstrap))"'
         secret_files_of_operator
         check "a controller's port accepts the operator's certificate" controllers_answer "$as_operator"
-        check "a controller's port refuses a client without a certificate" fails controllers_answer ""
+        check "a controller's port refuses a client without a certificate" refuses "SSL alert" controllers_answer ""
         check "3.9.1: messages are written and read with dedicated controllers" passes "$(bootstrap)" demo
         check "a broker's disk has the broker's node id" same 0 "$(meta data-0-my-cluster-broker-0 node.id)"
         check "the disks of a broker and a controller have the same cluster id" same "$(meta data-0-my-cluster-broker-0 cluster.id)" "$(meta data-my-cluster-controller-2 cluster.id)"
@@ -162,23 +162,23 @@ test_foreign() {
         h1 mv "$two" "$two.away"
         h1 cp -a "$one" "$two"
         h1 systemctl start millraced
-        check "the plan says whose data is in a claim copied from another node" wait_for 60 "the reason" says "data-0-my-cluster-broker-1 holds data of kafka 0, not of kafka 1"
-        check "the broker with another node's claim stays down while the other broker runs" eval 'is_state "$(unit broker-0)" active && fails is_state "$(unit broker-1)" active'
+        check "the plan says whose data is in a claim copied from another node" wait_for 60 "the reason" step_waits "data-0-my-cluster-broker-1 holds data of kafka 0, not of kafka 1"
+        check "the broker with another node's claim stays down while the other broker runs" eval 'is_state "$(unit broker-0)" active && is_down "$(unit broker-1)"'
         h1 sh -c "rm -rf $two && mv $two.away $two"
         calm "the cluster settles once a broker has its own claim back"
 }
 
 test_empty() {
         local claim=$data/data-0-my-cluster-broker-1
-        check "millctl renew fails for a node that has lost no data" fails ctl renew my-cluster-broker-1
+        check "millctl renew fails for a node that has lost no data" refuses "is known to have lost its data" ctl renew my-cluster-broker-1
         h1 systemctl stop millraced
         down broker-1
         h1 sh -c "rm -rf $claim/data/*"
         check "the launcher refuses the empty disk of a known node" refused broker-1 65
         check "the launcher logs that the disk of a known node is empty" journal_says broker-1 "the disk of a known node is empty"
         h1 systemctl start millraced
-        check "the plan says that the disk of a known node is empty" wait_for 60 "the reason" says "the disk of a known node is empty"
-        check "the broker with the empty disk stays down" fails is_state "$(unit broker-1)" active
+        check "the plan says that the disk of a known node is empty" wait_for 60 "the reason" step_waits "the disk of a known node is empty"
+        check "the broker with the empty disk stays down" is_down "$(unit broker-1)"
         check "clients see the other broker while the one with the empty disk is down" eval 'same 1 "$(broker_count $(bootstrap))"'
         check "millctl renew accepts the broker with the empty disk" ctl renew my-cluster-broker-1 --reason "its disk died"
         calm "the cluster settles after a broker is renewed"
@@ -187,7 +187,7 @@ test_empty() {
         claim=$data/data-my-cluster-controller-4
         down controller-4
         h1 mv "$claim" "$claim.away"
-        check "the plan says that a controller whose disk is gone has lost its data" wait_for 60 "the reason" says "data-my-cluster-controller-4 has lost its data"
+        check "the plan says that a controller whose disk is gone has lost its data" wait_for 60 "the reason" step_waits "data-my-cluster-controller-4 has lost its data"
         check "the quorum still lists three voters while a controller's disk is gone" quorum_of 3
         h1 mv "$claim.away" "$claim"
         calm "the cluster settles once a controller has its disk back"
@@ -200,7 +200,7 @@ test_leaves() {
         for topic in demo __consumer_offsets __transaction_state; do
                 tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic "$topic" >/dev/null
         done
-        check "the removed broker's files are deleted once it hosts no partitions" wait_for 180 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-broker-1
+        check "the removed broker's files are deleted once it hosts no partitions" wait_for 180 "its end" h1 test ! -e /etc/millrace/nodes/my-cluster-broker-1
         calm "the cluster settles after a broker is removed"
         check "the removed broker's data is kept" h1 test -e "$data/data-0-my-cluster-broker-1/data/kafka-log1/meta.properties"
 }
@@ -246,7 +246,7 @@ test_combined() {
         check "4.1.2: three nodes of both roles are applied" apply_spec
         calm "4.1.2: three nodes of both roles become ready"
         check "4.1.2: the nodes of both roles are a quorum of three" quorum_of 3
-        check "the metadata log is only on the volume with kraftMetadata: shared" eval 'h1 test -d "$data/data-1-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0" && fails h1 test -e "$data/data-0-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0"'
+        check "the metadata log is only on the volume with kraftMetadata: shared" eval 'h1 test -d "$data/data-1-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0" && h1 test ! -e "$data/data-0-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0"'
         check "a disk is formatted with the directory id in its identity.json" eval 'same "$(h1 jq -r .directory_id $data/data-1-my-cluster-dual-1/identity.json)" "$(meta data-1-my-cluster-dual-1 directory.id)"'
         check "4.1.2: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
         down dual-2
@@ -283,7 +283,7 @@ test_votes() {
         check "the fourth node becomes a voter" wait_for 60 "four voters" quorum_of 4
         check "a spec without the fourth node is applied" change '/name: dual,/{n;s/replicas: 4/replicas: 3/}'
         check "the quorum returns to three voters when the fourth node is removed" wait_for 90 "three voters" quorum_of 3
-        check "the files of the removed fourth node are deleted" wait_for 90 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-dual-7
+        check "the files of the removed fourth node are deleted" wait_for 90 "its end" h1 test ! -e /etc/millrace/nodes/my-cluster-dual-7
         calm "the cluster settles after the fourth node is removed"
         check "the removed fourth node is unregistered from Kafka" wait_for 90 "three members" registered 3
 }
@@ -294,8 +294,8 @@ test_majority() {
         down dual-2
         h1 sh -c "rm -rf $data/data-*-my-cluster-dual-[12]"
         h1 systemctl start millraced
-        check "the plan reports lost data when two of three voters lose their disks" wait_for 90 "the reason" says "data-1-my-cluster-dual-2 has lost its data"
-        check "the two voters that lost their disks stay down" eval 'fails is_state "$(unit dual-1)" active && fails is_state "$(unit dual-2)" active'
+        check "the plan reports lost data when two of three voters lose their disks" wait_for 90 "the reason" step_waits "data-1-my-cluster-dual-2 has lost its data"
+        check "the two voters that lost their disks stay down" eval 'is_down "$(unit dual-1)" && is_down "$(unit dual-2)"'
 }
 
 # --- a disk for each claim
@@ -335,7 +335,7 @@ test_device() {
         h1 systemctl stop "$(unit one-0)" "$mount"
         h1 mv "/etc/systemd/system/$mount" /root/
         h1 systemctl daemon-reload
-        check "a node does not start without the mount unit of its disk" fails h1 systemctl start "$(unit one-0)"
+        check "a node does not start without the mount unit of its disk" refuses "Assertion failed" h1 systemctl start "$(unit one-0)"
         check "nothing is written to the mount point while the disk is not mounted" prints_nothing h1 ls -A "$where"
         h1 mv "/root/$mount" /etc/systemd/system/
         h1 systemctl daemon-reload
@@ -346,8 +346,8 @@ test_device() {
         check "messages are written and read after the disk is mounted again" passes "$(bootstrap)" demo
         check "the cluster settles with deleteClaim on the node's disk" eval 'change "s/class: disks/class: disks, deleteClaim: true/" && settles'
         check "the cluster with its own disk is deleted" ctl delete -f - <"$spec"
-        check "the disk of the deleted claim is unmounted" wait_for 60 "that" fails h1 mountpoint -q "$where"
-        check "the mount unit of the deleted claim is removed" fails h1 test -e "/etc/systemd/system/$mount"
+        check "the disk of the deleted claim is unmounted" wait_for 60 "that" lacks -F " $where " -- h1 cat /proc/mounts
+        check "the mount unit of the deleted claim is removed" h1 test ! -e "/etc/systemd/system/$mount"
 }
 
 # A disk becomes larger as a logical volume does, or that of a virtual machine: the file system follows while the node runs.
@@ -363,7 +363,7 @@ test_growth() { # CLAIM DIRECTORY
         check "an event says that the disk has grown" wait_for 60 "the event" event_says "* update volume $1: its disk has grown*"
         check "the file system grows with its disk" wait_for 30 "the size" has_mebibytes 600 "$2"
         calm "the cluster settles after a disk has grown"
-        check "the warning about the small disk ends after the disk has grown" fails warning "$1 asks for"
+        check "the warning about the small disk ends after the disk has grown" lacks_warning "$1 asks for"
         check "growing the disk does not restart the node" same "$before" "$(pid one-0)"
         check "messages are written and read after the disk has grown" passes "$(bootstrap)" demo
 }

@@ -42,7 +42,7 @@ check "the cluster with an issuer becomes ready" settled 400 || bail "there is n
 check "hosts that are not standbys need no issuer" lacks IssuerMissing -- ctl get kafka my-cluster -o json
 check "a producer starts" load_begin_with_tls || bail "there is no load"
 
-check "host standby names the missing issuer" host_says "h2: lacks the issuer nodes" h1 millctl host standby h1 h2
+check "host standby names the missing issuer" says "h2: lacks the issuer nodes" on h1 millctl host standby h1 h2
 check "the standby's status names the missing issuer" misses h2 '["nodes"]'
 check "the cluster warns that its standby lacks the issuer" wait_for 30 "the warning" warning "the standby h2 lacks the issuer nodes"
 set_up "the issuer" issuer_add h2 default
@@ -57,7 +57,7 @@ check "the standby is promoted" ctl host promote --timeout 3m
 check "the lost control host is Offline" becomes h1 Offline
 host_fresh h4
 check "a preview of the replacement names the missing issuer" wait_for 60 "the brokers to notice" \
-        host_says "the control host h2 lacks the issuer nodes" h2 millctl host replace h1 root@h4 --dry-run
+        says "the control host h2 lacks the issuer nodes" on h2 millctl host replace h1 root@h4 --dry-run
 check "the lost host is replaced" ctl host replace h1 root@h4
 check "the status says that the node waits for a certificate with its new name" wait_for 90 "the wait" start_waits
 check "the new host boots again" eval 'host poweroff h4 && host boot h4 && becomes h4 Online'

@@ -37,7 +37,7 @@ upgrade_when() { # KIND WHAT CONDITION
 
 stage_migration() {
         must "the cluster runs under load" eval 'two_brokers && ctl kafka topics create counted -p 2 -r 2 && produce'
-        check_fails "the migration begins, and millctl stops following it" ctl migrate kafka my-cluster --timeout 2s
+        check "the migration begins, and millctl stops following it" refuses "the daemon goes on" ctl migrate kafka my-cluster --timeout 2s
         must "the brokers begin to switch" wait_for 300 "that phase" has procedure.phase SwitchingBrokers
         upgrade_when Migration "one broker has restarted for the migration" 'starts "$(kafka 0)" "$(kafka 1)" | grep -xE "2 3|3 2"'
         must "the migration reaches AwaitingApproval after the upgrade" wait_for 300 "the last reversible step" has procedure.phase AwaitingApproval

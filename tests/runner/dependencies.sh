@@ -27,11 +27,11 @@ hold() { # FILE: locks it as apt does, until release
 }
 release() { echo >&"${holder[1]}" && wait "$holder_pid"; }
 start() { "${@:2}" >"$scratch/$1" 2>&1 & pids[$1]=$!; } # NAME CMD...
-says() { wait_for 30 "$2" grep -q "$2" "$scratch/$1" || fails cat "$scratch/$1"; } # NAME TEXT
+job_says() { wait_for 30 "$2" grep -q "$2" "$scratch/$1" || ! cat "$scratch/$1"; } # NAME TEXT
 is_installed() { same installed "$(dpkg-query -W -f '${db:Status-Status}' socat)"; }
 succeeds() { # NAME TITLE
         wait "${pids[$1]}"
-        check "$2" eval "[ $? = 0 ] && is_installed || fails cat '$scratch/$1'"
+        check "$2" eval "[ $? = 0 ] && is_installed || ! cat '$scratch/$1'"
 }
 remove() { set_up "a root without socat" dpkg "--log=$scratch/dpkg.log" -P socat; }
 declare -A pids
@@ -40,9 +40,9 @@ set_up "a root for apt" root_make
 for lock in var/lib/apt/lists/lock var/cache/apt/archives/lock var/lib/dpkg/lock-frontend; do
         hold "$root/$lock"
         start first "$dependencies" relay
-        check "the installer waits for /$lock" says first "waiting for another package manager.*$lock"
+        check "the installer waits for /$lock" job_says first "waiting for another package manager.*$lock"
         start second "$dependencies" relay
-        check "a second run of the installer waits for the first" says second "waiting for another run"
+        check "a second run of the installer waits for the first" job_says second "waiting for another run"
         release
         succeeds first "the first run of the installer installs the package"
         succeeds second "the second run of the installer succeeds"
@@ -52,12 +52,11 @@ done
 
 hold "$DPKG_ADMINDIR/lock-frontend"
 start dpkg "$dependencies" --wait dpkg "--log=$scratch/dpkg.log" -i "$scratch/pool/socat_1_all.deb"
-check "dpkg waits for its lock" says dpkg "waiting for another package manager"
+check "dpkg waits for its lock" job_says dpkg "waiting for another package manager"
 release
 succeeds dpkg "dpkg installs the package"
 remove
-check "--wait does not retry an apt error that is not about a lock" contains "Unable to locate package" < <("$dependencies" --wait apt-get install nothing 2>&1)
-check "--wait fails when its command fails" fails "$dependencies" --wait apt-get install nothing
+check "--wait does not retry an apt error that is not about a lock" refuses "Unable to locate package" "$dependencies" --wait apt-get install nothing
 
 # It prints nothing until it ends, so its sleep shows that it waits.
 enrol() { "$MILLRACE_REPOSITORY/packaging/ssh/millrace-enrol" install <"$scratch/pool/socat_1_all.deb"; }

@@ -60,4 +60,4 @@ check "kcat sends and reads with the certificate in a KafkaAccess Secret" wait_f
 check "Kafka's client logs in with the password in a KafkaAccess Secret" wait_for 20 "the login" java_is_served
 check "the KafkaAccess Secret has only the new CA after the CA's key is replaced" eval 'replace_ca_key && wait_for 240 "the new CA" has_only_new_ca && settled'
 check "kcat sends and reads with the new CA" wait_for 20 "kcat" kcat_is_served
-check "the KafkaAccess Secret is deleted when the user withdraws access" eval 'annotate kafkauser my-cluster-scram millrace.io/access-namespaces- && wait_for 30 "its end" fails fetch scram'
+check "the KafkaAccess Secret is deleted when the user withdraws access" eval 'annotate kafkauser my-cluster-scram millrace.io/access-namespaces- && wait_for 30 "its end" is_absent fetch scram'

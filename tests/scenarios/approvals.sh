@@ -28,7 +28,7 @@ check "plan prints the command that approves" outputs "$advice" ctl plan kafkato
 check "wait prints the command that approves" outputs "$advice" ctl wait kafkatopic/t1 --for delete --timeout 2s
 check "apply prints the command that approves" outputs "$advice" apply topics t{1..12}
 check "approve lists all twelve deletions" same 12 "$(ctl approve | grep -c "to approve:")"
-check "the approval token of another topic is refused" fails ctl approve kafkatopic t2 "$(token t1)"
+check "the approval token of another topic is refused" refuses "has no approval with the token" ctl approve kafkatopic t2 "$(token t1)"
 check "a topic's own approval token deletes only that topic" eval 'ctl approve kafkatopic t1 "$(token t1)" && goes t1 && partitions_get "t[0-9]+" length 11'
 check "topics whose deletion is declined stay in Kafka" eval \
         'ctl annotate kafkatopic t{2..12} millrace.io/confirm-deletion=false && goes t2 && goes t12 && has_topics t 11'
@@ -43,7 +43,7 @@ check "approve lists nothing when all is decided" wait_for 30 "the list" outputs
 before=$(processes)
 check "the discard of the only node is accepted" ctl discard "$node"
 check "a discard that waits can be withdrawn" same "the request to discard $node is withdrawn" "$(ctl withdraw "$node")"
-check "a discard cannot be withdrawn twice" fails ctl withdraw "$node"
+check "a discard cannot be withdrawn twice" refuses "no request or approval to withdraw" ctl withdraw "$node"
 check "a withdrawn discard leaves the node running" eval 'settled && still_run "$before"'
 
 must "two more topics become ready" eval 'apply topics kept1 kept2 && ctl wait kafkatopic kept1 kept2 && has_topics kept 2'

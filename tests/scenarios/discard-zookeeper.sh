@@ -11,11 +11,13 @@ zookeepers=3 claim="type: persistent-claim, size: 1Gi"
 
 cluster_ensemble() { kafka_resource "offsets.topic.replication.factor: 1" "replicas: $1, $jvm, storage: {$claim}"; } # BROKERS
 member_logs() { h1 journalctl -u "$(zookeeper "$1")" --no-pager -o cat --since "@$mark" | grep -E -- "$2"; }        # NUMBER REGEX
-has_a_leader() { member_logs "$1" '(FOLLOWING|LEADING) - LEADER ELECTION TOOK'; }                                   # NUMBER
+elected='(FOLLOWING|LEADING) - LEADER ELECTION TOOK'
+has_a_leader() { member_logs "$1" "$elected"; }                 # NUMBER
+has_no_leader() { lacks -E "$elected" -- member_logs "$1" .; } # NUMBER
 wait_for_a_leader() { for i in 0 1 2; do node_file "my-cluster-zookeeper-$i" zoo.cfg | grep -c db.autocreate=false; done | xargs; }
 waits_for() { own plan | jq -r '.steps[].waits // empty' | contains "$1"; } # TEXT
 # The grace period is over after the sleep.
-stays_down() { sleep 3 && two_rounds && fails is_state "$(kafka 1)" active; }
+stays_down() { sleep 3 && two_rounds && is_down "$(kafka 1)"; }
 is_discarded() { ctl discard "$1" && wait_for 30 "its end" h1 test ! -e "$data/data-$1"; } # NODE
 
 test_member() {
@@ -38,7 +40,7 @@ test_votes() {
         must "a member starts empty, and gets the other's vote" wait_for 60 "the vote" eval \
                 'member_logs 1 "Unexpected empty data tree" && member_logs 1 "Notification.*n.sid:1,"'
         sleep 5 # an election takes 200 ms once the votes are in
-        check "an empty member and one with data elect no leader" eval 'fails has_a_leader 0 && fails has_a_leader 1'
+        check "an empty member and one with data elect no leader" eval 'has_no_leader 0 && has_no_leader 1'
         h1 systemctl start --no-block "$(zookeeper 2)"
         check "an empty member follows when two have data" wait_for 60 "a leader" has_a_leader 1
         check "the emptied member restarts after it has followed a leader" eval 'h1 systemctl restart "$(zookeeper 1)" && is_state "$(zookeeper 1)" active'
@@ -47,7 +49,8 @@ test_votes() {
 
 test_known_broker() {
         h1 sh -c "systemctl stop millraced && systemctl stop $(kafka 1) && rm -rf $data/data-$broker/claim.json $data/data-$broker/data/*"
-        check "a known broker does not start on an empty disk without the daemon" fails h1 systemctl start "$(kafka 1)"
+        check "a known broker does not start on an empty disk without the daemon" eval 'refuses "Job for" h1 systemctl start "$(kafka 1)" &&
+                wait_for 5 "the journal" says "the disk of a known node is empty" h1 journalctl -u "$(kafka 1)" -n 20 -o cat'
         h1 systemctl start millraced
         check "the plan says that a known broker's disk is empty" wait_for 60 "the reason" waits_for "the disk of a known node is empty"
         check "the daemon does not start a known broker on an empty disk" stays_down
@@ -62,12 +65,12 @@ test_known_broker() {
 test_kept() {
         must "a broker is scaled down" eval 'apply cluster_ensemble 1 && wait_for 180 "its end" h1 test ! -e "/etc/millrace/nodes/$broker" && settles'
         check "a removed broker's data stays" h1 test -d "$data/data-$broker"
-        check "a removed broker's certificate goes" fails ctl secret get "$broker" -o /root/none
+        check "a removed broker's certificate goes" is_absent ctl secret get "$broker" -o /root/none
         check "describe shows a removed broker's claim" outputs "data-$broker" ctl describe kafka my-cluster
         check "discard lists a removed broker's claim" outputs "data-$broker" ctl discard
         check "a removed broker's claim can be discarded" is_discarded "$broker"
         must "the cluster is deleted within a minute and a half" eval 'cluster_ensemble 1 | ctl delete --timeout 90s -f - && wait_for 10 "the units to go" no_units'
-        check "the discard of an unknown node names a deleted cluster's nodes" outputs my-cluster-zookeeper-2 ctl discard no-such-node
+        check "the discard of an unknown node names a deleted cluster's nodes" refuses my-cluster-zookeeper-2 ctl discard no-such-node
         check "discard lists a deleted cluster's claims" outputs data-my-cluster-zookeeper-2 ctl discard
         check "a deleted cluster's claim can be discarded" is_discarded my-cluster-zookeeper-2
 }

@@ -37,7 +37,7 @@ test_annotation() {
         must "delete-pod-and-pvc is removed" annotate kafka my-cluster strimzi.io/delete-pod-and-pvc-
 }
 
-check_fails "the discard of an unknown node is refused" ctl discard my-cluster-dual-7
+check "the discard of an unknown node is refused" refuses "nothing to discard" ctl discard my-cluster-dual-7
 must "the load starts" eval 'new_topic counted 3 3 "min.insync.replicas: 2" && load_start counted'
 test_command
 test_annotation

@@ -31,7 +31,7 @@ test_clients() {
         check "the node runs Kafka $release" outputs "kafka-$release/libs" command_line "$unit"
         check "the only node leads its quorum" eval 'same leader "$(ctl kafka quorum list -o json | jq -r ".[].role")"'
         check "the listeners plain and tls answer" same "1 1" "$(brokers_listed) $(broker_count h1:9093 "${trust[@]}")"
-        check "the listener mtls refuses a client without a certificate" fails broker_count h1:9094 -m 5 "${trust[@]}"
+        check "the listener mtls refuses a client without a certificate" refuses "SSL alert" broker_count h1:9094 -m 5 "${trust[@]}"
         check "the user's own CA has signed a KafkaUser's certificate" openssl verify -CAfile "$scratch/clients.crt" "$(root_of h1)/root/my-user/user.crt"
         check "a KafkaUser writes and reads over mTLS" passes h1:9094 demo "$(tls_options my-user)"
         check "the pool has a status of its own" is kafkanodepool/dual-role '.status.observedGeneration == .metadata.generation' true
@@ -43,7 +43,7 @@ test_lag() {
         check "millctl kafka shows a group's lag" same 60 "$(ctl kafka -c my-cluster groups list readers -o json | jq ".[0].lag")"
         check "millctl kafka works with a user's certificate" ctl kafka topics list demo -b h1:9094 --ca-file /root/my-user/ca.crt \
                 --cert-file /root/my-user/user.crt --key-file /root/my-user/user.key
-        check "millctl kafka fails for an account without access to the socket" fails h1 runuser -u daemon -- millctl kafka topics
+        check "millctl kafka fails for an account without access to the socket" refuses "you may not use" h1 runuser -u daemon -- millctl kafka topics
         must "the exporter is turned on" change "/^  kafka:/i\  kafkaExporter: {topicExcludeRegex: ^__, groupRegex: '^[a-z]+\$'}"
         check "the metrics have a group's lag" lag_becomes 60
         check "the exporter's filters leave out topics and groups" lacks -e __consumer_offsets -e test-1 -- metrics

@@ -50,7 +50,7 @@ test_renew() {
         must "the broker that was last in sync is renewed" wait_for 60 "the loss to be seen" ctl renew "$first"
         h1 systemctl start "$(kafka 1)" "$(kafka 2)"
         check "the plan says what an empty start would lose" plan_says "3 of them keep only what the best running replica has; to approve"
-        check "the empty broker stays down without an approval" fails is_state "$(kafka 0)" active
+        check "the empty broker stays down without an approval" is_down "$(kafka 0)"
         check "the best survivor keeps its messages" same "$before" "$(bytes_on 2)"
         must "the cluster is ready after start-empty --lose-data" settle ctl start-empty "$first" --yes --lose-data
         check "every message of the best survivor can be read" holds orders 600

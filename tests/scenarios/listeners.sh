@@ -44,9 +44,10 @@ tls() { echo "-X security.protocol=ssl -X ssl.endpoint.identification.algorithm=
 sasl() { echo "$(tls | sed s/=ssl/=sasl_ssl/) -X sasl.mechanisms=PLAIN -X sasl.username=ann -X 'sasl.password=$1'"; } # PASSWORD
 advertised() { h1 sh -c "kcat -L -J -m ${patience:-20} -b $*" | jq -r '.brokers[].name'; } # BOOTSTRAP OPTION...
 reached() { same "$2" "$(advertised "$1" "${@:3}")" && passes "$1" demo "${@:3}"; }        # BOOTSTRAP ADVERTISED OPTION...
-refuses() { patience=5 fails advertised "$@"; }                                            # BOOTSTRAP OPTION...
+turns_away() { patience=5 refuses "$1" advertised "${@:2}"; }                              # TEXT BOOTSTRAP OPTION...
 balancer_answers() { same balancer.test:9098 "$(advertised balancer.test:9098 "$(tls $own_ca)")"; }
-lets_in() { client timeout 3 bash -c "exec 3<>/dev/tcp/h1/$1"; } # PORT
+lets_in() { client timeout --verbose 3 bash -c "exec 3<>/dev/tcp/h1/$1"; } # PORT
+drops() { refuses "sending signal TERM" lets_in "$1"; } # PORT: a closed port would answer at once
 topics_by_scram() { ctl kafka topics list -b h1:9100 --ca-file $cluster_ca --user ann --password-file - <<<"$1"; } # PASSWORD
 reported() { status "listeners[] | select(.name == \"$1\") | $2"; }                                                # LISTENER FILTER
 served() { client openssl s_client -connect "h1:$1" -servername x </dev/null 2>/dev/null | openssl x509 -noout "${@:2}"; } # PORT OPTION...
@@ -57,19 +58,19 @@ test_clients() {
         check "an internal listener advertises a declared host" reached h1:9093 internal.test:9093 "$(tls)"
         check "a cluster-ip listener accepts a user's certificate" reached kafka.test:9094 h1:9094 "$(tls_options my-user)" \
                 -X ssl.endpoint.identification.algorithm=https
-        check "a listener with mTLS refuses a client without a certificate" refuses kafka.test:9094 "$(tls)"
+        check "a listener with mTLS refuses a client without a certificate" turns_away "SSL alert" kafka.test:9094 "$(tls)"
         check "a route advertises the host of its template" reached boot.route.test:9095 "$node.route.test:9095" "$(tls)"
         check "an ingress advertises the broker's declared host" reached boot.ingress.test:9096 zero.ingress.test:9096 "$(tls)"
         check "a tlsroute advertises the host of its template" reached boot.gateway.test:9097 broker-0.gateway.test:9097 "$(tls)"
         check "a loadbalancer serves the user's own certificate" reached balancer.test:9098 balancer.test:9098 "$(tls $own_ca)"
-        check "the cluster's CA did not sign the user's own certificate" refuses balancer.test:9098 "$(tls)"
+        check "the cluster's CA did not sign the user's own certificate" turns_away "certificate verify failed" balancer.test:9098 "$(tls)"
         check "a nodeport listener listens on its node port" reached nodes.test:32000 nodes.test:32000
-        check "a nodeport listener does not listen on its other port" eval 'lets_in 9098 && fails lets_in 9099'
+        check "a nodeport listener does not listen on its other port" eval 'lets_in 9098 && refuses "Connection refused" lets_in 9099'
         check "a SCRAM listener accepts the right password" eval \
                 'ctl kafka users set ann --new-password-file - <<<geheim && wait_for 20 "the password" topics_by_scram geheim'
-        check "a SCRAM listener refuses a wrong password" eval 'fails topics_by_scram falsch 2>&1 | grep -i authentication'
+        check "a SCRAM listener refuses a wrong password" refuses uthentication topics_by_scram falsch
         check "a custom listener accepts the password of its listenerConfig" reached h1:9101 h1:9101 "$(sasl "secret of ann")"
-        check "a custom listener refuses a wrong password" refuses h1:9101 "$(sasl x)"
+        check "a custom listener refuses a wrong password" turns_away "SASL authentication error" h1:9101 "$(sasl x)"
 }
 
 test_status() {
@@ -90,7 +91,8 @@ test_limits() {
         client bash -c 'for _ in 1 2 3; do exec {fd}<>/dev/tcp/h1/9098; done; echo $$; exec sleep 600' >"$scratch/held" &
         must "a client holds three connections" wait_for 20 "the connections" test -s "$scratch/held"
         at_exit 'kill "$(cat "$scratch/held")"'
-        check "maxConnections refuses a fourth connection" refuses balancer.test:9098 "$(tls $own_ca)"
+        # Kafka leaves such a connection waiting, and sends no error.
+        check "maxConnections refuses a fourth connection" turns_away "Failed to acquire metadata" balancer.test:9098 "$(tls $own_ca)"
         limit="maxConnections: 20" && changes "maxConnections is raised"
         check "a raised maxConnections admits a fourth connection" balancer_answers
         limit="" && changes "maxConnections is removed"
@@ -102,24 +104,24 @@ test_peers() {
         local command own_host="{ipBlock: {cidr: $(host address h1)/32}}"
         check "a listener without peers admits another machine" lets_in 9092
         first_peers=$own_host && changes "one listener gets peers"
-        check "a listener with peers refuses another machine" fails lets_in 9092
+        check "a listener with peers refuses another machine" drops 9092
         check "the peers of one listener leave the others open" lets_in 32000
         check "a listener with peers admits clients on its own host" reached h1:9092 h1:9092
         for command in "systemctl "{restart,stop,start}" nftables" "nft -f /etc/nftables.conf" "nft flush "{ruleset,"chain inet millrace input"}; do
                 check "the peers are in force again after '$command'" eval 'h1 $command && wait_for 5 "the rules" eval "rules | grep drop"'
         done
-        check "the restored rules refuse another machine" fails lets_in 9092
+        check "the restored rules refuse another machine" drops 9092
         other_peers=$own_host && changes "all listeners get peers"
-        check "peers on all listeners close all ports to another machine" eval 'fails lets_in 9092 && fails lets_in 32000'
+        check "peers on all listeners close all ports to another machine" eval 'drops 9092 && drops 32000'
         first_peers="{ipBlock: {cidr: 10.77.0.0/24}}" other_peers=$first_peers && changes "the peers become a whole network"
         check "a machine in the peers' network is admitted" lets_in 9092
         first_peers="{ipBlock: {cidr: 10.77.0.0/24, except: [$outsider/32]}}" other_peers=$first_peers && changes "the peers get an exception"
-        check "a machine in the peers' exception is refused" fails lets_in 9092
+        check "a machine in the peers' exception is refused" drops 9092
         h1 sh -c 'systemctl stop millrace-peers && nft delete table inet millrace'
         check "hostd puts the peers in force when it starts" eval 'h1 systemctl restart millrace-hostd && wait_for 5 "the rules" rules'
         first_peers="" other_peers="" && changes "all peers are removed"
         check "a listener whose peers are removed admits another machine" lets_in 9092
-        check "no rule remains without peers" wait_for 5 "the reload" fails rules
+        check "no rule remains without peers" wait_for 5 "the reload" refuses "Error: No such file" rules
         check "millrace-peers ends without peers" wait_for 5 "its end" is_state millrace-peers inactive
 }
 
@@ -140,4 +142,4 @@ first_peers="{ipBlock: {cidr: $outsider/32}}" && changes "the user's own certifi
 check "clients get the replaced certificate, and reach the broker" eval 'served 9098 -subject | contains another && balancer_answers'
 check "the cluster has rules for its peers before its deletion" rules
 cluster_down cluster_listeners
-check "no rule outlives its cluster" wait_for 5 "the reload" fails rules
+check "no rule outlives its cluster" wait_for 5 "the reload" refuses "Error: No such file" rules

@@ -7,7 +7,6 @@
 # With a /run that has only the kubeconfig, millctl finds no daemon's socket, as on a user's machine.
 outside=(unshare --mount sh -ec 'cd "${KUBECONFIG%/*}" && mount -t tmpfs run /run && mkdir -p "$PWD" && mount --no-canonicalize --bind . "$PWD"
         cd / && exec "$@"' - "$MILLRACE_BUILD/millctl" recover-quorum my-cluster)
-says() { { "${@:2}" 2>&1 || :; } | tee /dev/stderr | contains "$1"; } # TEXT CMD...
 sets() { kubectl get statefulsets -o json | jq -cS '[.items[].spec]'; }
 write() { partitions_get orders 'map(.isrs | length)' '[3,3,3]' && fill orders 100; }
 interrupt_at() { # REGEX
@@ -30,12 +29,12 @@ lose_majority() {
 }
 
 must "a topic with three replicas takes messages" eval 'millctl kafka topics create orders -p 3 -r 3 --set min.insync.replicas=2 && write'
-check "recover-quorum says that a working quorum needs no recovery" says "needs no recovery" "${outside[@]}" --yes
-check "in the daemon's pod, recover-quorum asks for the user's kubectl" says "needs your own kubectl" millctl recover-quorum my-cluster
+check "recover-quorum says that a working quorum needs no recovery" refuses "needs no recovery" "${outside[@]}" --yes
+check "in the daemon's pod, recover-quorum asks for the user's kubectl" refuses "needs your own kubectl" millctl recover-quorum my-cluster
 before=$(sets)
 must "two of three controllers lose their disks, and the survivor crashes" lose_majority
 must "a warning reports the lost majority" wait_for 120 "the warning" warns "QuorumLost: 2 of 3"
-check "without --yes, recover-quorum names the best survivor" says "The log of my-cluster-dual-0 ends" "${outside[@]}"
+check "without --yes, recover-quorum names the best survivor" refuses "The log of my-cluster-dual-0 ends" "${outside[@]}"
 check "without --yes, recover-quorum changes no StatefulSet" same "$before" "$(sets)"
 
 must "a recovery is interrupted while a pod is replaced" interrupt_at "only sleeps"

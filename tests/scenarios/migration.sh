@@ -31,8 +31,8 @@ must "the load starts" eval 'millctl kafka topics create counted -p 5 -r $size &
 clients_go_on "with ZooKeeper"
 if on_hosts; then
         must "the cluster shrinks to three brokers" eval 'scale 3 && same 3 "$(brokers_listed)"'
-        check_fails "a migration cannot be finished before it has begun" ctl procedure finish kafka my-cluster
-        must "millctl migrate times out, and leaves the migration to the daemon" outputs "the daemon goes on" ctl migrate kafka my-cluster --timeout 2s
+        check "a migration cannot be finished before it has begun" refuses "no procedure of" ctl procedure finish kafka my-cluster
+        must "millctl migrate times out, and leaves the migration to the daemon" refuses "the daemon goes on" ctl migrate kafka my-cluster --timeout 2s
 else
         must "two pools and an annotation begin the migration" eval 'apply pool kafka 1 broker "type: persistent-claim, size: 10Gi, deleteClaim: true" &&
                 apply pool controller 1 controller && annotate kafka my-cluster strimzi.io/kraft=migration'
@@ -69,8 +69,8 @@ must "the migrated cluster settles" settles
 check "the state is KRaft, and no ZooKeeper runs" eval 'status_is kafkaMetadataState KRaft && lacks zookeeper -- nodes'
 if on_hosts; then
         check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl discard my-cluster-zookeeper-0'
-        check "the old ZooKeeper spec is refused after the migration" outputs "cannot go back" apply cluster_example
-        check_fails "a finished migration cannot be undone" ctl procedure undo kafka my-cluster
+        check "the old ZooKeeper spec is refused after the migration" refuses "cannot go back" apply cluster_example
+        check "a finished migration cannot be undone" refuses "no procedure of" ctl procedure undo kafka my-cluster
 else
         check "the status refuses the old ZooKeeper spec after the migration" eval 'apply cluster_example && wait_for 60 "the refusal" is_refused'
         must "spec.zookeeper is removed from the refused spec" forget_zookeeper

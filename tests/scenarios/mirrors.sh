@@ -58,7 +58,7 @@ test_power_loss() {
 }
 
 apply mirror by_scram >/dev/null
-! on_hosts || check "a mirror says that it waits for its source" says kafkamirrormaker2/m "there is no Kafka a"
+! on_hosts || check "a mirror says that it waits for its source" status_says kafkamirrormaker2/m "there is no Kafka a"
 must "the source cluster runs and takes 100 messages" eval 'source_up && produce orders 1 100'
 # The checkpoint connector has no task until there is a group.
 must "a group has read everything in the source" h1 millctl kafka -c a groups reset readers --topic orders --to 100 --yes

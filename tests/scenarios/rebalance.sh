@@ -48,8 +48,8 @@ check "the new broker has about a quarter of 33 replicas" test "$(replicas_on 3)
 check "the preferred leaders lead after the automatic rebalance" preferred_lead
 
 if on_hosts; then
-        check "millctl rebalance approve fails without a proposal" fails command_line approve
-        check "millctl rebalance fails for an unknown broker" fails command_line remove-brokers 7
+        check "millctl rebalance approve fails without a proposal" refuses "no proposal to approve" command_line approve
+        check "millctl rebalance fails for an unknown broker" refuses "has no broker 7" command_line remove-brokers 7
 fi
 before=$(places)
 must "a proposal to empty broker 1 becomes ready" propose remove-brokers 1
@@ -61,7 +61,7 @@ must "the approved proposal runs" run_proposal
 check "broker 1 is empty after the rebalance" same 0 "$(replicas_on 1)"
 must "the finished rebalance is deleted" res delete kafkarebalance "$request"
 on_hosts || kubectl delete kafkarebalance invalid >/dev/null
-check "a rebalance's ConfigMap is deleted with the rebalance" wait_for 120 "its end" fails res get configmap "$request"
+check "a rebalance's ConfigMap is deleted with the rebalance" wait_for 120 "its end" is_absent res get configmap "$request"
 
 places >"$scratch/before"
 must "a full rebalance is proposed" propose

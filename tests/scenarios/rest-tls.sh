@@ -16,7 +16,9 @@ fi
 
 plain() { near curl -fsS --noproxy '*' -m 30 "$@"; }
 as_admin() { plain --cacert "$admin/ca.crt" --cert "$admin/admin.pem" "$@"; }
-is_refused() { fails plain "http://$1/" && fails plain --cacert "$admin/ca.crt" "https://$1/"; } # ADDRESS
+# curl's errors for a TLS alert, and for a connection that the server ends. A timeout and a closed port have others.
+hangs_up() { { ! plain "$@" 2>&1; } | grep -E '^curl: \((1|35|52|55|56)\)'; }
+is_refused() { hangs_up "http://$1/" && hangs_up --cacert "$admin/ca.crt" "https://$1/"; } # ADDRESS
 
 # Only the leader writes. With forward=false the follower refuses, so its success shows that it has forwarded.
 forwards() { # CURL SCHEME
@@ -53,10 +55,10 @@ check "the daemon creates a connector over TLS" put_connector second "class: $si
 
 before=$(workers)
 if on_hosts; then
-        check "a typo in the rest-mtls annotation is refused" fails annotate kafkaconnect c millrace.io/rest-mtls=ture
+        check "a typo in the rest-mtls annotation is refused" refuses "write millrace.io/rest-mtls with" annotate kafkaconnect c millrace.io/rest-mtls=ture
 else
         annotate kafkaconnect c millrace.io/rest-mtls=ture
-        check "the status reports a typo in the rest-mtls annotation" says kafkaconnect/c "does not say whether the REST API needs a certificate"
+        check "the status reports a typo in the rest-mtls annotation" status_says kafkaconnect/c "does not say whether the REST API needs a certificate"
 fi
 check "a typo in the rest-mtls annotation restarts no worker" still_run "$before"
 

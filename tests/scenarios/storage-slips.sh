@@ -9,7 +9,7 @@ kept="type: persistent-claim, size: 1Gi"
 listeners="listeners: [$plain_listener]"
 
 soon() { wait_for 60 "$*" "$@"; }
-says() { kubectl get kafka "$1" -o 'jsonpath={.status.conditions[*].message}' | contains "$2"; } # CLUSTER TEXT
+cluster_says() { kubectl get kafka "$1" -o 'jsonpath={.status.conditions[*].message}' | contains "$2"; } # CLUSTER TEXT
 names() { kubectl get "$1" -l "strimzi.io/cluster=$2" -o 'jsonpath={.items[*].metadata.name}'; } # KIND CLUSTER
 are() { prints "$3" names "$1" "$2"; }                                                           # KIND CLUSTER NAMES
 are_bound() { same "$2" "$(kubectl get pvc -l "strimzi.io/cluster=$1" --no-headers | grep -c Bound)"; } # CLUSTER COUNT
@@ -48,7 +48,7 @@ check "a cluster with ZooKeeper gets its StatefulSets" soon are sts old "old-one
 before=$(storage)
 check "a single volume, one of a JBOD and ZooKeeper's become ephemeral in the spec" with_zookeeper "type: ephemeral"
 for claim in data-old-one-0 data-1-old-two-1 data-old-zookeeper-0; do
-        check "the status says that $claim stays" soon says old "storage $claim stays a persistent claim"
+        check "the status says that $claim stays" soon cluster_says old "storage $claim stays a persistent claim"
 done
 check "the daemon restarts without state" kill_daemon
 check "the plan of the next daemon keeps the persistent claims" soon eval 'millctl plan kafka old | contains "stays a persistent"'
@@ -61,7 +61,7 @@ converted() {
                 kubectl replace -f - && kubectl delete pod old-one-0-0
 }
 check "a node runs on ephemeral storage beside its claim" eval 'daemon_down; converted && daemon_up'
-check "the status no longer names the claim of a node on ephemeral storage" soon fails says old "storage data-old-one-0 stays"
+check "the status no longer names the claim of a node on ephemeral storage" soon lacks "storage data-old-one-0 stays" -- kubectl get kafka old -o 'jsonpath={.status.conditions}'
 check "no step removes the claim beside ephemeral storage" lacks "remove  *persistentVolumeClaim" -- millctl plan kafka old
 check "the claim beside ephemeral storage is not deleted" same "Bound" "$(kubectl get pvc data-old-one-0 -o 'jsonpath={.status.phase}{.metadata.deletionTimestamp}')"
 
@@ -70,12 +70,12 @@ check "the claim beside ephemeral storage is not deleted" same "Bound" "$(kubect
 check "a KRaft cluster gets its claim" eval 'with_kraft a && soon are_bound c 1 && soon are sts c c-a-0'
 claim=$(uid_of pvc/data-c-a-0)
 check "the cluster is deleted, and applied under another pool name" eval 'delete_kraft a && with_kraft b'
-check "the status names the claim of the former pool" soon says c "data-c-a-0; apply each pool as it was, such as a "
+check "the status names the claim of the former pool" soon cluster_says c "data-c-a-0; apply each pool as it was, such as a "
 check "no node, claim or CA is made under the other pool name" eval 'are sts c "" && are pvc c data-c-a-0 && are secret c ""'
 check "the former pool is applied again" eval 'kubectl delete kafkanodepool b && with_kraft a'
-check "the cluster asks for its lost CA" soon says c "millrace.io/new-secrets=true"
+check "the cluster asks for its lost CA" soon cluster_says c "millrace.io/new-secrets=true"
 check "the node returns when new secrets are allowed" eval 'kubectl annotate kafka c millrace.io/new-secrets=true && soon are sts c c-a-0'
 check "the node has its former claim" same "$claim" "$(uid_of pvc/data-c-a-0)"
-check "the cluster waits again under another pool name" eval 'delete_kraft a && with_kraft b && soon says c "or delete those claims"'
+check "the cluster waits again under another pool name" eval 'delete_kraft a && with_kraft b && soon cluster_says c "or delete those claims"'
 check "the claim of the former pool is deleted" kubectl delete pvc data-c-a-0
 check "a new cluster starts once the former pool's claim is gone" soon eval 'names sts c | contains c-b-'

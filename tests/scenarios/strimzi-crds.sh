@@ -17,7 +17,7 @@ delete_imported() {
 server_has_phase() { same "$1" "$(kubectl get kafka my-cluster -o json | jq -r .status.procedure.phase)"; }
 
 must "a daemon starts under Strimzi's CRDs" eval 'daemon_down && strimzi_crds v1 && daemon_up && settled'
-check "a healthy topic has no ConfigMap for its status" eval 'new_topic orders 3 1 && ! kubectl get configmap "$(map_of kafkatopic/orders)"'
+check "a healthy topic has no ConfigMap for its status" eval 'new_topic orders 3 1 && is_absent kubectl get configmap "$(map_of kafkatopic/orders)"'
 must "kubectl shows the token of an open approval" delete_imported
 token=$(shown_token)
 check "a ConfigMap has the open approval" wait_for 30 "the ConfigMap" eval 'same "$token" "$(saved ".approvals[0].token" kafkatopic/logs)"'

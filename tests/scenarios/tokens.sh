@@ -33,7 +33,7 @@ server_starts() {
 
 as() { kcat -t demo -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN -X "sasl.username=$1" -X "sasl.password=$2" "${@:3}"; } # NAME PASSWORD OPTION...
 writes() { printf "%0${3:-1}d\n" 0 | as "$1" "$2" -P -X message.timeout.ms=30000 2>&1; } # NAME PASSWORD [BYTES]
-is_refused() { ! writes "${@:2}" >"$scratch/refused" && contains "$1" <"$scratch/refused"; } # WHY NAME PASSWORD [BYTES]
+is_refused() { refuses "$1" writes "${@:2}"; } # WHY NAME PASSWORD [BYTES]
 writes_with_a_token() {
         bootstrap=${bootstrap/%9095/9096} writes writer "$(ask_server token -u writer:pen -d grant_type=client_credentials | jq -r .access_token)"
 }

@@ -17,12 +17,12 @@ printf '%s\n' storage_classes: "- {name: directory, path: /var/lib/millrace-data
 cluster_up on_a_disk
 must "a topic takes 300 messages" eval 'ctl kafka topics create orders -p 3 -r 1 && partitions_get orders "map(.leader)" "[0,0,0]" && fill orders 100'
 must "a cluster on a disk of its own is deleted" delete cluster_on_a_disk
-check "the deleted cluster's disk is unmounted" fails h1 mountpoint -q "$where"
+check "the deleted cluster's disk is unmounted" lacks -F " $where " -- h1 cat /proc/mounts
 must "millctl undelete brings the set-aside disk back" undelete_disk
 check "the undeleted disk is mounted at boot" h1 systemctl is-enabled "$(systemd-escape --path --suffix=mount "$where")"
 must "the cluster becomes ready on the undeleted disk" settle apply cluster_on_a_disk
 check "the undeleted disk has every message" holds orders 300
 must "the cluster on the disk is deleted again" delete cluster_on_a_disk
 check "a set-aside disk can be wiped" wipefs --all "$loop"
-check "a wiped disk is not brought back" eval '! undelete_disk >"$scratch/said" 2>&1 && contains wiped <"$scratch/said"'
+check "a wiped disk is not brought back" refuses wiped undelete_disk
 check "a wiped disk has no mount unit" lacks disks -- h1 ls /etc/systemd/system

@@ -5,7 +5,6 @@
 
 authority() { field secret/my-cluster-cluster-ca-cert '.data["ca.crt"]' | grep -vx null | sha256sum; }
 lists() { same "$1" "$(ctl list set-aside | grep -c my-cluster)"; } # CLAIMS
-refuses() { ! ctl undelete "$1" >"$scratch/said" 2>&1 && contains "$2" <"$scratch/said"; } # NAME TEXT
 
 cluster_up brokers 1 1
 must "a topic takes 300 messages" eval 'ctl kafka topics create orders -p 3 -r 1 && partitions_get orders "map(.leader)" "[0,0,0]" && fill orders 100'
@@ -16,10 +15,10 @@ first=$(set_aside_ids)
 
 must "a new cluster takes the deleted one's name" settle apply cluster_brokers 1 1
 check "the new cluster has no topic of the deleted one" lacks orders -- ctl kafka topics list
-check "the new cluster has a CA of its own" fails same "$ca" "$(authority)"
-check "nothing is restored over the new cluster" refuses my-cluster "nothing is restored over it"
+check "the new cluster has a CA of its own" differs "$ca" "$(authority)"
+check "nothing is restored over the new cluster" refuses "nothing is restored over it" ctl undelete my-cluster
 must "the new cluster is deleted" delete cluster_brokers 1 1
-check "undelete refuses a name that two deleted clusters had" refuses my-cluster "more than once"
+check "undelete refuses a name that two deleted clusters had" refuses "more than once" ctl undelete my-cluster
 
 h1 systemctl restart millraced millrace-hostd
 must "the first cluster is brought back by its id" ctl undelete "$first"
@@ -31,7 +30,7 @@ check "a discard by id says that it deletes at once" eval 'ctl discard "$(set_as
 check "the discarded data is not listed any more" wait_for 30 "the purge" lists 0
 check "the discarded data has left the disk" wait_for 30 "the purge" lacks aside -- h1 ls -A /var/lib/millrace-data
 must "the undeleted cluster is deleted again" delete cluster_brokers 1 1
-check "a discard by node name fails, and purges no set-aside data" eval 'fails ctl discard my-cluster-voter-100 && lists 2'
+check "a discard by node name fails, and purges no set-aside data" eval 'refuses "nothing to discard" ctl discard my-cluster-voter-100 && lists 2'
 
 h1 systemctl stop millraced
 echo "set_aside_hours: 0" >>"$(root_of h1)/etc/millrace/hostd.yaml"

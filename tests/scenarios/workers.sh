@@ -37,7 +37,7 @@ test_on_a_host() {
         local before node=/etc/millrace/nodes/c-connect-0
         check "the status has the address and the number of the workers" has kafkaconnect/c '.status.url == "http://h1:8083" and .status.replicas == 2'
         check "the workers' host reaches the REST port" h1 curl -sf http://h1:8083/
-        check "a machine that reaches Kafka does not reach the REST port" eval 'kcat -L -m 20 && ! client curl -s -m 3 http://h1:8083/'
+        check "a machine that reaches Kafka does not reach the REST port" eval 'kcat -L -m 20 && refuses "curl: (28)" client curl -sS -m 3 http://h1:8083/'
         check "a worker sees no broker's files" prints c-connect-0 h1 ls "/proc/$(property connect@c-connect-0 MainPID)/root/etc/millrace/nodes"
         check "no option, argument or log has the workers' password" lacks -F -e "$(secret my-cluster-scram password)" -- \
                 h1 sh -c "cat $node/connect.properties $node/launch $node/manifest.json && journalctl -u 'connect@*' -u millraced"
@@ -74,8 +74,8 @@ must "lines go from the source's file to the sink's" gets_all written out
 check "the cluster settles with running workers" settles
 
 apply object KafkaConnect twin "spec: {version: $release, replicas: 1, bootstrapServers: 'my-cluster-kafka-bootstrap.default.svc:9092', $(group twin | sed s/twin/c/)}" >/dev/null
-check "a second KafkaConnect with the same group is refused" says kafkaconnect/twin "the KafkaConnect c already uses c"
-check "a refused KafkaConnect has no worker, and can be deleted" eval '! worker_exists twin-connect-0 && res delete kafkaconnect twin'
+check "a second KafkaConnect with the same group is refused" status_says kafkaconnect/twin "the KafkaConnect c already uses c"
+check "a refused KafkaConnect has no worker, and can be deleted" eval 'worker_is_absent twin-connect-0 && res delete kafkaconnect twin'
 
 must "a change from mTLS to SCRAM restarts both workers" rolls connect by_scram
 check "the tasks go on with SCRAM" flows

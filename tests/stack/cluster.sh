@@ -23,6 +23,7 @@ condition() { # NAME TYPE: "STATUS REASON: MESSAGE" of each condition of this ty
                 '.status.conditions[]? | select(.type == $type) | "\(.status) \(.reason): \(.message)"'
 }
 warning() { condition "${2:-my-cluster}" Warning | contains "$1"; } # TEXT [NAME]
+lacks_warning() { condition "${2:-my-cluster}" Warning | prints_nothing matching -F -- "$1"; } # TEXT [NAME]
 
 # Events are looked for from the last mark on. Their time is in seconds.
 mark() { mark=$(h1 date +%s); }
@@ -40,7 +41,7 @@ event_says() { # LINE: type, reason, node and words of an event; * stands for an
         return 1
 }
 tells() { wait_for 180 "the event" event_says "$1" "${2:-}"; }
-tells_not() { fails event_says "$1"; }
+tells_not() { events >/dev/null && refuses "no event" event_says "$1"; }
 # Events end with the daemon, the journal stays.
 journal_says() { h1 journalctl -u millraced --no-pager -o cat --since "@$mark" | grep -- "$1"; } # REGEX
 # A spec change is one event. The journal has the step for each object.
@@ -96,6 +97,7 @@ kept_running() { same "$1" "$(all_pids)"; } # PIDS
 started_anew() { [ "$(property "$1" MainPID)" != "$2" ] && [ "$(property "$1" ActiveState)" = active ]; } # UNIT PID
 state_of() { property "$1" ActiveState; }
 is_state() { same "$2" "$(state_of "$1")"; } # UNIT STATE
+is_down() { differs active "$(state_of "$1")"; } # UNIT
 # Limits as the kernel has them, under cgroup v1 or v2: bytes, and processors with two digits.
 cgroup_file() { # UNIT CONTROLLER V1-FILE V2-FILE
         local path

@@ -12,7 +12,7 @@ gone() { # FILE...
         for _; do rm -rf "$(resources)/${_:?}"; done
 }
 
-says() { # TEXT...: in the journal of daemon and host service since the last mark, within 15 s
+gets_logged() { # TEXT...: in the journal of daemon and host service since the last mark, within 15 s
         local text
         for text; do
                 wait_for 15 "'$text' in the journal" said_text "$text" || { said | tail -n 8; return 1; }

@@ -101,15 +101,6 @@ check() { # NAME CMD...
 # A check that the rest depends on.
 must() { check "$@" || bail "it depends on that check"; } # NAME CMD...
 
-# The reverse: that CMD fails is what is right.
-check_fails() { # NAME CMD...
-        local name=$1
-        shift
-        check "$name" fails "$@"
-}
-
-fails() { ! "$@"; }
-
 # A failed query gives an empty string, so that is never a match. Use "prints" if the expected text may be empty.
 same() { # EXPECTED ACTUAL
         set -- "${1:-}" "${2:-}" # an unquoted query may give no word
@@ -173,7 +164,7 @@ lacks() { # GREP-ARGUMENT... -- CMD...
         [ $? = 1 ]
 }
 
-# Bash goes on after a mistyped command, and "fails" would pass with it. This runs in a subshell.
+# Bash goes on after a mistyped command, and "! CMD" would pass with it. This runs in a subshell.
 command_not_found_handle() {
         echo "$1 at $(location)" >>"$scratch/not-found"
         echo "$1: command not found" >&2

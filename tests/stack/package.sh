@@ -3,7 +3,7 @@
 node_pids() { h1 systemctl show -P MainPID $nodes; }
 daemon_pid() { h1 systemctl show -P MainPID millraced; }
 daemon_is_another() { [ "$(daemon_pid)" != "$1" ] && [ "$(daemon_pid)" != 0 ]; }
-gone() { ! h1 test -e "$1" || { echo "$1 is still there"; return 1; }; }
+gone() { h1 test ! -e "$1" || { echo "$1 is still there"; return 1; }; }
 there() { h1 test -e "$1" || { echo "$1 is gone"; return 1; }; }
 ready() { h1 millctl wait kafka/my-cluster --timeout=4m; }
 nothing_to_do() { h1 millctl plan kafka my-cluster | contains "Nothing to do"; }

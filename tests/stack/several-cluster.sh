@@ -194,7 +194,7 @@ scenario_drain_to() { # HOST NEW
 second_replacement_waits() { # HOST
         link_cut "$1"
         check "$1 is Offline after its link is cut during a replacement" becomes "$1" Offline
-        check "a second host replacement is refused while the first runs" host_refuses "one host at a time" "$brain" millctl host replace "$1" root@client
+        check "a second host replacement is refused while the first runs" refuses "one host at a time" on "$brain" millctl host replace "$1" root@client
         link_filter "$1" delete
 }
 

@@ -68,12 +68,5 @@ host_message() { # BRAIN HOST
         host_field "$1" "$2" '.status.conditions[]? | select(.type == "Ready") | .message'
 }
 
-host_refuses() { # TEXT HOST CMD...
-        local text=$1 said
-        shift
-        ! said=$(on "$@" 2>&1) || { echo "it succeeded: $said"; return 1; }
-        contains "$text" <<<"$said"
-}
-host_says() { on "${@:2}" 2>&1 | contains "$1"; } # TEXT HOST CMD...
 host_is_ready() { same True "$(host_ready "$1" "$2")"; } # BRAIN HOST
 host_is_down() { same False "$(host_ready "$1" "$2")" && host_message "$1" "$2" | contains "$3"; } # BRAIN HOST TEXT

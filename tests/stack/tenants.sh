@@ -17,7 +17,7 @@ ready() { gets "$1" '.status.observedGeneration == .metadata.generation and any(
 unready() { gets "$1" "any(.status.conditions[]?; .status == \"False\" and (.message | contains(\"$2\")))"; } # KIND/NAME WORDS
 write() { tenant "$@" | res apply -f -; }
 put() { write "$@" && ready "${1,,}/$2"; }
-goes() { wait_for 30 "$1 to go" fails res get "$1"; }
+goes() { wait_for 30 "$1 to go" is_absent res get "$1"; }
 secret() { res get secret "$1" -o json | jq -r --arg key "$2" '.data[$key]' | base64 -d; } # NAME KEY
 may() { echo "authorization: {type: simple, acls: [{resource: {type: topic, name: ord, patternType: prefix}, operations: [$1]}${2:+, $2}]}"; }
 

@@ -19,7 +19,7 @@ kcat="OPENSSL_CONF=/dev/null timeout 600 kcat -m 120 -t orders"
 vm() { "$stack/vm" "$@"; }
 guest() { vm run "$@"; }
 write() { guest "install -D -m 0644 <(base64 -d <<<$(base64 -w0)) $1"; } # FILE, from stdin
-says() { contains "$1" <<<"$(guest "$2")"; }                              # TEXT COMMAND
+guest_says() { contains "$1" <<<"$(guest "$2")"; }                              # TEXT COMMAND
 guest_prints() { same "$1" "$(guest "$2" | xargs)"; }                           # WORDS COMMAND
 # Quick polling would take the guest's only processor.
 slowly() { "$@" || { sleep 15 && false; }; }
@@ -69,7 +69,7 @@ stage_selinux() {
         check "millctl check names the SELinux boolean" contains "setsebool -P allow_execmem on" <"$scratch/findings"
         check "millctl check reports FIPS mode" contains "OpenSSL is in FIPS mode" <"$scratch/findings"
         check "the cluster is applied" guest "systemctl enable --now millraced && millctl apply -f /opt/parcel/cluster.yaml" || exit
-        check "the status says why Java cannot start" eventually says "denied executable memory" "millctl describe kafka c"
+        check "the status says why Java cannot start" eventually guest_says "denied executable memory" "millctl describe kafka c"
         # Without -P, which recompiles the policy.
         set_up "the SELinux boolean allow_execmem" guest setsebool allow_execmem on
 }
@@ -85,14 +85,14 @@ stage_cluster() {
         done
         check "the broker runs snappy and zstd from its /tmp" guest_prints "libsnappyjava libzstd-jni" \
                 "grep 'r-xp.* /tmp/' /proc/\$(systemctl show -P MainPID $unit)/maps | grep -oE 'libsnappyjava|libzstd-jni' | sort -u"
-        check "the host's /tmp is still noexec" says noexec "findmnt /tmp"
+        check "the host's /tmp is still noexec" guest_says noexec "findmnt /tmp"
         check "a TLS user becomes ready" ready kafkauser/certified
         check "a SCRAM user becomes ready" ready kafkauser/salted
         check "millctl saves the CA certificate and both users' Secrets to files" guest "cd /root && millctl secret get c-cluster-ca-cert -o /root/ca &&
                 millctl secret get certified -o /root/certified && millctl secret get salted -o /root/salted"
         check "the TLS user reads all records" has_all_records_over_tls
-        check "the SCRAM user logs in" eventually says orders "millctl kafka topics list -b vm1:9094 --user salted --password-file /root/salted/password"
-        check "OpenSSL opens user.p12 in FIPS mode" says "BEGIN PRIVATE KEY" \
+        check "the SCRAM user logs in" eventually guest_says orders "millctl kafka topics list -b vm1:9094 --user salted --password-file /root/salted/password"
+        check "OpenSSL opens user.p12 in FIPS mode" guest_says "BEGIN PRIVATE KEY" \
                 "cd /root/certified && openssl pkcs12 -in user.p12 -passin file:user.password -nomacver -noenc"
 }
 
@@ -118,20 +118,20 @@ stage_power() {
         vm cut
         set_up "the second boot" vm up selinux=0
         check "the power cut lost a write without fsync" guest "[ ! -s /root/unsynced ]"
-        check "the resource that was applied just before the power cut survives it" eventually says durable "millctl get configmap last -o yaml"
+        check "the resource that was applied just before the power cut survives it" eventually guest_says durable "millctl get configmap last -o yaml"
         check "the cluster becomes ready by itself after the power cut" ready kafka/c
         check "the records and both CAs survive the power cut" has_all_records_over_tls
 }
 
 stage_memory() {
         check "the memory limit is lowered to just above the heap" guest "sed 's/memory: 1Gi/memory: 260Mi/' /opt/parcel/cluster.yaml | millctl apply -f -"
-        check "describe warns of a heap close to the memory limit" eventually says "is too close to the memory limit" "millctl describe kafka c"
-        check "describe says that the node ran out of memory" eventually says "ran out of memory" "millctl describe kafka c"
-        check "the node's journal says that it ran out of memory" says "ran out of memory" "journalctl -b -p err -u $unit"
+        check "describe warns of a heap close to the memory limit" eventually guest_says "is too close to the memory limit" "millctl describe kafka c"
+        check "describe says that the node ran out of memory" eventually guest_says "ran out of memory" "millctl describe kafka c"
+        check "the node's journal says that it ran out of memory" guest_says "ran out of memory" "journalctl -b -p err -u $unit"
         guest "systemctl stop millraced $unit"
 }
 
-restores() { says "state.db: restored" "rm -rf /var/lib/millrace/* && millctl restore $1 --passphrase-file /root/phrase"; }
+restores() { guest_says "state.db: restored" "rm -rf /var/lib/millrace/* && millctl restore $1 --passphrase-file /root/phrase"; }
 
 stage_restore() {
         check "only the backup from FIPS mode has format 2" guest_prints "millrace-backup 1 millrace-backup 2" "head -qn 1 /root/{old,new}"
@@ -147,14 +147,14 @@ stage_fapolicyd() {
         set_up fapolicyd guest "cp /usr/share/fapolicyd/sample-rules/{10,41,70,95}-* $rules && rm -f $rules/35-* &&
                 sed -i 's/^trust = .*/trust = file/' /etc/fapolicyd/fapolicyd.conf && cp /usr/lib/*/libzstd.so.1 $library &&
                 cp /opt/parcel/kafka-*/libs/zstd-jni-*.jar $jar && systemctl restart fapolicyd"
-        check "fapolicyd refuses a library in /tmp" eventually says "not permitted" "$opens $library"
-        check "fapolicyd refuses a jar" says "not permitted" "$opens $jar"
-        check "millctl check asks for fapolicyd rules" says "fapolicyd runs without a rule" "millctl check"
+        check "fapolicyd refuses a library in /tmp" eventually guest_says "not permitted" "$opens $library"
+        check "fapolicyd refuses a jar" guest_says "not permitted" "$opens $jar"
+        check "millctl check asks for fapolicyd rules" guest_says "fapolicyd runs without a rule" "millctl check"
         grep '^allow ' "$MILLRACE_REPOSITORY/packaging/doc/hardening.md" | write $rules/35-millrace.rules
         set_up "the manual's rules" guest "cp $library /opt/other.so && systemctl restart fapolicyd"
-        check "the manual's fapolicyd rules still refuse other libraries" eventually says "not permitted" "$opens /opt/other.so"
+        check "the manual's fapolicyd rules still refuse other libraries" eventually guest_says "not permitted" "$opens /opt/other.so"
         check "the manual's fapolicyd rules allow the jar and the library" guest "$opens $jar $library"
-        check "millctl check accepts the manual's fapolicyd rules" says "fapolicyd runs with a rule" "millctl check"
+        check "millctl check accepts the manual's fapolicyd rules" guest_says "fapolicyd runs with a rule" "millctl check"
 }
 
 [ -n "${MILLRACE_KEEP:-}" ] || at_exit 'vm cut && rm -f "$MILLRACE_VM"/{root,blank,parcel}.img'

@@ -4,18 +4,18 @@
 
 single_copies='replication.factor: 1, offset-syncs.topic.replication.factor: 1, sync.topic.acls.enabled: false'
 
-says() { gets "$1" "any(.status.conditions[]?; .message // \"\" | contains(\"$2\"))"; } # KIND/NAME WORDS
+status_says() { gets "$1" "any(.status.conditions[]?; .message // \"\" | contains(\"$2\"))"; } # KIND/NAME WORDS
 workers() { processes | grep -E '^[^ ]*-(connect|mirrormaker2)-'; }
 if on_hosts; then
-        worker_exists() { h1 test -d "/etc/millrace/nodes/$1"; } # NODE
+        worker_is_absent() { h1 test ! -e "/etc/millrace/nodes/$1"; } # NODE
         work_file() { h1 cat "/proc/$(property "connect@$1" MainPID)/cwd/$2"; } # NODE FILE
 else
-        worker_exists() { kubectl get pod "$1-0"; }
+        worker_is_absent() { is_absent kubectl get pod "$1-0"; }
         work_file() { kubectl exec "$1-0" -- cat "/run/millrace/work/$2"; }
 fi
 # A sink writes into the working directory of the worker that has its task.
 written() { for i in 0 1; do work_file "c-connect-$i" "$1" 2>/dev/null || :; done; } # FILE
-worker_goes() { wait_for 60 "$1 to go" fails worker_exists "$1"; } # NODE
+worker_goes() { wait_for 60 "$1 to go" worker_is_absent "$1"; } # NODE
 
 # Connect and the mirrors make their topics without a KafkaTopic.
 connect_end() {

@@ -21,7 +21,7 @@ daemon_down() {
         [ -e "$scratch/daemon.pid" ] || return 0
         pid=$(cat "$scratch/daemon.pid")
         rm "$scratch/daemon.pid"
-        kill -KILL "$pid" && wait_for 10 "the daemon's end" fails test -e "/proc/$pid/exe" && rm -f "$scratch"/state.db*
+        kill -KILL "$pid" && wait_for 10 "the daemon's end" test ! -e "/proc/$pid/exe" && rm -f "$scratch"/state.db*
 }
 kill_daemon() { daemon_down && daemon_up; }
 

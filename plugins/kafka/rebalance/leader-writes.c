@@ -139,7 +139,7 @@ void leaders_level_writes(const Leaders *leaders) {
                 return;
         for (size_t i = 0; i < packing->n_partitions; i++) {
                 RebalancePartition *partition = packing->partitions[i];
-                if (is_movable(partition) && partition->target.n > 1 &&
+                if (may_change_leader(leaders, partition) && partition->target.n > 1 &&
                     busy_writes(leaders, partition) > 0)
                         all[busy.n++] = partition;
         }

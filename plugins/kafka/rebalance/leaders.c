@@ -48,7 +48,7 @@ typedef struct Flow {
 static bool may_hand_over(const Flow *flow, const RebalancePartition *partition, size_t to) {
         const Leaders *leaders = flow->leaders;
 
-        return is_movable(partition) && may_lead(&leaders->packing->bins[to]) &&
+        return may_change_leader(leaders, partition) && may_lead(&leaders->packing->bins[to]) &&
                (busy_writes(leaders, partition) == 0 ||
                 (flow->takes_changed && partition->reason)) &&
                (flow->n_led != leaders->n_led || leaders_keep_spread(leaders, partition, to));
@@ -147,15 +147,14 @@ static void demote(const Packing *packing, RebalancePartition *partition) {
         }
 }
 
-void leaders_choose(const Packing *packing, bool levels) {
+void leaders_choose(const Packing *packing, bool takes_all) {
         for (size_t i = 0; i < packing->n_partitions; i++)
-                if (!packing->partitions[i]->lack && (levels || packing->partitions[i]->reason))
+                if (!packing->partitions[i]->lack && (takes_all || packing->partitions[i]->reason))
                         demote(packing, packing->partitions[i]);
-        if (!levels)
-                return;
         Leaders leaders = {packing, leaders_quiet_writes(packing),
                            mr_arena_new_array(packing->scratch, int32_t, packing->n_bins + 1),
-                           mr_arena_new_array(packing->scratch, int64_t, packing->n_bins + 1)};
+                           mr_arena_new_array(packing->scratch, int64_t, packing->n_bins + 1),
+                           takes_all};
         for (size_t i = 0; i < packing->n_topics; i++)
                 memset(packing->topics[i]->counts, 0, packing->n_bins * sizeof(int32_t));
         for (size_t i = 0; i < packing->n_partitions; i++)

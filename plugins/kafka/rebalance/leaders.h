@@ -13,6 +13,7 @@ typedef struct Leaders {
         int64_t quiet_writes; /* up to this rate a partition is not busy */
         int32_t *n_led;       /* for each bin */
         int64_t *writes;      /* for each bin, of the busy partitions that it leads */
+        bool takes_all;       /* false: only partitions that move anyway change their leader */
 } Leaders;
 
 static inline int64_t busy_writes(const Leaders *leaders, const RebalancePartition *partition) {
@@ -23,8 +24,11 @@ static inline bool may_lead(const Bin *bin) {
         return bin->is_open && !bin->broker.is_demoted;
 }
 
-/* Without `levels` it only demotes, and only in partitions that move anyway. */
-void leaders_choose(const Packing *packing, bool levels);
+static inline bool may_change_leader(const Leaders *leaders, const RebalancePartition *partition) {
+        return leaders->takes_all ? is_movable(partition) : partition->reason != REBALANCE_STAYS;
+}
+
+void leaders_choose(const Packing *packing, bool takes_all);
 /* `to` is the index of a follower's bin. */
 void leaders_hand_over(const Leaders *leaders, RebalancePartition *partition, size_t to);
 /* Whether the leader has more of the topic than that bin. */

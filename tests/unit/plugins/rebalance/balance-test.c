@@ -303,6 +303,45 @@ static void a_scale_down_makes_no_demoted_broker_a_leader(void **state _unused_)
         assert_int_equal(count_on(&sample, NULL, 2, true), 0);
 }
 
+/* Seven partitions move in a batch, and each batch is planned anew. `leaving` is a set of ids. */
+static void move_off(Sample *sample, unsigned leaving, size_t n_batches) {
+        sample->input.balances = false;
+        for (size_t i = 0; i < sample->input.n_brokers; i++)
+                sample->brokers[i].leaves = leaving >> i & 1;
+        while (n_batches-- > 0) {
+                size_t n = 0;
+                sample_plan(sample);
+                PARTITION_EACH (p, sample) {
+                        assert_int_equal(!p->reason, !(set_of(p->replicas) & leaving));
+                        if (p->reason && n++ < 7)
+                                p->replicas = p->target;
+                }
+        }
+}
+
+static void emptying_brokers_and_its_undo_leave_the_leaders_level(void **state _unused_) {
+        static const struct {
+                const char *racks;
+                size_t n_used;
+                unsigned undone, leaving;
+        } cases[] = {{"aaaaaa", 3, 0, 007},  {"abcabc", 3, 0, 007}, {"aaaaaa", 3, 007, 070},
+                     {"aaaaaaa", 3, 0, 007}, {"aaaaa", 5, 0, 030},  {"aaaaaa", 6, 0, 070}};
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_sample_ Sample sample = cluster_new(1, cases[i].racks);
+                size_t n = sample.input.n_brokers - (size_t) __builtin_popcount(cases[i].leaving);
+                add_topic(&sample, (NewTopic){36, 3, cases[i].n_used, MIB});
+                /* Twelve of the partitions become topics of their own. */
+                for (int k = 24; k < 36; k++)
+                        sample.input.partitions[k].topic = mr_arena_strf(sample.arena, "u%d", k);
+                move_off(&sample, cases[i].undone, 4);
+                move_off(&sample, cases[i].leaving, 6);
+                for (int32_t id = 0; id < (int32_t) sample.input.n_brokers; id++)
+                        assert_int_equal(count_on(&sample, NULL, id, true),
+                                         sample.brokers[id].leaves ? 0 : 36 / n);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(
@@ -320,6 +359,7 @@ int main(void) {
                 cmocka_unit_test(a_trickle_of_writes_does_not_upset_the_counts),
                 cmocka_unit_test(a_plan_for_leaders_copies_nothing_and_demoted_brokers_come_last),
                 cmocka_unit_test(a_scale_down_makes_no_demoted_broker_a_leader),
+                cmocka_unit_test(emptying_brokers_and_its_undo_leave_the_leaders_level),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,7 +10,7 @@ describe() { # FOLDER
         local prefix
         sed -n 's/^#define MR_PLUGIN_ABI_M.* //p' "$1/plugin.h" | paste -sd ' '
         for prefix in Mr mr_; do
-                printf '#include "%s"\n' "$1"/*.h | grep -v curl-loop |
+                printf '#include "%s"\n' "$1"/*.h |
                         clang -xc -D_GNU_SOURCE -fsyntax-only -Xclang -ast-dump=json -Xclang -ast-dump-filter=$prefix -
         done | jq -r '
                 def type_name: .type.qualType | gsub("[^ (]*\\((anonymous|unnamed)[^)]*\\)"; "");
@@ -39,14 +39,18 @@ violations() { # OLD NEW
                 }' "$1" "$2"
 }
 
-describe daemon/sdk >"$scratch/now"
+# The copy has only the listed headers, so one that includes an unlisted header fails.
+install_headers() { mkdir -p "$scratch/sdk" && env -C daemon/sdk xargs cp -t "$scratch/sdk" <packaging/sdk/headers.txt; }
+
+install_headers
+describe "$scratch/sdk" >"$scratch/now"
 found=$(violations $recorded "$scratch/now")
 verdict "the SDK changes only with a new ABI version" "$found"
 [ -z "${MILLRACE_UPDATE_GOLDEN:-}" ] || [ -n "$found" ] || cp "$scratch/now" $recorded
 verdict "the ABI version is recorded" "$(diff $recorded "$scratch/now" | head -n 20)"
 
 needs() { # WHAT MAJOR|MINOR SED
-        cp -r daemon/sdk "$scratch/" && sed -i "$3" "$scratch"/sdk/*.h
+        install_headers && sed -i "$3" "$scratch"/sdk/*.h
         verdict "$1 needs a new ${2,,} version" "$(violations "$scratch/now" <(describe "$scratch/sdk") |
                 cut -d' ' -f2 | sort -u | diff - <(echo "MR_PLUGIN_ABI_$2"))"
 }

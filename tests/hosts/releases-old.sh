@@ -51,7 +51,7 @@ test_release() { # VERSION
 
 migration_waits() {
         ctl annotate kafka my-cluster strimzi.io/kraft=migration &&
-                wait_for 15 "the reason" eval 'ctl describe kafka my-cluster | contains "upgrade to 3.9.1 first"' &&
+                wait_for 15 "the reason" eval 'ctl describe kafka my-cluster | contains "upgrade to the latest 3.9 first"' &&
                 ctl annotate kafka my-cluster strimzi.io/kraft-
 }
 

@@ -331,8 +331,10 @@ static int check_old(KafkaCluster *cluster, MrError *err) {
                                "KRaft needs Kafka 3.7 or newer, not %s; use 4.3.2 for a new "
                                "cluster, and upgrade a running one first",
                                name);
-        kafka_note(cluster, "OldRelease",
-                   "spec.kafka.version: Kafka %s is old and gets no fixes; upgrade to 3.9.1", name);
+        kafka_note(
+                cluster, "OldRelease",
+                "spec.kafka.version: Kafka %s is old and gets no fixes; upgrade to the latest 3.9",
+                name);
         return 0;
 }
 

@@ -318,7 +318,7 @@ static const char *find_obstacle(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
 
         if (kafka_version_is_old(cluster->version))
-                return "a migration needs Kafka 3.8 or newer; upgrade to 3.9.1 first";
+                return "a migration needs Kafka 3.8 or newer; upgrade to the latest 3.9 first";
         if (!cluster->idle_pool)
                 return "no node pool has the role controller; see 'millctl help migrate'";
         if (cluster->idle_pool_is_ephemeral)

@@ -27,11 +27,11 @@ verdict "the link check finds a missing file, page, anchor and title" "$(diff <(
 verdict "no link leaves the installed manual" "$(grep -n '](\.\./' "$doc"/*.md)"
 verdict "the manual's index links to every page" "$(cd "$doc" && for page in [a-z]*.md; do grep -qF "($page)" README.md || echo "$page"; done)"
 
-# Runs the commands of listeners.md that store a certificate, and keeps the Secret that they apply.
+# Runs the commands of listeners.md that store a certificate, and keeps the Secret that they make.
 mkdir "$scratch/own"
 certificate=$(sed -n '/checked: certificate/,/^```$/p' "$doc/listeners.md" | sed '1,2d; $d')
 verdict "the manual's commands make a certificate" \
-        "$(errors_of env -C "$scratch/own" sh -ec "millctl() { cat >secret.yaml; }; $certificate")"
+        "$(errors_of env -C "$scratch/own" sh -ec "millctl() { '$build/millctl' \"\$@\" --dry-run -o yaml >secret.yaml; }; $certificate")"
 sed '1,/^```yaml$/d; /^```$/,$d' "$doc/listeners.md" >"$scratch/own/kafka.yaml"
 
 # The file of listeners.md ends within spec.kafka, with its listeners. Only the machines and the lack of routes may cause a warning.
@@ -39,6 +39,7 @@ plans_everywhere() { # FRAGMENT of spec.kafka
         local platform fragment end=''
         fragment=$(cat "$1")
         [[ $fragment != "    listeners:"* ]] || end="/^    listeners:/,\$d"
+        [[ $fragment != "    version:"* ]] || end='/^    version:/d'
         sed "$end" "$scratch/own/kafka.yaml" | cat - <(echo "$fragment") >"$scratch/own/whole.yaml"
         for platform in rhel-baremetal kubernetes openshift; do
                 MILLRACE_PLUGINS=$build "$build/millctl" plan --platform "$platform" -o manifests \

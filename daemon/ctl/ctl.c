@@ -99,7 +99,8 @@ int ctl_misused(Ctl *ctl, const char *format, ...) {
         va_start(args, format);
         _cleanup_free_ char *text = mr_vstrf(format, args);
         va_end(args);
-        fprintf(ctl->errors, "millctl: %s\nSee millctl help.\n", text);
+        fprintf(ctl->errors, "millctl: %s\nSee millctl help%s%s.\n", text, ctl->verb ? " " : "",
+                ctl->verb ?: "");
         return CTL_USAGE;
 }
 
@@ -254,6 +255,9 @@ static bool prints_data(const Ctl *ctl, const Verb *verb) {
 static int run_here(Ctl *ctl, const Verb *verb) {
         FILE *out = ctl->out;
 
+        if (ctl->relay.command && verb->where >= WHERE_HOSTS)
+                return ctl_fail_text(ctl, "the kubectl plugin has no %s, which works only on hosts",
+                                     verb->name);
         if (ctl->relay.command && !mr_matches(verb->name, VERBS_OF_PLUGIN))
                 return ctl_fail_text(ctl,
                                      "the kubectl plugin has no %s; run 'millctl %s' on a Linux "
@@ -298,6 +302,7 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]) {
         const Verb *verb = verb_find(argv[first]);
         if (!verb)
                 return ctl_misused(ctl, "there is no verb %s", argv[first]);
+        ctl->verb = verb->run == verb_help ? NULL : verb->name;
         if (verb->has_own_options)
                 ctl->options = (Options){.arguments = argv + first + 1,
                                          .n_arguments = (size_t) (argc - first - 1)};
@@ -305,6 +310,6 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]) {
                 return ctl_misused(ctl, "%s", err.message);
         if (!ctl->options.help)
                 return run_verb(ctl, verb);
-        verb_print_help(ctl, verb);
+        verb_print_help(ctl, verb, ctl->options.arguments, ctl->options.n_arguments);
         return CTL_OK;
 }

@@ -35,7 +35,8 @@ typedef struct Ctl {
         bool is_utf8;             /* the terminal shows lines and corners */
         Registry *registry;       /* NULL until ctl_registry() */
         Plugins plugins;
-        Options options; /* of the verb */
+        const char *verb; /* whose help a wrong use names; may be NULL */
+        Options options;  /* of the verb */
         Relay relay;
 } Ctl;
 
@@ -74,6 +75,16 @@ bool ctl_is_confirmed(const Ctl *ctl);
 /* Ends each preview, and returns the exit code: a failure, unless --dry-run asked for it. */
 int ctl_end_preview(Ctl *ctl);
 
+/* Where a command works. Those for hosts only come last. */
+typedef enum Where {
+        WHERE_ALL, /* for a subcommand: as its verb */
+        WHERE_OFFLINE,
+        WHERE_PACKAGE, /* on all platforms, but not through the kubectl plugin */
+        WHERE_HOSTS,
+        WHERE_CONTROL_HOST,
+        WHERE_THAT_HOST,
+} Where;
+
 typedef struct Verb {
         const char *name;
         const char *options;   /* names from ctl_options, separated by spaces */
@@ -82,7 +93,14 @@ typedef struct Verb {
         const char *more;      /* further lines of its help; may be NULL */
         int (*run)(Ctl *ctl);
         bool has_own_options; /* it gets its command line unparsed, as arguments */
+        Where where;
+        const char
+                *examples; /* lines without "millctl "; NULL only if the help leaves the verb out */
+        const struct Verb *subcommands; /* NULL name at the end; may be NULL */
 } Verb;
+
+extern const Verb adopt_subcommands[], create_subcommands[], host_subcommands[],
+        procedure_subcommands[], relocate_subcommands[], secret_subcommands[];
 
 typedef struct VerbGroup {
         const char *title;
@@ -92,7 +110,11 @@ typedef struct VerbGroup {
 extern const VerbGroup verb_groups[]; /* NULL title at the end */
 /* Also finds former names. */
 const Verb *verb_find(const char *name);
-void verb_print_help(Ctl *ctl, const Verb *verb);
+const Verb *verb_find_among(const Verb *verbs, const char *name);
+/* If `words` begin with a subcommand, it prints only the help of that. */
+void verb_print_help(Ctl *ctl, const Verb *verb, char **words, size_t n);
+/* The part of a help between the description and the options. */
+void help_print_use(Ctl *ctl, Where where, const char *examples);
 
 /* verbs/apply.c: prints each result, and returns the exit code. */
 int apply_documents(Ctl *ctl, const Documents *documents);

@@ -18,6 +18,7 @@ ctl_sources += files(
   'reference.c',
   'relay.c',
   'remote.c',
+  'subcommands.c',
   'table.c',
   'verbs.c',
   'verdicts.c',

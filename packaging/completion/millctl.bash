@@ -46,8 +46,11 @@ _millctl() {
 
         [[ $verb != kafka ]] || { _millctl_kafka; return; }
 
+        # Bash makes a word of each = in --from-file=KEY=FILE.
+        [[ $verb != create || ($prev != = && $cur != =) ]] || prev=--from-file cur=${cur#=}
+
         case $prev in
-        --socket | --context | --kubeconfig | -f | --filename | --package | --from)
+        --socket | --context | --kubeconfig | -f | --filename | --package | --from | --from-file | --cert | --key)
                 mapfile -t COMPREPLY < <(compgen -f -- "$cur")
                 [[ $verb == logs ]] || return
                 ;;
@@ -56,7 +59,7 @@ _millctl() {
                 get) mapfile -t COMPREPLY < <(compgen -W "wide yaml json name" -- "$cur") ;;
                 explain) mapfile -t COMPREPLY < <(compgen -W "markdown man" -- "$cur") ;;
                 plan) mapfile -t COMPREPLY < <(compgen -W "text wide json manifests" -- "$cur") ;;
-                describe) mapfile -t COMPREPLY < <(compgen -W "yaml json" -- "$cur") ;;
+                describe | create) mapfile -t COMPREPLY < <(compgen -W "yaml json" -- "$cur") ;;
                 secret) mapfile -t COMPREPLY < <(compgen -W "yaml" -d -- "$cur") ;;
                 esac
                 return
@@ -97,7 +100,9 @@ _millctl() {
         fi
 
         case $verb in
-        help) _millctl_words verbs ;;
+        help) if ((${#words[@]} > 0)); then _millctl_words commands "${words[@]}"; else _millctl_words verbs; fi ;;
+        create) if ((${#words[@]} > 1)); then _millctl_words names secrets; else _millctl_words commands create "${words[@]}"; fi ;;
+        relocate) if ((${#words[@]} > 0)); then _millctl_words names kafkas; else _millctl_words commands relocate; fi ;;
         list) ((${#words[@]} > 0)) || _millctl_words lists ;;
         recover-quorum | recover | rebalance) ((${#words[@]} > 0)) || _millctl_words names kafkas ;;
         hold | release | logs | start-empty | delete-data | free-reserve | renew | discard) _millctl_words nodes ;;
@@ -123,14 +128,14 @@ _millctl() {
                 ;;
         procedure)
                 case ${#words[@]} in
-                0) mapfile -t COMPREPLY < <(compgen -W "status pause resume finish undo" -- "$cur") ;;
+                0) _millctl_words commands "$verb" ;;
                 1) _millctl_words kinds ;;
                 2) _millctl_words names "${words[1]}" ;;
                 esac
                 ;;
         adopt)
                 case ${words[0]:-}:${#words[@]} in
-                :0) mapfile -t COMPREPLY < <(compgen -W "inspect start consent revoke" -- "$cur") ;;
+                :0) _millctl_words commands "$verb" ;;
                 inspect:*) _millctl_words names hosts ;;
                 consent:* | revoke:*) ;;
                 *:1) _millctl_words names kafkas ;;
@@ -146,7 +151,7 @@ _millctl() {
         secret)
                 case ${words[0]:-} in
                 get) _millctl_words names secrets ;;
-                "") mapfile -t COMPREPLY < <(compgen -W "list get" -- "$cur") ;;
+                "") _millctl_words commands "$verb" ;;
                 esac
                 ;;
         explain)

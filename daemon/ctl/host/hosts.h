@@ -8,9 +8,7 @@
 
 typedef struct HostCommand {
         const char *name;
-        const char *arguments; /* for the usage line */
-        size_t min, max;       /* number of arguments */
-        const char *options;   /* as for a verb */
+        size_t min, max; /* number of arguments */
         /* A positive result is an exit code, whose cause is printed already. */
         int (*run)(Ctl *ctl, char **words, size_t n, MrError *err);
 } HostCommand;

@@ -102,29 +102,30 @@ static int remove_host(Ctl *ctl, char **words, size_t n _unused_, MrError *err) 
         return r;
 }
 
+/* Their usage and options are in ctl/subcommands.c. */
 const HostCommand host_commands[] = {
-        {"add", " [NAME=]USER@HOST…", 1, SIZE_MAX, "zones package timeout with-nodes", add},
-        {"invite", "", 0, 0, "", invite},
-        {"join", " KEY-TYPE KEY", 2, 2, "with-nodes", join},
-        {"drain", " NAME", 1, 1, "wait timeout", host_drain},
-        {"maintain", " NAME", 1, 1, "wait timeout", host_maintain},
-        {"undrain", " NAME", 1, 1, "", host_undrain},
-        {"ok-to-stop", " NAME", 1, 1, "wait timeout", host_ok_to_stop},
-        {"replace", " OLD USER@NEW", 2, 2, "zones package timeout lose-data dry-run", host_replace},
-        {"remove", " NAME", 1, 1, "", remove_host},
-        {"leave", "", 0, 0, "", leave},
-        {"standby", " [NAME…]", 0, SIZE_MAX, "user timeout", host_standby},
-        {"unstandby", " NAME", 1, 1, "user", host_unstandby},
-        {"promote", " [FILE]", 0, 1, "timeout", host_promote},
-        {"upgrade", " [NAME…]", 0, SIZE_MAX, "package user timeout", host_upgrade},
+        {"add", 1, SIZE_MAX, add},
+        {"invite", 0, 0, invite},
+        {"join", 2, 2, join},
+        {"drain", 1, 1, host_drain},
+        {"maintain", 1, 1, host_maintain},
+        {"undrain", 1, 1, host_undrain},
+        {"ok-to-stop", 1, 1, host_ok_to_stop},
+        {"replace", 2, 2, host_replace},
+        {"remove", 1, 1, remove_host},
+        {"leave", 0, 0, leave},
+        {"standby", 0, SIZE_MAX, host_standby},
+        {"unstandby", 1, 1, host_unstandby},
+        {"promote", 0, 1, host_promote},
+        {"upgrade", 0, SIZE_MAX, host_upgrade},
         {},
 };
 
 /* With --standby, these take the place of the commands of the same name. */
 static const HostCommand standby_commands[] = {
-        {"invite", " --standby NAME", 1, 1, "standby", host_standby_invite},
-        {"join", " --standby", 0, 0, "standby timeout", host_standby_join},
-        {"leave", " --standby", 0, 0, "standby", host_standby_leave},
+        {"invite", 1, 1, host_standby_invite},
+        {"join", 0, 0, host_standby_join},
+        {"leave", 0, 0, host_standby_leave},
         {},
 };
 
@@ -139,7 +140,7 @@ static const HostCommand *command_find(const HostCommand *table, const Options *
         return NULL;
 }
 
-static const char *option_unfit(const Options *options, const HostCommand *command) {
+static const char *option_unfit(const Options *options, const Verb *command) {
         for (size_t i = 0; i < options->line.n_options; i++)
                 if (!option_is_taken(command->options, options->line.options[i].option->name))
                         return options->line.options[i].option->name;
@@ -151,6 +152,7 @@ int verb_host(Ctl *ctl) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const HostCommand *command =
                 options->standby ? command_find(standby_commands, options) : NULL;
+        const char *variant = command ? " --standby" : "";
 
         if (!command)
                 command = command_find(host_commands, options);
@@ -158,13 +160,14 @@ int verb_host(Ctl *ctl) {
                 return ctl_misused(ctl, "use host add, invite, join, drain, maintain, undrain, "
                                         "ok-to-stop, replace, "
                                         "remove, leave, standby, unstandby, promote or upgrade");
+        _cleanup_free_ char *name = mr_strf("%s%s", command->name, variant);
+        const Verb *usage = verb_find_among(host_subcommands, name);
         size_t n = options->n_arguments - 1;
         if (n < command->min || n > command->max)
-                return ctl_misused(ctl, "usage: millctl host %s%s", command->name,
-                                   command->arguments);
-        if (option_unfit(options, command))
+                return ctl_misused(ctl, "usage: millctl host %s %s", name, usage->arguments);
+        if (option_unfit(options, usage))
                 return ctl_misused(ctl, "host %s has no option --%s", command->name,
-                                   option_unfit(options, command));
+                                   option_unfit(options, usage));
         int r = command->run(ctl, options->arguments + 1, n, &err);
         (void) fflush(ctl->out);
         if (r >= 0)

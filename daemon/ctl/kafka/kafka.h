@@ -18,6 +18,7 @@ typedef struct AdminCommand {
         const char *columns; /* keys of the rows; those after "|" only with -o wide. NULL: it prints
                                 by itself */
         const char *options; /* beside the common ones */
+        const char *example; /* the words after the command */
 } AdminCommand;
 
 enum { ADMIN_CERTIFICATE, ADMIN_KEY, ADMIN_TRUST, _ADMIN_PEM_MAX };

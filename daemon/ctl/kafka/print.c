@@ -128,29 +128,37 @@ void admin_print(const Admin *admin) {
                 (void) ctl_fail_text(admin->ctl, "%s", mr_tree_string(problem));
 }
 
-static void add_help(Table *table, char *take_left, const char *doc) {
-        table_add(table, take_left);
-        table_add(table, doc);
-        free(take_left);
+static char *command_line(const AdminCommand *command, const char *before, const char *after) {
+        return mr_strf("%s%s%s%s %s", before, command->noun, *command->action ? " " : "",
+                       command->action, after);
+}
+
+static void print_commands(Ctl *ctl) {
+        const Verb *verb = verb_find("kafka");
+        _cleanup_table_ Table table = {};
+
+        table_init(&table, 2);
+        fprintf(ctl->out, "millctl kafka [OPTION…] COMMAND\n\n%s.\n\n", verb->doc);
+        for (const AdminCommand *command = admin_commands; command->noun; command++) {
+                _cleanup_free_ char *usage = command_line(command, "  ", command->arguments);
+                table_add(&table, usage);
+                table_add(&table, command->doc);
+        }
+        table_print(&table, ctl->out);
+        fputs("\nA noun alone means list. 'millctl help kafka COMMAND' has details.\n", ctl->out);
+        help_print_use(ctl, WHERE_ALL, verb->examples);
 }
 
 void admin_print_help(const Admin *admin) {
-        _cleanup_table_ Table table = {};
-        FILE *out = admin->ctl->out;
+        const AdminCommand *command = admin->command;
+        _cleanup_free_ char *names = admin_option_names(command);
 
-        table_init(&table, 2);
-        fprintf(out, "millctl kafka [OPTION…] COMMAND\n\n%s.\n\n", verb_find("kafka")->doc);
-        for (const AdminCommand *command = admin_commands; command->noun; command++)
-                if (!admin->command || command == admin->command)
-                        add_help(&table,
-                                 mr_strf("  %s%s%s %s", command->noun, *command->action ? " " : "",
-                                         command->action, command->arguments),
-                                 command->doc);
-        table_print(&table, out);
-        fputs(admin->command ? "\n"
-                             : "\nA noun alone means list. Add --help to a command to see its "
-                               "options.\n\n",
-              out);
-        _cleanup_free_ char *names = admin_option_names(admin->command);
-        options_print_help(admin_options, names, out);
+        if (command) {
+                _cleanup_free_ char *usage = command_line(command, "millctl kafka ", "[OPTION…]"),
+                                    *example = command_line(command, "kafka ", command->example);
+                fprintf(admin->ctl->out, "%s %s\n\n%s.\n", usage, command->arguments, command->doc);
+                help_print_use(admin->ctl, WHERE_ALL, example);
+        } else
+                print_commands(admin->ctl);
+        options_print_help(admin_options, names, admin->ctl->out);
 }

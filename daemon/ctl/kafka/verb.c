@@ -68,7 +68,7 @@ int verb_kafka(Ctl *ctl) {
                 return CTL_OK;
         }
         int r = admin_parse(&admin, words, n, &err);
-        bool wants_help = admin_option(&admin, "help");
+        bool wants_help = ctl->options.help || admin_option(&admin, "help");
         if (r >= 0 && (admin_word(&admin, wants_help ? 1 : 0) || admin_is_one_word(&admin)))
                 r = admin_choose(&admin, &err);
         if (r >= 0 && (wants_help || !admin.command)) {

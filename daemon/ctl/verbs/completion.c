@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "ctl/ctl-api.h"
-#include "ctl/host/hosts.h"
 #include "ctl/nodes.h"
 #include "ctl/reasons.h"
 #include "ctl/verbs/list.h"
@@ -15,6 +14,17 @@ static void print_verbs(Ctl *ctl) {
         for (const VerbGroup *group = verb_groups; group->title; group++)
                 for (const Verb *verb = group->verbs; verb->name; verb++)
                         fprintf(ctl->out, "%s\n", verb->name);
+}
+
+/* The words that may follow `first` in the name of a subcommand, or without it the first words. */
+static void print_subcommands(Ctl *ctl, const Verb *verb, const char *first) {
+        _cleanup_free_ char *before = mr_strf("%s%s", first, *first ? " " : "");
+
+        for (const Verb *row = verb ? verb->subcommands : NULL; row && row->name; row++)
+                if (mr_starts_with(row->name, before) && !strstr(row->name, " --")) {
+                        const char *word = row->name + strlen(before);
+                        fprintf(ctl->out, "%.*s\n", (int) strcspn(word, " "), word);
+                }
 }
 
 static void print_options(Ctl *ctl, const Verb *verb) {
@@ -102,8 +112,10 @@ int verb_completion(Ctl *ctl) {
                 for (const Reason *reason = ctl_reasons; reason->name; reason++)
                         fprintf(ctl->out, "%s\n", reason->name);
         else if (mr_streq(what, "host"))
-                for (const HostCommand *command = host_commands; command->name; command++)
-                        fprintf(ctl->out, "%s\n", command->name);
+                print_subcommands(ctl, verb_find(what), "");
+        else if (mr_streq(what, "commands"))
+                print_subcommands(ctl, verb_find(of),
+                                  options->n_arguments > 2 ? options->arguments[2] : "");
         else if (mr_streq(what, "options"))
                 print_options(ctl, verb_find(of));
         else if (mr_streq(what, "kinds"))

@@ -11,6 +11,7 @@ unit_tests += [
   'ctl/ctl-create',
   'ctl/ctl-data',
   'ctl/ctl-edit',
+  'ctl/ctl-help',
   'ctl/ctl-hosts',
   'ctl/ctl-procedure',
   'ctl/ctl-resources',

@@ -105,14 +105,6 @@ const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
         return mr_arena_strf(cluster->arena, "%" PRId64, id);
 }
 
-const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes) {
-        return mr_forbidden(cluster->facts, mr_work_declared(cluster->parts), changes);
-}
-
-MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage) {
-        return mr_work_declare(cluster->parts, cluster->resource, work, stage);
-}
-
 /* The work that the cluster's own settings depend on. The rest is declared where it is derived. */
 static void declare_work(const KafkaCluster *cluster) {
         const MrResource *resource = cluster->resource;
@@ -287,6 +279,7 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
         ids_settle(&cluster);
         kafka_roles_settle(&cluster);
         kafka_leftovers_find(&cluster);
+        kafka_work_settle(&cluster);
         *given = cluster;
         return 0;
 }

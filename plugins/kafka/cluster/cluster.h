@@ -129,10 +129,6 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
 #define kafka_note(cluster, ...) kafka_add_note((cluster), false, __VA_ARGS__)
 /* See mr_parts_block(). */
 #define kafka_block(cluster, ...) kafka_add_note((cluster), true, __VA_ARGS__)
-/* mr_forbidden() for this cluster. */
-const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes);
-/* mr_work_declare() for it. */
-MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage);
 /* Whether a view without partitions may come from a broker that does not know them yet. */
 bool kafka_may_lack_topics(const KafkaCluster *cluster);
 /* Partitions on a broker; -1 while that is not known. */
@@ -146,6 +142,15 @@ const char *kafka_hosted_topics(const KafkaCluster *cluster, int64_t id);
 const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id);
 const char *kafka_id_text(const KafkaCluster *cluster, int64_t id);
 const char *kafka_claim(const KafkaCluster *cluster, const KafkaNode *node, size_t volume);
+
+/* work.c: declares the long work that is under way, and then lets each kind decide. */
+void kafka_work_settle(KafkaCluster *cluster);
+/* Call it after the other parts and the health are made, because it changes them. */
+void kafka_work_desire(const KafkaCluster *cluster, MrDesired *out);
+/* mr_forbidden() for this cluster. Do not ask before kafka_work_settle(). */
+const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes);
+/* mr_work_declare() for it. Outside work.c, it only gives a phase its own words. */
+MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage);
 
 /* nodes.c: the nodes the spec asks for, and those that must stay. */
 int kafka_nodes_make(KafkaCluster *cluster, MrError *err);

@@ -395,7 +395,6 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         frozen_guard_retention(&cluster, ret);
         minimum_guard(&cluster, ret);
         ret->health.roll = kafka_pace(&cluster);
-        dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
         if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
                 kafka_findings(&cluster, ret->parts);
@@ -403,6 +402,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         if (!relocation_is_frozen(&cluster))
                 moves_desire(&cluster, ret);
         relocation_desire(&cluster, ret);
+        kafka_work_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);
         losses_state(&cluster, ret->parts);

@@ -44,7 +44,7 @@ bool dynamic_is_reached(const KafkaCluster *cluster) {
                mr_tree_size(view_tree(cluster->view->votes, "")) > 0;
 }
 
-static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth *health) {
+static const char *find_obstacle(const KafkaCluster *cluster) {
         if (!cluster->is_kraft)
                 return "the cluster uses ZooKeeper; migrate it to KRaft first";
         const char *forbidden = kafka_forbidden(cluster, dynamic_quorum_work.changes);
@@ -57,7 +57,10 @@ static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth 
         const KafkaMetadata *metadata = kafka_metadata(kafka_metadata_now(cluster));
         if (metadata && metadata->level < kafka_metadata("3.9-IV0")->level)
                 return "that needs spec.kafka.metadataVersion 3.9 or newer";
-        (void) kafka_declare(cluster, &dynamic_quorum_work, DYNAMIC_CONVERTING);
+        return NULL;
+}
+
+static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth *health) {
         /* The leader must have heard the directory id of every voter. */
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (!starts_is_working(cluster, health, i))
@@ -75,14 +78,18 @@ static bool runs_with_static_voters(const KafkaCluster *cluster) {
         return false;
 }
 
-void dynamic_convert(const KafkaCluster *cluster, MrDesired *out) {
+size_t dynamic_stage(const KafkaCluster *cluster) {
         if (!is_asked(cluster->resource) || cluster->resource->is_deleted)
-                return;
-        if (cluster->is_dynamic && runs_with_static_voters(cluster))
-                (void) kafka_declare(cluster, &dynamic_quorum_work, DYNAMIC_ROLLING);
+                return MR_STAGE_END;
         if (cluster->is_dynamic)
+                return runs_with_static_voters(cluster) ? DYNAMIC_ROLLING : MR_STAGE_END;
+        return find_obstacle(cluster) ? MR_STAGE_END : DYNAMIC_CONVERTING;
+}
+
+void dynamic_convert(const KafkaCluster *cluster, MrDesired *out) {
+        if (!is_asked(cluster->resource) || cluster->resource->is_deleted || cluster->is_dynamic)
                 return;
-        const char *waits = conversion_waits(cluster, &out->health);
+        const char *waits = find_obstacle(cluster) ?: conversion_waits(cluster, &out->health);
         if (waits)
                 return mr_parts_block(out->parts, "StaticQuorum",
                                       "the quorum does not become dynamic yet: %s", waits);

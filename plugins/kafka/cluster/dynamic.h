@@ -13,6 +13,7 @@
 int dynamic_admit(const MrResource *resource, MrError *err);
 /* Whether the quorum is dynamic, although its claims may have been made for a static one. */
 bool dynamic_is_reached(const KafkaCluster *cluster);
+size_t dynamic_stage(const KafkaCluster *cluster);
 /* Raises kraft.version if the annotation asks for it. Call it after kafka_health(). */
 void dynamic_convert(const KafkaCluster *cluster, MrDesired *out);
 /* "CONTROLPLANE-9090://h1:9090" from a controller's settings, or NULL. */

@@ -30,4 +30,5 @@ kafka_sources += kafka_view_sources + files(
   'upgrade.c',
   'volumes.c',
   'voters.c',
+  'work.c',
 )

@@ -1,0 +1,47 @@
+/* All long work of a cluster. A pass first declares what is under way, and only then lets each kind
+ * decide. The phases, and who holds up whom, are in common/nodes/work.c. */
+
+#include "cluster.h"
+
+#include "dynamic.h"
+
+typedef struct KafkaWork {
+        const MrWork *work;
+        /* Its phase, or MR_STAGE_END. It changes nothing. Here kafka_forbidden() knows only the
+         * rows above. */
+        size_t (*stage)(const KafkaCluster *cluster);
+        /* May be NULL. It decides what the nodes run with, before their parts are made. */
+        void (*settle)(KafkaCluster *cluster);
+        /* May be NULL. It begins or advances the work, once the nodes' health is known. */
+        void (*desire)(const KafkaCluster *cluster, MrDesired *out);
+} KafkaWork;
+
+/* By priority. Work that only follows the spec comes after all that may hold it up. */
+static const KafkaWork works[] = {
+        {&dynamic_quorum_work, dynamic_stage, .desire = dynamic_convert},
+};
+
+const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes) {
+        return mr_forbidden(cluster->facts, mr_work_declared(cluster->parts), changes);
+}
+
+MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage) {
+        return mr_work_declare(cluster->parts, cluster->resource, work, stage);
+}
+
+void kafka_work_settle(KafkaCluster *cluster) {
+        for (size_t i = 0; i < MR_ELEMENTS(works); i++) {
+                const size_t stage = works[i].stage(cluster);
+                if (stage != MR_STAGE_END)
+                        (void) kafka_declare(cluster, works[i].work, stage);
+        }
+        for (size_t i = 0; i < MR_ELEMENTS(works); i++)
+                if (works[i].settle)
+                        works[i].settle(cluster);
+}
+
+void kafka_work_desire(const KafkaCluster *cluster, MrDesired *out) {
+        for (size_t i = 0; i < MR_ELEMENTS(works); i++)
+                if (works[i].desire)
+                        works[i].desire(cluster, out);
+}

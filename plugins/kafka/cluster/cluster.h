@@ -194,6 +194,8 @@ bool kafka_had_data(const KafkaCluster *cluster, const KafkaNode *node);
 bool kafka_must_join(const KafkaCluster *cluster, const KafkaNode *node);
 /* Why an emptied controller may neither format its disk nor start; NULL: it may. */
 const char *kafka_format_waits(const KafkaCluster *cluster, const KafkaNode *node);
+/* members.c */
+size_t kafka_voters_stage(const KafkaCluster *cluster);
 /* Adds settings that add and remove voters and unregister removed brokers. */
 void kafka_add_members(const KafkaCluster *cluster, MrParts *parts);
 /* registrations.c: removed brokers, and status.registeredNodeIds. */

@@ -196,11 +196,15 @@ static void repair_votes(const KafkaCluster *cluster, MrParts *parts) {
                 (void) add_vote(cluster, parts);
 }
 
-/* An even number of voters is half a step, so a pause waits for an odd one. The vote of a lost disk
- * moves in the same two halves. A pause holds the second only if the quorum was even before. */
-static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
-        const char *paused = mr_work_pause(&voters_work, cluster->resource);
-        size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
+static bool may_change_members(const KafkaCluster *cluster) {
+        return !cluster->resource->is_deleted && !cluster->view->error &&
+               !kafka_forbidden(cluster, voters_work.changes) &&
+               relocation_changes_members(cluster);
+}
+
+size_t kafka_voters_stage(const KafkaCluster *cluster) {
+        if (!cluster->is_dynamic || !may_change_members(cluster))
+                return MR_STAGE_END;
         bool adds = false, removes = relocation_next_voter(cluster) >= 0;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -209,11 +213,18 @@ static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
                         !kafka_vote_of(cluster, node->id);
                 removes |= node->leaves && kafka_vote_of(cluster, node->id);
         }
-        if (adds || removes)
-                (void) kafka_declare(cluster, &voters_work, adds ? VOTERS_ADDING : VOTERS_REMOVING);
+        return adds ? VOTERS_ADDING : removes ? VOTERS_REMOVING : MR_STAGE_END;
+}
+
+/* An even number of voters is half a step, so a pause waits for an odd one. The vote of a lost disk
+ * moves in the same two halves. A pause holds the second only if the quorum was even before. */
+static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
+        const char *paused = mr_work_pause(&voters_work, cluster->resource);
+        size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
+
         if (take_lost_vote(cluster, parts) || take_vanished_vote(cluster, parts))
                 return;
-        if (paused && (adds || removes) && n_voters % 2 == 1)
+        if (paused && kafka_voters_stage(cluster) != MR_STAGE_END && n_voters % 2 == 1)
                 mr_parts_block(parts, "ProcedureWaits", "the voters do not change: %s", paused);
         else if (!add_vote(cluster, parts))
                 take_vote(cluster, parts);
@@ -224,7 +235,7 @@ void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
                 return;
         if (cluster->is_adopting)
                 return repair_votes(cluster, parts);
-        if (kafka_forbidden(cluster, voters_work.changes) || !relocation_changes_members(cluster))
+        if (!may_change_members(cluster))
                 return;
         if (cluster->is_dynamic)
                 change_voters(cluster, parts);

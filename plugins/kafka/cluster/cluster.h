@@ -205,6 +205,9 @@ void kafka_registrations_record(const KafkaCluster *cluster, MrTree *status);
 bool kafka_has_gone(const KafkaCluster *cluster);
 /* release.c: versions of protocol and metadata, never below what storage has. */
 int kafka_release_check(KafkaCluster *cluster, MrError *err);
+size_t kafka_upgrade_stage(const KafkaCluster *cluster);
+/* Keeps the protocol during a pause, and while other work forbids an upgrade. */
+void kafka_hold_protocol(KafkaCluster *cluster);
 /* The running release. It is the old one until the last node has been upgraded. */
 const char *kafka_version_now(const KafkaCluster *cluster);
 /* upgrade.c: warns before an upgrade makes an irreversible change. */

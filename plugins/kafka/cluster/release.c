@@ -92,19 +92,6 @@ static void told_protocols(const KafkaCluster *cluster, const char **ret_highest
         }
 }
 
-/* A pause must hold the protocol itself, because some restarts go on despite it. */
-static bool holds_protocol(KafkaCluster *cluster) {
-        const char *paused = mr_work_pause(&upgrade_work, cluster->resource);
-
-        if (kafka_forbidden(cluster, MR_CHANGE_VERSION) || !is_rolled_out(cluster))
-                return true;
-        if (!paused)
-                return false;
-        (void) kafka_declare(cluster, &upgrade_work, UPGRADE_RAISING);
-        kafka_block(cluster, "ProcedureWaits", "the protocol does not rise: %s", paused);
-        return true;
-}
-
 /* Old brokers cannot replicate from a broker with a newer protocol. So all keep their protocol
  * until all run the new release, even if the spec sets the new one. A second roll then raises it
  * (https://kafka.apache.org/39/documentation.html#upgrade_3_9_0). */
@@ -131,7 +118,7 @@ static int check_protocol(KafkaCluster *cluster, MrError *err) {
                                "that",
                                highest);
         cluster->protocol =
-                lowest && compare(lowest, wanted) < 0 && holds_protocol(cluster) ? highest : wanted;
+                lowest && compare(lowest, wanted) < 0 && !is_rolled_out(cluster) ? highest : wanted;
         return 0;
 }
 
@@ -363,13 +350,27 @@ static bool is_any_on_another(const KafkaCluster *cluster) {
         return false;
 }
 
-static void declare_upgrade(const KafkaCluster *cluster) {
-        if (kafka_forbidden(cluster, upgrade_work.changes))
-                return;
+size_t kafka_upgrade_stage(const KafkaCluster *cluster) {
+        if (cluster->resource->is_deleted || kafka_forbidden(cluster, upgrade_work.changes))
+                return MR_STAGE_END;
         if (is_any_on_another(cluster))
-                (void) kafka_declare(cluster, &upgrade_work, UPGRADE_ROLLING);
-        else if (is_format_behind(cluster))
-                (void) kafka_declare(cluster, &upgrade_work, UPGRADE_RAISING);
+                return UPGRADE_ROLLING;
+        return is_format_behind(cluster) ? UPGRADE_RAISING : MR_STAGE_END;
+}
+
+/* A pause must hold the protocol itself, because some restarts go on despite it. */
+void kafka_hold_protocol(KafkaCluster *cluster) {
+        const char *forbidden = kafka_forbidden(cluster, upgrade_work.changes),
+                   *paused = mr_work_pause(&upgrade_work, cluster->resource), *highest, *lowest;
+
+        if (!cluster->protocol || cluster->resource->is_deleted || !(forbidden || paused))
+                return;
+        told_protocols(cluster, &highest, &lowest);
+        if (!lowest || compare(lowest, cluster->protocol) >= 0)
+                return;
+        cluster->protocol = highest;
+        if (!forbidden && is_rolled_out(cluster))
+                kafka_block(cluster, "ProcedureWaits", "the protocol does not rise: %s", paused);
 }
 
 int kafka_release_check(KafkaCluster *cluster, MrError *err) {
@@ -390,8 +391,5 @@ int kafka_release_check(KafkaCluster *cluster, MrError *err) {
                 cluster->metadata_version = cluster->version->metadata_version;
                 return check_protocol(cluster, err);
         }
-        r = cluster->is_kraft ? check_metadata(cluster, err) : check_protocol(cluster, err);
-        if (r >= 0)
-                declare_upgrade(cluster);
-        return r;
+        return cluster->is_kraft ? check_metadata(cluster, err) : check_protocol(cluster, err);
 }

@@ -18,6 +18,7 @@ typedef struct KafkaWork {
 
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&upgrade_work, kafka_upgrade_stage, kafka_hold_protocol},
         {&voters_work, kafka_voters_stage},
         {&dynamic_quorum_work, dynamic_stage, .desire = dynamic_convert},
 };

@@ -85,6 +85,9 @@ bool inherited_uses_own_tls(const KafkaCluster *cluster);
 
 /* Sets cluster->traffic. */
 int inherited_settle_traffic(KafkaCluster *cluster, MrError *err);
+size_t inherited_traffic_stage(const KafkaCluster *cluster);
+/* Holds the first roll while other work forbids it, and reports the others. */
+void inherited_decide_traffic(KafkaCluster *cluster);
 /* Whether no node uses an inherited listener to reach another. True for other clusters. */
 bool inherited_is_secured(const KafkaCluster *cluster);
 const char *inherited_traffic_name(Traffic traffic);

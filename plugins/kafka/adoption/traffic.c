@@ -55,17 +55,25 @@ bool inherited_is_secured(const KafkaCluster *cluster) {
                (cluster->traffic == TRAFFIC_OWN && stages_of(cluster).least == TRAFFIC_OWN);
 }
 
-static const char *securing_waits(const KafkaCluster *cluster) {
-        const char *forbidden = kafka_forbidden(cluster, traffic_work.changes);
+static bool is_asked(const KafkaCluster *cluster) {
+        return cluster->spec->inherited && mr_streq(cluster->spec->inherited->traffic, "mtls");
+}
 
-        if (forbidden)
-                return forbidden;
+static const char *find_obstacle(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (cluster->nodes[i].entry && cluster->nodes[i].entry->address)
                         return mr_arena_strf(cluster->arena,
                                              "%s, which millrace cannot restart, must leave first",
                                              cluster->nodes[i].name);
         return NULL;
+}
+
+/* Nothing holds it up once a node has begun, or if all nodes are made with mutual TLS. */
+static const char *securing_waits(const KafkaCluster *cluster) {
+        if (!is_asked(cluster) || stages_of(cluster).most > TRAFFIC_INHERITED ||
+            inherited_is_secured(cluster))
+                return NULL;
+        return kafka_forbidden(cluster, traffic_work.changes) ?: find_obstacle(cluster);
 }
 
 /* Such a node may itself wait for the last stage. */
@@ -99,31 +107,46 @@ static Traffic next_stage(const KafkaCluster *cluster, Stages stages, bool secur
 }
 
 int inherited_settle_traffic(KafkaCluster *cluster, MrError *err) {
-
-        bool is_asked = mr_streq(cluster->spec->inherited->traffic, "mtls");
         Stages stages = stages_of(cluster);
-        const char *waits =
-                is_asked && stages.most == TRAFFIC_INHERITED ? securing_waits(cluster) : NULL;
+        const bool is_possible = stages.most > TRAFFIC_INHERITED ||
+                                 (!cluster->is_adopting && !find_obstacle(cluster));
 
-        if (!is_asked && stages.most == TRAFFIC_OWN && !cluster->resource->is_deleted)
+        if (!is_asked(cluster) && stages.most == TRAFFIC_OWN && !cluster->resource->is_deleted)
                 return mr_fail(err, MR_INVALID, "spec.inherited.internalTraffic",
                                "the nodes use mutual TLS and cannot go back; set it to mtls again");
-        cluster->traffic = next_stage(cluster, stages, is_asked && !waits);
-        if (is_asked && !waits && !inherited_is_secured(cluster))
-                (void) kafka_declare(cluster, &traffic_work,
-                                     cluster->traffic > TRAFFIC_INHERITED ? cluster->traffic - 1
-                                                                          : 0);
-        else if (!is_asked && stages.least <= stages.most && stages.most > TRAFFIC_INHERITED)
-                kafka_declare(cluster, &traffic_work, stages.most - 1)->activity =
-                        "the nodes restart to go back to their old listeners";
-        if (waits)
+        cluster->traffic = next_stage(cluster, stages, is_asked(cluster) && is_possible);
+        return 0;
+}
+
+size_t inherited_traffic_stage(const KafkaCluster *cluster) {
+        if (!cluster->spec->inherited || securing_waits(cluster))
+                return MR_STAGE_END;
+        const Traffic most = stages_of(cluster).most;
+        if (!is_asked(cluster))
+                return most > TRAFFIC_INHERITED ? most - 1 : MR_STAGE_END;
+        if (inherited_is_secured(cluster))
+                return MR_STAGE_END;
+        return cluster->traffic > TRAFFIC_INHERITED ? cluster->traffic - 1 : 0;
+}
+
+void inherited_decide_traffic(KafkaCluster *cluster) {
+        const size_t stage = inherited_traffic_stage(cluster);
+        const char *waits = securing_waits(cluster);
+
+        if (waits) {
+                cluster->traffic = TRAFFIC_INHERITED;
                 kafka_block(cluster, REASON, "the move to mutual TLS waits: %s", waits);
-        else if (is_asked && !inherited_is_secured(cluster) && cluster->traffic > TRAFFIC_INHERITED)
+        }
+        if (stage == MR_STAGE_END)
+                return;
+        if (!is_asked(cluster))
+                kafka_declare(cluster, &traffic_work, stage)->activity =
+                        "the nodes restart to go back to their old listeners";
+        else if (cluster->traffic > TRAFFIC_INHERITED)
                 kafka_note(cluster, REASON,
                            "the nodes move to mutual TLS: roll %d of %d, which ends when all nodes "
                            "are in sync",
                            (int) cluster->traffic, TRAFFIC_OWN);
-        return 0;
 }
 
 /* A node connects through the first name. */

@@ -4,6 +4,7 @@
 #include "cluster.h"
 
 #include "dynamic.h"
+#include "plugins/kafka/adoption/inherited.h"
 
 typedef struct KafkaWork {
         const MrWork *work;
@@ -18,6 +19,7 @@ typedef struct KafkaWork {
 
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&traffic_work, inherited_traffic_stage, inherited_decide_traffic},
         {&upgrade_work, kafka_upgrade_stage, kafka_hold_protocol},
         {&voters_work, kafka_voters_stage},
         {&dynamic_quorum_work, dynamic_stage, .desire = dynamic_convert},

@@ -264,8 +264,10 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
                 r = kafka_quorum_check(&cluster, err);
         if (r >= 0)
                 r = migration_settle(&cluster, err);
-        if (r >= 0)
+        if (r >= 0) {
                 relocation_settle(&cluster);
+                relocation_select_nodes(&cluster);
+        }
         if (r >= 0 && !resource->is_deleted)
                 r = inherited_check(&cluster, err);
         if (r >= 0)

@@ -401,7 +401,6 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         migration_desire(&cluster, ret);
         if (!relocation_is_frozen(&cluster))
                 moves_desire(&cluster, ret);
-        relocation_desire(&cluster, ret);
         kafka_work_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);

@@ -5,6 +5,7 @@
 
 #include "dynamic.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/relocation/relocation.h"
 
 typedef struct KafkaWork {
         const MrWork *work;
@@ -17,8 +18,25 @@ typedef struct KafkaWork {
         void (*desire)(const KafkaCluster *cluster, MrDesired *out);
 } KafkaWork;
 
+static size_t hand_over_stage(const KafkaCluster *cluster) {
+        return relocation_work(cluster) == &hand_over_work ? relocation_phase(cluster)
+                                                           : MR_STAGE_END;
+}
+
+static size_t take_back_stage(const KafkaCluster *cluster) {
+        return relocation_work(cluster) == &take_back_work ? relocation_phase(cluster)
+                                                           : MR_STAGE_END;
+}
+
+static size_t join_stage(const KafkaCluster *cluster) {
+        return relocation_work(cluster) == &join_work ? relocation_phase(cluster) : MR_STAGE_END;
+}
+
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&hand_over_work, hand_over_stage},
+        {&take_back_work, take_back_stage},
+        {&join_work, join_stage, .desire = relocation_desire},
         {&traffic_work, inherited_traffic_stage, inherited_decide_traffic},
         {&upgrade_work, kafka_upgrade_stage, kafka_hold_protocol},
         {&voters_work, kafka_voters_stage},

@@ -366,9 +366,11 @@ void relocation_settle(KafkaCluster *cluster) {
         HOLDER_EACH (holder, cluster->holders)
                 r->has_nodes |= holder->fact != NULL;
         derive(cluster, stored);
-        if (r->phase == RELOCATION_NONE)
-                return;
+}
 
+void relocation_select_nodes(KafkaCluster *cluster) {
+        if (relocation_phase(cluster) == RELOCATION_NONE)
+                return;
         KafkaNode *wanted = mr_arena_new_array(cluster->arena, KafkaNode, cluster->n_nodes + 1);
         size_t n = 0;
         for (size_t i = 0; i < cluster->n_nodes; i++)
@@ -376,6 +378,4 @@ void relocation_settle(KafkaCluster *cluster) {
                         wanted[n++] = cluster->nodes[i];
         cluster->nodes = wanted;
         cluster->n_nodes = n;
-        if (relocation_work(cluster))
-                (void) kafka_declare(cluster, relocation_work(cluster), r->phase);
 }

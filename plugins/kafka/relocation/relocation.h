@@ -93,8 +93,10 @@ static inline const MrStage *relocation_stage(RelocationPhase phase) {
         return &(phase < RELOCATION_WAITING ? &hand_over_work : &join_work)->stages[phase];
 }
 
-/* phases.c. Sets `relocation`, and takes out the nodes that this side no longer wants. */
+/* phases.c. Sets `relocation`. A target also takes the source's cluster id and release. */
 void relocation_settle(KafkaCluster *cluster);
+/* Takes out the nodes that this side no longer wants. */
+void relocation_select_nodes(KafkaCluster *cluster);
 /* NULL if no work is under way in this phase. */
 const MrWork *relocation_work(const KafkaCluster *cluster);
 const char *relocation_secret(const KafkaCluster *cluster, const char *suffix);
@@ -140,6 +142,6 @@ int64_t relocation_next_voter(const KafkaCluster *cluster);
 /* The source removes the reassignments and throttles that the target has left. */
 void relocation_clean_up(const KafkaCluster *cluster);
 
-/* steps.c. Call it last, because it changes the parts and the health. */
+/* steps.c. For both sides. It changes the parts and the health. */
 void relocation_desire(const KafkaCluster *cluster, MrDesired *out);
 int relocation_admit(const MrResource *resource, MrError *err) _must_check_;

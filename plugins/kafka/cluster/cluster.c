@@ -7,8 +7,6 @@
 
 #include "claim-fact.h"
 #include "ids.h"
-#include "plugins/common/nodes/ensemble-tls.h"
-#include "plugins/common/nodes/ensemble.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/migration/migration.h"
@@ -107,21 +105,10 @@ const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
 
 /* The work that the cluster's own settings depend on. The rest is declared where it is derived. */
 static void declare_work(const KafkaCluster *cluster) {
-        const MrResource *resource = cluster->resource;
-
         if (cluster->migration.is_active)
                 (void) kafka_declare(cluster, &migration_work, cluster->migration.phase);
         if (mr_procedure_data(cluster->facts, &moves_work.kind))
                 (void) kafka_declare(cluster, &moves_work, BATCH_PLANNING);
-        if (cluster->is_kraft || resource->is_deleted)
-                return;
-        EnsemblePlan plan = ensemble_plan(resource, cluster->facts);
-        if (plan.is_changing || (plan.is_paused && plan.size != plan.asked))
-                (void) kafka_declare(cluster, &ensemble_size_work, 0);
-        EnsembleTls tls = ensemble_tls(resource, cluster->facts, cluster->arena);
-        if (tls.is_changing)
-                (void) kafka_declare(cluster, &ensemble_tls_work,
-                                     tls.stage > ENSEMBLE_PLAIN ? tls.stage - 1 : 0);
 }
 
 bool kafka_may_lack_topics(const KafkaCluster *cluster) {

@@ -4,6 +4,8 @@
 #include "cluster.h"
 
 #include "dynamic.h"
+#include "plugins/common/nodes/ensemble-tls.h"
+#include "plugins/common/nodes/ensemble.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/relocation/relocation.h"
 
@@ -17,6 +19,22 @@ typedef struct KafkaWork {
         /* May be NULL. It begins or advances the work, once the nodes' health is known. */
         void (*desire)(const KafkaCluster *cluster, MrDesired *out);
 } KafkaWork;
+
+static size_t ensemble_size_stage(const KafkaCluster *cluster) {
+        if (cluster->is_kraft || cluster->resource->is_deleted)
+                return MR_STAGE_END;
+        EnsemblePlan plan = ensemble_plan(cluster->resource, cluster->facts);
+        return plan.is_changing || (plan.is_paused && plan.size != plan.asked) ? 0 : MR_STAGE_END;
+}
+
+static size_t ensemble_tls_stage(const KafkaCluster *cluster) {
+        if (cluster->is_kraft || cluster->resource->is_deleted)
+                return MR_STAGE_END;
+        EnsembleTls tls = ensemble_tls(cluster->resource, cluster->facts, cluster->arena);
+        if (!tls.is_changing)
+                return MR_STAGE_END;
+        return tls.stage > ENSEMBLE_PLAIN ? tls.stage - 1 : 0;
+}
 
 static size_t hand_over_stage(const KafkaCluster *cluster) {
         return relocation_work(cluster) == &hand_over_work ? relocation_phase(cluster)
@@ -34,6 +52,8 @@ static size_t join_stage(const KafkaCluster *cluster) {
 
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&ensemble_size_work, ensemble_size_stage},
+        {&ensemble_tls_work, ensemble_tls_stage},
         {&hand_over_work, hand_over_stage},
         {&take_back_work, take_back_stage},
         {&join_work, join_stage, .desire = relocation_desire},

@@ -107,8 +107,6 @@ const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
 static void declare_work(const KafkaCluster *cluster) {
         if (cluster->migration.is_active)
                 (void) kafka_declare(cluster, &migration_work, cluster->migration.phase);
-        if (mr_procedure_data(cluster->facts, &moves_work.kind))
-                (void) kafka_declare(cluster, &moves_work, BATCH_PLANNING);
 }
 
 bool kafka_may_lack_topics(const KafkaCluster *cluster) {

@@ -38,7 +38,6 @@
 #include "plugins/kafka/listeners/own-names.h"
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/policy.h"
-#include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "refusals.h"
 #include "sdk/drain.h"
@@ -399,8 +398,6 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
                 kafka_findings(&cluster, ret->parts);
         migration_desire(&cluster, ret);
-        if (!relocation_is_frozen(&cluster))
-                moves_desire(&cluster, ret);
         kafka_work_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);

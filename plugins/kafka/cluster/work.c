@@ -7,6 +7,7 @@
 #include "plugins/common/nodes/ensemble-tls.h"
 #include "plugins/common/nodes/ensemble.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
 
 typedef struct KafkaWork {
@@ -19,6 +20,11 @@ typedef struct KafkaWork {
         /* May be NULL. It begins or advances the work, once the nodes' health is known. */
         void (*desire)(const KafkaCluster *cluster, MrDesired *out);
 } KafkaWork;
+
+/* The core takes the exact phase from the record. */
+static size_t moves_stage(const KafkaCluster *cluster) {
+        return mr_procedure_data(cluster->facts, &moves_work.kind) ? BATCH_PLANNING : MR_STAGE_END;
+}
 
 static size_t ensemble_size_stage(const KafkaCluster *cluster) {
         if (cluster->is_kraft || cluster->resource->is_deleted)
@@ -52,6 +58,7 @@ static size_t join_stage(const KafkaCluster *cluster) {
 
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&moves_work, moves_stage, .desire = moves_desire},
         {&ensemble_size_work, ensemble_size_stage},
         {&ensemble_tls_work, ensemble_tls_stage},
         {&hand_over_work, hand_over_stage},

@@ -103,12 +103,6 @@ const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
         return mr_arena_strf(cluster->arena, "%" PRId64, id);
 }
 
-/* The work that the cluster's own settings depend on. The rest is declared where it is derived. */
-static void declare_work(const KafkaCluster *cluster) {
-        if (cluster->migration.is_active)
-                (void) kafka_declare(cluster, &migration_work, cluster->migration.phase);
-}
-
 bool kafka_may_lack_topics(const KafkaCluster *cluster) {
         return is_early(cluster, cluster->view, FIRST_METADATA_SEC);
 }
@@ -233,7 +227,6 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
         };
 
         read_views(&cluster);
-        declare_work(&cluster);
         int r = resource->is_deleted ? 0 : settle_mode(&cluster, err);
         if (r >= 0)
                 r = kafka_nodes_make(&cluster, err);

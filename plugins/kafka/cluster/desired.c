@@ -397,7 +397,6 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_serving(&cluster, ret);
         if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
                 kafka_findings(&cluster, ret->parts);
-        migration_desire(&cluster, ret);
         kafka_work_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);

@@ -7,6 +7,7 @@
 #include "plugins/common/nodes/ensemble-tls.h"
 #include "plugins/common/nodes/ensemble.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
 
@@ -20,6 +21,10 @@ typedef struct KafkaWork {
         /* May be NULL. It begins or advances the work, once the nodes' health is known. */
         void (*desire)(const KafkaCluster *cluster, MrDesired *out);
 } KafkaWork;
+
+static size_t migration_stage(const KafkaCluster *cluster) {
+        return cluster->migration.is_active ? cluster->migration.phase : MR_STAGE_END;
+}
 
 /* The core takes the exact phase from the record. */
 static size_t moves_stage(const KafkaCluster *cluster) {
@@ -58,6 +63,7 @@ static size_t join_stage(const KafkaCluster *cluster) {
 
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&migration_work, migration_stage, .desire = migration_desire},
         {&moves_work, moves_stage, .desire = moves_desire},
         {&ensemble_size_work, ensemble_size_stage},
         {&ensemble_tls_work, ensemble_tls_stage},

@@ -34,7 +34,7 @@ static int check_migrating(KafkaCluster *cluster, MrError *err) {
                                "status.kafkaMetadataState is KRaft");
         if (asked && !mr_streq(asked, cluster->version->name))
                 kafka_block(cluster, "ProcedureWaits", "the change to Kafka %s waits: %s", asked,
-                            kafka_forbidden(cluster, upgrade_work.changes));
+                            migration_work.reason);
         return 0;
 }
 

@@ -26,5 +26,3 @@ WorkList *work_of_parts(const MrParts *parts);
 /* A kind of a plugin that knows only procedure.h is converted, with memory from the arena. */
 const MrWork *work_of_kind(const MrProcedureKind *kind, MrArena *arena);
 bool work_needs_finish(const MrWork *work);
-/* Why the annotation keeps the work from beginning, or NULL. */
-const char *work_request_waits(const MrWork *work, const MrResource *resource);

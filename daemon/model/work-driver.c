@@ -26,7 +26,7 @@ const char *mr_run_obstacle(const MrRun *run) {
         const MrWork *work = run->driver->work;
         const MrTree *record = mr_facts_stored(run->facts, MR_PROCEDURE_KEY);
         const char *why =
-                work_request_waits(work, run->resource)
+                mr_work_request_waits(work, run->resource)
                         ?: mr_forbidden(run->facts, mr_work_declared(run->parts), work->changes);
 
         /* A resource has only one record. Its kind or its version may be unknown here. */
@@ -64,12 +64,21 @@ const char *mr_run_go(MrRun *run, size_t stage) {
         return waits;
 }
 
+size_t mr_work_steer(const MrWork *work, size_t stage, MrWorkRequest request) {
+        const MrStage *row = &work->stages[stage];
+
+        if (request == MR_WORK_UNDO && !row->no_way_back)
+                return row->back;
+        return request == MR_WORK_FINISH && row->flags & MR_STAGE_NEEDS_FINISH ? row->next : stage;
+}
+
 const char *mr_run_stage(MrRun *run) {
+        const size_t back = mr_work_steer(run->driver->work, run->procedure->phase, MR_WORK_UNDO);
         const MrStage *stage = current(run);
 
         run->has_entered = false;
-        if (run->undoes && !stage->no_way_back && stage->back != run->procedure->phase)
-                return mr_run_go(run, stage->back);
+        if (run->undoes && back != run->procedure->phase)
+                return mr_run_go(run, back);
         if (stage->flags & MR_STAGE_NEEDS_FINISH && !run->finishes)
                 return mr_run_block(run, run->driver->ask_to_finish(run));
         const char *waits = run->driver->stages[run->procedure->phase](run);

@@ -59,7 +59,7 @@ bool work_needs_finish(const MrWork *work) {
 }
 
 /* A finish that is left from other work would take this one past its point of no return. */
-const char *work_request_waits(const MrWork *work, const MrResource *resource) {
+const char *mr_work_request_waits(const MrWork *work, const MrResource *resource) {
         MrWorkRequest request = mr_work_request(work, resource);
 
         if (request == MR_WORK_FINISH && work_needs_finish(work))

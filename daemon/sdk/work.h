@@ -89,6 +89,11 @@ const MrUnderWay *mr_work_declared(const MrParts *parts);
 const char *mr_forbidden(const MrFacts *facts, const MrUnderWay *list, unsigned changes);
 /* What to tell the user if the work is paused, or NULL. */
 const char *mr_work_pause(const MrWork *work, const MrResource *resource);
+/* Why the annotation keeps the work from beginning, or NULL. */
+const char *mr_work_request_waits(const MrWork *work, const MrResource *resource);
+/* The phase to which a request leads: back for an undo, and on for a finish that is due. Otherwise
+ * it returns `stage`. Work without a record calls it with the phase that it has derived. */
+size_t mr_work_steer(const MrWork *work, size_t stage, MrWorkRequest request);
 
 /* --- the driver */
 

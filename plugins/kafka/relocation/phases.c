@@ -212,34 +212,37 @@ static bool do_all_vote(const KafkaCluster *cluster) {
         return true;
 }
 
+/* A deletion is an undo. A finish counts only with a view that shows the replicas. */
+static MrWorkRequest request_of_target(const Relocation *r) {
+        if (r->is_deleted)
+                return MR_WORK_UNDO;
+        return r->request == MR_WORK_FINISH && !r->is_seen ? MR_WORK_GO : r->request;
+}
+
+/* How far the target has come. mr_work_steer() then applies an undo or a finish. */
 static RelocationPhase phase_of_target(const KafkaCluster *cluster) {
         const Relocation *r = cluster->relocation;
-        const bool undoes = r->request == MR_WORK_UNDO || r->is_deleted,
-                   finishes = r->request == MR_WORK_FINISH;
 
         if (r->before == RELOCATION_RETURNED || relocation_has_mark(cluster, MARK_RETURNED))
                 return RELOCATION_RETURNED;
         if (r->before == RELOCATION_JOINED)
                 return RELOCATION_JOINED;
-        if (!r->is_seen && undoes && r->before < RELOCATION_CHANGING_VOTERS)
-                return RELOCATION_UNDOING;
         if (!r->is_seen)
                 return r->before > RELOCATION_JOINING ? r->before : RELOCATION_JOINING;
         if (r->own_voters > 0 && (r->foreign_voters > 0 || !do_all_vote(cluster)))
                 return RELOCATION_CHANGING_VOTERS;
         if (r->own_voters > 0)
                 return is_clean(cluster) ? RELOCATION_JOINED : RELOCATION_CLEANING;
-        if (undoes)
-                return RELOCATION_UNDOING;
-        if (r->before == RELOCATION_CHANGING_VOTERS)
+        /* Until the first vote has moved, a finish can still be undone. */
+        if (r->before == RELOCATION_CHANGING_VOTERS && request_of_target(r) != MR_WORK_UNDO)
                 return r->before;
-        /* A finish that came with the file would skip the user's confirmation. */
         if (!relocation_has_mark(cluster, MARK_REACHED) || !r->has_nodes ||
-            (finishes && r->before <= RELOCATION_JOINING))
+            (r->before <= RELOCATION_JOINING &&
+             mr_work_request_waits(&join_work, cluster->resource)))
                 return RELOCATION_JOINING;
         if (r->foreign_replicas > 0 || is_moving(cluster))
                 return RELOCATION_COPYING;
-        return finishes ? RELOCATION_CHANGING_VOTERS : RELOCATION_AWAITING_FINISH;
+        return RELOCATION_AWAITING_FINISH;
 }
 
 static void join(KafkaCluster *cluster, const char *description) {
@@ -258,7 +261,7 @@ static void join(KafkaCluster *cluster, const char *description) {
         cluster->id = r->peer.cluster_id;
         cluster->is_dynamic = true;
         read_view(cluster);
-        r->phase = phase_of_target(cluster);
+        r->phase = mr_work_steer(&join_work, phase_of_target(cluster), request_of_target(r));
         r->has_tenants |= r->phase > RELOCATION_JOINING;
         const KafkaVersion *version = kafka_version_named(cluster->arena, r->peer.version);
         if (!r->has_nodes || !version || mr_streq(version->name, cluster->version->name) ||

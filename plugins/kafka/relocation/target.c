@@ -104,9 +104,8 @@ static void join(Pass *p) {
                                    ? "Kafka has no record of this hand-over"
                                    : mr_arena_strf(cluster->arena, "the source cannot be read: %s",
                                                    cluster->view->error ?: "it has no quorum"));
-        else if (p->r->request == MR_WORK_FINISH)
-                pass_block(p, "a finish was asked for too early; remove the "
-                              "annotation " MR_PROCEDURE_ANNOTATION);
+        else if (mr_work_request_waits(&join_work, cluster->resource))
+                pass_block(p, mr_work_request_waits(&join_work, cluster->resource));
         else
                 p->waits = "the copy begins once the source's daemon reaches all brokers here";
 }

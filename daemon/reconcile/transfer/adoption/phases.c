@@ -123,7 +123,8 @@ static void note_nodes(const Adoption *adoption, MrTree *data) {
 
 static const char *begin(MrRun *run) {
         Adoption *adoption = run->own;
-        const char *halted = adoption->halted ?: work_request_waits(&adoption_work, run->resource);
+        const char *halted =
+                adoption->halted ?: mr_work_request_waits(&adoption_work, run->resource);
 
         if (adoption->n_returned < adoption->nodes.n)
                 enter(adoption, MR_ADOPTION_PREPARING);

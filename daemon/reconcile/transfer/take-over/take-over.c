@@ -78,7 +78,7 @@ void transfer_remove(Transfer *transfer, const MrManifest *found, const char *re
 }
 
 static void plan_transfer(Transfer *transfer, const Desire *usual, const MrError *failure) {
-        const char *cancelled = work_request_waits(&take_over_work, transfer->resource);
+        const char *cancelled = mr_work_request_waits(&take_over_work, transfer->resource);
         Desire *out = transfer->out;
 
         if (mr_streq(transfer->request, MR_TAKE_OVER_UNDO))
@@ -107,7 +107,7 @@ static bool replaces_operands(const Transfer *transfer, Desire *usual) {
                 return true;
         if (!mr_streq(transfer->request, MR_TAKE_OVER_UNDO))
                 return false;
-        const char *waits = work_request_waits(&hand_back_work, transfer->resource)
+        const char *waits = mr_work_request_waits(&hand_back_work, transfer->resource)
                                     ?: mr_forbidden(transfer->facts, mr_work_declared(usual->parts), hand_back_work.changes)
                                     ?: transfer_back_waits(transfer, usual->parts);
         if (waits)

@@ -6,6 +6,7 @@
 # What comes over the network is there before it is gone.
 types=${MILLRACE_NODES_TYPES:-$("$kube/types" operators)}
 export MILLRACE_NODES_TYPES=$types
+git -C "$MILLRACE_REPOSITORY" cat-file -e 366c17f6 || bail "this test needs a full clone"
 nodes_up 1
 
 k() { kubectl -n millrace "$@"; }

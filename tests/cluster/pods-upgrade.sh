@@ -4,7 +4,7 @@
 earlier=$("$(dirname "$0")/../stack/earlier")
 case $? in
 0) ;;
-77) echo "ok - an earlier release # SKIP no history here" && exit 0 ;;
+77) echo "ok - an earlier release # SKIP it needs a full clone" && exit 0 ;;
 *) echo "not ok - the earlier release builds" && exit 1 ;;
 esac
 . "$(dirname "$0")/nodes-lib.sh"

@@ -18,7 +18,7 @@ unmarked=$(awk '/^```console$/ && before !~ /^<!-- checked: / {print FILENAME ":
         "$doc"/*.md "$repository/README.md")
 verdict "every command of the manual is run by a test" "$unmarked"
 
-mapfile -t naming < <(git grep -lI --untracked '\.md\b\|](' -- . ':!tests/golden/manual.sh')
+mapfile -t naming < <(project_files | grep -vx tests/golden/manual.sh | xargs -d '\n' grep -lI '\.md\b\|](')
 verdict "every page and heading that a file names exists" "$(errors_of tests/golden/links.py "${naming[@]}")"
 printf '%s\n' '[a](#nowhere) [b](gone.png)' >"$scratch/page.md"
 printf '%s\n' 'f("gone.md, hosts.md#ports, hosts.md#no"' '  "where, \"Ports\" in hosts.md, \"No such\" in hosts.md");' >"$scratch/code.c"

@@ -33,7 +33,7 @@ package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "
 earlier=$(MILLRACE_UPGRADE_FROM=366c17f6 "$MILLRACE_REPOSITORY/tests/stack/earlier")
 case $? in
 0) ;;
-77) echo "ok - an earlier package # SKIP no history here" && exit 0 ;;
+77) echo "ok - an earlier package # SKIP it needs a full clone" && exit 0 ;;
 *) bail "the earlier package does not build" ;;
 esac
 MILLRACE_PACKAGE=$(ls "$earlier"/build/packages/*.deb) host_with_package h1

@@ -48,7 +48,7 @@ serves() { h1 curl -sf --noproxy '*' http://h2:9404/metrics | contains "$1"; }
 earlier=$(MILLRACE_UPGRADE_FROM=366c17f6 "$MILLRACE_REPOSITORY/tests/stack/earlier")
 case $? in
 0) ;;
-77) echo "ok - an earlier package # SKIP no history here" && exit 0 ;;
+77) echo "ok - an earlier package # SKIP it needs a full clone" && exit 0 ;;
 *) bail "the earlier package does not build" ;;
 esac
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"

@@ -74,7 +74,7 @@ stage_adoption() {
 earlier=$(MILLRACE_UPGRADE_FROM=1377447d "$MILLRACE_REPOSITORY/tests/stack/earlier")
 case $? in
 0) ;;
-77) echo "ok - an earlier package # SKIP no history here" && exit 0 ;;
+77) echo "ok - an earlier package # SKIP it needs a full clone" && exit 0 ;;
 *) bail "the earlier package does not build" ;;
 esac
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"

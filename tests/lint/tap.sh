@@ -40,7 +40,11 @@ errors_of() { # CMD...
         output=$("$@" 2>&1) || printf '%s\n' "$output" "$1 ended with status $?"
 }
 
-git() { command git -c safe.directory='*' "$@"; }
+# The files of the project. It does not ask git, so a tarball gets the same checks as a clone.
+project_files() {
+        find . -regextype egrep -regex '\./(build|\.)[^/]*' -type d ! -name .ci -prune -o \
+                -type f ! -name .git ! -name '*.swp' ! -name '*~' -printf '%P\n' | sort
+}
 
 sources() { find daemon plugins platforms "$@" \( -name '*.c' -o -name '*.h' \) -type f | sort; }
 

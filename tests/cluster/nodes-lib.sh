@@ -178,13 +178,15 @@ spec_use() { # FILE
 cluster_end() { # WHAT
         check "$1: the cluster is deleted" kubectl delete -f "$spec" --wait=false
         check "$1: all pods terminate with a grace period of at most 30 s" wait_for 10 "the pods" are_in_a_hurry
-        check "$1: the deleted cluster's pods are gone" wait_for 90 "the pods" are_none
+        check "$1: the deleted cluster's pods are gone" pods_go
         check "$1: the remaining claims are deleted" kubectl delete pvc --all --timeout=30s
 }
 are_in_a_hurry() {
         kubectl get pods -l app.kubernetes.io/managed-by=millrace -o json | jq -e '[.items[].metadata | .deletionTimestamp and .deletionGracePeriodSeconds <= 30] | all'
 }
 are_none() { prints_nothing kubectl get pods -l app.kubernetes.io/managed-by=millrace -o name; }
+# If the garbage collector deletes a pod before the daemon does, the kubelet keeps its grace period of 900 seconds.
+pods_go() { wait_for 240 "the pods" are_none; }
 
 becomes_ready() { # WHAT FILE PODS
         local from

@@ -73,7 +73,7 @@ lose_all() {
         saved kafka,kafkanodepool >"$scratch/my-cluster.yaml" && saved secrets my-cluster-{cluster,clients}-ca{,-cert} >"$scratch/secrets.yaml" &&
                 daemon_down && rm "$scratch"/state.db* && kubectl patch kafka my-cluster --type=merge -p '{"metadata": {"finalizers": null}}' &&
                 kubectl delete kafka,kafkanodepool --all &&
-                wait_for 90 "the pods" are_none && kubectl delete pvc --all && wait_for 30 "the CAs" is_gone secret/my-cluster-cluster-ca
+                pods_go && kubectl delete pvc --all && wait_for 30 "the CAs" is_gone secret/my-cluster-cluster-ca
 }
 for id in 0 2 5; do
         printf '%s\n' --- "apiVersion: v1" "kind: PersistentVolumeClaim" "metadata: {name: data-0-my-cluster-dual-$id}" \

@@ -69,6 +69,6 @@ if on_hosts; then
 else
         must "the cluster is deleted" kubectl delete kafka/my-cluster kafkanodepool/dual --wait=false
         check "no pod of a deleted cluster is given minutes to stop" wait_for 10 "the pods" are_in_a_hurry
-        check "the pods of a deleted cluster go" wait_for 90 "the pods" are_none
+        check "the pods of a deleted cluster go" pods_go
         check "the claims of a deleted cluster can be deleted" kubectl delete pvc --all --timeout=120s
 fi

@@ -203,7 +203,8 @@ test_hostile() {
         files >"$scratch/after"
         check "the listing of the host's files includes a node's server.properties" contains nodes/a-0/server.properties <"$scratch/before"
         check "the refused steps changed no file" diff "$scratch/before" "$scratch/after"
-        check "user millrace cannot stop a node through systemd" refuses "Interactive authentication required" as millrace busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager StopUnit ss kafka@a-0.service replace
+        # systemd leaves the decision to polkit, which this host has masked.
+        check "user millrace cannot stop a node through systemd" refuses polkit.service as millrace busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager StopUnit ss kafka@a-0.service replace
         check "user millrace cannot create a file in a node's directory" refuses "Permission denied" as millrace touch /etc/millrace/nodes/a-0/x
         check "hostd refuses 100 000 bytes of random input" refused "" "$(head -c 75000 /dev/urandom | base64 -w0)"
         check "hostd still answers after invalid input" call millrace Observe

@@ -47,6 +47,8 @@ const Option ctl_options[] = {
         {"from", "SOURCE", "an archive, its URL, or a directory (default: apache.org)", 0,
          AT(from)},
         {"sha512", "SUM", "the archive's checksum (default: from SOURCE.sha512)", 0, AT(sha512)},
+        {"all-hosts", NULL, "also install it on all other hosts, with your ssh login", 0,
+         AT(all_hosts)},
         {"from-file", "[KEY=]FILE",
          "a file, a directory, or KEY=- for standard input; may be repeated", 0, AT(from_file)},
         {"from-literal", "KEY=VALUE", "refused, with advice", 0, AT(from_literal)},

@@ -155,10 +155,15 @@ static const Verb maintenance[] = {
 };
 
 static const Verb setup[] = {
-        {"install", "from sha512", "kafka VERSION",
-         "download and check a release, and offer it on this host",
-         "It needs root, and adds the release to /etc/millrace/hostd.yaml.\n", verb_install,
-         .examples = "install kafka 4.3.2", .where = WHERE_HOSTS},
+        {"install", "from sha512 all-hosts user", "[kafka] VERSION",
+         "download and check a release, on this host or on all",
+         "It needs root, and adds the release to /etc/millrace/hostd.yaml. No node restarts.\n"
+         "Use --all-hosts on the control host. It sends a local archive to the others, so they\n"
+         "need no internet. Each host downloads a URL itself, and a directory must be on each.\n",
+         verb_install,
+         .examples = "install 4.3.2 --all-hosts\n"
+                     "install 4.3.2 --all-hosts --from kafka_2.13-4.3.2.tgz",
+         .where = WHERE_HOSTS},
         {"check", "heap", "", "check whether this host can run Kafka, and say what to change", NULL,
          verb_check, .examples = "check --heap 6Gi", .where = WHERE_THAT_HOST},
         {"host", "wait zones package user standby with-nodes lose-data timeout dry-run", "COMMAND",

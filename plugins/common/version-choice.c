@@ -205,7 +205,7 @@ static int fail_missing(VersionUse use, const MrFacts *facts, MrError *err) {
                         name, use.image_field, name);
         return mr_fail(err, MR_INVALID, use.field,
                        "Kafka %s is not known and not installed; correct the version, or run "
-                       "'millctl install kafka %s'",
+                       "'millctl install kafka %s --all-hosts'",
                        name, name);
 }
 

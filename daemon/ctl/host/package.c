@@ -125,8 +125,10 @@ static void paths_check(Ctl *ctl, const char *name, Login *login, const MrTree *
                         if (path && *path == '/' &&
                             login_run(login, (const char *[]){"test", "-e", path, NULL}, -1, NULL,
                                       NULL) > 0)
-                                fprintf(ctl->out, "%s: WARN  %s is missing; copy it there\n", name,
-                                        path);
+                                fprintf(ctl->out, "%s: WARN  %s is missing; %s\n", name, path,
+                                        mr_below(path, "/var/cache/millrace")
+                                                ? "repeat its 'millctl install' with --all-hosts"
+                                                : "copy it there");
                 }
 }
 

@@ -1,11 +1,17 @@
-/* millctl install: says where a release comes from, and lets millrace-fetch install it. */
+/* millctl install: says where a release comes from, and lets millrace-fetch install it. Other hosts
+ * need the user's own login, because the daemon's key must not choose the programs of a host. */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-#include "ctl/ctl.h"
+#include "base/file.h"
+#include "ctl/host/hosts.h"
+#include "model/host-states.h"
 #include "sdk/alloc.h"
+#include "sdk/fd.h"
 #include "sdk/str.h"
 
 #define FETCH "/usr/libexec/millrace/millrace-fetch"
@@ -13,13 +19,123 @@
 #define ARCHIVE "https://archive.apache.org/dist"
 #define MIRROR "https://dlcdn.apache.org"
 #define RELEASE "/kafka/%s/kafka_2.13-%s.tgz"
+#define SUM_FILE_MAX 4096U
+
+/* The arguments of millrace-fetch, with "" for what is not given. */
+typedef struct Release {
+        const char *software, *version, *from, *sha512, *mirror;
+} Release;
+
+/* Like archive_send(), it returns the exit code of millrace-fetch. */
+static int fetch_start(Login *login, const Release *release, MrError *err) {
+        const char *words[] = {FETCH,         "--install",     release->software, release->version,
+                               release->from, release->sha512, release->mirror,   NULL};
+
+        return login_run(login, words, -1, NULL, err);
+}
+
+/* The file with the sum goes along, so that each host checks what it has received. */
+static int archive_send(Login *login, const Release *release, MrError *err) {
+        static const char script[] =
+                "set -e; folder=$(mktemp -d /var/tmp/millctl-XXXXXX)\n"
+                "trap 'rm -r \"$folder\"' EXIT\n"
+                "cat >\"$folder/archive\"\n"
+                "[ -z \"$4\" ] || printf %s \"$4\" >\"$folder/archive.sha512\"\n"
+                "\"$0\" --install \"$1\" \"$2\" \"$folder/archive\" \"$3\" ''";
+        _cleanup_free_ char *beside = mr_strf("%s.sha512", release->from);
+        _cleanup_(fd_close) int fd = open(release->from, O_RDONLY | O_CLOEXEC);
+        _cleanup_buf_ MrBuf sum = {};
+
+        if (fd < 0)
+                return mr_fail_errno(err, errno, NULL, "cannot read %s", release->from);
+        int r = access(beside, F_OK) == 0 ? read_file_capped(beside, SUM_FILE_MAX, &sum, err) : 0;
+        const char *words[] = {"sh",
+                               "-c",
+                               script,
+                               FETCH,
+                               release->software,
+                               release->version,
+                               release->sha512,
+                               mr_buf_text(&sum),
+                               NULL};
+        return r < 0 ? r : login_run(login, words, fd, NULL, err);
+}
+
+/* `host` NULL is this machine. It prints why it fails. */
+static bool install_on(Ctl *ctl, const MrTree *host, const Release *release) {
+        _cleanup_(login_done) Login login = {.is_here = !host};
+        _cleanup_(mr_tree_freep) MrTree *facts = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        struct stat st;
+
+        fprintf(ctl->out, "On %s:\n", host_text(host, "metadata.name") ?: "this host");
+        int r = host ? host_log_in(ctl, host, "run 'millctl install' there", &login, &facts, &err)
+                     : 0;
+        login.output = STDOUT_FILENO;
+        if (r >= 0)
+                r = host && stat(release->from, &st) == 0 && S_ISREG(st.st_mode)
+                            ? archive_send(&login, release, &err)
+                            : fetch_start(&login, release, &err);
+        if (r < 0)
+                (void) ctl_fail(ctl, &err);
+        return r == 0;
+}
+
+/* This host comes first, even without nodes: a bad source ends there, and hosts that are added
+ * later get its list. After that, a host that is down does not hold up the others. */
+static int install_everywhere(Ctl *ctl, const Release *release) {
+        _cleanup_(mr_tree_freep) MrTree *hosts = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf failed = {};
+
+        if (hosts_list(ctl, &hosts, &err) < 0)
+                return ctl_fail_text(ctl,
+                                     "%s\nRun this on the control host, or leave out --all-hosts.",
+                                     err.message);
+        if (!install_on(ctl, NULL, release))
+                return ctl_fail_text(ctl, "it failed on this host, so no other host was changed");
+        for (size_t i = 0; i < mr_tree_size(hosts); i++) {
+                const MrTree *host = mr_tree_at(hosts, i);
+                if (!host_is_local(host) && !mr_streq(host_state(host), HOST_REPLACED) &&
+                    !install_on(ctl, host, release))
+                        mr_buf_printf(&failed, "%s%s", failed.size > 0 ? ", " : "",
+                                      mr_tree_key(hosts, i));
+        }
+        if (failed.size > 0)
+                return ctl_fail_text(ctl,
+                                     "it failed on %s for the reasons above; correct them and run "
+                                     "this command again",
+                                     failed.data);
+        fprintf(ctl->out, "All hosts have %s %s.\n", release->software, release->version);
+        return CTL_OK;
+}
+
+static int install(Ctl *ctl, const char *software, const char *version) {
+        const Options *options = &ctl->options;
+        /* Another host does not have this working directory. */
+        _cleanup_free_ char *path = options->from ? realpath(options->from, NULL) : NULL,
+                            *archive = mr_strf(ARCHIVE RELEASE, version, version),
+                            *mirror = mr_strf(MIRROR RELEASE, version, version);
+        const char *from = options->from ?: archive;
+        const Release release = {software, version, path ?: from, options->sha512 ?: "",
+                                 options->from ? "" : mirror};
+
+        if (options->all_hosts)
+                return install_everywhere(ctl, &release);
+        execl(FETCH, FETCH, "--install", software, version, from, release.sha512, release.mirror,
+              NULL);
+        return ctl_fail_text(ctl, "cannot run " FETCH ": %s; install the millrace package",
+                             strerror(errno));
+}
 
 int verb_install(Ctl *ctl) {
         const Options *options = &ctl->options;
+        size_t n = options->n_arguments;
 
-        if (options->n_arguments != 2)
+        if (n != 2 && (n != 1 || !mr_matches(options->arguments[0], "[0-9].*")))
                 return ctl_misused(ctl, "name the software and its version, such as kafka 4.3.2");
-        const char *software = options->arguments[0], *version = options->arguments[1];
+        const char *software = n == 2 ? options->arguments[0] : "kafka",
+                   *version = options->arguments[n - 1];
         if (!options->from && !mr_streq(software, "kafka"))
                 return ctl_misused(ctl, "say with --from where %s comes from", software);
         if (!options->from && mr_matches(version, "[0-9.]+[.-][A-Za-z].*"))
@@ -29,13 +145,9 @@ int verb_install(Ctl *ctl) {
                                    version);
         if (options->sha512 && !mr_matches(options->sha512, "^[0-9A-Fa-f]{128}$"))
                 return ctl_misused(ctl, "--sha512 takes 128 hexadecimal digits");
+        if (options->user && !options->all_hosts)
+                return ctl_misused(ctl, "--user needs --all-hosts");
         if (geteuid() != 0)
                 return ctl_fail_text(ctl, "only root can install software; use sudo");
-
-        _cleanup_free_ char *archive = mr_strf(ARCHIVE RELEASE, version, version),
-                            *mirror = mr_strf(MIRROR RELEASE, version, version);
-        execl(FETCH, FETCH, "--install", software, version, options->from ? options->from : archive,
-              options->sha512 ? options->sha512 : "", options->from ? "" : mirror, NULL);
-        return ctl_fail_text(ctl, "cannot run " FETCH ": %s; install the millrace package",
-                             strerror(errno));
+        return install(ctl, software, version);
 }

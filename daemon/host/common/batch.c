@@ -305,7 +305,7 @@ static int step_resolve(HostStep *step, const HostConfig *config, MrError *err) 
                 if (!step->distribution)
                         return mr_fail(err, MR_INVALID, "version",
                                        "this host has no such distribution; run 'millctl install "
-                                       "%s %s' there, or add it to "
+                                       "%s %s --all-hosts', or add it to "
                                        "distributions in " HOST_CONFIG_PATH,
                                        step->software, step->version ? step->version : "VERSION");
         }

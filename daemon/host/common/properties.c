@@ -346,8 +346,8 @@ static int distribution_resolve(HostProperties *p, const HostConfig *config, MrE
         p->distribution = host_config_distribution(config, p->software, p->version);
         if (!p->distribution && p->keeps_jars != 1)
                 return mr_fail(err, MR_INVALID, "version",
-                               "this host has no such distribution; run 'millctl install %s %s' "
-                               "there, or add it to distributions in " HOST_CONFIG_PATH,
+                               "this host has no such distribution; run 'millctl install %s %s "
+                               "--all-hosts', or add it to distributions in " HOST_CONFIG_PATH,
                                p->software, p->version);
         return 0;
 }

@@ -144,7 +144,7 @@ static int get_archive(Install *install, MrError *err) {
         const char *mirror = install->request->mirror;
 
         install->download = mr_strf(CACHE "/.%s.download", install->fetch.id);
-        int r = find_sum(install, err);
+        int r = install->sha512 ? 0 : find_sum(install, err);
         install->entry.sha512 = install->sha512;
         if (r >= 0)
                 r = entry_write(&install->entry, true, err);
@@ -180,6 +180,12 @@ static int unpack(const Install *install, MrError *err) {
         _exit(r < 0);
 }
 
+static int keep_copy(const Install *install, MrError *err) {
+        if (install->copy && rename(install->download, install->copy) < 0)
+                return mr_fail_errno(err, errno, NULL, "cannot write %s", install->copy);
+        return 0;
+}
+
 static int add(Install *install, const HostConfig *config, MrError *err) {
         fetch_init(&install->fetch, config, &install->entry, HOST_DIST_DIRECTORY);
         free(TAKE(install->fetch.state));
@@ -187,8 +193,8 @@ static int add(Install *install, const HostConfig *config, MrError *err) {
         int r = install->entry.archive ? get_archive(install, err) : 0;
         if (r >= 0)
                 r = unpack(install, err);
-        if (r >= 0 && install->copy && rename(install->download, install->copy) < 0)
-                return mr_fail_errno(err, errno, NULL, "cannot write %s", install->copy);
+        if (r >= 0)
+                r = keep_copy(install, err);
         return r < 0 ? r : entry_write(&install->entry, false, err);
 }
 
@@ -205,6 +211,19 @@ static int check_listed(const Install *install, const HostDistribution *listed, 
         return mr_fail(err, MR_INVALID, NULL,
                        HOST_CONFIG_PATH " lists %s %s from another source; change it there",
                        listed->software, listed->version);
+}
+
+/* `millctl host add` gives a host the entry of a local archive, but not the file. */
+static int supply(Install *install, const HostConfig *config, const HostDistribution *listed,
+                  MrError *err) {
+        if (!install->copy || !mr_streq(listed->archive, install->copy) ||
+            access(install->copy, F_OK) == 0)
+                return 0;
+        fetch_init(&install->fetch, config, listed, HOST_DIST_DIRECTORY);
+        free(TAKE(install->fetch.state));
+        install->sha512 = mr_strdup(listed->sha512);
+        int r = get_archive(install, err);
+        return r < 0 ? r : keep_copy(install, err);
 }
 
 /* The unit runs Java on the new jars, which must happen in its sandbox. */
@@ -256,6 +275,8 @@ int install_run(const InstallRequest *request, MrError *err) {
         const HostDistribution *listed =
                 host_config_distribution(config, request->software, request->version);
         r = listed ? check_listed(&install, listed, err) : add(&install, config, err);
+        if (r >= 0 && listed)
+                r = supply(&install, config, listed, err);
         if (r < 0)
                 return r;
         printf("%s-%s: %s " HOST_CONFIG_PATH "\n", request->software, request->version,

@@ -218,10 +218,11 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
         if (problem)
                 return mr_arena_strf(lowering->arena, "the distribution of %s: %s", name, problem);
         if (!entry.is_seen)
-                return mr_arena_strf(lowering->arena,
-                                     "a distribution of %s: /etc/millrace/hostd.yaml names none; "
-                                     "run 'millctl install %s %s', or add it to distributions",
-                                     name, workload->software, workload->version);
+                return mr_arena_strf(
+                        lowering->arena,
+                        "a distribution of %s: /etc/millrace/hostd.yaml names none; "
+                        "run 'millctl install %s %s --all-hosts', or add it to distributions",
+                        name, workload->software, workload->version);
         const char *state = entry.state, *message = entry.message;
         if (mr_streq(state, "ready"))
                 return NULL;

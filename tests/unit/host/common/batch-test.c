@@ -203,7 +203,7 @@ static void only_what_the_host_configures_can_be_named(void **state) {
         refused(*state, "{\"op\":\"start\",\"instance\":\"a-0\",\"class\":\"../kafka\"}", "class",
                 "no such class");
         refused(*state, "{\"op\":\"distribution.ensure\",\"software\":\"kafka\",\"version\":\"9\"}",
-                "version", "no such distribution; run 'millctl install kafka 9'");
+                "version", "no such distribution; run 'millctl install kafka 9 --all-hosts'");
         refused(*state,
                 "{\"op\":\"claim.remove\",\"claim\":\"a\",\"cluster_id\":\"x\",\"storage_class\":"
                 "\"/etc\"}",

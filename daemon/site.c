@@ -187,11 +187,9 @@ static bool has_all(void *userdata, const char *cluster_kind) {
 static int find_platform(const SiteArgs *args, const MrPlugin **ret, MrError *err) {
         const ConfigSite *config = args->site;
 
-        *ret = plugins_find_platform(args->plugins, config->platform);
-        if (!*ret)
-                return mr_fail(err, MR_INVALID, "platform",
-                               "there is no platform plugin \"%s\"; install it or choose another",
-                               config->platform);
+        int r = plugins_need_platform(args->plugins, config->platform, ret, err);
+        if (r < 0)
+                return mr_error_within(err, r, "platform");
         if (config->api && mr_streq(config->state, STORE_IN_MEMORY))
                 return mr_fail(
                         err, MR_INVALID, "api",

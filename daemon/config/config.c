@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "environment.h"
+#include "model/platform-name.h"
 #include "sdk/str.h"
 #include "standalone.h"
 
@@ -73,7 +74,7 @@ static const MrField site_fields[] = {
 };
 
 const MrField config_fields[] = {
-        MR_STRING("platform", Config, site.platform, .fallback = "rhel-baremetal",
+        MR_STRING("platform", Config, site.platform, .fallback = HOSTS_PLATFORM,
                   .doc = "The platform plugin that runs the nodes."),
         RESOURCES_ROW(Config, site., .fallback = "/etc/millrace/resources.d"),
         SOCKET_ROW(Config, site., .fallback = "/run/millrace/api.sock"),
@@ -137,8 +138,10 @@ static int check_apart(const ConfigSite *site, const ConfigSite *before, MrError
 }
 
 static int complete(Config *config, MrError *err) {
+        config->site.platform = platform_name(config->site.platform);
         for (size_t i = 1; i <= config->others.n; i++) {
                 ConfigSite *site = (ConfigSite *) config->others.items + (i - 1);
+                site->platform = platform_name(site->platform);
                 if (!site->socket)
                         site->socket =
                                 mr_arena_strf(config->arena, "/run/millrace/%s.sock", site->name);

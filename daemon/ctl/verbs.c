@@ -38,7 +38,7 @@ static const Verb daily[] = {
          verb_plan,
          .examples = "plan -f kafka.yaml\n"
                      "plan kafka my-cluster\n"
-                     "plan --platform kubernetes -f kafka.yaml -o manifests"},
+                     "plan --platform hosts -f kafka.yaml -o manifests"},
         {"apply", "filename namespace", "-f FILE|DIR|-…", "create or update resources from files",
          NULL, verb_apply, .examples = "apply -f kafka.yaml"},
         {"wait", "namespace for timeout", "KIND/NAME…",

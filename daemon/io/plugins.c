@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "elf-symbol.h"
+#include "model/platform-name.h"
 #include "str.h"
 
 #ifndef MILLRACE_PLUGIN_DIR
@@ -186,7 +187,27 @@ int plugins_register(const Plugins *plugins, Registry *registry, MrError *err) {
 
 const MrPlugin *plugins_find_platform(const Plugins *plugins, const char *name) {
         for (size_t i = 0; i < plugins->n; i++)
-                if (plugins->items[i]->platform && mr_streq(plugins->items[i]->name, name))
+                if (plugins->items[i]->platform &&
+                    mr_streq(plugins->items[i]->name, platform_name(name)))
                         return plugins->items[i];
         return NULL;
+}
+
+int plugins_need_platform(const Plugins *plugins, const char *name, const MrPlugin **ret,
+                          MrError *err) {
+        _cleanup_buf_ MrBuf known = {};
+
+        *ret = plugins_find_platform(plugins, name);
+        if (*ret)
+                return 0;
+        for (size_t i = 0; i < plugins->n; i++) {
+                const MrPlugin *plugin = plugins->items[i];
+                if (plugin->platform)
+                        mr_buf_printf(&known, "%s%s", known.size > 0 ? ", " : "the platforms are ",
+                                      mr_streq(plugin->name, HOSTS_PLATFORM) ? HOSTS_ALIAS
+                                              " (or " HOSTS_PLATFORM ")"
+                                                                             : plugin->name);
+        }
+        return mr_fail(err, MR_INVALID, NULL, "there is no platform plugin %s; %s", name,
+                       known.data ?: "install the millrace package");
 }

@@ -27,3 +27,6 @@ void plugins_done(Plugins *plugins);
 /* Registers all operands. */
 int plugins_register(const Plugins *plugins, Registry *registry, MrError *err) _must_check_;
 const MrPlugin *plugins_find_platform(const Plugins *plugins, const char *name);
+/* The same, but the error lists the choices. */
+int plugins_need_platform(const Plugins *plugins, const char *name, const MrPlugin **ret,
+                          MrError *err) _must_check_;

@@ -40,7 +40,7 @@ only "pause completes a kind" "kafkausers kafkauser" pause kafkau
 only "edit completes a kind" "kafkausers kafkauser" edit kafkau
 only "scale completes a kind" "kafkanodepools kafkanodepool" scale kafkan
 only "scale completes --replicas" "--replicas" scale --rep
-only "plan --platform completes the platforms" "kubernetes openshift rhel-baremetal" plan --platform ""
+only "plan --platform completes the platforms" "hosts kubernetes openshift rhel-baremetal" plan --platform ""
 only "plan --platform completes a platform from its prefix" "openshift" plan --platform o
 only "get -o completes its formats" "wide yaml json name" get -o ""
 only "explain -o completes its formats" "markdown man" explain -o ""

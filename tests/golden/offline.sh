@@ -167,3 +167,16 @@ plan_shop "{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: t
         "{apiVersion: access.strimzi.io/v1alpha1, kind: KafkaAccess, metadata: {name: typo},
   spec: {kafka: {name: shop, listener: logni}, user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, name: till}}}"
 verdict "a KafkaAccess finds its cluster and user in the file, and warns of a wrong listener" "$(says 1 'warning: the Kafka default/shop has no listener logni')"
+
+plan_for() { as_nobody ./millctl plan --platform "$1" -f kraft-single-node.yaml -o manifests; } # PLATFORM
+settings() { echo "$1" >"$scratch/settings" && MILLRACE_PLUGINS=$build "$build/millraced" --check -c "$scratch/settings"; } # YAML
+has_error() { [[ $("${@:2}" 2>&1) == *"$1"* ]] || echo "'${*:2}' does not say: $1"; } # TEXT CMD...
+verdict "hosts is another name for rhel-baremetal" "$(
+        diff <(plan_for hosts 2>&1) <(plan_for rhel-baremetal 2>&1)
+        errors_of settings "{platform: hosts, resources: $scratch/plugins}"
+        has_error "undo each other's work" settings 'platforms: [{name: b, platform: hosts}]'
+)"
+verdict "a wrong platform gets the choices" "$(
+        has_error "kubernetes, openshift, hosts" plan_for host
+        has_error "kubernetes, openshift, hosts" settings 'platform: host'
+)"

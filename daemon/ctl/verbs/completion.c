@@ -7,6 +7,7 @@
 #include "ctl/nodes.h"
 #include "ctl/reasons.h"
 #include "ctl/verbs/list.h"
+#include "model/platform-name.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -71,6 +72,8 @@ static void print_platforms(Ctl *ctl) {
 
         if (ctl_registry(ctl, &registry, NULL) < 0)
                 return;
+        if (plugins_find_platform(&ctl->plugins, HOSTS_ALIAS))
+                fputs(HOSTS_ALIAS "\n", ctl->out);
         for (size_t i = 0; i < ctl->plugins.n; i++)
                 if (ctl->plugins.items[i]->platform)
                         fprintf(ctl->out, "%s\n", ctl->plugins.items[i]->name);

@@ -46,13 +46,13 @@ static int read_settings(const MrPlugin *platform, MrTree *host, MrError *err) {
 
 static int plan_documents(Ctl *ctl, const Registry *registry, const Documents *documents,
                           OfflineFormat format, MrError *err) {
-        const MrPlugin *platform = plugins_find_platform(&ctl->plugins, ctl->options.platform);
+        const MrPlugin *platform = NULL;
         _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list(), *host = mr_tree_new_map();
         _cleanup_buf_ MrBuf out = {};
 
-        if (!platform)
-                return mr_fail(err, MR_INVALID, NULL, "there is no platform plugin %s",
-                               ctl->options.platform);
+        int r = plugins_need_platform(&ctl->plugins, ctl->options.platform, &platform, err);
+        if (r < 0)
+                return r;
         OfflineArgs args = {.registry = registry,
                             .platform = platform,
                             .documents = documents->items,
@@ -60,7 +60,7 @@ static int plan_documents(Ctl *ctl, const Registry *registry, const Documents *d
                             .format = format,
                             .is_summary = !mr_streq(ctl->options.output, "wide"),
                             .host = host};
-        int r = read_settings(platform, host, err);
+        r = read_settings(platform, host, err);
         if (args.format == OFFLINE_MANIFESTS)
                 mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_printed), true);
         if (r >= 0)

@@ -115,6 +115,8 @@ static int newcomer_check(Adding *adding, size_t i, MrError *err) {
                 mr_tree_remove(one->facts, "has_nodes");
         if (r >= 0)
                 r = newcomer_identify(one, adding->hosts, adding->replaces, err);
+        if (adding->replaces && one->is_known)
+                return r;
         if (r >= 0)
                 r = host_brain_check(one->facts, adding->key, one->login.host, err);
         if (r >= 0 && !one->login.is_here)
@@ -222,10 +224,15 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
                 r = newcomer_parse(&adding.all[i], logins[i], err);
         if (r >= 0)
                 r = hosts_list(ctl, &adding.hosts, err);
+        /* A spare needs no login. The name of an offline Host may mean a reinstalled machine. */
+        if (r >= 0 && replaces && host_answers(mr_tree_get(adding.hosts, logins[0])))
+                return spare_assign(ctl, adding.hosts, logins[0], replaces, err);
         if (r >= 0)
                 r = brain_need(&adding.key, err);
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_check(&adding, i, err);
+        if (r >= 0 && replaces && adding.all[0].is_known)
+                return spare_assign(ctl, adding.hosts, adding.all[0].name, replaces, err);
         if (r < 0 || ctl->options.dry_run)
                 return r;
         for (size_t i = 0; r >= 0 && i < n; i++)

@@ -55,7 +55,7 @@ static bool is_same_machine(const Newcomer *one, const MrTree *host) {
                 one->port == mr_tree_int(mr_tree_find(host, "spec.port", false), 22));
 }
 
-static int id_check(Newcomer *one, const MrTree *hosts, const char *replaces, MrError *err) {
+static int id_check(Newcomer *one, const MrTree *hosts, MrError *err) {
         const MrTree *twin = host_with(hosts, "spec.machineId", fact(one, "machine_id"));
         const char *name = host_text(twin, "metadata.name"), *host = one->login.host;
 
@@ -67,10 +67,6 @@ static int id_check(Newcomer *one, const MrTree *hosts, const char *replaces, Mr
                                host);
         if (!twin)
                 return 0;
-        if (replaces && is_same_machine(one, twin))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "%s is host %s already; a replacement must be a new machine", host,
-                               name);
         if (!is_same_machine(one, twin))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s has the machine id of host %s; if it is a clone, run " NEW_ID
@@ -95,7 +91,7 @@ static void name_number(Newcomer *one, const MrTree *hosts) {
 static int name_check(Newcomer *one, const MrTree *hosts, const char *replaces, MrError *err) {
         const char *user = one->login.user, *host = one->login.host;
 
-        if (replaces && !one->is_named)
+        if (replaces && !one->is_named && !one->is_known)
                 name_number(one, hosts);
         if (one->is_known || !mr_tree_get(hosts, one->name))
                 return 0;
@@ -144,7 +140,7 @@ int newcomer_identify(Newcomer *one, const MrTree *hosts, const char *replaces, 
 
         if (!one->name)
                 one->name = name_derive(one);
-        int r = id_check(one, hosts, replaces, err);
+        int r = id_check(one, hosts, err);
         if (r < 0)
                 return r;
         if (twin && !mr_streq(host_text(twin, "spec.machineId"), fact(one, "machine_id")))

@@ -59,8 +59,15 @@ int host_distributions_copy(Ctl *ctl, const char *name, Login *login, MrError *e
 
 /* add.c */
 
-/* `logins` are "[NAME=][USER@]HOST[:PORT]". `replaces` may be NULL. A dry run only checks them. */
+/* `logins` are "[NAME=][USER@]HOST[:PORT]". `replaces` may be NULL. With it, the one login may also
+ * be the name of a spare Host. A dry run only checks them. */
 int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *err) _must_check_;
+
+/* spare.c */
+
+/* Lets the Host `name` replace the Host `lost`, if it is ready and has no nodes. */
+int spare_assign(Ctl *ctl, const MrTree *hosts, const char *name, const char *lost,
+                 MrError *err) _must_check_;
 
 /* clones.c */
 

@@ -7,6 +7,7 @@ ctl_sources += files(
   'package.c',
   'replace.c',
   'resources.c',
+  'spare.c',
   'standby-invite.c',
   'standby.c',
   'stop.c',

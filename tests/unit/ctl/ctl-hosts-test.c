@@ -81,7 +81,7 @@ static void a_machine_is_known_by_its_id_and_key(void **state _unused_) {
                 {"h9", ID_9, "ssh-ed25519 two", "Online", NULL, "host key of host h2"},
                 {"h2", ID_9, "ssh-ed25519 nine", "Offline", NULL, "another machine"},
                 {"h2", ID_9, "ssh-ed25519 nine", "Offline", "h2", "new h2-2."},
-                {"h2", ID_2, "ssh-ed25519 two", "Offline", "h2", "must be a new machine"},
+                {"h2", ID_2, "ssh-ed25519 two", "Offline", "h2", "known h2."},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++)
@@ -140,6 +140,41 @@ static void ok_to_stop_succeeds_only_on_a_fresh_yes(void **state) {
         assert_says(fixture->out, "breaks   a reason\n");
 }
 
+/* Lets h2 replace h1, with `change` merged into the list that the daemon would give. */
+static void expect_spare(CtlFixture *fixture, const char *change, const char *error) {
+        _cleanup_free_ char *text =
+                mr_strf("h1: {metadata: {name: h1, labels: {disk: ssd, row: one}}}\n"
+                        "h2: {metadata: {labels: {row: two}},\n"
+                        "     status: {conditions: [{type: Ready, reason: Online}]}}\n---\n%s",
+                        change);
+        _cleanup_(mr_tree_freep) MrTree *both = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        Ctl ctl = {.out = stderr, .errors = stderr, .socket = fixture->socket};
+
+        assert_int_equal(mr_yaml_read(text, strlen(text), NULL, &both, NULL, NULL), 0);
+        _cleanup_(mr_tree_freep) MrTree *hosts =
+                mr_tree_merge_patch(mr_tree_copy(mr_tree_at(both, 0)), mr_tree_at(both, 1));
+        assert_int_equal(spare_assign(&ctl, hosts, "h2", "h1", &err) < 0, error != NULL);
+        if (error)
+                assert_says(err.message, error);
+        assert_int_equal(type(fixture, "get host h2 -o yaml"), CTL_OK);
+        assert_int_equal(strstr(fixture->out, "replaces: h1") == NULL, error != NULL);
+}
+
+static void only_a_ready_host_without_nodes_is_a_spare(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "h2.yaml",
+            H2 "\"metadata\": {\"name\": \"h2\", \"labels\": {\"row\": \"two\"}}}");
+        assert_int_equal(type(fixture, "apply -f @/h2.yaml"), CTL_OK);
+        expect_spare(fixture, "h2: {status: {nodes: [default/a]}}", "h2 has nodes");
+        expect_spare(fixture, "h2: {spec: {maintenance: true}}", "host undrain h2");
+        expect_spare(fixture, "h2: {status: {conditions: []}}", "is not ready");
+        expect_spare(fixture, "{h2: {spec: {replaces: h0}}, h0: {}}", "replaces h0 already");
+        expect_spare(fixture, "h2: {spec: {replaces: removed}}", NULL);
+        assert_says(fixture->out, "disk: ssd\n    row: two\n");
+}
+
 static void misuse_is_named(void **state) {
         static const char *const lines[] = {"host", "host paint", "host add", "host replace h2",
                                             "host drain h2 --zones a"};
@@ -157,6 +192,7 @@ int main(void) {
                 TEST(commands_edit_the_resource),
                 TEST(maintenance_replaces_a_drain_and_undrain_ends_it),
                 TEST(ok_to_stop_succeeds_only_on_a_fresh_yes),
+                TEST(only_a_ready_host_without_nodes_is_a_spare),
                 TEST(misuse_is_named),
         };
 

@@ -256,9 +256,11 @@ static const Verb support[] = {
          .examples = "help procedure undo", .where = WHERE_OFFLINE},
         {"version", "", "", "show the versions of this program and of the daemon", NULL,
          verb_version, .examples = "version"},
-        {"bundle", "", "FILE", "collect facts, plans, outcomes and versions for a support request",
+        {"bundle", "", "FILE", "collect resources, plans and logs for a support request",
          "Secret values are masked. FILE is a tar.gz archive with names, addresses and settings.\n"
-         "Review it before you share it.\n",
+         "It has the last 2000 lines of each node. On the control host it also has millrace's\n"
+         "journal and 'millctl check'. Logs may quote messages, so review it before you share "
+         "it.\n",
          verb_bundle, .examples = "bundle bundle.tar.gz", .where = WHERE_HOSTS},
         {"completion", "namespace", "WHAT", "print words for shell completion",
          "WHAT is verbs, commands VERB, options VERB, kinds, names KIND, nodes, platforms or\n"

@@ -5,15 +5,12 @@
 #include "api/call/call.h"
 #include "model/secret-text.h"
 #include "model/view-mask.h"
-#include "reconcile/report/mask.h"
+#include "reconcile/report/mask-learn.h"
 #include "sdk/inline-secrets.h"
 #include "sdk/list.h"
 #include "sdk/str.h"
 #include "tree/json-read.h"
 
-#define VALUE_MAX 4096U
-/* Of one object. A known value takes about 700 bytes, however short it is. */
-#define VALUES_MAX 10000U
 #define QUOTED_MAX 3U
 
 /* The values of one namespace. With a common list, its users could test guesses about others. */
@@ -48,53 +45,18 @@ static Masks *need_masks(Redactor *redactor, const char *ns) {
         return known->masks;
 }
 
-typedef struct Learner {
-        Masks *masks;
-        size_t n;
-} Learner;
-
-static void learn_value(const char *name _unused_, const char *lead _unused_, const char *value,
-                        void *userdata) {
-        Learner *learner = userdata;
-
-        if (strlen(value) <= VALUE_MAX && learner->n++ < VALUES_MAX)
-                masks_add(learner->masks, VIEW_MASK_REASON, value, false);
-}
-
-/* A value of a Secret may be a file with passwords in it, or end with a line break. */
-static void learn_text(Learner *learner, const char *data, size_t size) {
-        while (size > 0 && data[size - 1] == '\n')
-                size--;
-        if (size == 0 || memchr(data, '\0', size))
-                return;
-        _cleanup_(mr_string_wipe) char *text = mr_strndup(data, size);
-        (void) secret_text_find(text, learn_value, learner);
-        learn_value(NULL, NULL, text, learner);
-}
-
 /* Generated keys are found by their PEM marker. */
 static int learn_generated(void *userdata, const char *ns, const char *name _unused_,
                            const char *key, const void *data, size_t size) {
         if (mr_ends_with(key, "password"))
-                learn_text(&(Learner){need_masks(userdata, ns)}, data, size);
+                masks_learn_text(need_masks(userdata, ns), VIEW_MASK_REASON, data, size);
         return 0;
 }
 
 static void learn_object(Masks *masks, MrTree *object) {
-        Learner learner = {masks};
-
-        if (!mr_streq(mr_tree_get_string(object, "kind"), "Secret")) {
-                mr_find_secrets(mr_tree_get(object, "spec"), learn_value, &learner);
-                return mr_find_secrets(mr_tree_get(object, "data"), learn_value, &learner);
-        }
-        api_hide_values(object);
-        const MrTree *data = mr_tree_get(object, "data");
-        for (size_t i = 0; i < mr_tree_size(data); i++) {
-                _cleanup_(mr_buf_wipe) MrBuf value = {};
-                const char *text = mr_tree_string(mr_tree_at(data, i));
-                if (text && mr_unbase64(text, strlen(text), &value) >= 0)
-                        learn_text(&learner, value.data, value.size);
-        }
+        if (mr_streq(mr_tree_get_string(object, "kind"), "Secret"))
+                api_hide_values(object);
+        masks_learn_object(masks, VIEW_MASK_REASON, object);
 }
 
 static void on_change(void *userdata, const StoreEvent *event) {

@@ -1,11 +1,12 @@
 /* millctl bundle: collects data for remote diagnosis. The daemon masks secrets before it answers.
  */
 
+#include "ctl/verbs/bundle.h"
+
 #include <errno.h>
 #include <string.h>
 
 #include "base/file.h"
-#include "ctl/backup/backup.h"
 #include "ctl/ctl-api.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -16,8 +17,9 @@ static void add_tree(Backup *bundle, const char *name, const MrTree *tree) {
         mr_json_write(tree, MR_JSON_PRETTY, backup_add(bundle, name));
 }
 
-/* Store the error in place of missing data. Bundles matter most when something is broken. */
-static void add_answer(Ctl *ctl, Backup *bundle, const char *name, const char *target) {
+/* Store the error in place of missing data. Bundles matter most when something is broken. The
+ * caller frees the result. */
+static MrTree *add_answer(Ctl *ctl, Backup *bundle, const char *name, const char *target) {
         _cleanup_(mr_tree_freep) MrTree *tree = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -27,9 +29,11 @@ static void add_answer(Ctl *ctl, Backup *bundle, const char *name, const char *t
                 mr_tree_set_string(tree, "error", err.message);
         }
         add_tree(bundle, name, tree);
+        return TAKE(tree);
 }
 
-static void add_resource(Ctl *ctl, Backup *bundle, const MrKind *kind, const MrTree *object) {
+static void add_resource(Ctl *ctl, Backup *bundle, const MrKind *kind, const MrTree *object,
+                         MrTree *described) {
         static const char *const views[] = {"record", "describe"};
         const MrTree *metadata = mr_tree_get(object, "metadata");
         const char *ns = mr_tree_get_string(metadata, "namespace"),
@@ -39,12 +43,14 @@ static void add_resource(Ctl *ctl, Backup *bundle, const MrKind *kind, const MrT
                 _cleanup_free_ char *target = api_own_target(ns, kind->plural, name, views[i]);
                 _cleanup_free_ char *file =
                         mr_strf("%s/%s/%s/%s.json", kind->plural, ns, name, views[i]);
-                add_answer(ctl, bundle, file, target);
+                _cleanup_(mr_tree_freep) MrTree *answer = add_answer(ctl, bundle, file, target);
+                if (mr_streq(views[i], "describe"))
+                        mr_tree_append(described, TAKE(answer));
         }
 }
 
 /* A kind without its own plan appears in the records of the resources that use it. */
-static int add_kind(Ctl *ctl, Backup *bundle, const MrKind *kind, MrError *err) {
+static int add_kind(Ctl *ctl, Backup *bundle, const MrKind *kind, MrTree *described, MrError *err) {
         _cleanup_free_ char *target = api_target(kind, NULL, NULL);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
@@ -53,12 +59,12 @@ static int add_kind(Ctl *ctl, Backup *bundle, const MrKind *kind, MrError *err) 
         int r = api_get(ctl, target, &list, err);
         const MrTree *items = mr_tree_get(list, "items");
         for (size_t i = 0; r >= 0 && i < mr_tree_size(items); i++)
-                add_resource(ctl, bundle, kind, mr_tree_at(items, i));
+                add_resource(ctl, bundle, kind, mr_tree_at(items, i), described);
         return r;
 }
 
 static int collect(Ctl *ctl, Backup *bundle, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *versions = NULL;
+        _cleanup_(mr_tree_freep) MrTree *versions = NULL, *described = mr_tree_new_list();
         const Registry *registry;
 
         int r = ctl_registry(ctl, &registry, err);
@@ -68,9 +74,11 @@ static int collect(Ctl *ctl, Backup *bundle, MrError *err) {
                 return r;
         mr_tree_set_string(versions, "millctl", MILLRACE_VERSION);
         add_tree(bundle, VERSIONS, versions);
-        add_answer(ctl, bundle, "holds.json", "/apis/millrace.io/v1/holds");
+        mr_tree_free(add_answer(ctl, bundle, "holds.json", "/apis/millrace.io/v1/holds"));
         for (size_t i = 0; r >= 0 && registry_kinds(registry)[i]; i++)
-                r = add_kind(ctl, bundle, registry_kinds(registry)[i], err);
+                r = add_kind(ctl, bundle, registry_kinds(registry)[i], described, err);
+        if (r >= 0)
+                bundle_add_logs(ctl, described, bundle);
         return r;
 }
 

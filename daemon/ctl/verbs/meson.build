@@ -3,6 +3,7 @@ ctl_sources += files(
   'apply.c',
   'approvals.c',
   'approve.c',
+  'bundle-logs.c',
   'bundle.c',
   'completion.c',
   'crd.c',

@@ -2,6 +2,7 @@ core_sources += files(
   'advice.c',
   'inline.c',
   'mask-index.c',
+  'mask-learn.c',
   'mask-trie.c',
   'mask.c',
   'record.c',

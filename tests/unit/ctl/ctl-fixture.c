@@ -33,6 +33,9 @@ typedef struct Server {
         const Registry *registry;
         CtlFixture *fixture;
         int n_describes, n_readings;
+        sd_event *event;
+        MrAnswered done; /* of the last request for a log */
+        void *done_userdata;
 } Server;
 
 static int admit(void *userdata, const MrTree *resource, MrTree *warnings, MrError *err) {
@@ -309,12 +312,38 @@ static int inspect(void *userdata, const char *host _unused_, MrAnswered done, v
         return r;
 }
 
+/* Each node has logged the test's file "log". */
+static int logs_answer(sd_event_source *source _unused_, void *userdata) {
+        const Server *server = userdata;
+        _cleanup_free_ char *path = mr_strf("%s/log", server->fixture->folder);
+        _cleanup_(mr_tree_freep) MrTree *page = mr_tree_new_map();
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf text = {}, encoded = {};
+
+        int r = read_file_capped(path, MR_DOCUMENT_MAX, &text, &err);
+        mr_base64(mr_buf_text(&text), text.size, &encoded);
+        mr_tree_append(mr_tree_need_list(page, "lines"), mr_tree_new_string(encoded.data));
+        server->done(server->done_userdata, r, &err, page);
+        return 0;
+}
+
+/* As with a real host, the answer comes later. */
+static int logs(void *userdata, const MrTree *request _unused_, MrAnswered done,
+                void *done_userdata, MrError *err _unused_) {
+        Server *server = userdata;
+
+        server->done = done;
+        server->done_userdata = done_userdata;
+        return sd_event_add_defer(server->event, NULL, logs_answer, server);
+}
+
 static void serve(CtlFixture *fixture, int ready_fd) {
         static const ApiOps ops = {.admit = admit,
                                    .plan = plan,
                                    .review = review,
                                    .approve = approve,
                                    .inspect = inspect,
+                                   .logs = logs,
                                    .traffic = traffic,
                                    .preview = preview,
                                    .fresh = fresh,
@@ -341,6 +370,7 @@ static void serve(CtlFixture *fixture, int ready_fd) {
                 _exit(1);
         (void) store_subscribe(server.store, end_deletion, &server);
         (void) store_subscribe(server.store, propose, &server);
+        server.event = event;
         close(ready_fd);
         (void) sd_event_loop(event);
         _exit(0);

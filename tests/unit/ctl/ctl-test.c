@@ -9,7 +9,9 @@
 
 #include <cmocka.h>
 
+#include "base/file.h"
 #include "ctl-fixture.h"
+#include "ctl/backup/backup.h"
 
 static void explain_reads_the_tables(void **state) {
         CtlFixture *fixture = *state;
@@ -58,6 +60,35 @@ static void backup_and_bundle_replace_no_other_file(void **state) {
         assert_int_equal(type(fixture, "bundle @/empty"), CTL_OK);
         assert_int_equal(type(fixture, "bundle @/empty"), CTL_OK);
         assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_OK);
+}
+
+static void a_bundle_has_logs_without_secrets(void **state) {
+        CtlFixture *fixture = *state;
+        _cleanup_free_ char *path = mr_strf("%s/bundle", fixture->folder);
+        _cleanup_(backup_done) Backup bundle = {};
+        _cleanup_buf_ MrBuf packed = {};
+
+        put(fixture, "kafka.yaml", KAFKA("c"));
+        put(fixture, "secrets.yaml",
+            "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: other},\n"
+            " stringData: {a: CANARY-1}}\n"
+            "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: m},\n"
+            " data: {db.password: CANARY-2}}\n");
+        put(fixture, "log",
+            "denied for CANARY-1 and CANARY-2\n"
+            "jaas: required password=\"CANARY-3\";\n"
+            "GET https://ann:CANARY-4@example.com\n"
+            "-----BEGIN PRIVATE KEY-----\nCANARY5\n-----END PRIVATE KEY-----\n"
+            "the last line");
+        assert_int_equal(type(fixture, "apply -f @/kafka.yaml -f @/secrets.yaml"), CTL_OK);
+        assert_int_equal(type(fixture, "bundle @/bundle"), CTL_OK);
+        assert_int_equal(read_file_capped(path, BACKUP_MAX, &packed, NULL), 0);
+        assert_int_equal(backup_unpack(&packed, &bundle, NULL), 0);
+        const BackupFile *log = backup_find(&bundle, "logs/default/c-kafka-0.log");
+        assert_non_null(log);
+        assert_says(log->content.data, "denied for (masked");
+        assert_says(log->content.data, "\nthe last line\n");
+        assert_null(strstr(log->content.data, "CANARY"));
 }
 
 static void wrong_use_is_exit_code_two(void **state) {
@@ -149,6 +180,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(explain_reads_the_tables),
                 TEST(backup_and_bundle_replace_no_other_file),
+                TEST(a_bundle_has_logs_without_secrets),
                 TEST(wrong_use_is_exit_code_two),
                 TEST(help_and_versions_are_told),
                 TEST(an_absent_daemon_is_told_once),

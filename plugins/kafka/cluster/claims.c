@@ -146,7 +146,7 @@ static const char *waits_of_broker(const Claim *c) {
         return ask(c, "ScaleDownPreventionCheck",
                    mr_arena_strf(arena,
                                  "broker %" PRId64 " is gone, but %s; put the broker back and "
-                                 "remove it again, or delete those topics",
+                                 "remove it again",
                                  c->node_id, kafka_hosted_topics(c->cluster, c->node_id)));
 }
 

@@ -5,6 +5,7 @@
 #include "plugins/common/nodes/members.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/health/sessions.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/verdict.h"
 
 typedef struct Trouble {
@@ -29,20 +30,23 @@ static bool share_a_key(const MrTree *one, const MrTree *other) {
         return false;
 }
 
-/* A broker that was removed with its partitions is no node, so nothing else names it. */
+/* A broker that is no node here is named nowhere else. It may be alive and only cut off. */
 static const char *removed_broker_text(const KafkaCluster *cluster, const MrTree *topics) {
         const SeenTrees hosted = cluster->view->partitions.topics;
+        const char *advice =
+                relocation_work(cluster)
+                        ? "it is on the other side of the relocation, so check the link, and that "
+                          "it runs"
+                        : "it is in no pool, so start it where it runs, or put it back";
         int64_t id;
 
         MR_EACH (broker, hosted)
                 if (mr_parse_int(broker->key, &id) == 0 && !is_member(cluster, id) &&
                     !view_lists_broker(cluster->view, id) &&
                     share_a_key(view_tree(hosted, broker->key), topics))
-                        return mr_arena_strf(
-                                cluster->arena,
-                                "; broker %" PRId64
-                                " is gone, but %s; put the broker back, or delete those topics",
-                                id, kafka_hosted_topics(cluster, id));
+                        return mr_arena_strf(cluster->arena,
+                                             "; broker %" PRId64 " is missing, and %s; %s", id,
+                                             kafka_hosted_topics(cluster, id), advice);
         return "";
 }
 

@@ -129,8 +129,8 @@ static void return_to_source(Pass *p) {
                 pass_block(p,
                            mr_arena_strf(p->cluster->arena,
                                          "partitions of %s are only on brokers of the target that "
-                                         "do not run; start those, or give up the messages as "
-                                         "relocation.md in the manual shows",
+                                         "do not answer; check the link, and that they run. If "
+                                         "they are lost for good, see relocation.md in the manual",
                                          mr_names_text(p->cluster->arena, lost)));
 }
 

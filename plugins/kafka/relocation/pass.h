@@ -14,6 +14,9 @@ typedef struct Pass {
         bool is_blocked;   /* only the user can end that */
 } Pass;
 
+/* phases.c. What shows that this side is cut off or lacks a broker, or NULL. */
+const char *relocation_trouble(const KafkaCluster *cluster);
+
 /* steps.c */
 void pass_block(Pass *p, const char *why);
 void pass_set_mark(const Pass *p, const char *mark, bool is_set);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "pass.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
 
@@ -212,6 +213,20 @@ static bool do_all_vote(const KafkaCluster *cluster) {
         return true;
 }
 
+const char *relocation_trouble(const KafkaCluster *cluster) {
+        if (!cluster->view->is_asked)
+                return NULL;
+        if (!cluster->relocation->is_seen)
+                return mr_arena_strf(cluster->arena, "Kafka cannot be read: %s",
+                                     cluster->view->error ?: "it has no quorum");
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++)
+                if (node->is_broker && !view_lists_broker(cluster->view, node->id))
+                        return mr_arena_strf(cluster->arena, "%s is not in the cluster",
+                                             node->name);
+        return NULL;
+}
+
 /* A deletion is an undo. A finish counts only with a view that shows the replicas. */
 static MrWorkRequest request_of_target(const Relocation *r) {
         if (r->is_deleted)
@@ -227,6 +242,9 @@ static RelocationPhase phase_of_target(const KafkaCluster *cluster) {
                 return RELOCATION_RETURNED;
         if (r->before == RELOCATION_JOINED)
                 return RELOCATION_JOINED;
+        /* A finish has no way back, so the target neither asks for it nor takes it during a cut. */
+        if (!r->is_seen && r->before == RELOCATION_AWAITING_FINISH && relocation_trouble(cluster))
+                return RELOCATION_COPYING;
         if (!r->is_seen)
                 return r->before > RELOCATION_JOINING ? r->before : RELOCATION_JOINING;
         if (r->own_voters > 0 && (r->foreign_voters > 0 || !do_all_vote(cluster)))
@@ -240,7 +258,7 @@ static RelocationPhase phase_of_target(const KafkaCluster *cluster) {
             (r->before <= RELOCATION_JOINING &&
              mr_work_request_waits(&join_work, cluster->resource)))
                 return RELOCATION_JOINING;
-        if (r->foreign_replicas > 0 || is_moving(cluster))
+        if (r->foreign_replicas > 0 || is_moving(cluster) || relocation_trouble(cluster))
                 return RELOCATION_COPYING;
         return RELOCATION_AWAITING_FINISH;
 }

@@ -110,6 +110,16 @@ static void join(Pass *p) {
                 p->waits = "the copy begins once the source's daemon reaches all brokers here";
 }
 
+static void copy(Pass *p) {
+        const char *trouble = relocation_trouble(p->cluster);
+
+        p->waits = trouble ? mr_arena_strf(
+                                     p->cluster->arena,
+                                     "%s; check the link between the sides, and that all nodes run",
+                                     trouble)
+                           : pass_count_replicas(p, p->r->own_replicas);
+}
+
 static void keep_running(const Pass *p, const char *why) {
         KafkaNode node;
 
@@ -139,8 +149,7 @@ void target_advance(Pass *p) {
         case RELOCATION_JOINING:
                 return join(p);
         case RELOCATION_COPYING:
-                p->waits = pass_count_replicas(p, r->own_replicas);
-                return;
+                return copy(p);
         case RELOCATION_AWAITING_FINISH:
                 return pass_block(p,
                                   "point the clients' bootstrap name here, and then confirm that "

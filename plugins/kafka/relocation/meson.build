@@ -3,6 +3,7 @@ kafka_sources += files(
   'drain.c',
   'outer.c',
   'phases.c',
+  'progress.c',
   'side.c',
   'source.c',
   'steps.c',

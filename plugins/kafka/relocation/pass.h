@@ -10,8 +10,10 @@ typedef struct Pass {
         MrDesired *out;
         MrRelocation *core;
         MrTree *status;
-        const char *waits; /* what the phase waits for, or NULL */
-        bool is_blocked;   /* only the user can end that */
+        const char *waits;   /* what the phase waits for, or NULL */
+        bool is_blocked;     /* only the user can end that */
+        int64_t total, left; /* the replicas to move */
+        bool is_overdue;     /* neither those nor the phase have changed for long */
 } Pass;
 
 /* phases.c. What shows that this side is cut off or lacks a broker, or NULL. */
@@ -25,9 +27,15 @@ void pass_remove_marks(const Pass *p);
 bool pass_read_replicas(const Pass *p);
 void pass_set_side(const Pass *p, const char *key, const Side *side);
 void pass_list_blockers(Pass *p, MrStrings blockers);
-const char *pass_count_replicas(const Pass *p, int64_t moved);
 /* NULL if no broker of the other side runs. */
 const char *pass_await_stop(const Pass *p, bool with_voters);
+
+/* progress.c */
+void progress_record(Pass *p);
+/* NULL without a view. */
+const char *progress_text(const Pass *p);
+/* Blocks a phase that stands still. */
+void progress_judge(Pass *p);
 
 /* source.c */
 void source_advance(Pass *p);

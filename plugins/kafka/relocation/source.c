@@ -108,9 +108,7 @@ static void hand_over(Pass *p) {
         if (p->r->phase == RELOCATION_FREEZING || !p->r->is_seen)
                 return;
         p->core->recipient = p->r->peer.key;
-        p->waits = relocation_has_mark(cluster, MARK_REACHED)
-                           ? pass_count_replicas(p, p->r->foreign_replicas)
-                           : reach_target(p);
+        p->waits = relocation_has_mark(cluster, MARK_REACHED) ? progress_text(p) : reach_target(p);
 }
 
 static void return_to_source(Pass *p) {
@@ -122,8 +120,7 @@ static void return_to_source(Pass *p) {
         if (pass_read_replicas(p) && p->r->foreign.n == 0)
                 pass_remove_marks(p);
         relocation_clean_up(p->cluster);
-        p->waits = p->r->foreign_replicas > 0 ? pass_count_replicas(p, p->r->own_replicas)
-                                              : pass_await_stop(p, true);
+        p->waits = p->r->foreign_replicas > 0 ? progress_text(p) : pass_await_stop(p, true);
         const MrTree *lost = topics_at_risk(p->cluster, true);
         if (mr_tree_size(lost) > 0)
                 pass_block(p,

@@ -10,6 +10,7 @@
 #include "sdk/approval.h"
 #include "sdk/restart.h"
 #include "sdk/retained.h"
+#include "sdk/verdict.h"
 
 #define HANDED_OVER "the cluster is handed over, and only its target may change it"
 #define RETURNED "the cluster has gone back to its source, and only that may change it"
@@ -66,13 +67,6 @@ void pass_list_blockers(Pass *p, MrStrings blockers) {
                 mr_parts_block(p->out->parts, RELOCATION_REASON, "the relocation cannot begin: %s",
                                blockers.items[i]);
         }
-}
-
-const char *pass_count_replicas(const Pass *p, int64_t moved) {
-        return p->r->is_seen ? mr_arena_strf(p->cluster->arena,
-                                             "%" PRId64 " of %" PRId64 " replicas have moved",
-                                             moved, p->r->own_replicas + p->r->foreign_replicas)
-                             : NULL;
 }
 
 const char *pass_await_stop(const Pass *p, bool with_voters) {
@@ -157,8 +151,10 @@ static void report(const Pass *p) {
                 mr_tree_set_bool(p->status, MR_HAS_TENANTS_KEY, true);
         if (p->core->mark && p->r->peer.id)
                 pass_set_side(p, "peer", &p->r->peer);
-        if (relocation_work(cluster))
+        if (relocation_work(cluster)) {
                 kafka_declare(cluster, relocation_work(cluster), p->r->phase)->activity = message;
+                mr_parts_finding(p->out->parts, (MrFinding){MR_VERDICT_CHANGING, message});
+        }
         if (p->is_blocked && !p->r->has_nodes && !p->r->is_deleted)
                 desired_lacks(p->out, RELOCATION_REASON, message);
         else if (p->is_blocked)
@@ -173,7 +169,9 @@ void relocation_desire(const KafkaCluster *cluster, MrDesired *out) {
         if (p.r->phase == RELOCATION_NONE)
                 return;
         p.status = mr_tree_need_map(out->status, MR_RELOCATION_KEY);
+        progress_record(&p);
         (p.r->phase < RELOCATION_WAITING ? source_advance : target_advance)(&p);
+        progress_judge(&p);
         if (relocation_is_frozen(cluster))
                 freeze(&p);
         else if (p.r->phase == RELOCATION_JOINING || p.r->phase == RELOCATION_UNDOING ||

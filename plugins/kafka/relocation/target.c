@@ -117,7 +117,7 @@ static void copy(Pass *p) {
                                      p->cluster->arena,
                                      "%s; check the link between the sides, and that all nodes run",
                                      trouble)
-                           : pass_count_replicas(p, p->r->own_replicas);
+                           : progress_text(p);
 }
 
 static void keep_running(const Pass *p, const char *why) {
@@ -169,7 +169,7 @@ void target_advance(Pass *p) {
                 if (!r->has_nodes)
                         return pass_block(p, "delete this Kafka and its claims");
                 (void) pass_read_replicas(p);
-                p->waits = pass_count_replicas(p, r->foreign_replicas);
+                p->waits = progress_text(p);
                 return;
         default:
                 return;

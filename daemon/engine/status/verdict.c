@@ -169,10 +169,12 @@ static const char *open_approval(const Judge *judge, const MrTree *status) {
         return NULL;
 }
 
+/* A relocation holds steps until it ends, and says itself when it needs the user. */
 static const char *held_step(const Judge *judge) {
         for (size_t i = 0; i < plan_size(judge->plan); i++) {
                 const Step *step = plan_at(judge->plan, i);
-                if (step->waits && step->waits_for->wait->kind == WAIT_HOLD)
+                if (step->waits && step->waits_for->wait->kind == WAIT_HOLD &&
+                    !mr_streq(step->waits_for->wait->reason, "Relocation"))
                         return mr_arena_strf(judge->arena, "%s %s waits: %s",
                                              mr_verb_name(step->verb), step->subject, step->waits);
         }

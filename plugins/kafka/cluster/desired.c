@@ -55,7 +55,6 @@
 #define PERSISTENT_STOP_TIMEOUT_SEC 900
 /* Set on the Kafka: a pod waits for a resize that does not fit its machine, instead of moving. */
 #define WAIT_ANNOTATION "strimzi.io/in-place-resizing-wait-for-deferred"
-#define DRAIN_ANNOTATION "millrace.io/safe-drain"
 /* Brokers need the controllers or ZooKeeper to start and to shut down cleanly. */
 #define ORDER_CONTROLLER 0
 #define ORDER_BROKER 1
@@ -327,7 +326,9 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
         }
         kafka_warn_of_options(cluster, parts);
         options_warn(cluster, parts);
-        kafka_warn_of_replication(cluster, parts);
+        /* A side that leaves has ever fewer brokers. */
+        if (!relocation_is_frozen(cluster) || relocation_phase(cluster) == RELOCATION_WAITING)
+                kafka_warn_of_replication(cluster, parts);
         listeners_warn(cluster, parts);
         warn_of_notes(cluster, parts);
         certificates_add(cluster, parts);
@@ -355,7 +356,7 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                                     .kind = MR_PART_GUARD,
                                     .guard = {.group = kafka_group(cluster), .max_unavailable = 1},
                             });
-        if (mr_is_word(mr_pairs_get(&cluster->resource->annotations, DRAIN_ANNOTATION), "true"))
+        if (kafka_guards_drains(cluster))
                 mr_parts_guard_drains(parts);
         kafka_add_objects(cluster, parts);
         return kafka_names_check(cluster, parts, err);

@@ -5,6 +5,7 @@
 #include "desired.h"
 #include "outer.h"
 #include "pass.h"
+#include "plugins/kafka/cluster/objects.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/probe.h"
 #include "sdk/approval.h"
@@ -127,7 +128,9 @@ static void keep_objects(const Pass *p, bool keeps) {
                 MrTags *tags = mr_part_tags(part);
                 if (part->kind == MR_PART_VOLUME && p->core->mark)
                         part->volume.delete_claim = false;
-                if (part->kind == MR_PART_GUARD && p->core->frozen)
+                /* The rules for a restart refuse a drain already. */
+                if (part->kind == MR_PART_GUARD && p->core->frozen &&
+                    !kafka_guards_drains(p->cluster))
                         part->guard.max_unavailable = 0;
                 if (part->kind == MR_PART_SERVICE)
                         part->service.route_tags.stays |= keeps;

@@ -139,8 +139,10 @@ void source_advance(Pass *p) {
         p->core->mark = p->r->id;
         if (p->r->phase <= RELOCATION_HANDED_OVER)
                 hand_over(p);
-        else if (p->r->phase == RELOCATION_LEFT)
+        else if (p->r->phase == RELOCATION_LEFT && !p->r->is_deleted)
                 pass_block(p, "delete this Kafka, and its claims when you no longer need them");
+        else if (p->r->phase == RELOCATION_LEAVING)
+                p->waits = "the last one may need its whole stop timeout";
         else if (p->r->phase == RELOCATION_RETURNING)
                 return_to_source(p);
 }

@@ -114,6 +114,10 @@ static bool keeps_nodes(Pass *p) {
 
         if (!p->r->has_nodes || !relocation_work(cluster) || p->r->phase == RELOCATION_RETURNING)
                 return false;
+        /* After the finish they stop by themselves, and an approval would be gone before its use.
+         */
+        if (p->r->phase == RELOCATION_LEAVING && !p->is_overdue)
+                return true;
         return !p->r->is_deleted ||
                mr_approval_wait(cluster->parts, cluster->facts,
                                 (MrApproval){"StopNodes", cluster->resource->name, p->r->id,
@@ -192,6 +196,9 @@ void relocation_desire(const KafkaCluster *cluster, MrDesired *out) {
                 mr_tree_set_bool(p.status, MR_KEEPS_NODES_KEY, true);
         else if (cluster->resource->is_deleted)
                 p.core->frozen = NULL;
+        /* The deletion begins in the next pass. Without nodes, nothing else would cause one. */
+        if (!keeps && p.core->is_deleted)
+                out->recheck_sec = 1;
         keep_objects(&p, keeps);
         report(&p);
 }

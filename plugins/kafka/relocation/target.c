@@ -167,7 +167,8 @@ void target_advance(Pass *p) {
                 return undo(p);
         case RELOCATION_RETURNED:
                 if (!r->has_nodes)
-                        return pass_block(p, "delete this Kafka and its claims");
+                        return r->is_deleted ? (void) 0
+                                             : pass_block(p, "delete this Kafka and its claims");
                 (void) pass_read_replicas(p);
                 p->waits = progress_text(p);
                 return;

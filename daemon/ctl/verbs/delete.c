@@ -16,6 +16,7 @@
 #include "sdk/tenant.h"
 
 #define LOOK_AGAIN_USEC 100000
+#define QUIET_USEC 3000000
 
 /* Deletions are sent in this order. */
 typedef enum Rank {
@@ -39,6 +40,7 @@ typedef struct Deletion {
         uint64_t deadline;
         MrTree *shown; /* see approvals_report() */
         int code;
+        uint64_t quiet_until;
 } Deletion;
 
 static Rank rank_of(const Ctl *ctl, const MrKind *kind) {
@@ -109,6 +111,24 @@ static bool send_all(Deletion *deletion, Rank rank) {
         return are_accepted;
 }
 
+/* A short deletion stays quiet. */
+static void report_wait(Deletion *deletion, const Target *target, const MrTree *object) {
+        const MrTree *status = mr_tree_get(object, "status");
+        const char *why =
+                mr_tree_string(mr_tree_find(status, "relocation.message", false)
+                                       ?: mr_tree_find(status, "conditions[Ready].message", false));
+        _cleanup_free_ char *title = kind_title(target->kind, target->name),
+                            *line = mr_strf("%s is being deleted%s%s", title, why ? ": " : "",
+                                            why ?: "");
+
+        if (now_usec() < deletion->quiet_until || mr_tree_get(deletion->shown, line))
+                return;
+        deletion->quiet_until = now_usec() + QUIET_USEC;
+        mr_tree_set_bool(deletion->shown, line, true);
+        fprintf(deletion->ctl->errors, "%s\n", line);
+        (void) fflush(deletion->ctl->errors);
+}
+
 /* Returns the resource while it is still there. The caller frees it. */
 static MrTree *look(Deletion *deletion, Target *target) {
         _cleanup_free_ char *path = api_target(target->kind, target->ns, target->name),
@@ -177,6 +197,8 @@ static void await_all(Deletion *deletion) {
                                 watched = one;
                         }
                 }
+                if (watched)
+                        report_wait(deletion, watched, first);
                 if (!watched || now_usec() >= deletion->deadline)
                         return time_out(deletion);
                 await_change(deletion->ctl, watched, first);
@@ -186,10 +208,13 @@ static void await_all(Deletion *deletion) {
 static int delete_all(Ctl *ctl, Target *targets, size_t n) {
         _cleanup_(mr_tree_freep) MrTree *shown = mr_tree_new_map();
         int64_t limit = ctl->options.timeout_sec;
-        Deletion deletion = {
-                ctl,   targets,
-                n,     limit >= 0 ? now_usec() + (uint64_t) limit * 1000000 : UINT64_MAX,
-                shown, CTL_OK};
+        Deletion deletion = {ctl,
+                             targets,
+                             n,
+                             limit >= 0 ? now_usec() + (uint64_t) limit * 1000000 : UINT64_MAX,
+                             shown,
+                             CTL_OK,
+                             now_usec() + QUIET_USEC};
         bool has_rest = false;
 
         for (size_t i = 0; i < n; i++) {

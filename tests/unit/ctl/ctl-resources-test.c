@@ -182,6 +182,8 @@ static void delete_waits_until_it_is_gone(void **state) {
         assert_int_equal(type(fixture, "delete kafkauser a"), CTL_FAILED);
         assert_int_equal(type(fixture, "delete ku/stuck --timeout 0"), CTL_TIMEOUT);
         assert_says(fixture->errors, "still being deleted");
+        assert_int_equal(type(fixture, "delete ku/stuck --timeout 4"), CTL_TIMEOUT);
+        assert_says(fixture->errors, "kafkauser.kafka.strimzi.io/stuck is being deleted");
         assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_FAILED);
         assert_says(fixture->errors,
                     "KafkaUser default/stuck is being deleted; wait until it is gone");

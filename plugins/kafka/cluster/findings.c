@@ -30,6 +30,11 @@ static bool share_a_key(const MrTree *one, const MrTree *other) {
         return false;
 }
 
+static const char *link_text(const KafkaCluster *cluster) {
+        return relocation_work(cluster) ? "; check the link to the other side of the relocation"
+                                        : "";
+}
+
 /* A broker that is no node here is named nowhere else. It may be alive and only cut off. */
 static const char *removed_broker_text(const KafkaCluster *cluster, const MrTree *topics) {
         const SeenTrees hosted = cluster->view->partitions.topics;
@@ -47,7 +52,7 @@ static const char *removed_broker_text(const KafkaCluster *cluster, const MrTree
                         return mr_arena_strf(cluster->arena,
                                              "; broker %" PRId64 " is missing, and %s; %s", id,
                                              kafka_hosted_topics(cluster, id), advice);
-        return "";
+        return link_text(cluster);
 }
 
 static void add_trouble(const KafkaCluster *cluster, const Trouble *trouble, MrParts *parts) {
@@ -62,7 +67,8 @@ static void add_trouble(const KafkaCluster *cluster, const Trouble *trouble, MrP
         const char *message = mr_arena_strf(
                 arena, "%" PRId64 " partition%s of %s %s%s", n, n == 1 ? "" : "s",
                 mr_names_text(arena, topics), n == 1 ? trouble->of_one : trouble->of_several,
-                trouble->verdict == MR_VERDICT_OFFLINE ? removed_broker_text(cluster, topics) : "");
+                trouble->verdict >= MR_VERDICT_WRITES_REFUSED ? removed_broker_text(cluster, topics)
+                                                              : "");
         mr_parts_finding(parts, (MrFinding){trouble->verdict, message,
                                             mr_parts_own(parts, mr_tree_copy(topics))});
 }
@@ -165,8 +171,9 @@ static void add_without_view(const KafkaCluster *cluster, MrParts *parts) {
                         parts, (MrFinding){MR_VERDICT_OFFLINE,
                                            "the controllers have no majority, so the partitions of "
                                            "a lost broker get no new leader"});
-        const char *message = mr_arena_strf(cluster->arena, "Kafka cannot be read: %s",
-                                            cluster->view->error ?: "it lists no partitions");
+        const char *message =
+                mr_arena_strf(cluster->arena, "Kafka cannot be read: %s%s",
+                              cluster->view->error ?: "it lists no partitions", link_text(cluster));
         mr_parts_finding(parts, (MrFinding){MR_VERDICT_UNKNOWN, message});
 }
 

@@ -184,14 +184,18 @@ int refusals_make_cluster(KafkaCluster *cluster, MrError *err) {
                                               : release_left(&trial);
         bool goes_back = present && kafka_version_compare(present->name, trial.version->name) > 0,
              is_mixed = present && has_begun(&trial);
+        const char *forbidden =
+                present && !is_mixed ? kafka_forbidden(&trial, upgrade_work.changes) : NULL;
         /* A rollback is the way out of a bad upgrade, so nothing holds it. */
-        const char *why = present && !(goes_back && is_mixed) ? refusal_of(&trial, present) : NULL;
+        const char *why = present && !(goes_back && is_mixed)
+                                  ? forbidden ?: refusal_of(&trial, present)
+                                  : NULL;
         if (!why)
                 return kafka_cluster_make(cluster, err);
         why = mr_arena_strf(trial.arena, "the change to Kafka %s waits: %s", trial.version->name,
                             why);
         /* To stay would downgrade nodes, or raise the metadata beyond the wanted release. */
-        if (is_mixed || goes_back)
+        if (is_mixed || (goes_back && !forbidden))
                 return mr_fail(err, MR_INVALID, "spec.kafka.version", "%s", why);
         return stay(cluster, present, why, err);
 }

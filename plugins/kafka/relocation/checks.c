@@ -95,6 +95,16 @@ static bool expires_soon(const KafkaCluster *cluster, const char *secret, const 
                          mr_key_pair_check(cluster->arena, pair, limit).faults);
 }
 
+static bool has_key_like(const KafkaCluster *cluster, const char *suffix, const char *pattern) {
+        MrStrings keys = mr_facts_secret_keys(cluster->facts, relocation_secret(cluster, suffix),
+                                              cluster->arena);
+
+        for (size_t i = 0; i < keys.n; i++)
+                if (mr_matches(keys.items[i], pattern))
+                        return true;
+        return false;
+}
+
 static void check_certificates(const KafkaCluster *cluster, Problems p) {
         static const char *const authorities[] = {"-cluster-ca", "-clients-ca"};
         bool is_old =
@@ -110,13 +120,14 @@ static void check_certificates(const KafkaCluster *cluster, Problems p) {
                     "its certificates expire within %d days; raise validityDays, or renew "
                     "them with the annotation strimzi.io/force-renew",
                     CERTIFICATE_DAYS);
-        for (size_t i = 0; i < MR_ELEMENTS(authorities); i++) {
-                const char *name = relocation_secret(cluster, authorities[i]);
-                MrStrings keys = mr_facts_secret_keys(cluster->facts, name, cluster->arena);
-                for (size_t k = 0; k < keys.n; k++)
-                        if (mr_matches(keys.items[k], "ca-.*\\.key"))
-                                add(p, "the key of %s is being replaced; let that end", name);
-        }
+        for (size_t i = 0; i < MR_ELEMENTS(authorities); i++)
+                if (has_key_like(cluster, authorities[i], "ca-.*\\.key"))
+                        add(p, "the key of %s is being replaced; let that end",
+                            relocation_secret(cluster, authorities[i]));
+        /* A generated CA keeps its former certificate only while nodes use it. */
+        if ((!cluster->spec->cluster_ca || cluster->spec->cluster_ca->generate != 0) &&
+            has_key_like(cluster, "-cluster-ca-cert", "ca-.*\\.crt"))
+                add(p, "its nodes get certificates from a new CA key; let that end");
 }
 
 static void check_nodes(const KafkaCluster *cluster, const MrHealth *health, Problems p) {

@@ -48,7 +48,7 @@ static void hold_node(Sim *sim, const char *node, bool holds) {
 }
 
 static void hold_broker(Sim *sim, bool holds) {
-        hold_node(sim, "c-main-2", holds);
+        hold_node(sim, sim->peer ? "c-p0-2" : "c-main-2", holds);
 }
 
 static void hold_member(Sim *sim, bool holds) {
@@ -267,6 +267,9 @@ static const Work works[] = {
         {"ZooKeeperTls", TRUST, ZOOKEEPER | ADOPTED, secure_if_adopted, stage_of_zookeeper_tls,
          hold_member, "TLS|mtls"},
         {"CaKey", TRUST, 0, replace_key, stage_of_key, hold_key},
+        {"HandOver", OPERATOR},
+        {"TakeBack", OPERATOR},
+        {"Join", OPERATOR},
 };
 
 /* --- what a user does with any of them */

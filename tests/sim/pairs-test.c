@@ -2,8 +2,12 @@
  * MILLRACE_SIM_TEST='Upgrade, then Moves' plays one case. With MILLRACE_SIM_SEED set, a failure
  * prints its events. MILLRACE_QUICK plays only those in `quick`. */
 
+#include <glob.h>
+
 #include "approvals.h"
+#include "base/file.h"
 #include "pairs-kinds.h"
+#include "relocation.h"
 
 #define N_WORKS MR_ELEMENTS(works)
 #define HOLD_SEC 12
@@ -13,13 +17,15 @@
  *      W   The second waits for the first.
  *      B   Both wait, and the user is told to ask for the second only after the first.
  *      N   It waits because it needs what the first brings about. `holdsUp` does not list that.
+ *      R   The second waits. One is part of a relocation, so two daemons play them.
  *      .   Both go on.
  *      ,   The second waits only while a node is not ready, or is due to restart.
  *
- * These are not played, because no world has Strimzi. Moves and a hand-back have a test of their
- * own.
+ * These are not played, because no world has Strimzi, and that of a relocation has only one kind of
+ * cluster. Moves and a hand-back have a test of their own.
  *
  *      w   The second waits.
+ *      n   The same, but `holdsUp` does not list that.
  *      s   Both go on.
  *
  * These cannot meet:
@@ -28,28 +34,32 @@
  *          that it runs.
  *      k   One needs ZooKeeper, and the other KRaft.
  *      d   Voters change only in a quorum that is dynamic already.
- *      t   The first begins only when the traffic is secured.
+ *      t   The first begins only when the traffic is secured, or the quorum is dynamic.
+ *      r   A take-back is only the undo of a hand-over.
  *      p   One exists only on hosts, and the other only on Kubernetes. */
 static const char *const matrix[N_WORKS] = {
-        /*                   Mo Mi Ad TO HB Up Vo DQ ST ZS ZT CA */
-        /* Moves         */ "-  W  f  f  w  .  .  .  .  .  .  .",
-        /* Migration     */ "W  -  f  f  w  W  W  k  t  W  t  .",
-        /* Adoption      */ "W  W  -  w  w  B  W  W  W  W  W  W",
-        /* TakeOver      */ "w  w  w  -  w  w  w  w  p  w  p  w",
-        /* HandBack      */ "w  w  w  w  -  w  w  w  p  w  p  w",
-        /* Upgrade       */ ".  W  f  f  s  -  .  W  .  .  .  .",
-        /* Voters        */ ",  k  f  f  s  .  -  d  t  k  k  .",
-        /* DynamicQuorum */ ".  k  f  f  s  .  .  -  t  k  k  .",
-        /* SecureTraffic */ ".  W  f  p  p  .  N  W  -  .  .  .",
-        /* ZooKeeperSize */ ".  W  f  f  s  .  k  k  .  -  .  .",
-        /* ZooKeeperTls  */ ",  W  f  p  p  .  k  k  .  .  -  .",
-        /* CaKey         */ ".  .  f  f  s  .  .  .  .  .  .  -",
+        /*                   Mo Mi Ad TO HB Up Vo DQ ST ZS ZT CA HO TB Jo */
+        /* Moves         */ "-  W  f  f  w  .  .  .  .  .  .  .  w  r  f",
+        /* Migration     */ "W  -  f  f  w  W  W  k  t  W  t  .  w  r  f",
+        /* Adoption      */ "W  W  -  w  w  B  W  W  W  W  W  W  w  r  f",
+        /* TakeOver      */ "w  w  w  -  w  w  w  w  p  w  p  w  w  r  f",
+        /* HandBack      */ "w  w  w  w  -  w  w  w  p  w  p  w  w  r  f",
+        /* Upgrade       */ ".  W  f  f  s  -  .  W  .  .  .  .  R  r  f",
+        /* Voters        */ ",  k  f  f  s  .  -  d  t  k  k  .  R  r  f",
+        /* DynamicQuorum */ ".  k  f  f  s  .  .  -  t  k  k  .  n  r  f",
+        /* SecureTraffic */ ".  W  f  p  p  .  N  W  -  .  .  .  n  r  f",
+        /* ZooKeeperSize */ ".  W  f  f  s  .  k  k  .  -  .  .  k  r  f",
+        /* ZooKeeperTls  */ ",  W  f  p  p  .  k  k  .  .  -  .  k  r  f",
+        /* CaKey         */ ".  .  f  f  s  .  .  .  .  .  .  -  R  r  f",
+        /* HandOver      */ "w  k  f  f  w  R  R  t  t  k  k  R  -  r  f",
+        /* TakeBack      */ "n  k  f  f  w  R  R  t  t  k  k  R  r  -  f",
+        /* Join          */ "n  k  f  f  w  R  R  t  t  k  k  R  n  r  -",
 };
 
 static const char quick[] = "Moves, then (Migration|HandBack)|Migration, then (Moves|Upgrade)|"
                             "Adoption, then (Moves|Migration)|Upgrade, then DynamicQuorum|"
                             "(Moves|Migration|Adoption|Upgrade|Voters|CaKey) is paused|"
-                            "(Moves|Adoption|Upgrade) is undone|a leftover undo .*";
+                            "(Moves|Adoption|Upgrade) is undone|a leftover undo .*|each kind .*";
 
 typedef struct Case {
         const Work *first, *second;
@@ -62,7 +72,7 @@ static char cell(const Work *first, const Work *second) {
 }
 
 /* Returns a cluster in which the first work is held in its middle. */
-static Sim *begin(Case *c) {
+static Sim *begin_case(Case *c) {
         const Traits traits = c->first->needs | c->second->needs;
         Sim *sim = c->sim = cluster_new(traits);
 
@@ -120,7 +130,7 @@ static void play_pair(void **state) {
         Case *c = *state;
         const char expected = cell(c->first, c->second);
         const bool waits = strchr("WBN", expected);
-        Sim *sim = begin(c);
+        Sim *sim = begin_case(c);
         _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
 
         c->second->ask(sim);
@@ -152,7 +162,7 @@ static void play_pair(void **state) {
 
 static void a_hand_back_stops_no_node_until_the_moves_have_ended(void **state) {
         Case *c = *state;
-        Sim *sim = begin(c);
+        Sim *sim = begin_case(c);
         const SimProcess *broker = process_find(sim->kafka, "c-main-0");
         _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
 
@@ -166,6 +176,48 @@ static void a_hand_back_stops_no_node_until_the_moves_have_ended(void **state) {
         }
         expect(sim, broker->has_ended, "the hand-back does not begin");
         expect(sim, stage_of_moves(sim) == DONE, "the hand-back does not wait");
+}
+
+/* --- with two daemons. Both kinds of work are asked of the one on the host. */
+
+static void play_before_hand_over(void **state) {
+        const Work *first = ((Case *) *state)->first;
+        _cleanup_move_ m;
+
+        begin(&m, true, COMBINED, 1);
+        if (first == &works[UPGRADE])
+                patch(m.target.sim, "spec: {kafka: {version: 4.4.0}}");
+        hold(m.sim, first, true);
+        first->ask(m.sim);
+        reach(m.sim, first, UNDER_WAY);
+        drive(&m, &m.source, "Checking|Freezing");
+        run(&m, 60);
+        expect(m.sim, m.n_marks == 0, "the hand-over does not wait");
+        expect_told(m.sim, NULL, "the relocation cannot begin");
+        hold(m.sim, first, false);
+        drive(&m, &m.source, "HandedOver");
+        expect(m.sim, first->stage(m.sim) == DONE, "the hand-over begins too early");
+}
+
+static void play_during_relocation(void **state) {
+        const Case *c = *state;
+        const bool joins = mr_streq(c->first->name, "Join");
+        _cleanup_move_ m;
+
+        begin(&m, !joins, COMBINED, 1);
+        drive(&m, &m.target, "AwaitingFinish");
+        if (mr_streq(c->first->name, "TakeBack")) {
+                hold_copies(m.sim, true);
+                request(m.target.sim, "undo");
+                drive(&m, &m.source, "Returning");
+        }
+        c->second->ask(m.sim);
+        run(&m, 60);
+        expect(m.sim, c->second->stage(m.sim) == NOT_BEGUN, "the second does not wait");
+        hold_copies(m.sim, false);
+        request(m.target.sim, joins ? "finish" : "undo");
+        drive(&m, joins ? &m.target : &m.source, "None");
+        reach(m.sim, c->second, UNDER_WAY);
 }
 
 /* --- verbs */
@@ -189,7 +241,7 @@ static void expect_described(Sim *sim, const Work *work) {
 /* Each kind would reach its end, or its last step, in less than this pause. */
 static void play_pause(void **state) {
         Case *c = *state;
-        Sim *sim = begin(c);
+        Sim *sim = begin_case(c);
 
         request(sim, "pause");
         hold(sim, c->first, false);
@@ -206,7 +258,7 @@ static void play_pause(void **state) {
 /* Work without a record has no undo. The user edits the spec, as the warning says. */
 static void play_undo(void **state) {
         Case *c = *state;
-        Sim *sim = begin(c);
+        Sim *sim = begin_case(c);
         _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
 
         request(sim, "undo");
@@ -227,7 +279,7 @@ static void play_undo(void **state) {
 
 static void a_leftover_finish_does_not_finish_a_later_migration(void **state) {
         Case *c = *state;
-        Sim *sim = begin(c);
+        Sim *sim = begin_case(c);
 
         complete(sim, &works[ADOPTION]);
         migrate(sim);
@@ -238,7 +290,7 @@ static void a_leftover_finish_does_not_finish_a_later_migration(void **state) {
 
 static void a_leftover_undo_lets_an_upgrade_run_and_tells_why_moves_wait(void **state) {
         Case *c = *state;
-        Sim *sim = begin(c);
+        Sim *sim = begin_case(c);
 
         request(sim, "undo");
         reach(sim, &works[MIGRATION], NOT_BEGUN);
@@ -257,6 +309,29 @@ static void a_leftover_undo_lets_an_upgrade_run_and_tells_why_moves_wait(void **
 
 /* --- the list */
 
+/* The plugins hide their symbols, so this counts the definitions in the sources. */
+static void each_kind_of_work_has_a_row(void **state _unused_) {
+        _cleanup_free_ char *pattern = mr_strf("%s/{daemon,plugins,platforms}/{*,*/*,*/*/*}/*.c",
+                                               getenv("MILLRACE_SOURCE") ?: ".");
+        size_t n = 0;
+        glob_t files;
+
+        assert_int_equal(glob(pattern, GLOB_BRACE, NULL, &files), 0);
+        for (size_t i = 0; i < files.gl_pathc; i++) {
+                _cleanup_buf_ MrBuf text = {};
+                assert_true(read_file_capped(files.gl_pathv[i], 1 << 20, &text, NULL) >= 0);
+                for (const char *at = mr_buf_text(&text); (at = strstr(at, "MR_WORK(")); at++)
+                        n++;
+        }
+        globfree(&files);
+        if (n != N_WORKS)
+                fail_msg("the sources have %zu kinds of work, and pairs-kinds.h has %zu", n,
+                         N_WORKS);
+        for (size_t i = 0; i < N_WORKS; i++)
+                if (strlen(matrix[i] ?: "") != 3 * N_WORKS - 2)
+                        fail_msg("the row of %s in the matrix is not complete", works[i].name);
+}
+
 typedef struct Cases {
         Case cases[N_WORKS * (N_WORKS + 2)];
         struct CMUnitTest tests[N_WORKS * (N_WORKS + 2)];
@@ -270,7 +345,7 @@ static int free_world(void **state) {
         return 0;
 }
 
-static void add(Cases *all, CMUnitTestFunction play, size_t first, size_t second, char *take_name) {
+static void add(Cases *all, CMUnitTestFunction test, size_t first, size_t second, char *take_name) {
         _cleanup_free_ char *name = take_name;
         Case *c = &all->cases[all->n];
 
@@ -278,7 +353,7 @@ static void add(Cases *all, CMUnitTestFunction play, size_t first, size_t second
                 return;
         *c = (Case){&works[first], &works[second]};
         (void) snprintf(c->name, sizeof(c->name), "%s", name);
-        all->tests[all->n++] = (struct CMUnitTest){c->name, play, NULL, free_world, c};
+        all->tests[all->n++] = (struct CMUnitTest){c->name, test, NULL, free_world, c};
 }
 
 int main(void) {
@@ -294,6 +369,13 @@ int main(void) {
                                 add(&all, play_pair, i, k,
                                     mr_strf("%s, then %s", works[i].name, works[k].name));
         }
+        for (size_t i = 0; i < N_WORKS; i++)
+                for (size_t k = 0; k < N_WORKS; k++)
+                        if (cell(&works[i], &works[k]) == 'R')
+                                add(&all,
+                                    works[i].ask ? play_before_hand_over : play_during_relocation,
+                                    i, k, mr_strf("%s, then %s", works[i].name, works[k].name));
+        add(&all, each_kind_of_work_has_a_row, 0, 0, mr_strdup("each kind of work has a row"));
         add(&all, a_hand_back_stops_no_node_until_the_moves_have_ended, MOVES, HAND_BACK,
             mr_strdup("Moves, then HandBack"));
         add(&all, a_leftover_finish_does_not_finish_a_later_migration, ADOPTION, MIGRATION,

@@ -8,7 +8,7 @@
 
 #define ANNOTATE(key, value) "{metadata: {annotations: {" key ": " value "}}}"
 #define ASK(verb) ANNOTATE("millrace.io/procedure", verb)
-#define PATIENCE_SEC 1500
+#define MOVE_SEC 1500
 
 typedef enum Shape { COMBINED, SEPARATE } Shape;
 
@@ -83,7 +83,7 @@ static inline void check_all_on(Move *m, const Slip *side) {
         const SimCluster *cluster = cluster_of(m);
         Sim *sim = m->sim;
 
-        CHECK(sim, sim_kafka_calm(sim, 60, PATIENCE_SEC));
+        CHECK(sim, sim_kafka_calm(sim, 60, MOVE_SEC));
         CHECK(sim, sim->kafka->clusters.n == 1);
         CHECK(sim, mr_streq(topic_find(cluster, "orders")->id, m->topic_id));
         CHECK(sim, count_running(m, side == &m->source ? &m->target : &m->source) == 0);
@@ -255,7 +255,7 @@ static inline void crash_at_phase(Move *m) {
 
 /* The user does what each phase asks for, until the side has one of these phases. */
 static inline void drive(Move *m, const Slip *side, const char *phases) {
-        const uint64_t limit = m->sim->now + PATIENCE_SEC * SIM_SEC;
+        const uint64_t limit = m->sim->now + MOVE_SEC * SIM_SEC;
         Sim *sim = m->sim;
 
         while (!is_in(side, phases) && !sim->violation && sim->now < limit) {

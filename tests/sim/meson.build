@@ -53,6 +53,7 @@ sim_tests += [
   'references',
   'relocation',
   'relocation-slips',
+  'relocation-status',
   'renewals',
   'replay',
   'rest-tls',
@@ -85,4 +86,4 @@ subdir('slips')
 subdir('world')
 
 # These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'stalls', 'stops', 'volumes', 'votes']
+simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'relocation_status', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'stalls', 'stops', 'volumes', 'votes']

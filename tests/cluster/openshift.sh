@@ -43,7 +43,7 @@ kubectl -n millrace get deployment/millrace -o json | pods >"$scratch/daemon.jso
 jq '.spec.securityContext.runAsUser = 1000' "$scratch/daemon.json" >"$scratch/foreign.json"
 check "a pod with a user outside the project's range is refused" wait_for 30 "the policy" refuses "runAsUser must be in the range" assigned "$scratch/foreign.json"
 check "a pod with a hostPath volume is refused" eval 'jq ".spec.volumes += [{name: \"a\", hostPath: {path: \"/\"}}]" "$scratch/daemon.json" >"$scratch/foreign.json" &&
-        refuses "a volume is of a type that is not allowed" assigned "$scratch/foreign.json"'
+        refuses "restricted volume type" assigned "$scratch/foreign.json"'
 check "the daemon's pod is admitted" assigned "$scratch/daemon.json"
 check "the daemon's pod gets the user and group of the project" every_pod 1 "$fills_in"
 for spec in etc/examples/kafka-persistent etc/examples/kraft-single-node tests/golden/parity/listener-route tests/golden/parity/rack-shelf; do

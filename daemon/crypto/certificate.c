@@ -187,6 +187,8 @@ static int add_names(X509 *certificate, const MrStrings *names, MrError *err) {
 
 static int add_extensions(X509 *certificate, X509 *issuer, const CertificateRequest *request,
                           MrError *err) {
+        /* A user's own CA may have no key id. Peers then find it by its name. */
+        bool has_key_id = X509_get_ext_by_NID(issuer, NID_subject_key_identifier, -1) >= 0;
         const struct {
                 int nid;
                 const char *authority, *leaf;
@@ -194,7 +196,7 @@ static int add_extensions(X509 *certificate, X509 *issuer, const CertificateRequ
                 {NID_basic_constraints, "critical,CA:TRUE,pathlen:0", "critical,CA:FALSE"},
                 {NID_key_usage, "critical,keyCertSign,cRLSign", LEAF_USAGE},
                 {NID_subject_key_identifier, "hash", "hash"},
-                {NID_authority_key_identifier, "keyid:always", "keyid:always"},
+                {NID_authority_key_identifier, "keyid:always", has_key_id ? "keyid:always" : NULL},
                 {NID_ext_key_usage, NULL, "serverAuth,clientAuth"},
         };
 

@@ -126,6 +126,27 @@ static void facts_of_a_leaf_read_back(void **state) {
         assert_false(certificate_facts_has_name(&facts, "10.0.0.2"));
 }
 
+/* "openssl req -x509" makes such a CA if its configuration has no extensions. */
+static void an_authority_without_a_key_id_signs(void **state) {
+        Fixture *f = *state;
+        CertificateRequest request = leaf_request();
+        _cleanup_free_ char *authority = NULL, *leaf = NULL;
+        _cleanup_(EVP_PKEY_freep) EVP_PKEY *key = NULL;
+        _cleanup_(X509_freep) X509 *bare = NULL;
+
+        assert_int_equal(pem_read_key(f->authority_key, "the key", &key, NULL), 0);
+        assert_int_equal(pem_read_certificate(f->authority, "the CA", &bare, NULL), 0);
+        while (X509_get_ext_count(bare) > 0)
+                X509_EXTENSION_free(X509_delete_ext(bare, 0));
+        assert_int_equal(X509_set_version(bare, X509_VERSION_1), 1);
+        assert_true(X509_sign(bare, key, EVP_sha256()) > 0);
+        assert_int_equal(pem_write_certificate(bare, &authority, NULL), 0);
+
+        assert_int_equal(
+                certificate_issue(&request, f->key, authority, f->authority_key, &leaf, NULL), 0);
+        assert_int_equal(certificate_is_signed_by(leaf, authority, NULL), 1);
+}
+
 static void serial_numbers_differ(void **state) {
         Fixture *f = *state;
         CertificateRequest request = leaf_request();
@@ -345,6 +366,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_chain_is_valid_to_a_strict_peer),
                 cmocka_unit_test(facts_of_a_leaf_read_back),
+                cmocka_unit_test(an_authority_without_a_key_id_signs),
                 cmocka_unit_test(serial_numbers_differ),
                 cmocka_unit_test(keys_and_signers_are_told_apart),
                 cmocka_unit_test(a_memo_knows_nothing_better),

@@ -5,6 +5,28 @@
   - millrace_platform_reachable 1 _
   minutes: 11
   summary: The daemon is down or is not scraped
+# An idle partition hides no late one.
+- alert: MirrorBehind
+  series:
+  - mirror_delay_seconds{topic="orders",partition="0"} NaN NaN
+  - mirror_delay_seconds{topic="orders",partition="1"} 2 90
+  - mirror_delay_seconds{topic="east.heartbeats",partition="0"} 1 1
+  minutes: 2
+  labels: topic="orders"
+  summary: The copy of orders is 1m 30s behind
+# The worker runs without its source. An idle topic alone fires nothing.
+- alert: MirrorStopped
+  series:
+  - mirror_delay_seconds{topic="orders",partition="0"} NaN NaN
+  - mirror_delay_seconds{topic="east.heartbeats",partition="0"} 0 NaN
+  minutes: 2
+  summary: No heartbeat comes through the mirror
+# The worker is dead.
+- alert: MirrorStopped
+  series:
+  - mirror_delay_seconds{topic="west.heartbeats",partition="0"} 1 _
+  minutes: 8
+  summary: No heartbeat comes through the mirror
 - alert: MillraceSeesNothing
   series:
   - millrace_platform_reachable 1 0

@@ -64,6 +64,14 @@ verdict "the exposed cluster has the names and ports that the manual gives" "$(
         advertises openshift broker-{0,1,2}.kafka.example.com:443
 )"
 
+sites=$repository/etc/examples/two-sites
+verdict "the examples for two sites have a plan on every platform" "$(for platform in rhel-baremetal kubernetes openshift; do
+        errors_of env "MILLRACE_PLUGINS=$build" "$build/millctl" plan --platform "$platform" \
+                -f "$sites/cluster.yaml" -f "$sites/topics-and-users.yaml" -f "$sites/east-to-west.yaml"
+done)"
+verdict "the mirrors of the two sites differ only in their direction" \
+        "$(sed 's/east/@/g; s/west/east/g; s/@/west/g' "$sites/east-to-west.yaml" | diff - "$sites/west-to-east.yaml" 2>&1)"
+
 # A YAML example must be part of a tested spec or of spec.kafka, the overlay that tests/cluster/packaging.sh applies, a valid resource
 # valid settings, or an example of the shipped hostd.yaml.
 stands_somewhere() { # FRAGMENT

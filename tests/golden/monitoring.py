@@ -14,6 +14,7 @@ import yaml
 
 BUILD, SCRATCH = Path(sys.argv[2]), Path(sys.argv[3])
 FOLDER = Path("packaging/kubernetes/monitoring")
+MIRROR_RULES = Path("etc/examples/two-sites/alerts.rules")
 CLUSTER = 'kind="Kafka",namespace="ns",resource_namespace="ns",strimzi_io_cluster="c",name="c"'
 
 # Spec → the matchers in Strimzi's dashboards. Each pod of the spec must satisfy them.
@@ -40,10 +41,15 @@ def save(name, value):
     return str(SCRATCH / name)
 
 
+def span_of(value):
+    if value in ("_", "NaN"):
+        return " ".join([value] * 120)
+    return value.replace("+-", "-") + "x119" if "+" in value else f"{value}+0x119"
+
+
 def series_of(line):
     name, *values = line.replace("@", CLUSTER).split()
-    spans = ["_x120" if value == "_" else value.replace("+-", "-") + "x119" if "+" in value else f"{value}+0x119" for value in values]
-    return {"series": name, "values": " ".join(spans)}
+    return {"series": name, "values": " ".join(map(span_of, values))}
 
 
 def test_of(case, rule):
@@ -58,7 +64,7 @@ def test_of(case, rule):
 def alerts():
     shipped = load(BUILD / "packaging/rules.yaml")
     assert shipped == load(FOLDER / "rules.yaml")["spec"], "the rules for hosts differ"
-    rules = {rule["alert"]: rule for rule in shipped["groups"][0]["rules"]}
+    rules = {rule["alert"]: rule for rule in shipped["groups"][0]["rules"] + load(MIRROR_RULES)["groups"][0]["rules"]}
     cases = load(Path("tests/golden/alerts.yaml"))
     assert set(rules) == {case["alert"] for case in cases}, "each alert needs a case"
     files = []

@@ -127,7 +127,7 @@ static void return_to_source(Pass *p) {
                            mr_arena_strf(p->cluster->arena,
                                          "partitions of %s are only on brokers of the target that "
                                          "do not answer; check the link, and that they run. If "
-                                         "they are lost for good, see relocation.md in the manual",
+                                         "they are lost, see relocation.md in the manual",
                                          mr_names_text(p->cluster->arena, lost)));
 }
 

@@ -11,7 +11,7 @@
 #define STRIMZI "strimzi.io"
 
 #define DISTANCE_MAX 2U
-#define NAME_MAX_COMPARED 40U
+#define NAME_MAX_COMPARED 95U
 
 /* Ignores case, because wrong case is a frequent mistake. */
 static size_t distance(const char *a, const char *b) {
@@ -28,6 +28,19 @@ static size_t distance(const char *a, const char *b) {
 
 bool mr_is_spelled_like(const char *name, const char *meant) {
         return distance(name, meant) <= DISTANCE_MAX;
+}
+
+const char *mr_nearer_option(const char *name, const char *best, const char *candidate) {
+        const char *dot = strchr(name, '.');
+        const size_t n = strlen(name), other = strlen(candidate);
+
+        /* A plugin may put its own prefix before a known name. */
+        if (n > other + DISTANCE_MAX || other > n + DISTANCE_MAX ||
+            (dot && dot > name && mr_streq(dot + 1, candidate)))
+                return best;
+        const size_t d = distance(name, candidate);
+        return d <= DISTANCE_MAX && 2 * d < n && (!best || d < distance(name, best)) ? candidate
+                                                                                     : best;
 }
 
 bool mr_is_word(const char *text, const char *word) {

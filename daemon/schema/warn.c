@@ -77,7 +77,7 @@ void warn_flags(Decoder *decoder, const MrField *field, const MrTree *map, size_
         }
 }
 
-#define NAME_MAX_COMPARED 63U
+#define NAME_MAX_COMPARED 95U
 
 static size_t smaller(size_t a, size_t b) {
         return a < b ? a : b;

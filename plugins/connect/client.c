@@ -281,6 +281,7 @@ void client_add_config(Workers *workers, const MrPairs *config, const char *wher
         for (size_t i = 0; i < config->n; i++) {
                 const MrPair *pair = &config->items[i];
                 bool is_security = is_security_option(pair->key);
+                client_warn_of_spelling(workers, where, pair->key);
                 if (has_prefix(pair->key, ours) || mr_starts_with(pair->key, SERVERS_OPTION) ||
                     (is_security && mr_streq(mr_pairs_get(options, pair->key), pair->value)))
                         java_warn(workers->parts, "IgnoredOption",

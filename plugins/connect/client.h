@@ -89,3 +89,5 @@ bool client_servers_overlap(const Workers *workers, const char *ns_a, const char
  * Kafka in the workers' namespace. `usual` is its default. */
 void client_check_factor(const Workers *workers, const Client *client, const char *where,
                          const MrPairs *config, const char *option, int64_t usual);
+/* Warns if a key of the config at `where` is nearly the name of a known option. */
+void client_warn_of_spelling(const Workers *workers, const char *where, const char *key);

@@ -13,6 +13,7 @@ connect_sources += files(
   'legacy-mirror.c',
   'mirror-spec.c',
   'mirror.c',
+  'option-names.c',
   'plugin.c',
   'rest-tls.c',
   'spec.c',

@@ -180,3 +180,14 @@ verdict "a wrong platform gets the choices" "$(
         has_error "kubernetes, openshift, hosts" plan_for host
         has_error "kubernetes, openshift, hosts" settings 'platform: host'
 )"
+
+kafka='config: {log.retention.hour: 72, transaction.state.log.replication.factors: 3, group.min.session.timeout.m: 9, retention.ms: 1,
+        num.io.threads: 4, rsm.config.chunk.size: 1, x.num.io.threads: 1}' plan_shop
+verdict "a misspelled option of brokers gets the nearest name, and one of a plugin no warning" "$(says 4 'did you mean'
+        for name in log.retention.{hours,ms} transaction.state.log.replication.factor group.min.session.timeout.ms; do says 1 "mean $name?"; done)"
+plan_shop "{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t, labels: {strimzi.io/cluster: shop}}, spec: {config: {mn.compaction.lag.ms: 1}}}"
+verdict "a misspelled option of topics gets the nearest name" "$(says 1 'use min.compaction.lag.ms')"
+plan_shop "{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaConnect, metadata: {name: c}, spec: {replicas: 1, bootstrapServers: 'shop-kafka-bootstrap:9093',
+        config: {key.convertor: a, producer.linger.m: 1, consumer.fetch.min.bytes: 1, key.converter.schemas.enable: false}}}"
+verdict "a misspelled option of workers gets the nearest name, and one of a plugin no warning" \
+        "$(says 2 'did you mean' && says 1 'mean key.converter?' && says 1 'mean producer.linger.ms?')"

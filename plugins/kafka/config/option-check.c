@@ -10,6 +10,7 @@
 #include "options.h"
 #include "providers.h"
 #include "quotas.h"
+#include "spelling.h"
 
 /* Kafka trims whitespace around a value. */
 static char *trimmed(const char *text) {
@@ -248,9 +249,45 @@ int kafka_admit(const MrResource *resource, const KafkaSpec *spec, MrError *err)
         return r < 0 ? mr_error_within(err, r, "spec.kafka.quotas") : 0;
 }
 
+/* NULL for a name that is known, or so unlike all known ones that a plugin may read it. */
+static const char *option_meant(const char *key, const KafkaVersion *version) {
+        const char *meant = NULL;
+        const Option *option;
+
+        if (option_find(key, NULL))
+                return NULL;
+        if (mr_streq(key, "log.retention.days"))
+                return "log.retention.hours";
+        for (size_t i = 0; (option = option_at(i)); i++) {
+                if (option_find(option->key, version) != option)
+                        continue;
+                if (mr_starts_with(option->key, "log.") &&
+                    mr_streq(option->key + strlen("log."), key))
+                        return option->key;
+                meant = mr_nearer_option(key, meant, option->key);
+        }
+        return meant;
+}
+
+static void warn_of_spelling(const KafkaCluster *cluster, MrParts *parts) {
+        const MrPairs *config = &cluster->spec->kafka->config;
+
+        for (size_t i = 0, n = 0; i < config->n && n < MR_ERRORS_MAX; i++) {
+                const char *key = config->items[i].key, *name = without_listener(key),
+                           *meant = option_meant(name, cluster->version);
+                if (!meant)
+                        continue;
+                n++;
+                mr_parts_warn(parts, "UnknownOption",
+                              "spec.kafka.config: brokers have no option %s; did you mean %.*s%s?",
+                              key, (int) (name - key), key, meant);
+        }
+}
+
 void options_warn(const KafkaCluster *cluster, MrParts *parts) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
+        warn_of_spelling(cluster, parts);
         if (check(cluster->spec->kafka, &cluster->spec->kafka->config, cluster->version, &err) < 0)
                 mr_parts_warn(parts, "InvalidOption",
                               "spec.kafka.config%s: %s; no broker starts with it", err.path,

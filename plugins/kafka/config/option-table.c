@@ -459,6 +459,10 @@ const Option *topic_option_find(const char *key, const KafkaVersion *version) {
         return find(topic_options, MR_ELEMENTS(topic_options), key, version);
 }
 
+const Option *option_at(size_t i) {
+        return i < MR_ELEMENTS(options) ? &options[i] : NULL;
+}
+
 const Option *topic_option_at(size_t i) {
         return i < MR_ELEMENTS(topic_options) ? &topic_options[i] : NULL;
 }

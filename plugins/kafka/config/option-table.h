@@ -34,5 +34,6 @@ typedef struct Option {
 const Option *option_find(const char *key, const KafkaVersion *version);
 /* The same for the options of topics. */
 const Option *topic_option_find(const char *key, const KafkaVersion *version);
-/* The rows of all options of topics. NULL beyond the last. */
+/* The rows of all options of brokers, and of topics. NULL beyond the last. */
+const Option *option_at(size_t i);
 const Option *topic_option_at(size_t i);

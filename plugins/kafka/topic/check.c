@@ -41,17 +41,20 @@ static const char *option_meant(const char *key, const KafkaVersion *version) {
                 {"num\\.partitions", "spec.partitions"},
                 {"(default\\.)?replication\\.factor", "spec.replicas"},
         };
+        const char *meant = NULL;
         const Option *option;
 
         for (size_t i = 0; i < MR_ELEMENTS(others); i++)
                 if (mr_matches(key, others[i].key))
                         return others[i].value;
-        for (size_t i = 0; (option = topic_option_at(i)); i++)
-                if (topic_option_find(option->key, version) &&
-                    (mr_is_spelled_like(key, option->key) ||
-                     (mr_starts_with(key, "log.") && mr_ends_with(key, option->key))))
+        for (size_t i = 0; (option = topic_option_at(i)); i++) {
+                if (!topic_option_find(option->key, version))
+                        continue;
+                if (mr_starts_with(key, "log.") && mr_ends_with(key, option->key))
                         return option->key;
-        return NULL;
+                meant = mr_nearer_option(key, meant, option->key);
+        }
+        return meant;
 }
 
 /* NULL: Kafka takes it. */

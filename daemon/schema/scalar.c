@@ -102,6 +102,11 @@ static const char *cause_of(const MrField *field, const char *text) {
         return cause;
 }
 
+/* YAML reads 4.2 as a number, also where it has the form that a field wants. */
+static bool fits_in_quotes(const MrField *field, const MrTree *tree) {
+        return mr_tree_type(tree) == MR_TREE_REAL && scalar_check_string(field, "4.2", NULL) >= 0;
+}
+
 int scalar_mismatch(const MrField *field, MrType wanted, const MrTree *tree, MrError *err) {
         const char *cause = cause_of(field, mr_tree_string(tree));
         _cleanup_buf_ MrBuf value = {};
@@ -118,10 +123,11 @@ int scalar_mismatch(const MrField *field, MrType wanted, const MrTree *tree, MrE
         bool needs_form =
                 field->form && wanted == MR_TYPE_STRING &&
                 (mr_tree_type(tree) == MR_TREE_REAL || mr_starts_with(field->form, "a size"));
-        return mr_fail(err, MR_INVALID, NULL, "%s, is %s%s; %s%s", wanted_text(wanted),
+        return mr_fail(err, MR_INVALID, NULL, "%s, is %s%s; %s%s%s", wanted_text(wanted),
                        mr_tree_type_name(mr_tree_type(tree)), mr_buf_text(&value),
                        needs_form ? "write " : "",
-                       needs_form ? field->form : advice_text(wanted, tree));
+                       needs_form ? field->form : advice_text(wanted, tree),
+                       needs_form && fits_in_quotes(field, tree) ? ", in quotes" : "");
 }
 
 static const char *value_text(const MrField *field, const char *text, MrBuf *buf) {

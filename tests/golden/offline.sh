@@ -191,3 +191,5 @@ plan_shop "{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaConnect, metadata: 
         config: {key.convertor: a, producer.linger.m: 1, consumer.fetch.min.bytes: 1, key.converter.schemas.enable: false}}}"
 verdict "a misspelled option of workers gets the nearest name, and one of a plugin no warning" \
         "$(says 2 'did you mean' && says 1 'mean key.converter?' && says 1 'mean producer.linger.ms?')"
+kafka='metadataVersion: 4.2' plan_shop
+verdict "the advice for a version that YAML reads as a number has quotes" "$(says 1 'such as "4.3" or "4.3-IV0", in quotes')"

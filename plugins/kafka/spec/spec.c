@@ -21,7 +21,7 @@ static const MrField server_fields[] = {
                          "changes no cluster's release."),
         MR_STRING("metadataVersion", KafkaServer, metadata_version,
                   .pattern = "^[0-9]+\\.[0-9]+(\\.[0-9]+)*(-IV[0-9]+)?$",
-                  .form = "a version such as 4.3 or 4.3-IV0",
+                  .form = "a version such as \"4.3\" or \"4.3-IV0\"",
                   .doc = "Metadata version of a KRaft cluster, such as 4.3 or 4.3-IV0; by default "
                          "that of the release."),
         MR_INT("replicas", KafkaServer, replicas, .min = 1, .max = 1000,

@@ -11,6 +11,7 @@
 /* More ordinary differences than this are counted, not listed. */
 #define LISTED_MAX 3
 #define VALUE_MAX 60
+#define PRINCIPAL_MAX 200
 /* Each item of a list is compared with all others, so longer lists have only "changed". */
 #define ITEMS_MAX 512U
 
@@ -89,6 +90,11 @@ static size_t option_size(const char *text) {
         return n;
 }
 
+/* The subject in a principal has commas, so semicolons separate a list of them. */
+static bool is_principal(const char *text) {
+        return text && (mr_starts_with(text, "User:") || mr_starts_with(text, "CN="));
+}
+
 /* A path, or the name of a class. */
 static bool is_name(const char *value) {
         bool is_class = strchr(value, '.') != NULL;
@@ -105,7 +111,7 @@ static void add_text(MrBuf *text, const char *value) {
 
         if (size == 0)
                 mr_buf_puts(text, "\"\"");
-        else if (size <= VALUE_MAX && n == size)
+        else if (size <= (is_principal(value) ? PRINCIPAL_MAX : VALUE_MAX) && n == size)
                 mr_buf_puts(text, value);
         else if (is_name(value)) {
                 const char *end = value + size - VALUE_MAX;
@@ -190,7 +196,7 @@ static bool has(const MrTree *list, const MrTree *item) {
 
 /* The item of `list`, but not of `other`, that sets the same option; NULL: none does. */
 static const MrTree *same_option(const MrTree *list, const MrTree *other, const char *text) {
-        size_t n = option_size(text);
+        size_t n = is_principal(text) ? 0 : option_size(text);
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *item = mr_tree_at(list, i);
@@ -227,18 +233,18 @@ static bool is_list_of_texts(const MrTree *list) {
         return !list || mr_tree_type(list) == MR_TREE_LIST;
 }
 
-/* A long text with commas is a list: of listeners, say. */
-static bool is_long_list(const MrTree *value) {
+/* A long text with separators is a list: of listeners, say. */
+static bool is_long_list(const MrTree *value, const char *separator) {
         const char *text = mr_tree_string(value);
 
-        return text && strlen(text) > VALUE_MAX && strchr(text, ',') && !strchr(text, '\n');
+        return text && strlen(text) > VALUE_MAX && strstr(text, separator) && !strchr(text, '\n');
 }
 
-static MrTree *split(const char *text) {
+static MrTree *split(const char *text, const char *separator) {
         MrTree *list = mr_tree_new_list();
 
-        for (size_t n; *text; text += n + (text[n] == ',')) {
-                n = strcspn(text, ",");
+        for (size_t n; *text; text += n + (text[n] != '\0')) {
+                n = strcspn(text, separator);
                 mr_tree_append(list, mr_tree_new_string_n(text, n));
         }
         return list;
@@ -247,13 +253,15 @@ static MrTree *split(const char *text) {
 static void compare_values(Words *words, const char *label, const MrTree *a, const MrTree *b) {
         bool is_hidden = words->is_secret || inline_hides(label, a) || inline_hides(label, b);
 
+        const char *separator =
+                is_principal(mr_tree_string(a)) || is_principal(mr_tree_string(b)) ? ";" : ",";
         if (is_hidden || !mr_tree_string(a) || !mr_tree_string(b) ||
-            !(is_long_list(a) || is_long_list(b))) {
+            !(is_long_list(a, separator) || is_long_list(b, separator))) {
                 add_change(words, label, a, b);
                 return;
         }
-        _cleanup_(mr_tree_freep) MrTree *from = split(mr_tree_string(a)),
-                                        *to = split(mr_tree_string(b));
+        _cleanup_(mr_tree_freep) MrTree *from = split(mr_tree_string(a), separator),
+                                        *to = split(mr_tree_string(b), separator);
         compare_items(words, label, from, to);
 }
 

@@ -59,10 +59,19 @@ static void grave_changes_come_first_and_are_all_listed(void **state _unused_) {
                      "and 1 more");
 }
 
+static void a_subject_is_added_or_removed_as_a_whole(void **state _unused_) {
+        assert_words("config: {super.users: 'User:CN=c-kafka,O=io.strimzi;"
+                     "User:CN=cluster-operator,O=io.strimzi'}",
+                     "config: {super.users: 'User:CN=c-kafka,O=io.strimzi;User:CN=ann,O=Acme'}",
+                     "super.users: User:CN=ann,O=Acme added, "
+                     "super.users: User:CN=cluster-operator,O=io.strimzi removed");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(grave_changes_come_first_and_are_all_listed),
                 cmocka_unit_test(values_appear_as_written),
+                cmocka_unit_test(a_subject_is_added_or_removed_as_a_whole),
                 cmocka_unit_test(elements_are_matched_by_name),
                 cmocka_unit_test(passwords_are_not_shown),
         };

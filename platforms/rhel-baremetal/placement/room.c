@@ -15,9 +15,19 @@ static uint64_t plus(uint64_t a, uint64_t b) {
         return a + b < a ? UINT64_MAX : a + b;
 }
 
-/* The message gives only the need. What is left varies, and each change would rewrite a status. */
-static bool lacks(MrBuf *why, uint64_t bytes, const char *what, const char *name) {
-        return obstacle_add(why, "lacks %s %s%s", MR_FORMAT_SIZE(bytes, MR_SIZE_PROSE), what, name);
+/* Rounds down by an eighth at most. Free space varies, and each change would rewrite a status. */
+static uint64_t rounded(uint64_t bytes) {
+        uint64_t unit = 1;
+
+        while (bytes / unit >= 16)
+                unit *= 2;
+        return bytes - bytes % unit;
+}
+
+static bool lacks(MrBuf *why, uint64_t need, uint64_t left, const char *what, const char *name) {
+        return obstacle_add(why, "lacks %s %s%s (about %s is left)",
+                            MR_FORMAT_SIZE(need, MR_SIZE_PROSE), what, name,
+                            MR_FORMAT_SIZE(left, MR_SIZE_PROSE));
 }
 
 static bool memory_suffices(const PlaceMachine *machine, const Piece *residents,
@@ -28,7 +38,7 @@ static bool memory_suffices(const PlaceMachine *machine, const Piece *residents,
                 return true;
         for (const Piece *piece = residents; piece; piece = piece->neighbor)
                 left = minus(left, piece->node->memory);
-        return node->memory <= left || lacks(why, node->memory, "of memory", "");
+        return node->memory <= left || lacks(why, node->memory, left, "of memory", "");
 }
 
 /* The bytes that the first `n` disks of a node take of a class. */
@@ -60,8 +70,10 @@ static bool disks_suffice(int64_t left, const Piece *residents, const PlaceNode 
         for (const Piece *piece = residents; piece && left > 0; piece = piece->neighbor)
                 left -= class_claims(piece->node, class);
         return need <= left ||
-               obstacle_add(why, "lacks %" PRId64 " free disk%s in the storage class %s", need,
-                            need == 1 ? "" : "s", class);
+               obstacle_add(why,
+                            "lacks %" PRId64 " free disk%s in the storage class %s (it has %" PRId64
+                            ")",
+                            need, need == 1 ? "" : "s", class, left > 0 ? left : 0);
 }
 
 /* Claims may grow to their size, so the sizes of all count, and not only what is free today. */
@@ -81,8 +93,10 @@ static bool class_suffices(const PlaceMachine *machine, const Piece *residents,
         for (const Piece *piece = residents; piece; piece = piece->neighbor)
                 left = minus(left, class_bytes(piece->node, piece->node->n_disks, class, &is_used));
         uint64_t need = class_bytes(node, node->n_disks, class, &is_used);
-        return (need <= left && need <= (uint64_t) mr_tree_get_int(storage, "free", INT64_MAX)) ||
-               lacks(why, need, "in the storage class ", class);
+        uint64_t unused = (uint64_t) mr_tree_get_int(storage, "free", INT64_MAX);
+        return (need <= left && need <= unused) ||
+               lacks(why, need, left <= unused ? left : rounded(unused), "in the storage class ",
+                     class);
 }
 
 static const PlaceNode *port_user(const Piece *residents, int64_t port) {

@@ -270,16 +270,17 @@ static void test_room(void **state _unused_) {
                 label(s, i, "rack", "r");
         s->machines[0].memory = 5 * GIB;
         s->machines[0].storage = site_yaml(s, "fast: {size: 107374182400, free: 107374182400}");
-        s->machines[1].storage = site_yaml(s, "fast: {size: 107374182400, free: 1024}");
+        s->machines[1].storage = site_yaml(s, "fast: {size: 107374182400, free: 22000000000}");
         s->machines[2].storage = site_yaml(s, "slow: {}");
         s->machines[3].taken_ports = site_yaml(s, "'9094': true");
         assert_string_equal(placed(s), "-");
-        assert_string_equal(
-                node->reason,
-                "h1 lacks 3.0 GiB of memory and lacks 60.0 GiB in the storage class fast "
-                "and has db-0 on port 9094; h2 lacks 60.0 GiB in the storage class fast; "
-                "h3 lacks the storage class fast; h4 has port 9094 in use; h5 lacks "
-                "the rack label rack");
+        assert_string_equal(node->reason,
+                            "h1 lacks 3.0 GiB of memory (about 2.0 GiB is left) "
+                            "and lacks 60.0 GiB in the storage class fast (about 40.0 GiB is left) "
+                            "and has db-0 on port 9094; "
+                            "h2 lacks 60.0 GiB in the storage class fast (about 20.0 GiB is left); "
+                            "h3 lacks the storage class fast; h4 has port 9094 in use; h5 lacks "
+                            "the rack label rack");
         s->machines[2].storage = site_yaml(s, "fast: {size: 64424509440, free: 64424509440}");
         assert_string_equal(placed(s), "h3");
 
@@ -288,7 +289,8 @@ static void test_room(void **state _unused_) {
         s->machines[0].storage = site_yaml(s, "fast: {disks: 3}");
         s->machines[2].storage = s->machines[3].storage = site_yaml(s, "fast: {disks: 1}");
         assert_string_equal(placed(s), "-");
-        assert_non_null(strstr(node->reason, "h1 lacks 2 free disks in the storage class fast; "));
+        assert_non_null(strstr(node->reason,
+                               "h1 lacks 2 free disks in the storage class fast (it has 1); "));
         s->machines[0].storage = site_yaml(s, "fast: {disks: 4}");
         assert_string_equal(placed(s), "h1");
 }

@@ -38,3 +38,10 @@ const char *verdicts_state(Ctl *ctl, const MrKind *kind, const MrTree *status, M
         return mr_tree_get_string(mr_tree_get(answer, "entities"), topic)
                        ?: mr_tree_get_string(answer, "others");
 }
+
+char *verdicts_text(const MrTree *verdict) {
+        const char *details = mr_tree_get_string(verdict, "details");
+
+        return mr_strf("%s%s%s", mr_tree_get_string(verdict, "message") ?: "", details ? "; " : "",
+                       details ?: "");
+}

@@ -8,3 +8,5 @@
 bool verdicts_concern(const MrKind *kind);
 /* Returns the state, or NULL if there is none. `known` is a map that keeps the daemon's answers. */
 const char *verdicts_state(Ctl *ctl, const MrKind *kind, const MrTree *status, MrTree *known);
+/* The message of status.verdict with its details. The caller frees it. */
+char *verdicts_text(const MrTree *verdict);

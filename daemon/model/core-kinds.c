@@ -239,7 +239,8 @@ static const MrField verdict_rows[] = {
          .type = MR_TYPE_STRING,
          .doc = "From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, "
                 "WaitingForYou, Changing or Healthy."},
-        {.name = "message", .type = MR_TYPE_STRING, .doc = "The reason, as a message."},
+        {.name = "message", .type = MR_TYPE_STRING, .doc = "The reason, in one short sentence."},
+        {.name = "details", .type = MR_TYPE_STRING, .doc = "The rest of a long reason."},
         {.name = "affected",
          .type = MR_TYPE_STRINGS,
          .doc = "The names of up to ten things that the state is about."},

@@ -10,7 +10,7 @@ import { diskUse } from "../../packaging/cockpit/model/disks.js";
 import { lossesOf } from "../../packaging/cockpit/model/losses.js";
 import { choices } from "../../packaging/cockpit/model/procedures.js";
 import { KNOWN_RELEASE, newCluster, newTopic, releaseOptions, whatFits } from "../../packaging/cockpit/model/proposals.js";
-import { clusterVerdict, interruptions, rolesOf, topicVerdict } from "../../packaging/cockpit/model/verdict.js";
+import { clusterVerdict, interruptions, rolesOf, topicVerdict, verdictDetails } from "../../packaging/cockpit/model/verdict.js";
 import { longWork } from "../../packaging/cockpit/views/procedures.js";
 
 const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
@@ -54,6 +54,12 @@ test("a cluster shows the daemon's verdict, whatever its conditions and nodes sa
   assert.deepEqual(shown({ state: "Healthy", message: "ok" }), { tone: "good", label: "Healthy", reason: "Ok. It survives." });
   assert.equal(shown({ state: "Newer" }).tone, "warn");
   assert.equal(shown(undefined).label, "Not checked yet");
+});
+
+test("the details of a verdict stand once", () => {
+  const beside = type => verdictDetails({ status: { verdict: { details: "add a host" }, conditions: [{ type, message: "no room; add a host" }] } });
+  assert.equal(beside("Ready"), "add a host");
+  assert.equal(beside("Warning"), undefined);
 });
 
 test("a topic that the daemon does not name has the verdict of the others", () => {

@@ -136,6 +136,15 @@ def waits():
         assert done.returncode == code and text in done.stdout, done
 
 
+def details():
+    status = {"verdict": {"state": "WaitingForYou", "message": "no host fits", "details": "add a host"}}
+    ANSWERS["describe"]["status"] = status
+    for conditions in [], [{"type": "Warning", "reason": "NoHostFits", "message": "no host fits; add a host"}]:
+        status["conditions"] = conditions
+        text = millctl("describe kafka c").stdout
+        assert "WaitingForYou: no host fits\n" in text and text.count("add a host") == 1, text
+
+
 def logs():
     ANSWERS["describe"]["nodes"][0].pop("host")
     os.environ["PATH"] = folder

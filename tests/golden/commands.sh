@@ -10,3 +10,4 @@ verdict "with --yes, a renamed command does what its former name does" "$(run ne
 verdict "a preview or a list names the data and changes nothing" "$(run previews)"
 verdict "wait fails during an outage, and --for=complete also waits for what is held back" "$(run waits)"
 verdict "logs names the command of kubectl where there is no journal" "$(run logs)"
+verdict "describe shows the details of a verdict once" "$(run details)"

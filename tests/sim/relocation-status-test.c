@@ -12,7 +12,8 @@ static bool is_judged(const Slip *side, const char *state, const char *words) {
                    *message = mr_tree_get_string(verdict, "message");
 
         sim_note(side->sim, "the verdict is %s: %s", is, message);
-        return mr_streq(is, state) && strstr(message, words);
+        return mr_streq(is, state) && (strstr(message, words) ||
+                                       strstr(mr_tree_get_string(verdict, "details") ?: "", words));
 }
 
 static bool offers_finish(const Slip *side) {

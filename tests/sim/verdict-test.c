@@ -11,7 +11,8 @@
         do {                                                                                       \
                 assert_well(sim);                                                                  \
                 assert_has(KAFKA(sim, "verdict"), "\"state\":\"" state "\"");                      \
-                assert_has(KAFKA(sim, "verdict.message"), words);                                  \
+                assert_has(KAFKA(sim, "verdict"), words);                                          \
+                assert_in_range(strlen(KAFKA(sim, "verdict.message")), 10, 100);                   \
         } while (0)
 #define LABELS                                                                                     \
         "{kind=\"Kafka\",namespace=\"default\",resource_namespace=\"default\","                    \
@@ -70,7 +71,8 @@ static void the_verdict_worsens_with_each_lost_broker(void **state _unused_) {
         assert_verdict(slip.sim, "RedundancyLost", "1 partition of orders lacks a replica");
         slip_play(&slip, "down c-brokers-1");
         assert_verdict(slip.sim, "WritesRefused", "of orders is below min.insync.replicas");
-        assert_has(KAFKA(slip.sim, "verdict.message"), "c-brokers-0 and c-brokers-1 are down");
+        assert_string_equal(KAFKA(slip.sim, "verdict.details"),
+                            "c-brokers-0 and c-brokers-1 are down");
         sim_metrics(slip.sim, &metrics);
         assert_has(mr_buf_text(&metrics),
                    "\nmillrace_verdict" LABELS ",verdict=\"WritesRefused\"} 1\n");

@@ -191,14 +191,31 @@ static void print_state(Ctl *ctl, const MrTree *status) {
         fputc('\n', ctl->out);
 }
 
-static void print_verdict(Ctl *ctl, const MrKind *kind, const MrTree *status) {
+static bool has_message(const MrTree *list, const char *text) {
+        for (size_t i = 0; i < mr_tree_size(list); i++) {
+                const MrTree *entry = mr_tree_at(list, i);
+                if (mr_matches(mr_tree_get_string(entry, "type") ?: "Warning",
+                               "Warning|Ready|Reconcil.*") &&
+                    strstr(mr_tree_get_string(entry, "message") ?: "", text))
+                        return true;
+        }
+        return false;
+}
+
+/* It leaves out details that a condition or a procedure shows. */
+static void print_verdict(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
+        const MrTree *status = mr_tree_get(answer, "status");
         _cleanup_(mr_tree_freep) MrTree *known = mr_tree_new_map();
         const char *state = verdicts_state(ctl, kind, status, known),
-                   *message = mr_tree_string(mr_tree_find(status, "verdict.message", false));
+                   *message = mr_tree_string(mr_tree_find(status, "verdict.message", false)),
+                   *details = mr_tree_string(mr_tree_find(status, "verdict.details", false));
 
         if (state)
                 fprintf(ctl->out, "%s verdict     %s%s%s\n", branch(ctl)->line, state,
                         message ? ": " : "", message ?: "");
+        if (details && !has_message(mr_tree_get(status, "conditions"), details) &&
+            !has_message(mr_tree_get(answer, "procedures"), details))
+                fprintf(ctl->out, "%s             %s\n", branch(ctl)->line, details);
 }
 
 static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
@@ -213,7 +230,7 @@ static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
                 kind->is_global ? "" : mr_tree_get_string(answer, "namespace"),
                 kind->is_global ? "" : "/", mr_tree_get_string(answer, "name"));
         print_state(ctl, mr_tree_get(answer, "status"));
-        print_verdict(ctl, kind, mr_tree_get(answer, "status"));
+        print_verdict(ctl, kind, answer);
         if (message && !mr_streq(value, "True"))
                 fprintf(ctl->out, "%s reason      %s\n", branch(ctl)->line, message);
         if (mr_streq(mr_tree_get_string(paused, "status"), "True"))

@@ -7,6 +7,7 @@
 
 #include "ctl/ctl-api.h"
 #include "ctl/table.h"
+#include "ctl/verdicts.h"
 #include "sdk/procedure.h"
 #include "sdk/str.h"
 #include "sdk/verdict.h"
@@ -130,9 +131,9 @@ static void print_verdict(Ctl *ctl, const Top *top) {
                 return;
         const MrTree *verdict = mr_tree_get(mr_tree_get(cluster, "status"), MR_VERDICT_KEY);
         const char *state = mr_tree_get_string(verdict, "state");
+        _cleanup_free_ char *text = verdicts_text(verdict);
         if (state && !mr_streq(state, "Healthy"))
-                fprintf(ctl->errors, "%s: %s\n", state,
-                        mr_tree_get_string(verdict, "message") ?: "");
+                fprintf(ctl->errors, "%s: %s\n", state, text);
 }
 
 static void print_report(Ctl *ctl, const Top *top, const MrTree *report) {

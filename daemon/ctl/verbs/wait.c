@@ -12,6 +12,7 @@
 #include "ctl/nodes.h"
 #include "ctl/table.h"
 #include "ctl/verbs/approvals.h"
+#include "ctl/verdicts.h"
 #include "model/conditions.h"
 #include "reconcile/report/worst.h"
 #include "sdk/alloc.h"
@@ -270,7 +271,7 @@ static char *why_unfinished(const Wait *wait, const MrTree *object) {
         }
         const MrTree *verdict = mr_tree_find(cluster ?: object, "status." MR_VERDICT_KEY, false);
         if (mr_streq(mr_tree_get_string(verdict, "state"), mr_verdict_name(MR_VERDICT_OFFLINE)))
-                return mr_strdup(mr_tree_get_string(verdict, "message") ?: "it is offline");
+                return verdicts_text(verdict);
         if (!wait->wanted->is_complete || !(cluster || mr_kind_is_planned(kind)))
                 return NULL;
         plan = get_planned_route(wait, object, "plan");

@@ -1,6 +1,8 @@
 /* Makes the verdict of a cluster from the findings of its operands, its nodes, its tenants and its
  * waits. See sdk/verdict.h. */
 
+#include <string.h>
+
 #include "engine/entities/entities.h"
 #include "engine/monitor/progress.h"
 #include "model/approvals.h"
@@ -8,6 +10,7 @@
 #include "reconcile/readiness.h"
 
 #define AFFECTED_MAX 10U
+#define MESSAGE_MAX 100U
 
 typedef struct Judge {
         const Tracked *tracked;
@@ -30,11 +33,42 @@ static MrVerdict verdict_of(const MrTree *finding) {
         return (MrVerdict) mr_tree_get_int(finding, "verdict", MR_VERDICT_UNKNOWN);
 }
 
+/* The first `mark` outside parentheses that follows at least three words, or the end. Fewer words
+ * are only the name of a node or field. */
+static size_t clause_size(const char *text, const char *mark) {
+        size_t n = 0;
+
+        for (int spaces = 0, depth = 0; text[n]; n++) {
+                if (spaces >= 2 && depth <= 0 && mr_starts_with(text + n, mark))
+                        break;
+                spaces += text[n] == ' ';
+                depth += (text[n] == '(') - (text[n] == ')');
+        }
+        return n;
+}
+
+/* Findings say what is wrong first, and then why and what to do. A long one is cut at ever weaker
+ * marks until its start is short. */
+static void set_message(MrTree *verdict, const char *text) {
+        static const char *const marks[] = {"\n",         ". ",     "; ",     ": ",      ", so ",
+                                            ", because ", ", but ", ", and ", ", which "};
+        size_t size = strlen(text);
+
+        for (size_t i = 0; i < MR_ELEMENTS(marks) && size > MESSAGE_MAX; i++) {
+                size_t n = clause_size(text, marks[i]);
+                size = n < size ? n : size;
+        }
+        mr_tree_set(verdict, "message", mr_tree_new_string_n(text, size));
+        if (text[size])
+                mr_tree_set_string(verdict, "details",
+                                   text + size + 1 + strspn(text + size + 1, " "));
+}
+
 void status_set_verdict(MrTree *status, MrFinding finding) {
         MrTree *verdict = mr_tree_set(status, MR_VERDICT_KEY, mr_tree_new_map());
 
         mr_tree_set_string(verdict, "state", mr_verdict_name(finding.verdict));
-        mr_tree_set_string(verdict, "message", finding.message);
+        set_message(verdict, finding.message ?: "");
         for (size_t i = 0; i < mr_tree_size(finding.entities) && i < AFFECTED_MAX; i++)
                 mr_tree_append(mr_tree_need_list(verdict, "affected"),
                                mr_tree_new_string(mr_tree_key(finding.entities, i)));

@@ -5,7 +5,7 @@
  * @typedef {{ tone: Tone, label: string, reason?: string }} Verdict
  * @typedef {{ type: string, status: string, reason?: string, message?: string }} Condition
  * @typedef {{ token: string, reason: string, loss: string, approvedBy?: string }} Approval
- * @typedef {{ conditions?: Condition[], verdict?: { state: string, message: string }, approvals?: Approval[],
+ * @typedef {{ conditions?: Condition[], verdict?: { state: string, message: string, details?: string }, approvals?: Approval[],
  *   [field: string]: any }} Status
  * @typedef {{ entities: Record<string, string>, others: string }} Verdicts  The states of a cluster's topics.
  * @typedef {{ verb: string, text: string, waits: string[] }} PlanLine

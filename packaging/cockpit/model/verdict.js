@@ -47,6 +47,12 @@ export function clusterVerdict({ status, survival }) {
   return { ...shownState(state), reason: [message, survival].flatMap(text => text ? `${capitalized(text)}.` : []).join(" ") };
 }
 
+/** The verdict's details, unless a warning or a procedure shows them. @type {(description: Description) => string | undefined} */
+export function verdictDetails({ status, procedures = [] }) {
+  const details = status?.verdict?.details;
+  return details && [...warningsOf(status), ...procedures].some(({ message }) => message?.includes(details)) ? undefined : details;
+}
+
 /** @type {(verdicts: Verdicts, name: string) => Verdict} */
 export const topicVerdict = ({ entities, others }, name) => shownState(Object.hasOwn(entities, name) ? entities[name] : others);
 

@@ -4,7 +4,7 @@ import { h } from "../lib/dom.js";
 import { count } from "../lib/format.js";
 import { keyOf, linkTo } from "../lib/route.js";
 import { description } from "../model/sources.js";
-import { clusterVerdict, warningsOf } from "../model/verdict.js";
+import { clusterVerdict, verdictDetails, warningsOf } from "../model/verdict.js";
 import { button, note, state } from "../widgets/parts.js";
 import { restartCluster } from "./actions.js";
 import { connectors } from "./connectors.js";
@@ -36,6 +36,7 @@ export function headline(cluster, title) {
   const { data, error } = description(cluster);
   /** @type {Verdict} */
   const verdict = data ? clusterVerdict(data) : { tone: "idle", label: error ? "Unknown" : "Loading…", reason: error };
+  const details = data && verdictDetails(data);
   const warnings = warningsOf(data?.status).length;
   const facts = [
     `${cluster.kind} ${cluster.status?.kafkaVersion ?? ""}`,
@@ -47,6 +48,7 @@ export function headline(cluster, title) {
     h("div", { class: "row" }, title, state(verdict),
       warnings > 0 && state({ tone: "warn", label: count(warnings, "warning") })),
     h("p", {}, verdict.reason),
+    details && note(details),
     note(facts.filter(Boolean).join(" · ")));
 }
 

@@ -1342,8 +1342,11 @@ spec:
                     items:
                       type: string
                     type: array
+                  details:
+                    description: The rest of a long reason.
+                    type: string
                   message:
-                    description: The reason, as a message.
+                    description: The reason, in one short sentence.
                     type: string
                   state:
                     description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
@@ -2683,8 +2686,11 @@ spec:
                     items:
                       type: string
                     type: array
+                  details:
+                    description: The rest of a long reason.
+                    type: string
                   message:
-                    description: The reason, as a message.
+                    description: The reason, in one short sentence.
                     type: string
                   state:
                     description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'

@@ -50,6 +50,7 @@ static char *read_state(const Slip *slip) {
             tree_count(plan, "steps") + tree_count(plan, "waits") == 0)
                 return NULL;
         add_line(&text, text_at(status, "verdict.message") ?: "there is no verdict");
+        add_line(&text, text_at(status, "verdict.details"));
         add_line(&text, text_at(status, "conditions[Ready].message"));
         add_line(&text, text_at(plan, "error"));
         TREE_EACH_IN (wait, plan, "waits")

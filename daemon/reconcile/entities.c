@@ -46,6 +46,8 @@ static bool is_accepted(const MrFacts *facts, const MrEntity *entity) {
         const MrTree *accepted = mr_tree_get(mr_facts_view(facts, entity->probe), VIEW_ACCEPTED);
         const MrTree *body = mr_tree_get(mr_tree_get(accepted, entity->kind), entity->name);
 
+        if (entity->reloads)
+                return mr_streq(mr_tree_get_string(body, ENTITY_RELOADS), entity->reloads);
         return body && mr_tree_equal(body, entity->wanted);
 }
 
@@ -82,7 +84,7 @@ void entities_lower(const Loading *loading, MrManifests *wanted, MrManifests *fo
                 if (entity.reloads)
                         entity.reason = mr_arena_strf(loading->arena, "%s must be reloaded",
                                                       entity.reloads);
-                else if (entity.probe && is_accepted(loading->facts, &entity))
+                if (entity.probe && is_accepted(loading->facts, &entity))
                         entity.pending = "it was accepted, but is not in effect on all nodes yet";
                 lower_entity(loading->ns, &entity, wanted, found);
         }

@@ -420,6 +420,33 @@ static void a_listener_pair_is_reloaded_soon_after_a_failed_handshake(void **sta
                             "next");
 }
 
+/* Whether Ready says `words` at any time while a node reads the old content of its file. */
+static bool says_while_stale(Sim *sim, const char *old, int seconds, const char *words) {
+        for (int i = 0; i < seconds * 1000; i++) {
+                mr_tree_set_string(sim->contents, "c-p-0/listener-tls-9093.pem", old);
+                sim_run(sim, SIM_MSEC);
+                if (i % 200 > 0)
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+                _cleanup_buf_ MrBuf text = {};
+                mr_json_write(mr_tree_find(status, "conditions[Ready]", false), 0, &text);
+                if (strstr(text.data, words))
+                        return true;
+        }
+        return false;
+}
+
+static void a_reload_fails_only_if_it_has_no_effect_for_minutes(void **state) {
+        Company *c = *state;
+        Pem first = pki_make(&c->pki, (PkiOrder){"first", &c->root, PKI_LEAF}),
+            next = pki_make(&c->pki, (PkiOrder){"next", &c->root, PKI_LEAF});
+
+        begin_with_listener_pair(c, first);
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", next.key));
+        assert_false(says_while_stale(c->sim, first.crt, 90, "False"));
+        assert_true(says_while_stale(c->sim, first.crt, 200, "was asked to reload it and has not"));
+}
+
 static void brokers_keep_a_listener_pair_that_works(void **state) {
         static const char file[] = "c-p-0/listener-tls-9093.pem";
         Company *c = *state;
@@ -495,6 +522,7 @@ int main(void) {
                 TEST(a_ca_that_still_signs_cannot_be_dropped),
                 TEST(a_dropped_ca_returns_only_if_it_is_declared_again),
                 TEST(a_listener_pair_is_reloaded_soon_after_a_failed_handshake),
+                TEST(a_reload_fails_only_if_it_has_no_effect_for_minutes),
                 TEST(brokers_keep_a_listener_pair_that_works),
                 TEST(clients_get_no_certificate_of_a_refused_pair),
         };

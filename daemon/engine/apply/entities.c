@@ -4,10 +4,14 @@
 
 #include <errno.h>
 
+#include "base/clock.h"
 #include "engine/monitor/monitor.h"
 #include "private.h"
 #include "protocols/access.h"
 #include "reconcile/entities.h"
+
+/* A node reloads after it has answered, and a platform may take minutes to bring it the file. */
+#define RELOAD_USEC (180 * UINT64_C(1000000))
 
 static MrTree *changes_of(const Batch *batch) {
         MrTree *changes = mr_tree_new_list();
@@ -94,7 +98,7 @@ static const char *file_of(const Step *step) {
         return step_probe(step) ? mr_tree_get_string(step->manifest->body, ENTITY_RELOADS) : NULL;
 }
 
-/* If the system still uses the old files after a reload, retry with a delay. */
+/* If the system still uses the old files long after a reload, retry with a delay. */
 static int check_reload(const Batch *batch, ApplyState *state, MrError *err) {
         _cleanup_free_ char *last = TAKE(state->reloaded);
         _cleanup_buf_ MrBuf files = {};
@@ -103,7 +107,9 @@ static int check_reload(const Batch *batch, ApplyState *state, MrError *err) {
                 if (file_of(batch->steps[i]))
                         mr_buf_printf(&files, "%s%s", files.size > 0 ? ", " : "",
                                       file_of(batch->steps[i]));
-        if (last && mr_streq(files.data, last))
+        if (state->reload_usec == 0 || (last && !mr_streq(files.data, last)))
+                state->reload_usec = files.data ? now_usec() : 0;
+        else if (last && now_usec() - state->reload_usec > RELOAD_USEC)
                 return mr_fail(
                         err, MR_TRANSIENT, NULL,
                         "%s: the node was asked to reload it and has not; its log may say why",
@@ -138,6 +144,8 @@ void applier_note_reloads(Tracked *tracked, const Plan *plan, const MrFacts *fac
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (file_of(plan_at(plan, i)))
                         return;
-        if (mr_facts_view(facts, "tls") && tracked->applying)
-                free(TAKE(tracked->applying->reloaded));
+        if (!mr_facts_view(facts, "tls") || !tracked->applying)
+                return;
+        free(TAKE(tracked->applying->reloaded));
+        tracked->applying->reload_usec = 0;
 }

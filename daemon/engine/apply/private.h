@@ -9,9 +9,10 @@
 #define STUCK_SHARED "/shared" /* that object belongs to no node */
 
 typedef struct ApplyState {
-        MrTree *stuck;    /* map: nodes, shared objects or STUCK_ names that failed lately */
-        char *reloaded;   /* files that the last batch had the system reload */
-        MrTree *requests; /* map: the secret of a request → {busy, due, delay}; see sign.c */
+        MrTree *stuck;        /* map: nodes, shared objects or STUCK_ names that failed lately */
+        char *reloaded;       /* files that the last batch had the system reload */
+        uint64_t reload_usec; /* when it was first asked to; 0: no reload is open */
+        MrTree *requests;     /* map: the secret of a request → {busy, due, delay}; see sign.c */
 } ApplyState;
 
 /* Steps being carried out. It owns what the steps point into, so that a resource may change or go

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "reconcile/entities.h"
 
 /* The same content is written BURST times at once, and then once in DELAY_USEC. */
 #define DELAY_USEC (30 * SEC)
@@ -93,6 +94,9 @@ static void add_step(History *history, const Step *step, uint64_t now) {
 void limiter_note(Tracked *tracked, const Step *step) {
         /* A procedure undoes its own steps on purpose. */
         if (step->verb == MR_VERB_RESTART || (step->manifest && step->manifest->is_of_procedure))
+                return;
+        /* A repeated reload reverts nothing, and has its own delay. */
+        if (step->manifest && mr_tree_get(step->manifest->body, ENTITY_RELOADS))
                 return;
         /* Thousands of tenants write once, and then have no pass that would drop the history. */
         bool is_skipped = tracked->tenant && !tracked->limiter;

@@ -4,6 +4,7 @@
 #include "model/conditions.h"
 #include "model/facts-unready.h"
 #include "private.h"
+#include "reconcile/entities.h"
 #include "reconcile/order/empty.h"
 #include "reconcile/readiness.h"
 
@@ -56,10 +57,16 @@ bool status_is_changing(const Plan *plan) {
         return false;
 }
 
+static bool is_reloading(const Step *step) {
+        return step->manifest && step->manifest->pending &&
+               mr_tree_get(step->manifest->body, ENTITY_RELOADS);
+}
+
 /* Whether steps wait for something that no other step or node will provide. */
 static bool is_stuck(const Desire *desire, const Plan *plan, const MrFacts *facts) {
         for (size_t i = 0; i < plan_size(plan); i++)
-                if (is_under_way(plan_at(plan, i)) || plan_at(plan, i)->verb == MR_VERB_RESTART)
+                if (is_under_way(plan_at(plan, i)) || is_reloading(plan_at(plan, i)) ||
+                    plan_at(plan, i)->verb == MR_VERB_RESTART)
                         return false;
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
                 if (!desire_node_is_ready(desire, facts,

@@ -78,9 +78,10 @@ static void add_names(Sim *sim, const char *bundle, MrTree *list) {
 
 /* A listener may have a certificate of its own. */
 static const char *shown_at(const SimNode *node, const char *endpoint) {
-        _cleanup_free_ char *prefix =
-                mr_strf("listener-%s-",
-                        mr_streq(endpoint, "tcp-clients") ? "plain" : endpoint + strlen("tcp-"));
+        _cleanup_free_ char *prefix = mr_strf(
+                "listener-%s-", mr_streq(endpoint, "tcp-clients")      ? "plain"
+                                : mr_streq(endpoint, "tcp-clientstls") ? "tls"
+                                                                       : endpoint + strlen("tcp-"));
 
         for (size_t i = 0; i < mr_tree_size(node->loaded); i++)
                 if (mr_starts_with(mr_tree_key(node->loaded, i), prefix))

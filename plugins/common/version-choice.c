@@ -205,8 +205,8 @@ static int fail_missing(VersionUse use, const MrFacts *facts, MrError *err) {
                         name, use.image_field, name);
         return mr_fail(err, MR_INVALID, use.field,
                        "Kafka %s is not known and not installed; correct the version, or run "
-                       "'millctl install kafka %s --all-hosts'",
-                       name, name);
+                       "'millctl install kafka %s%s --all-hosts'",
+                       name, name, mr_install_options(name));
 }
 
 int kafka_version_check(VersionUse use, const MrFacts *facts, MrParts *parts, MrError *err) {

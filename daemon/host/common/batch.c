@@ -5,6 +5,7 @@
 
 #include "artifacts.h"
 #include "base/host-paths.h"
+#include "sdk/node-version.h"
 #include "sdk/str.h"
 
 /* Each operation has a table of its own, so a member that belongs to another operation is refused,
@@ -305,9 +306,10 @@ static int step_resolve(HostStep *step, const HostConfig *config, MrError *err) 
                 if (!step->distribution)
                         return mr_fail(err, MR_INVALID, "version",
                                        "this host has no such distribution; run 'millctl install "
-                                       "%s %s --all-hosts', or add it to "
+                                       "%s %s%s --all-hosts', or add it to "
                                        "distributions in " HOST_CONFIG_PATH,
-                                       step->software, step->version ? step->version : "VERSION");
+                                       step->software, step->version ? step->version : "VERSION",
+                                       mr_install_options(step->version));
         }
         return 0;
 }

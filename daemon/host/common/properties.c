@@ -3,6 +3,7 @@
 #include "artifacts.h"
 #include "batch.h"
 #include "peers.h"
+#include "sdk/node-version.h"
 #include "sdk/str.h"
 
 /* The properties of a unit: field table, and the checks that keep them inside their unit and launch
@@ -346,9 +347,10 @@ static int distribution_resolve(HostProperties *p, const HostConfig *config, MrE
         p->distribution = host_config_distribution(config, p->software, p->version);
         if (!p->distribution && p->keeps_jars != 1)
                 return mr_fail(err, MR_INVALID, "version",
-                               "this host has no such distribution; run 'millctl install %s %s "
-                               "--all-hosts', or add it to distributions in " HOST_CONFIG_PATH,
-                               p->software, p->version);
+                               "this host has no such distribution; run 'millctl install %s %s%s "
+                               "--all-hosts', "
+                               "or add it to distributions in " HOST_CONFIG_PATH,
+                               p->software, p->version, mr_install_options(p->version));
         return 0;
 }
 

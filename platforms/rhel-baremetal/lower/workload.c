@@ -7,6 +7,7 @@
 #include "claim.h"
 #include "lower.h"
 #include "node-notes.h"
+#include "node-version.h"
 #include "owner.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -221,8 +222,9 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
                 return mr_arena_strf(
                         lowering->arena,
                         "a distribution of %s: /etc/millrace/hostd.yaml names none; "
-                        "run 'millctl install %s %s --all-hosts', or add it to distributions",
-                        name, workload->software, workload->version);
+                        "run 'millctl install %s %s%s --all-hosts', or add it to distributions",
+                        name, workload->software, workload->version,
+                        mr_install_options(workload->version));
         const char *state = entry.state, *message = entry.message;
         if (mr_streq(state, "ready"))
                 return NULL;

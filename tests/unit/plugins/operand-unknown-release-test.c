@@ -72,6 +72,9 @@ static void a_release_that_exists_is_accepted(void **state _unused_) {
 static void a_typo_is_refused(void **state _unused_) {
         assert_all_kinds("version: 4.3.99, image: 'k:4.3.99'", INSTALLED("4.3.2"), false,
                          "run 'millctl install kafka 4.3.99 --all-hosts'");
+        assert_all_kinds(
+                "version: 4.2.0.redhat-00001", INSTALLED("4.3.2"), false,
+                "run 'millctl install kafka 4.2.0.redhat-00001 --from ARCHIVE --all-hosts'");
         assert_all_kinds("version: 4.3.99", PODS, false, "has no image");
         assert_all_kinds("version: 4.3.99, image: 'k:4.3.990-14.3.99'", PODS, false,
                          "has no image");

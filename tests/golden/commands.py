@@ -145,6 +145,15 @@ def details():
         assert "WaitingForYou: no host fits\n" in text and text.count("add a host") == 1, text
 
 
+def plans():
+    Path(folder, "t.yaml").write_text("{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t}, spec: {}}")
+    for plan, codes in [({}, [0, 0]), ({"error": "no answer"}, [1, 0]), ({"error": "not known", "invalid": True}, [1, 1])]:
+        ANSWERS["plan"], ANSWERS["previews"] = plan, {"items": [plan | {"resource": "Kafka/default/c"}]}
+        for line, code in zip([f"plan -f {folder}/t.yaml", "plan kafka c"], codes, strict=True):
+            done = millctl(line)
+            assert done.returncode == code and plan.get("error", "Nothing to do") in done.stdout, done
+
+
 def logs():
     ANSWERS["describe"]["nodes"][0].pop("host")
     os.environ["PATH"] = folder

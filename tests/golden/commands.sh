@@ -11,3 +11,4 @@ verdict "a preview or a list names the data and changes nothing" "$(run previews
 verdict "wait fails during an outage, and --for=complete also waits for what is held back" "$(run waits)"
 verdict "logs names the command of kubectl where there is no journal" "$(run logs)"
 verdict "describe shows the details of a verdict once" "$(run details)"
+verdict "plan fails for a spec that cannot be planned" "$(run plans)"

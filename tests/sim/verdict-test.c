@@ -276,6 +276,16 @@ static void what_cannot_be_read_is_unknown(void **state) {
         assert_verdict(sim, "Healthy", "");
 }
 
+static void an_invalid_spec_has_a_short_verdict_and_a_marked_plan(void **state) {
+        Sim *sim = *state;
+
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {version: 3.9.99}}");
+        sim_run(sim, 5 * SIM_SEC);
+        assert_verdict(sim, "Unknown", "run 'millctl install kafka 3.9.99");
+        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
+        assert_string_equal(text_at(plan, "invalid"), "true");
+}
+
 static void long_lists_of_names_are_cut(void **state _unused_) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_(mr_tree_freep) MrTree *names =
@@ -302,6 +312,7 @@ int main(void) {
                 TENANT_TEST(a_failed_tenant_is_named_until_it_is_gone),
                 TEST_EMPTY(a_new_cluster_is_changing_and_not_offline),
                 TEST(what_cannot_be_read_is_unknown),
+                TEST(an_invalid_spec_has_a_short_verdict_and_a_marked_plan),
                 cmocka_unit_test(long_lists_of_names_are_cut),
         };
 

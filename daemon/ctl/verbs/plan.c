@@ -171,6 +171,16 @@ static void print_preview(Ctl *ctl, const MrTree *items) {
                 fputs("Nothing to do: no cluster is affected.\n", ctl->out);
 }
 
+/* Fails if a plan has the member `key`. The plan shows the error itself. */
+static int fail_if_any(Ctl *ctl, const MrTree *plans, const char *key) {
+        (void) fflush(ctl->out);
+        for (size_t i = 0; i < mr_tree_size(plans); i++)
+                if (mr_tree_get(mr_tree_at(plans, i), key))
+                        return ctl_fail_text(ctl, "%s cannot be planned; see the error in its plan",
+                                             mr_tree_get_string(mr_tree_at(plans, i), "resource"));
+        return CTL_OK;
+}
+
 static int preview(Ctl *ctl, OfflineFormat format) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
         _cleanup_documents_ Documents documents = {};
@@ -193,7 +203,7 @@ static int preview(Ctl *ctl, OfflineFormat format) {
                 print_json(ctl, items);
         else
                 print_preview(ctl, items);
-        return CTL_OK;
+        return fail_if_any(ctl, items, "error");
 }
 
 /* A node may have failed since the observations behind an empty plan. */
@@ -265,7 +275,8 @@ static int plan_online(Ctl *ctl, OfflineFormat format) {
                 print_worst_first(ctl, plans, "");
         else if (r >= 0)
                 print_json(ctl, plans);
-        return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;
+        /* The daemon retries after other errors. */
+        return r < 0 ? ctl_fail(ctl, &err) : fail_if_any(ctl, plans, "invalid");
 }
 
 int verb_plan(Ctl *ctl) {

@@ -6,6 +6,7 @@
 #include "model/approvals.h"
 #include "model/conditions.h"
 #include "model/drains.h"
+#include "model/failed.h"
 #include "model/file-grace.h"
 #include "private.h"
 
@@ -133,6 +134,8 @@ void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer
                 return;
         const MrTree *status = mr_tree_get(stored.tree, "status"),
                      *conditions = mr_tree_get(status, "conditions");
+        if (tracked->error && mr_tree_element(conditions, "type", CONDITION_STALLED))
+                mr_tree_set_bool(answer, "invalid", true);
         if (mr_tree_get(answer, "error"))
                 return status_add_approvals(mr_tree_get(status, MR_APPROVALS_KEY), answer);
         if (status_was_ready(status))

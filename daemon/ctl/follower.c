@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "ctl/obstacles.h"
 #include "kafka/trees.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -79,13 +80,19 @@ void follower_report(Follower *follower, const char *subject, const char *news) 
         follower->shown = mr_strdup(news);
 }
 
-int follower_check_obstacle(Follower *follower, const char *obstacle, MrError *err) {
-        follower->obstructed_since = obstacle ? follower->obstructed_since ?: now_usec() : 0;
-        if (!obstacle || now_usec() - follower->obstructed_since < OBSTACLE_USEC)
+int follower_stop_at(const char *obstacle, MrError *err) {
+        if (!obstacle)
                 return 0;
         return mr_fail(err, MR_INVALID, NULL,
                        "%s\nThe request stays, and the daemon goes on once that is corrected.",
                        obstacle);
+}
+
+int follower_check_obstacle(Follower *follower, const char *obstacle, MrError *err) {
+        follower->obstructed_since = obstacle ? follower->obstructed_since ?: now_usec() : 0;
+        if (!obstacle || now_usec() - follower->obstructed_since < OBSTACLE_USEC)
+                return follower_stop_at(obstacle_of_pause(follower->tree), err);
+        return follower_stop_at(obstacle, err);
 }
 
 int follower_run(Follower *follower, FollowerJudge judge, void *userdata, MrError *err) {

@@ -38,7 +38,9 @@ int follower_run(Follower *follower, FollowerJudge judge, void *userdata,
                  MrError *err) _must_check_;
 /* Prints the news, unless they are NULL or were the last. The subject may be NULL. */
 void follower_report(Follower *follower, const char *subject, const char *news);
-/* Takes what only the user can end, or NULL. Fails once that has lasted. */
+/* Takes what only the user can end, or NULL. Fails at once. */
+int follower_stop_at(const char *obstacle, MrError *err) _must_check_;
+/* The same once that has lasted, or at once if the resource is paused. */
 int follower_check_obstacle(Follower *follower, const char *obstacle, MrError *err) _must_check_;
 /* Prints the error, and returns the exit code for `r`. */
 int follower_fail(Ctl *ctl, int r, const MrError *err);

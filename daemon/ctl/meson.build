@@ -11,6 +11,7 @@ ctl_sources += files(
   'node-files.c',
   'node-preview.c',
   'nodes.c',
+  'obstacles.c',
   'only-copies.c',
   'options.c',
   'parser.c',

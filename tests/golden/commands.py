@@ -40,7 +40,8 @@ class Daemon(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if self.command != "GET" and not self.path.endswith(("?dryRun=All", "/previews")):
             writes.append([self.command, self.path, json.loads(body or "null")])
-        text = json.dumps(ANSWERS.get(self.path.split("?")[0].split("/")[-1], RESOURCE)).encode()
+        words = self.path.split("?")[0].split("/")
+        text = json.dumps(ANSWERS.get("/".join(words[-2:]), ANSWERS.get(words[-1], RESOURCE))).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(text), text))
 
     do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = answer
@@ -136,6 +137,54 @@ def waits():
         assert done.returncode == code and text in done.stdout, done
 
 
+def obstacles():
+    """The commands run side by side, each for a resource of its own."""
+    def step(verb, kind, reason, **more):
+        return {"steps": [{"verb": verb, "subject": "n", "waitsFor": [{"kind": kind, "reason": reason, "message": reason}]}], **more}
+
+    unready = {"type": "Ready", "status": "False", "message": "it is wrong"}
+    refused = [unready | {"reason": "KafkaError", "message": "Unknown: a.b"}, {"type": "Warning", "reason": "InvalidOption"}]
+    cases = [("kafka", {"conditions": [unready, {"type": "Stalled"}]}, {}, "", "it is wrong"),
+             ("kafkatopic", {"conditions": refused}, {}, "", "Unknown: a.b"),
+             ("kafkatopic", {"conditions": [refused[0] | unready, refused[1]]}, {}, "", None),
+             ("kafkarebalance", {"state": "Stopped"}, {}, "", "it is wrong"),
+             ("kafka", {}, step("start", "hold", "Held"), "", "start n waits: Held"),
+             ("kafka", {}, step("start", "dependency", "run 'millctl install kafka 4.3.2'"), "", "start n waits: run"),
+             ("kafka", {}, step("restart", "time", "Window", windowClosedSeconds=3600), "", "restart n waits: Window"),
+             ("kafka", {}, step("remove", "approval", "Loss"), "--for=complete", "remove n waits: Loss"),
+             ("kafka", {}, step("remove", "approval", "Loss"), "", None),
+             ("kafka", {}, step("start", "approval", "Loss", unready="m"), "", None),
+             ("kafka", {}, step("restart", "time", "Window", windowClosedSeconds=1), "", None),
+             ("kafka", {}, step("start", "hold", "Held"), "--for=condition=Degraded", None)]
+    runs = []
+    for i, (kind, status, plan, option, why) in enumerate(cases):
+        ANSWERS[f"r{i}"], ANSWERS[f"r{i}/plan"] = {"spec": {"config": {"a.b": 1}}, "status": {"conditions": [unready]} | status}, plan
+        line = f"wait {kind}/r{i} --timeout {50 if why else 3}s {option}"
+        runs.append((why, subprocess.Popen([f"{build}/millctl", "--socket", socket, *line.split()], text=True, stdout=subprocess.PIPE,
+                                           stderr=subprocess.STDOUT, env=os.environ | {"MILLRACE_PLUGINS": build})))
+    for why, run in runs:
+        code, words = (1, f"could only time out: {why}") if why else (3, "timed out")
+        text = run.communicate()[0]
+        assert run.returncode == code and words in text, (run.args, text)
+    assert "did you mean Ready?" in millctl("wait kafka/c --for=condition=Raedy --timeout 0").stdout
+
+
+def held_requests():
+    ANSWERS["c-rebalance"] = {"metadata": {"labels": {"app.kubernetes.io/created-by": "millctl"}}, "status": {"state": "ProposalReady"}}
+    ANSWERS["describe"]["procedures"] = [{"kind": "Migration", "title": "it", "needsFinish": True, "holdsUp": ["moves of replicas"]}]
+    paused = {"strimzi.io/pause-reconciliation": "true"}, {"conditions": [{"type": "ReconciliationPaused"}]}
+    migrating = {"kafkaMetadataState": "KRaftPostMigration", "procedure": {"kind": "Migration", "phase": "AwaitingApproval"}}
+    for annotations, status, line, text in [
+            ({"millrace.io/procedure": "undo"}, {}, "rebalance c", "an earlier undo"),
+            ({"millrace.io/procedure": "pause"}, {}, "rebalance c approve", "'millctl procedure resume'"),
+            ({"millrace.io/procedure": "pause"}, migrating, "migrate kafka c --finalize", "'millctl procedure resume'"),
+            ({}, migrating, "rebalance c", "until you finish or undo"),
+            (*paused, "rebalance c", "'millctl resume'"), (*paused, "procedure resume kafka c", "'millctl resume'")]:
+        ANSWERS["c"] = {"metadata": {"name": "c", "annotations": annotations}, "status": status}
+        done = millctl(f"{line} --timeout 0")
+        assert done.returncode == 1 and text in done.stdout and not ("rebalance" in line and writes), done
+
+
 def details():
     status = {"verdict": {"state": "WaitingForYou", "message": "no host fits", "details": "add a host"}}
     ANSWERS["describe"]["status"] = status
@@ -164,5 +213,6 @@ check, build = sys.argv[1:]
 _, terminal = os.openpty()
 with tempfile.TemporaryDirectory() as folder:
     socket = f"{folder}/api.sock"
+    socketserver.UnixStreamServer.request_queue_size = 64
     threading.Thread(target=socketserver.UnixStreamServer(socket, Daemon).serve_forever, daemon=True).start()
     globals()[check.replace("-", "_")]()

@@ -221,6 +221,8 @@ static void a_change_waits_for_its_window_without_a_warning(void **state _unused
         run(sim, 660000);
         assert_int_equal(n_restarts(sim), 0);
         assert_true(says(sim_plan(sim, "Kafka", "c"), "no window of " WINDOWS " is open"));
+        assert_true(says(sim_status(sim, "Kafka", "c"), "nodes done; no window of"));
+        assert_true(says(sim_plan(sim, "Kafka", "c"), "windowClosedSeconds"));
         assert_false(says(sim_status(sim, "Kafka", "c"), "RestartHeldUp"));
         assert_ready(sim, "Kafka", "c");
         run(sim, 180000);

@@ -4,6 +4,7 @@
 #include "ctl/verbs/migrate.h"
 
 #include "ctl/names.h"
+#include "ctl/obstacles.h"
 #include "ctl/procedures.h"
 #include "sdk/alloc.h"
 #include "sdk/annotation.h"
@@ -212,13 +213,15 @@ static const char *news_of(const MrTree *kafka) {
 }
 
 /* `userdata` is a field's path and a pattern. */
-static int judge(Follower *kafka, void *userdata, MrError *err _unused_) {
+static int judge(Follower *kafka, void *userdata, MrError *err) {
         const MrPair *goal = userdata;
 
         if (mr_matches(follower_text(kafka, goal->key) ?: "none", goal->value))
                 return 1;
         follower_report(kafka, state_of(kafka), news_of(kafka->tree));
-        return 0;
+        if (mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), "pause"))
+                return follower_stop_at(obstacle_of_request(kafka->tree), err);
+        return follower_check_obstacle(kafka, obstacle_of_status(kafka->tree), err);
 }
 
 static int follow(Follower *kafka, const char *path, const char *pattern, MrError *err) {

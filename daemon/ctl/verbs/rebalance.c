@@ -5,9 +5,12 @@
 
 #include "base/clock.h"
 #include "ctl/follower.h"
+#include "ctl/obstacles.h"
 #include "ctl/table.h"
+#include "kafka/trees.h"
 #include "sdk/alloc.h"
 #include "sdk/name-check.h"
+#include "sdk/procedure.h"
 #include "sdk/str.h"
 
 #define ACTION "strimzi.io/rebalance"
@@ -16,12 +19,14 @@
 
 typedef struct Command {
         Ctl *ctl;
-        const char *cluster;
+        const char *cluster, *action;
+        Follower kafka;
         Follower task; /* without a tree if it does not exist */
         uint64_t started;
 } Command;
 
 static void command_done(Command *command) {
+        follower_done(&command->kafka);
         follower_done(&command->task);
 }
 
@@ -34,7 +39,6 @@ static bool is_in(const Command *command, const char *state) {
 }
 
 static int open_command(Command *command, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
         Ctl *ctl = command->ctl;
         const MrKind *kafka = NULL, *kind = NULL;
 
@@ -43,8 +47,8 @@ static int open_command(Command *command, MrError *err) {
                 r = ctl_kind(ctl, "KafkaRebalance", &kind, err);
         if (r < 0)
                 return r;
-        _cleanup_free_ char *target = api_target(kafka, api_namespace(ctl), command->cluster);
-        r = api_get(ctl, target, &cluster, err);
+        command->kafka = follower_make(ctl, kafka, command->cluster, ctl->errors);
+        r = follower_read(&command->kafka, err);
         if (r < 0)
                 return r;
         _cleanup_free_ char *name = mr_strf("%s-rebalance", command->cluster);
@@ -102,10 +106,45 @@ static int create(const Command *command, const MrTree *spec, MrError *err) {
         return api_call(command->ctl, "POST", target, "application/json", object, &reply, err);
 }
 
+static bool awaits_finish(const Command *command) {
+        _cleanup_free_ char *target =
+                api_own_target(api_namespace(command->ctl), command->kafka.kind->plural,
+                               command->cluster, "describe");
+        _cleanup_(mr_tree_freep) MrTree *description = NULL;
+
+        if (!follower_text(&command->kafka, "status.procedure.kind") ||
+            api_get(command->ctl, target, &description, NULL) < 0)
+                return false;
+        TREE_EACH_IN (procedure, description, "procedures")
+                if (mr_tree_get_bool(procedure, "needsFinish", false) &&
+                    !mr_tree_get_bool(procedure, "isFinishAsked", false) &&
+                    mr_tree_has_string(mr_tree_get(procedure, "holdsUp"), "moves of replicas"))
+                        return true;
+        return false;
+}
+
+/* A pause of the procedures holds only the moves, and not a proposal. */
+static const char *find_obstacle(const Command *command) {
+        const Follower *kafka = &command->kafka;
+        bool is_paused = mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), "pause");
+
+        if (mr_streq(command->action, "stop"))
+                return NULL;
+        if (awaits_finish(command))
+                return "no replica moves until you finish or undo the cluster's procedure; "
+                       "see 'millctl procedure status'";
+        if (is_paused && !mr_streq(command->action, "approve"))
+                return obstacle_of_pause(kafka->tree);
+        return obstacle_of_pause(kafka->tree) ?: obstacle_of_request(kafka->tree);
+}
+
 /* With a spec, it asks for a proposal. */
 static int ask(Command *command, const char *action, const MrTree *spec, MrError *err) {
         bool runs = is_in(command, "Rebalancing"), is_pending = is_in(command, "PendingProposal");
+        const char *obstacle = find_obstacle(command);
 
+        if (obstacle)
+                return mr_fail(err, MR_INVALID, NULL, "%s: %s", command->cluster, obstacle);
         if (spec && !command->task.tree)
                 return create(command, spec, err);
         if (spec && runs)
@@ -131,8 +170,8 @@ static int ask(Command *command, const char *action, const MrTree *spec, MrError
 }
 
 /* It ends when the daemon has nothing more to do. */
-static int judge(Follower *task, void *userdata, MrError *err _unused_) {
-        const Command *command = userdata;
+static int judge(Follower *task, void *userdata, MrError *err) {
+        Command *command = userdata;
 
         if (is_in(command, "PendingProposal") || is_in(command, "Rebalancing"))
                 follower_report(task, task->name,
@@ -143,7 +182,12 @@ static int judge(Follower *task, void *userdata, MrError *err _unused_) {
                 follower_report(task, task->name,
                                 "the cluster has not taken the request yet; see 'millctl describe "
                                 "kafka'");
-        return 0;
+        int r = follower_read(&command->kafka, err);
+        return r < 0 ? r
+                     : follower_check_obstacle(task,
+                                               find_obstacle(command)
+                                                       ?: obstacle_of_status(command->kafka.tree),
+                                               err);
 }
 
 static void print_load(const MrTree *load, FILE *out) {
@@ -217,7 +261,7 @@ int verb_rebalance(Ctl *ctl) {
                                    "name a cluster, and then at most one of full, disks, leaders, "
                                    "add-brokers ID…, remove-brokers ID…, approve and stop");
         _cleanup_(command_done)
-                Command command = {ctl, options->arguments[0], .started = now_usec()};
+                Command command = {ctl, options->arguments[0], word, .started = now_usec()};
         if (open_command(&command, &err) < 0 || ask(&command, word, spec, &err) < 0)
                 return ctl_fail(ctl, &err);
         int r = follower_run(&command.task, judge, &command, &err);

@@ -10,12 +10,14 @@
 #include "ctl/fresh.h"
 #include "ctl/names.h"
 #include "ctl/nodes.h"
+#include "ctl/obstacles.h"
 #include "ctl/table.h"
 #include "ctl/verbs/approvals.h"
 #include "ctl/verdicts.h"
 #include "model/conditions.h"
 #include "reconcile/report/worst.h"
 #include "sdk/alloc.h"
+#include "sdk/spelling.h"
 #include "sdk/str.h"
 #include "sdk/verdict.h"
 
@@ -23,6 +25,8 @@
 #define LOOK_AGAIN_MSEC 500
 /* Even --timeout=0 gives the daemon this long to confirm a status. */
 #define CONFIRM_MSEC 5000
+/* The daemon may still be reading a file that removes an obstacle. */
+#define OBSTACLE_USEC 2000000U
 
 /* What is waited for. */
 typedef struct Wanted {
@@ -41,6 +45,7 @@ typedef struct Wait {
         MrTree *shown; /* node → what was printed last; also the warnings and approvals */
         char *missing; /* why it is not there yet, for the last line */
         Fresh fresh;
+        uint64_t obstructed_since;
 } Wait;
 
 static void wanted_done(Wanted *wanted) {
@@ -67,6 +72,10 @@ static int wanted_read(const char *text, Wanted *ret, MrError *err) {
         size_t n = strcspn(text, "=");
         ret->type = mr_strndup(text, n);
         ret->status = mr_strdup(text[n] ? text + n + 1 : "True");
+        if (!mr_is_word(ret->type, CONDITION_READY) &&
+            mr_is_spelled_like(ret->type, CONDITION_READY))
+                return mr_fail(err, MR_INVALID, NULL,
+                               "there is no condition %s; did you mean Ready?", ret->type);
         return 0;
 }
 
@@ -278,9 +287,12 @@ static char *why_unfinished(const Wait *wait, const MrTree *object) {
         return what_is_left(plan);
 }
 
+static bool wants_ready(const Wanted *wanted) {
+        return mr_is_word(wanted->type, CONDITION_READY) && mr_is_word(wanted->status, "True");
+}
+
 static bool is_finished(Wait *wait, const MrTree *object) {
-        if (strcasecmp(wait->wanted->type, CONDITION_READY) != 0 ||
-            strcasecmp(wait->wanted->status, "True") != 0)
+        if (!wants_ready(wait->wanted))
                 return true;
         _cleanup_free_ char *why = why_unfinished(wait, object);
         if (why) {
@@ -288,6 +300,69 @@ static bool is_finished(Wait *wait, const MrTree *object) {
                 show(wait, wait->name->name, why);
         }
         return !why;
+}
+
+/* The cluster of a pool or a task, or NULL. */
+static MrTree *get_owner(const Wait *wait, const MrTree *object) {
+        const MrKind *own = wait->name->kind;
+        _cleanup_(mr_tree_freep) MrTree *owner = NULL;
+
+        if (!own->owner_kind || !own->owner_label)
+                return NULL;
+        const MrKind *kind = registry_find(wait->ctl->registry, own->owner_kind);
+        const char *name = mr_tree_get_string(mr_tree_find(object, "metadata.labels", false),
+                                              own->owner_label);
+        _cleanup_free_ char *target =
+                kind && name ? api_target(kind, api_namespace(wait->ctl), name) : NULL;
+        return target && api_get(wait->ctl, target, &owner, NULL) >= 0 ? TAKE(owner) : NULL;
+}
+
+static const char *why_never_ready(const Wait *wait, const MrTree *object, const MrTree *cluster) {
+        const char *why = obstacle_of_status(object) ?: obstacle_of_status(cluster),
+                   *verdict = mr_tree_string(mr_tree_find(cluster, MR_VERDICT_PATH, false));
+
+        if (!why && wait->name->kind->is_task)
+                return obstacle_of_pause(cluster) ?: obstacle_of_request(cluster);
+        if (!why && wait->wanted->is_complete &&
+            mr_streq(verdict, mr_verdict_name(MR_VERDICT_WAITING_FOR_YOU)))
+                return obstacle_of_request(cluster);
+        return why;
+}
+
+/* Other conditions can come true beside any obstacle, and a deletion can begin at any time. */
+static char *find_obstacle(const Wait *wait, const MrTree *object) {
+        const Wanted *wanted = wait->wanted;
+        const int64_t left_sec = ((int64_t) wait->deadline - (int64_t) now_usec()) / 1000000;
+
+        if (!is_processed(object) ||
+            (wanted->is_delete ? !mr_tree_find(object, "metadata.deletionTimestamp", false)
+                               : !wants_ready(wanted)))
+                return NULL;
+        _cleanup_(mr_tree_freep) MrTree *owner = get_owner(wait, object),
+                                        *plan = get_planned_route(wait, object, "plan");
+        const char *why = wanted->is_delete ? NULL : why_never_ready(wait, object, owner ?: object);
+        /* A pool can be ready, or gone, while steps of its cluster wait. */
+        if (why || (owner && !wanted->is_complete))
+                return mr_strdup(why);
+        const MrTree *step =
+                obstacle_of_plan(plan, wanted->is_delete || wanted->is_complete, left_sec, &why);
+        return step ? mr_strf("%s %s waits: %s", mr_tree_get_string(step, "verb") ?: "",
+                              mr_tree_get_string(step, "subject") ?: "", why ?: "")
+                    : NULL;
+}
+
+/* An obstacle counts once the daemon has observed again, because the user may just have removed it.
+ */
+static int check_obstacle(Wait *wait, const MrTree *object) {
+        _cleanup_free_ char *why =
+                mr_tree_get(wait->fresh.answer, "pending") ? NULL : find_obstacle(wait, object);
+
+        wait->obstructed_since = why ? wait->obstructed_since ?: now_usec() : 0;
+        if (!why || now_usec() - wait->obstructed_since < OBSTACLE_USEC ||
+            now_usec() >= wait->deadline)
+                return CTL_TIMEOUT;
+        return ctl_fail_text(wait->ctl, "the wait for %s could only time out: %s", wait->title,
+                             why);
 }
 
 /* CTL_OK met, CTL_TIMEOUT not yet, CTL_FAILED never. */
@@ -316,7 +391,7 @@ static int look(Wait *wait) {
         }
         approvals_report(wait->ctl, wait->title, object, wait->shown);
         show_nodes(wait);
-        return CTL_TIMEOUT;
+        return check_obstacle(wait, object);
 }
 
 /* Waits for a change of the resource, or until it is time to poll the nodes again. */

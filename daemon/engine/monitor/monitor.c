@@ -80,8 +80,11 @@ void monitor_note_plan(const Tracked *tracked, const Plan *plan) {
         Probing *state = tracked->probing;
         _cleanup_(mr_tree_freep) MrTree *before = TAKE(state->gated);
 
+        state->window_usec = 0;
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
+                if (step->delay_sec > 0 && step_wait(step, "Window"))
+                        state->window_usec = now_usec() + (uint64_t) step->delay_sec * SEC;
                 if (!step->is_gated || waits_for_user(step))
                         continue;
                 _cleanup_free_ char *key =
@@ -91,6 +94,13 @@ void monitor_note_plan(const Tracked *tracked, const Plan *plan) {
                 state->gated = state->gated ?: mr_tree_new_map();
                 mr_tree_set_bool(state->gated, key, true);
         }
+}
+
+int64_t monitor_window_sec(const Tracked *tracked) {
+        const uint64_t now = now_usec(),
+                       until = tracked->probing ? tracked->probing->window_usec : 0;
+
+        return until > now ? (int64_t) ((until - now) / SEC) : 0;
 }
 
 bool monitor_is_fresh(const Tracked *tracked, const Desire *desire, const MrFacts *facts) {

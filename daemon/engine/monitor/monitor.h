@@ -35,6 +35,8 @@ uint64_t monitor_age_usec(const Tracked *tracked);
 bool monitor_is_behind(const Tracked *tracked);
 /* Call it with each plan, before its steps begin. */
 void monitor_note_plan(const Tracked *tracked, const Plan *plan);
+/* The least time that a restart of that plan still waits for its window. */
+int64_t monitor_window_sec(const Tracked *tracked);
 /* Whether its views are new enough to decide a restart. */
 bool monitor_is_fresh(const Tracked *tracked, const Desire *desire, const MrFacts *facts);
 

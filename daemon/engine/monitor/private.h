@@ -33,6 +33,7 @@ typedef struct Probing {
         uint64_t started_usec; /* when a batch last ended that started or removed a node */
         MrTree *gated;         /* map: the gated steps of its last plan; may be NULL */
         uint64_t gated_usec;   /* when the newest of them was first planned */
+        uint64_t window_usec;  /* a step of its last plan waits for a window at least until then */
         uint64_t asked_usec;   /* a user waits for observations that are at least this new */
         uint64_t fresh_usec;   /* when the oldest observation behind its status began */
 } Probing;

@@ -139,9 +139,13 @@ static char *cause_of_wait(const Tracked *tracked, const Desire *desire, const P
                      (fact->since > 0 && mr_facts_now(facts) - fact->since >= QUICK_SEC)))
                         return status_missing(desire, plan, facts);
         }
-        return restart && progress_is_stalled(tracked)
-                       ? mr_strf("restart %s waits: %s", restart->subject, restart->waits)
-                       : NULL;
+        if (restart && progress_is_stalled(tracked))
+                return mr_strf("restart %s waits: %s", restart->subject, restart->waits);
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (step_wait(plan_at(plan, i), "Window") ||
+                    step_wait(plan_at(plan, i), "ProcedurePaused"))
+                        return mr_strdup(plan_at(plan, i)->waits);
+        return NULL;
 }
 
 char *status_progress(const Tracked *tracked, const Desire *desire, const Plan *plan,

@@ -138,6 +138,8 @@ void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer
                 mr_tree_set_bool(answer, "invalid", true);
         if (mr_tree_get(answer, "error"))
                 return status_add_approvals(mr_tree_get(status, MR_APPROVALS_KEY), answer);
+        if (monitor_window_sec(tracked) > 0)
+                mr_tree_set_int(answer, "windowClosedSeconds", monitor_window_sec(tracked));
         if (status_was_ready(status))
                 add_quorum(waits, nodes);
         add_nodes(waits, nodes, steps);

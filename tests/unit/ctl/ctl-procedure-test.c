@@ -240,7 +240,7 @@ static void migrate_removes_an_undo_but_no_pause(void **state) {
         CtlFixture *fixture = migrated(*state, "");
 
         expect(fixture, "procedure pause kafka c --no-wait", CTL_OK, "requested");
-        expect(fixture, "migrate kafka c --timeout 0s", CTL_TIMEOUT, "timed out");
+        expect(fixture, "migrate kafka c --timeout 0s", CTL_FAILED, "procedures are paused");
         assert_true(resource_has(fixture, "millrace.io/procedure: pause"));
         expect(fixture, "annotate kafka c millrace.io/procedure=undo", CTL_OK, "annotated");
         expect(fixture, "migrate kafka c --timeout 0s", CTL_TIMEOUT, "timed out");

@@ -1,0 +1,95 @@
+#include "ctl/obstacles.h"
+
+#include <string.h>
+
+#include "kafka/trees.h"
+#include "model/annotations.h"
+#include "model/failed.h"
+#include "sdk/adoption.h"
+#include "sdk/procedure.h"
+#include "sdk/str.h"
+
+static const char *annotation(const MrTree *resource, const char *key) {
+        return mr_tree_get_string(mr_tree_find(resource, "metadata.annotations", false), key);
+}
+
+static const MrTree *condition(const MrTree *resource, const char *key, const char *value) {
+        return mr_tree_element(mr_tree_find(resource, "status.conditions", false), key, value);
+}
+
+/* The condition outlasts a resume by one pass. In an adoption, the pause is for another operator.
+ */
+const char *obstacle_of_pause(const MrTree *resource) {
+        const char *work = mr_tree_string(mr_tree_find(resource, "status.procedure.kind", false));
+
+        return mr_streq(annotation(resource, ANNOTATION_PAUSE), "true") &&
+                               condition(resource, "type", "ReconciliationPaused") &&
+                               !mr_streq(work, MR_ADOPTION_PROCEDURE) &&
+                               !mr_streq(annotation(resource, MR_TAKE_OVER_ANNOTATION),
+                                         MR_TAKE_OVER_START)
+                       ? "the cluster is paused; 'millctl resume' ends that"
+                       : NULL;
+}
+
+const char *obstacle_of_request(const MrTree *resource) {
+        const char *asked = annotation(resource, MR_PROCEDURE_ANNOTATION);
+
+        if (!asked || mr_streq(asked, "finish"))
+                return NULL;
+        return mr_matches(asked, "undo|cancel") ? "an earlier undo keeps new work from beginning; "
+                                                  "'millctl procedure resume' ends that"
+                                                : "the cluster's procedures are paused; 'millctl "
+                                                  "procedure resume' ends that";
+}
+
+/* A topic has no condition Stalled, and most errors of Kafka pass by themselves. */
+static bool is_option_refused(const MrTree *resource, const MrTree *ready) {
+        const MrTree *config = mr_tree_find(resource, "spec.config", false);
+
+        if (!mr_streq(mr_tree_get_string(ready, "reason"), "KafkaError") ||
+            !condition(resource, "reason", "InvalidOption"))
+                return false;
+        for (size_t i = 0; i < mr_tree_size(config); i++)
+                if (strstr(mr_tree_get_string(ready, "message") ?: "", mr_tree_key(config, i)))
+                        return true;
+        return false;
+}
+
+const char *obstacle_of_status(const MrTree *resource) {
+        const MrTree *ready = condition(resource, "type", "Ready");
+        const char *state = mr_tree_string(mr_tree_find(resource, "status.state", false));
+
+        if (is_option_refused(resource, ready) || condition(resource, "type", CONDITION_STALLED) ||
+            mr_matches(state ?: "", "ProposalReady|Stopped|NotReady"))
+                return mr_tree_get_string(ready, "message");
+        return NULL;
+}
+
+static bool lasts(const MrTree *plan, const MrTree *wait, int64_t left_sec) {
+        const char *reason = mr_tree_get_string(wait, "reason") ?: "";
+
+        /* A node that comes back can make an approval needless. */
+        if (mr_streq(mr_tree_get_string(wait, "kind"), "approval"))
+                return !mr_tree_get(plan, "unready");
+        /* Platforms give only words for what a step lacks. Other things, such as a Secret, may
+         * still come. */
+        if (strstr(mr_tree_get_string(wait, "message") ?: "", "run 'millctl install "))
+                return true;
+        if (mr_streq(reason, "Window"))
+                return mr_tree_get_int(plan, "windowClosedSeconds", 0) > left_sec;
+        return mr_matches(reason, "Paused|ProcedurePaused|Held");
+}
+
+const MrTree *obstacle_of_plan(const MrTree *plan, bool with_removals, int64_t left_sec,
+                               const char **ret_why) {
+        TREE_EACH_IN (step, plan, "steps") {
+                if (!with_removals && mr_streq(mr_tree_get_string(step, "verb"), "remove"))
+                        continue;
+                TREE_EACH_IN (wait, step, "waitsFor")
+                        if (lasts(plan, wait, left_sec)) {
+                                *ret_why = mr_tree_get_string(wait, "message");
+                                return step;
+                        }
+        }
+        return NULL;
+}

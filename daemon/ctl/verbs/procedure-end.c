@@ -43,7 +43,15 @@ static int end_undo(ProcedureCommand *command, MrError *err) {
         else if (is_migration && may_edit(command)) {
                 fputs(MIGRATE_UNDONE, ctl->out);
                 return migrate_withdraw(cluster, err);
-        } else
+        } else if (mr_tree_get(command->followed, "Moves"))
+                fprintf(ctl->out,
+                        "The move has stopped. Unfinished copies are cancelled, and replicas that "
+                        "have already moved stay where they are.\n"
+                        "No replica moves, also for a new rebalance, until you run %s.\n"
+                        "If a change of a spec began the move, take that back first, or it goes "
+                        "on.\n",
+                        resume);
+        else
                 fprintf(ctl->out,
                         "It is undone, and no such work begins until you run %s.\n%s first, or it "
                         "begins again.\n",

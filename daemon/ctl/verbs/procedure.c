@@ -71,7 +71,10 @@ static void print_preview(const ProcedureCommand *command) {
         for (size_t i = 0; i < mr_tree_size(command->followed); i++)
                 fprintf(out, "%s: %s %s\n", command->cluster.name,
                         mr_tree_string(mr_tree_at(command->followed, i)),
-                        verbs[command->verb].preview);
+                        command->verb == PROCEDURE_UNDO &&
+                                        mr_streq(mr_tree_key(command->followed, i), "Moves")
+                                ? "would stop; replicas that have already moved would stay"
+                                : verbs[command->verb].preview);
         if (mr_tree_size(command->followed) == 0)
                 fprintf(out,
                         "%s: what the annotation " MR_PROCEDURE_ANNOTATION

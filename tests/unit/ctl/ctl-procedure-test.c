@@ -150,12 +150,13 @@ static void an_undo_of_moves_stays_and_does_not_wait_for_an_upgrade(void **state
         CtlFixture *fixture =
                 cluster(*state, LISTS(UPGRADE "," ENTRY("Moves", "the move", "Moving", "")));
 
+        expect(fixture, "procedure undo kafka c --dry-run", CTL_OK, "already moved would stay");
         put(fixture, "on-undo", MOVES("Cancelling", "isUndoing: true"));
         expect(fixture, "procedure undo kafka c --timeout 0s", CTL_TIMEOUT, "in Cancelling");
         expect(fixture, "procedure pause kafka c", CTL_FAILED, "would withdraw the undo");
         put(fixture, "on-undo",
             MOVES("Cancelling", "isUndoing: true") NEXT MOVES("Cleaning", "") NEXT LISTS(UPGRADE));
-        expect(fixture, "procedure undo kafka c --timeout 1m", CTL_OK, "no such work begins until");
+        expect(fixture, "procedure undo kafka c --timeout 1m", CTL_OK, "already moved stay");
         assert_true(resource_has(fixture, "millrace.io/procedure: undo"));
         put(fixture, "on-undo", IDLE);
         put(fixture, "on-none", IDLE NEXT MOVES("Moving", ""));

@@ -3,7 +3,7 @@
 #include "core-work.h"
 #include "str.h"
 
-#define REMOVE_IT "remove the annotation " MR_PROCEDURE_ANNOTATION
+#define RESUME "run 'millctl procedure resume'"
 
 /* An unknown value was surely not meant to let the work go on. */
 MrWorkRequest mr_work_request(const MrWork *work, const MrResource *resource) {
@@ -19,7 +19,7 @@ MrWorkRequest mr_work_request(const MrWork *work, const MrResource *resource) {
 }
 
 const char *mr_work_pause(const MrWork *work, const MrResource *resource) {
-        return mr_work_request(work, resource) == MR_WORK_PAUSE ? "it is paused; " REMOVE_IT : NULL;
+        return mr_work_request(work, resource) == MR_WORK_PAUSE ? "it is paused; " RESUME : NULL;
 }
 
 /* Each plugin has its own copy of the tables that they share, so the name tells them apart. */
@@ -63,6 +63,6 @@ const char *mr_work_request_waits(const MrWork *work, const MrResource *resource
         MrWorkRequest request = mr_work_request(work, resource);
 
         if (request == MR_WORK_FINISH && work_needs_finish(work))
-                return "a finish was asked for too early; " REMOVE_IT;
-        return request == MR_WORK_UNDO ? "it is cancelled; to begin it again, " REMOVE_IT : NULL;
+                return "a finish was asked for too early; " RESUME;
+        return request == MR_WORK_UNDO ? "it is cancelled; to begin it again, " RESUME : NULL;
 }

@@ -33,9 +33,7 @@ void work_answer(const MrResource *resource, Desire *desire) {
                                        procedure->phase);
         for (const MrUnderWay *at = mr_work_declared(desire->parts); at; at = at->next)
                 if (at->request == MR_WORK_UNDO && stage_of(at)->no_way_back && lasts(at, desire))
-                        mr_parts_warn(desire->parts, "NoWayBack",
-                                      "%s goes on despite the annotation " MR_PROCEDURE_ANNOTATION
-                                      ": %s",
+                        mr_parts_warn(desire->parts, "NoWayBack", "%s goes on despite the undo: %s",
                                       at->work->title, no_way_back(at));
 }
 

@@ -4,3 +4,4 @@
 
 #define MR_INSTANCE_LABEL "app.kubernetes.io/instance"
 #define MR_MANAGER_LABEL "app.kubernetes.io/managed-by"
+#define MR_CREATOR_LABEL "app.kubernetes.io/created-by"

@@ -270,7 +270,7 @@ static void play_undo(void **state) {
                 c->first->ask(sim);
         } else {
                 sim_run(sim, 5 * SIM_SEC);
-                expect_told(sim, before, "goes on despite the annotation");
+                expect_told(sim, before, "goes on despite the undo");
         }
         hold(sim, c->first, false);
         complete(sim, c->first);
@@ -301,7 +301,7 @@ static void a_leftover_undo_lets_an_upgrade_run_and_tells_why_moves_wait(void **
         _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
         scale_down(sim);
         sim_run(sim, HOLD_SEC * SIM_SEC);
-        expect_told(sim, before, "remove the annotation millrace.io/procedure");
+        expect_told(sim, before, "'millctl procedure resume'");
         request(sim, "null");
         complete(sim, &works[MOVES]);
         settle(sim);

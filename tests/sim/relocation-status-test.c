@@ -19,7 +19,7 @@ static bool is_judged(const Slip *side, const char *state, const char *words) {
 static bool offers_finish(const Slip *side) {
         _cleanup_(mr_tree_freep) MrTree *answer = sim_describe(side->sim, "Kafka", "c");
 
-        return status_says(side, "=finish") ||
+        return status_says(side, "procedure finish") ||
                mr_tree_get_bool(mr_tree_at(mr_tree_get(answer, "procedures"), 0), "awaitsFinish",
                                 false);
 }

@@ -473,7 +473,8 @@ static void a_pause_ends_the_batch_and_a_cancel_undoes_it(void **state) {
         annotate(sim, PROCEDURE, "cancel");
         run(sim, 15);
         assert_says(sim_plan(sim, "Kafka", "c"), "the scale-down is cancelled; to continue");
-        assert_says(sim_plan(sim, "Kafka", "c"), "to resume the scale-down, remove the annotation");
+        assert_says(sim_plan(sim, "Kafka", "c"),
+                    "to resume the scale-down, run 'millctl procedure resume'");
         assert_unthrottled(sim);
         assert_ends_with(sim, 5);
 }

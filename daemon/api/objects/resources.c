@@ -120,7 +120,7 @@ static bool refuses_resumption(Call *call, const MrTree *patched) {
                 return false;
         call_fail(call, 403,
                   "%s is being adopted, and its pause keeps Strimzi away; end the adoption with "
-                  "the annotation " MR_PROCEDURE_ANNOTATION "=finish or undo",
+                  "'millctl procedure finish' or 'millctl procedure undo'",
                   call->name);
         return true;
 }

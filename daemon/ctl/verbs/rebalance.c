@@ -9,12 +9,12 @@
 #include "ctl/table.h"
 #include "kafka/trees.h"
 #include "sdk/alloc.h"
+#include "sdk/labels.h"
 #include "sdk/name-check.h"
 #include "sdk/procedure.h"
 #include "sdk/str.h"
 
 #define ACTION "strimzi.io/rebalance"
-#define MAKER "app.kubernetes.io/created-by"
 #define TAKEN_USEC 3000000U
 
 typedef struct Command {
@@ -58,7 +58,8 @@ static int open_command(Command *command, MrError *err) {
                 mr_error_done(err);
                 return 0;
         }
-        if (r >= 0 && !mr_streq(text_at(command, "metadata.labels[\"" MAKER "\"]"), "millctl"))
+        if (r >= 0 &&
+            !mr_streq(text_at(command, "metadata.labels[\"" MR_CREATOR_LABEL "\"]"), "millctl"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "this command did not make the KafkaRebalance %s; use its "
                                "annotation " ACTION ", or delete it",
@@ -101,7 +102,7 @@ static int create(const Command *command, const MrTree *spec, MrError *err) {
         mr_tree_set_string(object, "kind", kind->name);
         mr_tree_set_string(metadata, "name", command->task.name);
         mr_tree_set_string(labels, kind->owner_label, command->cluster);
-        mr_tree_set_string(labels, MAKER, "millctl");
+        mr_tree_set_string(labels, MR_CREATOR_LABEL, "millctl");
         mr_tree_set(object, "spec", mr_tree_merge_patch(mr_tree_new_map(), spec));
         return api_call(command->ctl, "POST", target, "application/json", object, &reply, err);
 }

@@ -228,7 +228,7 @@ static void report_status(Reporter *reporter, Tracked *tracked, const Desire *de
                 add_condition(status, old, "ReconciliationPaused", "True", NULL, refusal);
         else if (resource_is_paused(&tracked->document->resource))
                 add_condition(status, old, "ReconciliationPaused", "True", NULL,
-                              "nothing is done while the annotation " ANNOTATION_PAUSE " is true");
+                              "it is paused by " ANNOTATION_PAUSE "; 'millctl resume' ends that");
         if (desire && desire->condition)
                 add_condition(status, old, desire->condition, "True", NULL, NULL);
         add_warnings(reporter, tracked, status, old, desire);

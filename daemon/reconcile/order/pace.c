@@ -33,11 +33,10 @@ Delay pace_window(const PlanInput *input, Plan *plan, const char *node, bool fol
 
         /* A repair goes on, and so does a restart that a user has asked for. */
         if (paused && follows_spec && !needs_repair(input, node))
-                return (Delay){
-                        plan_waitf(plan, (Wait){WAIT_HOLD, "ProcedurePaused"},
-                                   "%s is paused; remove the annotation " MR_PROCEDURE_ANNOTATION,
-                                   paused->title),
-                        INT64_MAX};
+                return (Delay){plan_waitf(plan, (Wait){WAIT_HOLD, "ProcedurePaused"},
+                                          "%s is paused; run 'millctl procedure resume'",
+                                          paused->title),
+                               INT64_MAX};
         if (pace.closed_sec == 0)
                 return (Delay){};
         plan_set_recheck(plan, pace.closed_sec);

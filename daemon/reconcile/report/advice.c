@@ -36,7 +36,7 @@ const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const
 
 const char *advice_to_resume(const MrPlatformOps *platform) {
         return has_annotations(platform)
-                       ? "its reconciliation is paused; removing the annotation " ANNOTATION_PAUSE
-                         " ends that"
+                       ? "its reconciliation is paused; 'millctl resume' ends that, and so does "
+                         "removing the annotation " ANNOTATION_PAUSE
                        : "its reconciliation is paused; 'millctl resume' ends that";
 }

@@ -82,8 +82,8 @@ static void follow_rotation(Lowering *lowering, const MrTrust *trust, const Auth
         authority_declare(&lowering->loading, authority);
         if (authority->is_paused)
                 mr_manifests_block(lowering->wanted, "ProcedureWaits",
-                                   "the change of the key of %s is paused; remove the "
-                                   "annotation " MR_PROCEDURE_ANNOTATION,
+                                   "the change of the key of %s is paused; run "
+                                   "'millctl procedure resume'",
                                    authority->name);
         if (authority->behind && authority->is_trusted)
                 mr_manifests_block(lowering->wanted, "CertificateRotation",

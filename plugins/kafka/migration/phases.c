@@ -157,8 +157,8 @@ static const char *await_kraft(MrRun *driven) {
 }
 
 static const char *ask_to_finish(MrRun *driven _unused_) {
-        return "the brokers run on KRaft; set the annotation " MR_PROCEDURE_ANNOTATION
-               " to finish, which cannot be undone, or to undo";
+        return "the brokers run on KRaft; run 'millctl procedure finish', which cannot be undone, "
+               "or 'millctl procedure undo'";
 }
 
 static void release_node(const Run *run, const char *node) {

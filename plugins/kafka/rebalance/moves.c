@@ -343,8 +343,8 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
                 if (jobs[i].is_wanted && mover.run.undoes) {
                         jobs[i].is_wanted = false;
                         mr_parts_block(out->parts, "ProcedureWaits",
-                                       "the %s is cancelled; to continue, remove the "
-                                       "annotation " MR_PROCEDURE_ANNOTATION,
+                                       "the %s is cancelled; to continue, run "
+                                       "'millctl procedure resume'",
                                        purposes[i]->name);
                 }
                 is_wanted |= jobs[i].is_wanted;

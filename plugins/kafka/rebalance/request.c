@@ -6,6 +6,7 @@
 
 #include "limits.h"
 #include "proposal.h"
+#include "sdk/labels.h"
 #include "sdk/stored.h"
 
 #define PENDING "PendingProposal"
@@ -14,7 +15,9 @@
 #define READY "Ready"
 #define STOPPED "Stopped"
 #define FAILED "NotReady"
-#define REFRESH "; for a new proposal, set the annotation " REBALANCE_ANNOTATION "=refresh"
+#define REFRESH                                                                                    \
+        "; for a new proposal, run 'millctl rebalance', or set the "                               \
+        "annotation " REBALANCE_ANNOTATION "=refresh"
 
 static const char *const results[] = {"proposal", "optimizationResult", "brokerLoad"};
 
@@ -127,9 +130,7 @@ static MrTaskReport *read_task(const Job *job, const MrResource *resource) {
         if (is_in(task, PROPOSED) && request_has(resource, APPROVAL_ANNOTATION))
                 enter(task, RUNNING, NULL, NULL);
         if (is_in(task, RUNNING) && job->mover->procedure->request == MR_PROCEDURE_CANCEL)
-                enter(task, STOPPED, NULL,
-                      "the Kafka's annotation " MR_PROCEDURE_ANNOTATION
-                      " has cancelled it" REFRESH);
+                enter(task, STOPPED, NULL, "an undo of the Kafka's moves has cancelled it" REFRESH);
         return task;
 }
 
@@ -288,26 +289,37 @@ static void add_config(const Job *job, MrTaskReport *task, int64_t minutes) {
         }
 }
 
+/* The verb acts only on the task that it has made. */
+static const char *advice_to_approve(const Job *job, const MrResource *task) {
+        bool has_ns = !mr_streq(task->ns, "default");
+
+        if (!mr_streq(mr_pairs_get(&task->labels, MR_CREATOR_LABEL), "millctl"))
+                return "set the annotation " REBALANCE_ANNOTATION "=approve";
+        return mr_arena_strf(job->cluster->arena, "use 'millctl rebalance %s approve%s%s'",
+                             job->cluster->resource->name, has_ns ? " -n " : "",
+                             has_ns ? task->ns : "");
+}
+
 static const char *message_of(const Job *job, const MrTaskReport *task) {
         const MrTaskReport *first = job->own;
         MrArena *arena = job->cluster->arena;
 
         if (is_in(task, PROPOSED))
                 return mr_arena_strf(
-                        arena, "%sto run it, set the annotation " REBALANCE_ANNOTATION "=approve",
+                        arena, "%sto run it, %s",
                         mr_tree_find(task->status, "proposal.partial", false)
                                 ? "a further proposal will have the rest of the moves; "
-                                : "");
+                                : "",
+                        advice_to_approve(job, task->resource));
         if (!is_in(task, PENDING) && !is_in(task, RUNNING))
                 return task->message;
         if (request_has(task->resource, MR_PAUSE_ANNOTATION))
-                return "it is paused; remove the annotation " MR_PAUSE_ANNOTATION;
+                return "it is paused; run 'millctl resume'";
         if (first && first != task)
                 return mr_arena_strf(arena, "the KafkaRebalance %s goes first",
                                      first->resource->name);
         if (job->mover->procedure->request == MR_PROCEDURE_CANCEL)
-                return "the Kafka's annotation " MR_PROCEDURE_ANNOTATION
-                       " cancels all moves; remove it";
+                return "an undo cancels all moves of the Kafka; run 'millctl procedure resume'";
         if (is_in(task, PENDING))
                 return "it is planned once all nodes are ready and no partition moves";
         return mr_arena_strf(

@@ -217,8 +217,8 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
         else if (replicas_have(s->leaving, node->id) && kafka_kept_by(cluster, node->id) > 0 &&
                  job->mover->procedure->request == MR_PROCEDURE_CANCEL)
                 mr_parts_block(parts, REASON,
-                               "%s stays: %s; to resume the scale-down, remove the "
-                               "annotation " MR_PROCEDURE_ANNOTATION,
+                               "%s stays: %s; to resume the scale-down, run "
+                               "'millctl procedure resume'",
                                node->name, kafka_hosted_topics(cluster, node->id));
         else if (node->leaves && cluster->is_dynamic)
                 mr_parts_block(parts, REASON, "%s leaves the quorum first, and is then removed",

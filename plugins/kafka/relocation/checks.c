@@ -56,10 +56,11 @@ static void check_either(const KafkaCluster *cluster, Problems p) {
         if (has_issuer(cluster->spec->cluster_ca) || has_issuer(cluster->spec->clients_ca))
                 add(p, "an issuer signs its certificates; use generated CAs for the relocation");
         if (mr_pairs_get(annotations, MR_PROCEDURE_ANNOTATION))
-                add(p, "it has the annotation " MR_PROCEDURE_ANNOTATION "; remove it");
+                add(p, "it has the annotation " MR_PROCEDURE_ANNOTATION
+                       "; run 'millctl procedure resume'");
         if (mr_pairs_get(annotations, MR_PAUSE_ANNOTATION) &&
             !mr_streq(mr_pairs_get(annotations, MR_PAUSE_ANNOTATION), "false"))
-                add(p, "it is paused; remove the annotation " MR_PAUSE_ANNOTATION);
+                add(p, "it is paused; run 'millctl resume'");
 }
 
 static void check_target(const KafkaCluster *cluster, Problems p) {

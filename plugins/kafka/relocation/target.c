@@ -153,7 +153,7 @@ void target_advance(Pass *p) {
         case RELOCATION_AWAITING_FINISH:
                 return pass_block(p,
                                   "point the clients' bootstrap name here, and then confirm that "
-                                  "with the annotation " MR_PROCEDURE_ANNOTATION "=finish");
+                                  "with 'millctl procedure finish'");
         case RELOCATION_CHANGING_VOTERS:
                 p->waits = pass_await_stop(p, false);
                 /* A node that stops during an election cannot hand over its partitions. */

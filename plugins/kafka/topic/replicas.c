@@ -125,8 +125,8 @@ static const char *follow_procedure(const ReplicasChange *change, bool differs,
                        : moves_record_has_batch(record)
                                ? "the cluster is moving partitions, and its current batch ends "
                                  "first"
-                               : "its Kafka moves the replicas in their turn; see the status and "
-                                 "the annotation " MR_PROCEDURE_ANNOTATION " there";
+                               : "its Kafka moves the replicas in their turn; see "
+                                 "'millctl procedure status' for that Kafka";
         keep_replicas(change);
         int64_t n = factors ? mr_tree_get_int(factors, mr_arena_strf(arena, "%" PRId64, target), 0)
                     : differs ? 0

@@ -90,9 +90,7 @@ static const char *why_halted(const Adoption *adoption) {
         for (size_t i = 0; i < problems->n; i++)
                 mr_buf_printf(&text, "; %s", problems->items[i]);
         if (mr_work_pause(&adoption_work, adoption->resource))
-                mr_buf_printf(&text,
-                              "; remove the annotation " MR_PROCEDURE_ANNOTATION
-                              ", or go back with %s",
+                mr_buf_printf(&text, "; run 'millctl procedure resume', or go back with %s",
                               command(adoption, MR_TAKE_OVER_UNDO));
         return text.size > 0 ? mr_arena_strdup(adoption->out->arena, mr_buf_text(&text) + 2) : NULL;
 }

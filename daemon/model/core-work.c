@@ -53,8 +53,13 @@ static const MrStage ca_key[] = {
                              CA_KEY_AWAITING_CLIENTS, .flags = MR_STAGE_ROLLS, NEW_KEY},
         [CA_KEY_AWAITING_CLIENTS] = {"AwaitingClients", "clients take the new CA certificate",
                                      CA_KEY_REISSUING, .flags = MR_STAGE_PAUSES, NEW_KEY},
-        [CA_KEY_REISSUING] = {"Reissuing", "the nodes get certificates from the new key", END,
-                              .flags = MR_STAGE_ROLLS, NEW_KEY},
+        [CA_KEY_REISSUING] = {"Reissuing", "the nodes get certificates from the new key",
+                              CA_KEY_DROPPING, .flags = MR_STAGE_ROLLS, NEW_KEY},
+        [CA_KEY_DROPPING] = {"Dropping", "the nodes give up the former key", END,
+                             .flags = MR_STAGE_ROLLS, NEW_KEY},
+        /* Only the change to a shared issuer begins here. */
+        [CA_KEY_PREPARING] = {"Preparing", "the nodes get subjects that no other cluster has",
+                              CA_KEY_TRUSTING, .flags = MR_STAGE_ROLLS, "edit the spec back"},
         {},
 };
 

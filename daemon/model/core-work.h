@@ -11,7 +11,13 @@
 
 enum { TAKE_OVER_PREPARING, TAKE_OVER_CLAIMING };
 enum { HAND_BACK_STOPPING, HAND_BACK_RETURNING };
-enum { CA_KEY_TRUSTING, CA_KEY_AWAITING_CLIENTS, CA_KEY_REISSUING };
+enum {
+        CA_KEY_TRUSTING,
+        CA_KEY_AWAITING_CLIENTS,
+        CA_KEY_REISSUING,
+        CA_KEY_DROPPING,
+        CA_KEY_PREPARING
+};
 
 /* The phases of an adoption are those of MrAdoptionPhase. */
 extern const MrWork adoption_work, take_over_work, hand_back_work, ca_key_work;

@@ -10,7 +10,8 @@
 #define GRACE_ANNOTATION "millrace.io/ca-grace-period"
 
 /* Which key signs, as it is remembered (MR_RECORD_SIGNS): "KEY", or "KEY NEXT SINCE" while clients
- * get to know the next one. Releases before this had only the first form. */
+ * get to know the next one. NEXT is KEY while the nodes still trust a former key. Releases before
+ * this had only the first form. */
 typedef struct Signing {
         const char *key;  /* digest of its public key; NULL: nothing is remembered */
         const char *next; /* NULL: none */

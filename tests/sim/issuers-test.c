@@ -407,6 +407,31 @@ static void check_new_ca(bool is_declared_first) {
         assert_well(sim);
 }
 
+/* Applies the spec, and expects a procedure for as long as any restart is planned. */
+static void check_rolls_are_listed(Sim *sim, const char *yaml, size_t n_rolls) {
+        const size_t before = most_starts(sim);
+
+        sim_apply(sim, yaml);
+        for (int i = 0; i < 400; i++) {
+                sim_run(sim, 300 * SIM_MSEC);
+                _cleanup_(mr_tree_freep) MrTree *seen = sim_describe(sim, "Kafka", "c");
+                const MrTree *step = mr_tree_element(mr_tree_get(seen, "steps"), "verb", "restart");
+                if (mr_tree_get(step, "waits") && !mr_tree_get(seen, "procedures"))
+                        fail_msg("no procedure covers: %s", mr_tree_get_string(step, "reason"));
+        }
+        assert_int_equal(most_starts(sim) - before, n_rolls);
+        _cleanup_(mr_tree_freep) MrTree *seen = sim_describe(sim, "Kafka", "c");
+        assert_null(mr_tree_get(seen, "procedures"));
+}
+
+static void each_roll_of_a_change_of_issuer_is_a_procedure(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(""));
+
+        check_rolls_are_listed(sim, KRAFT(ISSUER("clusterCa", "nodes")), 6);
+        sim_issuer(sim, "users")->organization = "Acme";
+        check_rolls_are_listed(sim, KRAFT(ISSUER("clusterCa", "users")), 4);
+}
+
 static void a_new_ca_is_trusted_before_it_is_shown(void **state _unused_) {
         check_new_ca(true);
 }
@@ -851,6 +876,7 @@ int main(void) {
                 cmocka_unit_test(a_new_name_does_not_end_the_grace_period),
                 cmocka_unit_test(the_way_back_from_a_root_of_version_1_leaves_clients_their_time),
                 cmocka_unit_test(a_deleted_cluster_leaves_no_request),
+                cmocka_unit_test(each_roll_of_a_change_of_issuer_is_a_procedure),
                 cmocka_unit_test(a_cluster_that_would_admit_strangers_is_refused),
                 cmocka_unit_test(
                         no_node_trusts_a_shared_ca_while_the_usual_subjects_are_super_users),

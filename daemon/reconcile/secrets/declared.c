@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "authority-private.h"
+#include "model/core-work.h"
 #include "model/facts.h"
 #include "stored.h"
 #include "str.h"
@@ -105,6 +106,10 @@ const char *declared_choose(Lowering *lowering, const MrCertificate *certificate
         if (declared && issuer->waits && authority->key && !authority->issuer) {
                 mr_manifests_block(lowering->wanted, "CertificateRotation", "%s: %s", issuer->field,
                                    issuer->waits);
+                if (authority->trust && authority->trust->tags.owner)
+                        (void) mr_work_declare(lowering->loading.parts,
+                                               authority->trust->tags.owner, &ca_key_work,
+                                               CA_KEY_PREPARING);
                 return NULL;
         }
         terms->declared = declared;

@@ -6,6 +6,7 @@
 
 #include "authority-private.h"
 #include "crypto/certificate.h"
+#include "model/core-work.h"
 #include "model/facts.h"
 #include "str.h"
 
@@ -129,6 +130,29 @@ static BundleText choose_bundle(const Loading *loading, const TrustKey *key, Bun
         return bundle;
 }
 
+/* A change of the key lasts until all nodes have loaded the bundle without the former one. No
+ * Secret shows that last roll, so the record keeps its next key until then. */
+static void follow_last_roll(Lowering *lowering, const Authority *authority, bool is_stored) {
+        const Loading *loading = &lowering->loading;
+        const MrTrust *trust = authority->trust;
+        Signing known =
+                grace_recall(lowering->arena, mr_record_get(lowering->facts, MR_RECORD_SIGNS,
+                                                            loading->ns, authority->name));
+
+        if (trust->is_public || !trust->tags.owner || authority->waits || !known.key ||
+            (!known.next && mr_streq(known.key, authority->key)))
+                return;
+        bool is_moved = authority_is_moved(loading, authority);
+        if (is_moved && is_stored && !loaded_waits_for(loading, trust->name, trust->key))
+                return;
+        mr_record_set(lowering->wanted, MR_RECORD_SIGNS, loading->ns, authority->name,
+                      grace_remember(lowering->arena, &(Signing){authority->key, authority->key}));
+        /* While a node waits for any restart, its certificate does not count as loaded. */
+        if (is_moved || authority->formers.n == 0)
+                (void) mr_work_declare(loading->parts, trust->tags.owner, &ca_key_work,
+                                       CA_KEY_DROPPING);
+}
+
 static BundleText add_bundle(Lowering *lowering, const TrustKey *key, Bundles *bundles) {
         const MrTrust *trust = key->trust;
         const char *stored = mr_facts_secret(lowering->facts, trust->name, trust->key);
@@ -139,6 +163,8 @@ static BundleText add_bundle(Lowering *lowering, const TrustKey *key, Bundles *b
                                       .certificates = authority_list(&lowering->loading, stored)};
         else if (key->authority.key)
                 bundle = choose_bundle(&lowering->loading, key, bundles);
+        if (!key->fault && bundle.text)
+                follow_last_roll(lowering, &key->authority, mr_streq(bundle.text, stored));
         if (!bundle.text)
                 bundles->pending = lower_authority_awaited(lowering, &key->authority)
                                            ?: mr_arena_strf(lowering->arena, "secret %s-cert",

@@ -7,6 +7,8 @@
 /* A key that the core adds to a view: {KIND: {NAME: body}} of the writes that succeeded a moment
  * ago. The plan waits for them to propagate. */
 #define VIEW_ACCEPTED "accepted"
+/* Another such key; see MR_ENTITY_OPTIONAL. */
+#define VIEW_REFUSED "refused"
 /* A key that the core adds to a wanted body: MrEntity.reloads. */
 #define ENTITY_RELOADS "reloads"
 

@@ -6,3 +6,7 @@
 /* Another such key: the change only repairs what a fault has broken, so an adoption does not hold
  * it. */
 #define MR_ENTITY_REPAIRS "repairs"
+/* Another such key, for an entity of a probe: it is no failure if the system calls the change
+ * invalid. Until a later write succeeds, the view has refused: {KIND: {NAME: {body, error}}}. The
+ * operand must then drop the change or this key. */
+#define MR_ENTITY_OPTIONAL "optional"

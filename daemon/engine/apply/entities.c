@@ -9,6 +9,7 @@
 #include "private.h"
 #include "protocols/access.h"
 #include "reconcile/entities.h"
+#include "sdk/interim.h"
 
 /* A node reloads after it has answered, and a platform may take minutes to bring it the file. */
 #define RELOAD_USEC (180 * UINT64_C(1000000))
@@ -32,6 +33,28 @@ int batch_submit_entities(Batch *batch, MrError *err) {
                              err);
 }
 
+static bool is_refused(const Step *step, const MrTree *result) {
+        return mr_tree_get_bool(result, "invalid", false) &&
+               mr_tree_get(step->manifest->body, MR_ENTITY_OPTIONAL);
+}
+
+/* See MR_ENTITY_OPTIONAL. */
+static MrTree *refused_of(const Batch *batch, const MrTree *results) {
+        MrTree *refused = mr_tree_new_map();
+
+        for (size_t i = 0; i < batch->n; i++) {
+                const MrManifest *manifest = batch->steps[i]->manifest;
+                const MrTree *result = mr_tree_at(results, i);
+                if (!is_refused(batch->steps[i], result))
+                        continue;
+                MrTree *entry =
+                        mr_tree_need_map(mr_tree_need_map(refused, manifest->kind), manifest->name);
+                mr_tree_set(entry, "body", mr_tree_copy(manifest->body));
+                mr_tree_set_string(entry, "error", mr_tree_get_string(result, "error"));
+        }
+        return refused;
+}
+
 /* Completes the steps that succeeded. The error names all others, and has the kind of the first
  * failure that is not transient. */
 static int settle(Batch *batch, const MrTree *results, MrError *err) {
@@ -41,6 +64,8 @@ static int settle(Batch *batch, const MrTree *results, MrError *err) {
         for (size_t i = 0; i < batch->n; i++) {
                 const MrTree *result = mr_tree_at(results, i);
                 const char *error = mr_tree_get_string(result, "error");
+                if (is_refused(batch->steps[i], result))
+                        continue;
                 if (error)
                         mr_buf_printf(&reasons, "%s%s: %s", reasons.size > 0 ? "; " : "",
                                       batch->steps[i]->subject, error);
@@ -81,6 +106,9 @@ static void on_written(void *userdata, MrTree *take_results) {
                 return batch_end(batch, (Failure){});
         views_note_write(monitor_views(tracked), batch->steps[0]->manifest->probe,
                          r < 0 ? NULL : accepted_of(batch));
+        if (r >= 0)
+                views_note_refused(monitor_views(tracked), batch->steps[0]->manifest->probe,
+                                   refused_of(batch, results));
         monitor_acted(tracked, false);
         /* A node may go down between the probe and the request, especially during a restart. The
          * next probe shows that, so only a repeated error is a failure. */

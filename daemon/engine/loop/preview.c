@@ -95,6 +95,21 @@ static bool is_worth_a_look(const Desire *desire, const MrFacts *facts) {
         return desire->probes.n > 0 && desire_has_running_node(desire, facts);
 }
 
+static void add_questions(Desire *desire, const MrProbes *questions) {
+        MrProbes all = {.items = mr_arena_new_array(desire->arena, MrProbe,
+                                                    desire->probes.n + questions->n)};
+
+        for (; all.n < desire->probes.n; all.n++) {
+                const MrProbe *own = &desire->probes.items[all.n];
+                all.items[all.n] = *own;
+                all.items[all.n].also = (probes_find(questions, own->name) ?: own)->also;
+        }
+        for (size_t i = 0; i < questions->n; i++)
+                if (!probes_find(&desire->probes, questions->items[i].name))
+                        all.items[all.n++] = questions->items[i];
+        desire->probes = all;
+}
+
 /* Probes with the current spec, because the proposed one may name addresses where nothing listens
  * yet. `questions` are probes of the proposed spec that ask for more, or NULL. Returns false while
  * the result is pending. */
@@ -111,11 +126,8 @@ static bool look_again(Engine *engine, Tracked *known, const MrProbes *questions
                         facts, observer_last(engine->observer)->found, &desire, NULL) < 0 ||
             !is_worth_a_look(desire, facts))
                 return true;
-        for (size_t i = 0; questions && i < desire->probes.n; i++) {
-                const MrProbe *asked = probes_find(questions, desire->probes.items[i].name);
-                if (asked)
-                        desire->probes.items[i].also = asked->also;
-        }
+        if (questions)
+                add_questions(desire, questions);
         views_look(monitor_views(known), &desire->probes, desire->wanted, facts, false);
         return !views_are_looking(monitor_views(known));
 }

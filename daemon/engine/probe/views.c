@@ -21,7 +21,7 @@ typedef struct View {
         Look *look;                 /* under way */
         Views *views;               /* weak */
         const MrProtocol *protocol; /* NULL: unknown */
-        MrTree *accepted;
+        MrTree *accepted, *refused;
         uint64_t accepted_usec;
 } View;
 
@@ -53,6 +53,7 @@ static void view_free(View *view) {
         look_free(view->look);
         drop_tree(view);
         mr_tree_free(view->accepted);
+        mr_tree_free(view->refused);
         free(view->probe);
         free(view);
 }
@@ -142,6 +143,8 @@ static void seen(void *userdata, MrTree *take_tree) {
         view->usec = views->looking_since;
         if (view->accepted && views->looking_since < view->accepted_usec + ACCEPTED_USEC)
                 mr_tree_set(view->tree, VIEW_ACCEPTED, mr_tree_copy(view->accepted));
+        if (mr_tree_size(view->refused) > 0)
+                mr_tree_set(view->tree, VIEW_REFUSED, mr_tree_copy(view->refused));
         if (--views->n_looking > 0)
                 return;
         views->since = views->looking_since;
@@ -216,4 +219,14 @@ void views_note_write(Views *views, const char *probe, MrTree *take_accepted) {
         mr_tree_free(view->accepted);
         view->accepted = TAKE(accepted);
         view->accepted_usec = now_usec();
+}
+
+void views_note_refused(Views *views, const char *probe, MrTree *take_refused) {
+        _cleanup_(mr_tree_freep) MrTree *refused = take_refused;
+        View *view = find_view(views, probe);
+
+        if (!view)
+                return;
+        mr_tree_free(view->refused);
+        view->refused = TAKE(refused);
 }

@@ -43,3 +43,5 @@ void views_add_facts(const Views *views, MrFacts *facts);
 /* A write through this probe has ended, so the views are outdated. For a few seconds, new views of
  * the probe get `take_accepted` (may be NULL); see VIEW_ACCEPTED. */
 void views_note_write(Views *views, const char *probe, MrTree *take_accepted);
+/* Replaces VIEW_REFUSED in the next views of the probe. */
+void views_note_refused(Views *views, const char *probe, MrTree *take_refused);

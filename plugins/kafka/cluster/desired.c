@@ -40,6 +40,7 @@
 #include "plugins/kafka/policy.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "refusals.h"
+#include "removed-controllers.h"
 #include "sdk/drain.h"
 #include "sdk/spelling.h"
 #include "serving.h"
@@ -399,6 +400,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
                 kafka_findings(&cluster, ret->parts);
         kafka_work_desire(&cluster, ret);
+        removed_controllers_warn(&cluster, ret);
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);
         losses_state(&cluster, ret->parts);

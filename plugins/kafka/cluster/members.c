@@ -4,6 +4,7 @@
 #include "dynamic.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
+#include "removed-controllers.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -172,11 +173,25 @@ static bool is_controller_gone(const KafkaCluster *cluster, const char *id) {
         return mr_parse_int(id, &number) == 0 && !kafka_may_vote(cluster, number);
 }
 
+static const MrTree *registered_controllers(const KafkaCluster *cluster) {
+        return view_tree(view_read(mr_facts_view(cluster->facts, "controllers"), cluster->arena)
+                                 ->controllers,
+                         "");
+}
+
+const char *removed_controllers(const KafkaCluster *cluster) {
+        const MrTree *seen = registered_controllers(cluster);
+        const char *ids = NULL, *id;
+
+        for (size_t i = 0; (id = mr_tree_key(seen, i)); i++)
+                if (is_controller_gone(cluster, id))
+                        ids = ids ? mr_arena_strf(cluster->arena, "%s, %s", ids, id) : id;
+        return ids;
+}
+
 /* Kafka does not raise a feature above what a registered controller supports. */
 static void unregister_controllers(const KafkaCluster *cluster, MrParts *parts) {
-        const ClusterView *view =
-                view_read(mr_facts_view(cluster->facts, "controllers"), cluster->arena);
-        const MrTree *seen = view_tree(view->controllers, "");
+        const MrTree *seen = registered_controllers(cluster);
 
         for (size_t i = 0; look_may_unregister_controllers(cluster) && i < mr_tree_size(seen); i++)
                 if (is_controller_gone(cluster, mr_tree_key(seen, i)))

@@ -9,6 +9,7 @@
 
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/config/entity.h"
+#include "removed-controllers.h"
 #include "stored.h"
 
 #define PROTOCOL "inter.broker.protocol.version"
@@ -265,7 +266,7 @@ static void raise(const KafkaCluster *cluster, const char *name, int64_t level, 
                                 .value = mr_arena_strf(cluster->arena, "%" PRId64, level),
                                 .may_be_unlisted = true};
 
-        kafka_add_setting(cluster->raw_view, setting, parts);
+        kafka_raise_feature(cluster, setting, parts);
 }
 
 /* Whether this row is the feature's highest level for the current metadata level. */
@@ -330,7 +331,8 @@ static bool is_format_behind(const KafkaCluster *cluster) {
                 kafka_metadata(cluster->is_kraft ? cluster->metadata_version : cluster->protocol);
 
         if (!wanted || cluster->is_kraft)
-                return wanted && level_seen(cluster) >= 0 && level_seen(cluster) < wanted->level;
+                return wanted && level_seen(cluster) >= 0 && level_seen(cluster) < wanted->level &&
+                       !removed_controllers_block(cluster);
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 const char *runs = fact ? mr_tree_get_string(fact->settings, PROTOCOL) : NULL;

@@ -1,6 +1,9 @@
-/* Warns about the irreversible part of an upgrade while the user can still pin the old version. */
+/* Warns about the irreversible part of an upgrade while the user can still pin the old version, and
+ * about removed controllers that keep it from ending. */
 
 #include "cluster.h"
+#include "plugins/kafka/health/look.h"
+#include "removed-controllers.h"
 
 #include <string.h>
 
@@ -64,4 +67,58 @@ void kafka_note_upgrade(KafkaCluster *cluster) {
                 note_metadata(cluster);
         else
                 note_protocol(cluster);
+}
+
+/* --- removed controllers */
+
+bool removed_controllers_matter(const KafkaCluster *cluster) {
+        if (!cluster->is_dynamic || cluster->traffic != TRAFFIC_OWN || !cluster->metadata_version ||
+            cluster->is_adopting || look_may_unregister_controllers(cluster))
+                return false;
+        const KafkaMetadata *from = kafka_metadata(kafka_metadata_now(cluster)),
+                            *to = kafka_metadata(cluster->metadata_version);
+        return (from && to && from->level < to->level) || kafka_has_refused_setting(cluster->facts);
+}
+
+bool removed_controllers_block(const KafkaCluster *cluster) {
+        return kafka_has_refused_setting(cluster->facts) && removed_controllers(cluster);
+}
+
+const char *removed_controllers_remedy(const KafkaCluster *cluster, const char *ids) {
+        return mr_arena_strf(
+                cluster->arena,
+                "once the nodes run the new release, add a pool of controllers with "
+                "strimzi.io/next-node-ids: \"[%s]\", and remove it when the version has risen",
+                ids);
+}
+
+void removed_controllers_warn(const KafkaCluster *cluster, MrDesired *out) {
+        if (!removed_controllers_matter(cluster) || kafka_has_refused_setting(cluster->facts))
+                return;
+        const char *ids = removed_controllers(cluster);
+        out->procedure.lacks_view |= !mr_facts_view(cluster->facts, "controllers");
+        if (ids)
+                mr_parts_warn(out->parts, REMOVED_CONTROLLERS_REASON,
+                              "Kafka remembers the removed controllers %s, and will refuse the "
+                              "metadata version %s unless their last release had it; %s",
+                              ids, cluster->metadata_version,
+                              removed_controllers_remedy(cluster, ids));
+}
+
+/* Any other refusal is tried again, and then counts as a failure. */
+void kafka_raise_feature(const KafkaCluster *cluster, KafkaSetting setting, MrParts *parts) {
+        const char *refusal = kafka_setting_refusal(cluster->facts, setting),
+                   *ids = removed_controllers(cluster);
+
+        if (refusal && strstr(refusal, ". Controller ") && removed_controllers_matter(cluster)) {
+                if (ids)
+                        mr_parts_block(parts, REMOVED_CONTROLLERS_REASON,
+                                       "%s does not rise, because Kafka remembers the removed "
+                                       "controllers %s with an older release; %s",
+                                       setting.key, ids, removed_controllers_remedy(cluster, ids));
+                if (ids || !mr_facts_view(cluster->facts, "controllers"))
+                        return;
+        }
+        setting.is_optional = cluster->is_dynamic && !refusal;
+        kafka_add_setting(cluster->raw_view, setting, parts);
 }

@@ -36,6 +36,8 @@ static const MrTree *body_of(const KafkaSetting *setting, const char *value, MrP
         mr_tree_set_string(body, "value", value);
         if (setting->repairs)
                 mr_tree_set_bool(body, MR_ENTITY_REPAIRS, true);
+        if (setting->is_optional)
+                mr_tree_set_bool(body, MR_ENTITY_OPTIONAL, true);
         return body;
 }
 
@@ -56,6 +58,23 @@ bool kafka_setting_is_accepted(const MrFacts *facts, const char *scope, const ch
 
         return mr_tree_get(
                 mr_tree_find(mr_facts_view(facts, KAFKA_PROBE), "accepted.Setting", false), name);
+}
+
+static const MrTree *refusals_of(const MrFacts *facts) {
+        return mr_tree_find(mr_facts_view(facts, KAFKA_PROBE), "refused.Setting", false);
+}
+
+bool kafka_has_refused_setting(const MrFacts *facts) {
+        return refusals_of(facts);
+}
+
+const char *kafka_setting_refusal(const MrFacts *facts, KafkaSetting setting) {
+        _cleanup_free_ char *name = mr_strf("%s/%s", setting.scope, setting.key);
+        const MrTree *refusal = mr_tree_get(refusals_of(facts), name);
+
+        return mr_streq(mr_tree_get_string(mr_tree_get(refusal, "body"), "value"), setting.value)
+                       ? mr_tree_get_string(refusal, "error")
+                       : NULL;
 }
 
 void kafka_add_setting(const ClusterView *view, KafkaSetting setting, MrParts *parts) {

@@ -6,6 +6,7 @@
 #include "plugins/kafka/cluster/certificates.h"
 #include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/cluster/ids.h"
+#include "plugins/kafka/cluster/removed-controllers.h"
 #include "plugins/kafka/config/logging.h"
 #include "plugins/kafka/relocation/outer.h"
 #include "plugins/kafka/relocation/relocation.h"
@@ -346,7 +347,7 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
                 mr_strings_add(arena, &probe.also, "loggers");
         ret->items = mr_arena_new_array(arena, MrProbe, 4);
         ret->items[ret->n++] = probe;
-        if (look_may_unregister_controllers(cluster))
+        if (look_may_unregister_controllers(cluster) || removed_controllers_matter(cluster))
                 add_probe_of_controllers(cluster, bare, ret);
         sessions_add_probe(cluster, bare, ret);
         add_probe_of_certificates(cluster, ret);

@@ -168,3 +168,9 @@ void kubernetes_collect(SimKafka *kafka, const char *owner_uid);
 void kubernetes_take_down(SimKafka *kafka, const char *name, bool is_clean);
 void kubernetes_heal(SimKafka *kafka, const char *name);
 bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour);
+
+/* processes.c. The highest metadata level of a release such as "4.3". */
+int level_of(const char *release);
+/* reads.c. Whether Kafka still has the registration of this controller, which has ended. */
+bool controller_is_remembered(const SimKafka *kafka, const SimCluster *cluster,
+                              const SimProcess *process);

@@ -165,7 +165,7 @@ static const char *argument(const MrTree *arguments, const char *name) {
 }
 
 /* From Kafka's MetadataVersion. Older ones do not differ here. */
-static int level_of(const char *release) {
+int level_of(const char *release) {
         static const char *const names[] = {"3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2",
                                             "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1",
                                             "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2"};

@@ -82,6 +82,20 @@ static void metadata(const SimRequest *r) {
                 add_topics(r);
 }
 
+/* The model has this only where a cluster can move between daemons. */
+bool controller_is_remembered(const SimKafka *kafka, const SimCluster *cluster,
+                              const SimProcess *process) {
+        const SimProcess *last = NULL;
+
+        if (!kafka->sim->peer || !process->has_ended ||
+            mr_tree_get_int(cluster->features, "metadata.version", 0) >= level_of("4.4"))
+                return false;
+        SIM_EACH (other, kafka->processes)
+                if (other->is_voter && other->cluster == cluster && other->id == process->id)
+                        last = other;
+        return last == process;
+}
+
 static void describe_cluster(const SimRequest *r) {
         const bool of_controllers = mr_tree_get_int(r->body, "endpoint_type", 0) == OF_CONTROLLERS,
                    with_fenced = mr_tree_get_bool(r->body, "include_fenced_brokers", false) &&
@@ -90,6 +104,9 @@ static void describe_cluster(const SimRequest *r) {
         mr_tree_set_string(r->response, "cluster_id", r->cluster->id);
         RUNNING_EACH (process, r->kafka)
                 if (of_controllers && process->is_voter && process->cluster == r->cluster)
+                        add_broker(r->response, "broker_id", process);
+        SIM_EACH (process, r->kafka->processes)
+                if (of_controllers && controller_is_remembered(r->kafka, r->cluster, process))
                         add_broker(r->response, "broker_id", process);
         SIM_EACH (broker, r->cluster->brokers)
                 if (!of_controllers && broker->process && (with_fenced || !broker->is_fenced))

@@ -277,9 +277,33 @@ static void make_dynamic(const SimRequest *r) {
         r->cluster->voters = voters;
 }
 
+/* As Kafka's FeatureControlManager. */
+static bool refuse_level(const SimRequest *r, int64_t level) {
+        enum { INVALID_UPDATE_VERSION = 95 };
+
+        SIM_EACH (process, r->kafka->processes) {
+                if (!controller_is_remembered(r->kafka, r->cluster, process))
+                        continue;
+                _cleanup_free_ char
+                        *release = mr_strf("%.3s", process->version),
+                        *why = mr_strf("Invalid update version %d for feature metadata.version. "
+                                       "Controller %d only supports versions 7-%d",
+                                       (int) level, process->id, level_of(release));
+                if (level <= level_of(release))
+                        continue;
+                fail(r->response, INVALID_UPDATE_VERSION);
+                mr_tree_set_string(r->response, "error_message", why);
+                return true;
+        }
+        return false;
+}
+
 static void update_features(const SimRequest *r) {
         TREE_EACH_IN (update, r->body, "feature_updates") {
                 const char *name = text(update, "feature");
+                if (mr_streq(name, "metadata.version") &&
+                    refuse_level(r, mr_tree_get_int(update, "max_version_level", 0)))
+                        return;
                 tree_carry(r->cluster->features, name, update, "max_version_level");
                 if (mr_streq(name, "kraft.version") && !r->cluster->voters)
                         make_dynamic(r);

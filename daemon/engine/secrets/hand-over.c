@@ -193,5 +193,6 @@ int hand_over_receive(SecretSync *secrets, Tracked *cluster, MrError *err) {
         cluster->has_hand_over = true;
         log_notice(NULL, NULL, "%s has the secrets of its source.", cluster->key);
         workqueue_add_all(secrets->queue, cluster->ns, NULL, 0, "a hand-over has brought secrets");
+        workqueue_add_tenants(secrets->queue, cluster->name, "a hand-over has brought secrets");
         return 0;
 }

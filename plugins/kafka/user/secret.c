@@ -304,6 +304,18 @@ static bool may_be_in_kafka(const User *user) {
         return !mr_facts_view(user->facts, MR_SYSTEM_VIEW);
 }
 
+/* The annotation may stay after the move, but by then the cluster has its certificates. */
+static bool awaits_hand_over(const User *user) {
+        const MrResource *kafka = user->policy.kafka;
+
+        return kafka && mr_pairs_get(&kafka->annotations, "millrace.io/join") &&
+               mr_facts_secret_keys(
+                       user->facts,
+                       mr_arena_strf(user->arena, "%s-cluster-operator-certs", kafka->name),
+                       user->arena)
+                               .n == 0;
+}
+
 /* A restore keeps our finalizer and drops the status. It skips a Secret that exists, so a new one
  * would lock the clients out. A failure adds no user name to the status, so the wait lasts. */
 static int check_restored(const User *user, MrError *err) {
@@ -317,6 +329,11 @@ static int check_restored(const User *user, MrError *err) {
             mr_facts_secret_keys(user->facts, user->secret, user->arena).n > 0 ||
             !may_be_in_kafka(user))
                 return 0;
+        if (awaits_hand_over(user))
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "the Secret %s comes with the hand-over of the cluster; see "
+                               "'millctl help relocate'",
+                               user->secret);
         const char *waits = mr_approval_wait(
                 user->out->parts, user->facts,
                 (MrApproval){

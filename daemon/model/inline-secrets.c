@@ -95,3 +95,37 @@ static void find_in(const char *parent, const MrTree *tree, MrSecretFound found,
 void mr_find_secrets(const MrTree *tree, MrSecretFound found, void *userdata) {
         find_in("", tree, found, userdata);
 }
+
+static void add_reference(const char *field, const MrTree *map, MrTree *found) {
+        static const char *const keys[] = {"key", "certificate"};
+        const bool is_config = mr_matches(field, "configMap(KeyRef)?");
+        const char *name = mr_tree_get_string(
+                map,
+                is_config || mr_matches(field, "secretKeyRef|nodePublishSecretRef|imagePullSecrets")
+                        ? "name"
+                        : "secretName");
+
+        if (!name || !mr_is_object_name(name) || mr_tree_get_bool(map, "optional", false))
+                return;
+        MrTree *entry =
+                mr_tree_need_map(mr_tree_need_map(found, is_config ? "ConfigMap" : "Secret"), name);
+        for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
+                if (mr_tree_get_string(map, keys[i]))
+                        mr_tree_set(entry, mr_tree_get_string(map, keys[i]), NULL);
+}
+
+static void find_references(const char *field, const MrTree *tree, MrTree *found) {
+        const bool is_map = mr_tree_type(tree) == MR_TREE_MAP;
+
+        /* Users choose the keys of these maps. */
+        if (mr_tree_size(tree) == 0 || mr_matches(field, "config|metadata|volumeAttributes"))
+                return;
+        if (is_map)
+                add_reference(field, tree, found);
+        for (size_t i = 0; i < mr_tree_size(tree); i++)
+                find_references(is_map ? mr_tree_key(tree, i) : field, mr_tree_at(tree, i), found);
+}
+
+void mr_find_references(const MrTree *spec, MrTree *found) {
+        find_references("", spec, found);
+}

@@ -52,6 +52,7 @@ sim_tests += [
   'refused-upgrades',
   'references',
   'relocation',
+  'relocation-check',
   'relocation-slips',
   'relocation-status',
   'renewals',

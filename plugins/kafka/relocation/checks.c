@@ -3,10 +3,15 @@
 #include "relocation.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "environment.h"
+#include "inline-secrets.h"
 #include "outer.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/cluster/objects.h"
+#include "plugins/kafka/cluster/removed-controllers.h"
+#include "plugins/kafka/health/look.h"
 #include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/rebalance/layout.h"
 #include "sdk/chain.h"
@@ -63,11 +68,76 @@ static void check_either(const KafkaCluster *cluster, Problems p) {
                 add(p, "it is paused; run 'millctl resume'");
 }
 
+static void check_reference(const KafkaCluster *cluster, const char *kind, const char *name,
+                            const MrTree *keys, Problems p) {
+        const bool is_secret = mr_streq(kind, "Secret");
+        const MrStrings has = is_secret ? mr_facts_secret_keys(cluster->facts, name, cluster->arena)
+                                        : (MrStrings){};
+        const char *key;
+
+        if (has.n == 0 && !mr_facts_resource(cluster->facts, kind, name))
+                return add(p, "it lacks the %s %s; create it there", kind, name);
+        for (size_t i = 0; (key = mr_tree_key(keys, i)); i++)
+                if (is_secret ? !mr_strings_has(&has, key)
+                              : !mr_facts_config(cluster->facts, name, key))
+                        add(p, "its %s %s lacks the key %s; add it", kind, name, key);
+}
+
+static bool comes_with_cluster(const KafkaCluster *cluster, const char *name) {
+        return mr_starts_with(name, cluster->resource->name) &&
+               mr_matches(
+                       name + strlen(cluster->resource->name),
+                       "-((cluster|clients)-ca-cert|cluster-operator-certs|trustbundle|kafka-jmx)");
+}
+
+/* A platform may notice that one is missing only when a node starts. */
+static void check_references(const KafkaCluster *cluster, Problems p) {
+        _cleanup_(mr_tree_freep) MrTree *found = mr_tree_new_map();
+
+        mr_find_references(mr_tree_find(cluster->resource->tree, "spec.kafka", false), found);
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrResource *pool = kafka_node_pool(cluster, &cluster->nodes[i]);
+                mr_find_references(pool ? mr_tree_get(pool->tree, "spec") : NULL, found);
+        }
+        for (size_t i = 0; i < mr_tree_size(found); i++) {
+                const MrTree *names = mr_tree_at(found, i);
+                for (size_t k = 0; k < mr_tree_size(names); k++)
+                        if (!comes_with_cluster(cluster, mr_tree_key(names, k)))
+                                check_reference(cluster, mr_tree_key(found, i),
+                                                mr_tree_key(names, k), mr_tree_at(names, k), p);
+        }
+}
+
+/* A hand-over carries only what millrace has generated. */
+static void check_own_authority(const KafkaCluster *cluster, const CertificateAuthority *spec,
+                                const char *suffix, Problems p) {
+        if (!spec || spec->generate != 0 || has_issuer(spec))
+                return;
+        const char *name = relocation_secret(cluster, suffix),
+                   *public = mr_arena_strf(cluster->arena, "%s-cert", name);
+        const MrSigner signer = {mr_facts_secret(cluster->facts, public, "ca.crt"),
+                                 mr_facts_secret(cluster->facts, name, "ca.key")};
+        const char *fault =
+                signer.chain && signer.key ? mr_signer_check(cluster->arena, signer).fault : NULL;
+
+        if (!signer.chain)
+                add(p, "it lacks the Secret %s with the ca.crt of your CA; create it there",
+                    public);
+        if (!signer.key)
+                add(p, "it lacks the Secret %s with the ca.key of your CA; create it there", name);
+        if (fault)
+                add(p, "its CA %s cannot sign: %s; use the source's certificate and key", name,
+                    fault);
+}
+
 static void check_target(const KafkaCluster *cluster, Problems p) {
         const MrList *listeners = &cluster->spec->kafka->listeners;
         const bool is_closed = mr_environment(cluster->facts)->has_services &&
                                outer_kind(cluster) != OUTER_ROUTABLE;
 
+        check_references(cluster, p);
+        check_own_authority(cluster, cluster->spec->cluster_ca, "-cluster-ca", p);
+        check_own_authority(cluster, cluster->spec->clients_ca, "-clients-ca", p);
         for (size_t i = 0; is_closed && i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
                 if (listener->type == LISTENER_INTERNAL || listener->type == LISTENER_CLUSTER_IP)
@@ -144,12 +214,28 @@ static void check_nodes(const KafkaCluster *cluster, const MrHealth *health, Pro
                     cluster->leftovers[0].name);
 }
 
+static void warn_of_next_upgrade(const KafkaCluster *cluster, MrParts *parts) {
+        _cleanup_buf_ MrBuf ids = {};
+
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].is_controller)
+                        mr_buf_printf(&ids, "%s%s", ids.size > 0 ? ", " : "",
+                                      kafka_id_text(cluster, cluster->nodes[i].id));
+        if (ids.size > 0 && !look_may_unregister_controllers(cluster))
+                mr_parts_warn(parts, REMOVED_CONTROLLERS_REASON,
+                              "Kafka will remember its controllers, so the next upgrade cannot "
+                              "raise the metadata version by itself. Upgrade to Kafka 4.4 before "
+                              "the move. Otherwise, %s",
+                              removed_controllers_remedy(cluster, ids.data));
+}
+
 static void check_source(const KafkaCluster *cluster, const MrDesired *out, Problems p) {
         const MrUnderWay *work = mr_work_declared(cluster->parts);
         const Relocation *r = cluster->relocation;
 
         check_nodes(cluster, &out->health, p);
         check_certificates(cluster, p);
+        warn_of_next_upgrade(cluster, out->parts);
         if (work || cluster->is_adopting)
                 add(p, "%s", kafka_forbidden(cluster, MR_CHANGE_SUPERVISOR) ?: work->work->reason);
         if (cluster->view->reassignments.n > 0)
@@ -189,9 +275,11 @@ static void compare_terms(const Side *source, const Side *target, const MrTree *
                 const char *key = mr_tree_key(keys, i),
                            *from = mr_tree_get_string(source->terms, key),
                            *to = mr_tree_get_string(target->terms, key);
+                const char *from_text = mr_tree_get_string(source->values, key) ?: from,
+                           *to_text = mr_tree_get_string(target->values, key) ?: to;
                 if (!mr_streq(from, to))
                         add(p, "%s is %s at the source, and %s at the target; make them equal", key,
-                            from ?: "absent", to ?: "absent");
+                            from_text ?: "absent", to_text ?: "absent");
         }
 }
 

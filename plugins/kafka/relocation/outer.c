@@ -111,9 +111,61 @@ static void add_service(const KafkaCluster *cluster, const KafkaNode *node, cons
         mr_parts_add(parts, (MrPart){.kind = MR_PART_SERVICE, .service = service});
 }
 
+/* Clouds and routers each have their own annotations for this. */
+static bool restricts(const MrTree *tree) {
+        static const char words[] = ".*([Ii]nternal|[Pp]rivate|source-ranges|ip-ranges|allowlist|"
+                                    "whitelist|security-groups).*";
+
+        for (size_t i = 0; i < mr_tree_size(tree); i++) {
+                const char *value = mr_tree_string(mr_tree_at(tree, i)) ?: "";
+                if (!mr_matches(value, "false|0\\.0\\.0\\.0/0") &&
+                    (mr_matches(mr_tree_key(tree, i) ?: "", words) ||
+                     mr_matches(value, "[Ii]nternal|[Pp]rivate|intranet") ||
+                     restricts(mr_tree_at(tree, i))))
+                        return true;
+        }
+        return false;
+}
+
+/* The name of the first one, or NULL. */
+static const char *restricted_listener(const KafkaCluster *cluster) {
+        const MrTree *listeners =
+                             mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false),
+                     *listener;
+
+        for (size_t i = 0; (listener = mr_tree_at(listeners, i)); i++) {
+                const MrTree *configuration = mr_tree_get(listener, "configuration");
+                if (mr_tree_size(mr_tree_get(listener, "networkPolicyPeers")) > 0 ||
+                    mr_tree_size(mr_tree_get(configuration, "loadBalancerSourceRanges")) > 0 ||
+                    mr_tree_get(configuration, "class") || restricts(configuration))
+                        return mr_tree_get_string(listener, "name");
+        }
+        return NULL;
+}
+
+/* The clients' ranges are not copied, because they would shut the nodes out. */
+static void warn_if_open(const KafkaCluster *cluster, MrParts *parts) {
+        const bool is_route = outer_kind(cluster) == OUTER_ROUTE;
+        const char *template = is_route ? "perPodRoute" : "perPodService",
+                   *listener =
+                           outer_kind(cluster) >= OUTER_ROUTE ? restricted_listener(cluster) : NULL;
+
+        for (size_t i = 0; listener && i < cluster->n_nodes; i++)
+                if (!restricts(kafka_template(cluster, &cluster->nodes[i], template)))
+                        return mr_parts_warn(
+                                parts, "OpenInternalPorts",
+                                "the listener %s is restricted, but the %s for the ports 9090 and "
+                                "9091 are not, and may be public; restrict them to the nodes and "
+                                "daemons of both sides in "
+                                "spec.kafka.template.%s.metadata.annotations, or in that template "
+                                "of each pool. relocation.md in the manual lists the annotations",
+                                listener, is_route ? "Routes" : "load balancers", template);
+}
+
 void outer_add_services(const KafkaCluster *cluster, MrParts *parts) {
         KafkaNode node;
 
+        warn_if_open(cluster, parts);
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 for (size_t k = 0; k < MR_ELEMENTS(endpoints); k++)
                         if (service_of(cluster, &node, endpoints[k]))

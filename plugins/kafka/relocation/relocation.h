@@ -30,6 +30,7 @@ typedef struct Side {
         const char *key; /* the target's certificate */
         const char *cluster_id, *version;
         const MrTree *terms;    /* a map of what must be equal on both sides */
+        const MrTree *values;   /* a map: what the digests among those stand for */
         const MrTree *names;    /* a list: the bootstrap names in its certificates */
         const MrTree *problems; /* a list */
         MR_LIST_OF(SideNode) nodes;

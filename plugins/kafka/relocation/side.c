@@ -11,10 +11,12 @@
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/policy.h"
 #include "retained.h"
+#include "sdk/chain.h"
 
 #define ID_LENGTH 12
 #define NODES_MAX 1000
 #define TEXT_MAX 260
+#define VALUE_MAX 4096
 #define ADDRESS_PATTERN "([-0-9A-Za-z_.]+|\\[[0-9A-Fa-f:.]+]):[0-9]+"
 
 static const MrFactField node_fields[] = {
@@ -34,6 +36,7 @@ const MrFactField side_fields[] = {
         MR_FACT("clusterId", Side, cluster_id),
         MR_FACT("version", Side, version),
         MR_FACT("terms", Side, terms),
+        MR_FACT("values", Side, values),
         MR_FACT("names", Side, names),
         MR_FACT("problems", Side, problems),
         MR_FACT_ITEMS("nodes", Side, nodes, node_fields),
@@ -89,15 +92,36 @@ bool side_read(const MrTree *tree, MrArena *arena, Side *ret) {
 
 /* --- describing */
 
-static const char *authority_text(const KafkaCluster *cluster, const CertificateAuthority *spec,
-                                  const char *suffix) {
+typedef struct Terms {
+        MrArena *arena;
+        MrTree *compared, *values;
+} Terms;
+
+/* The digest is what release 0.4 compares too. A description must not look like a reference. */
+static void set_value(Terms terms, const char *key, const char *text) {
+        if (strlen(text) < VALUE_MAX && !strstr(text, "@{"))
+                mr_tree_set_string(terms.values, key, text);
+}
+
+static void set_authority(const KafkaCluster *cluster, Terms terms, const char *role,
+                          const CertificateAuthority *spec) {
+        const char *key = mr_arena_strf(terms.arena, "spec.%sCa", role);
+
         if (!spec || spec->generate != 0)
-                return "generated";
-        const char *certificate =
-                mr_facts_secret(cluster->facts, relocation_secret(cluster, suffix), "ca.crt");
-        return certificate ? mr_arena_strf(cluster->arena, "your own, with the digest %s",
-                                           side_id_of_key(certificate, cluster->arena))
-                           : "missing";
+                return (void) mr_tree_set_string(terms.compared, key, "generated");
+        const char *certificate = mr_facts_secret(
+                cluster->facts,
+                mr_arena_strf(terms.arena, "%s-%s-ca-cert", cluster->resource->name, role),
+                "ca.crt");
+        const MrChain chain = mr_chain_read(terms.arena, certificate);
+        mr_tree_set_string(terms.compared, key,
+                           certificate ? mr_arena_strf(terms.arena, "your own, with the digest %s",
+                                                       side_id_of_key(certificate, terms.arena))
+                                       : "missing");
+        if (certificate && chain.n > 0)
+                set_value(terms, key,
+                          mr_arena_strf(terms.arena, "%s in a ca.crt of %zu bytes",
+                                        chain.items[0].label, strlen(certificate)));
 }
 
 static const char *listener_text(MrArena *arena, const Listener *listener, const MrTree *written) {
@@ -112,7 +136,8 @@ static void note_secret(const char *name _unused_, const char *lead _unused_,
 }
 
 /* Long values get a digest. A password gets none, because it could be guessed from that. */
-static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTree *value) {
+static void set_term(Terms terms, const char *key, const MrTree *value) {
+        MrArena *arena = terms.arena;
         _cleanup_buf_ MrBuf text = {};
         bool is_secret = mr_is_secret_name(key);
 
@@ -120,15 +145,16 @@ static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTre
                 return;
         if (mr_tree_type(value) == MR_TREE_MAP) {
                 for (size_t i = 0; i < mr_tree_size(value); i++)
-                        set_term(arena, terms,
-                                 mr_arena_strf(arena, "%s.%s", key, mr_tree_key(value, i)),
+                        set_term(terms, mr_arena_strf(arena, "%s.%s", key, mr_tree_key(value, i)),
                                  mr_tree_at(value, i));
                 return;
         }
         mr_find_secrets(value, note_secret, &is_secret);
         if (!mr_tree_text(value, &text))
                 mr_json_write(value, 0, &text);
-        mr_tree_set_string(terms, key,
+        if (!is_secret)
+                set_value(terms, key, mr_buf_text(&text));
+        mr_tree_set_string(terms.compared, key,
                            is_secret ? "set"
                            : mr_matches(mr_buf_text(&text), "[-0-9.]+|true|false|compact|delete")
                                    ? mr_arena_strdup(arena, mr_buf_text(&text))
@@ -137,28 +163,27 @@ static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTre
 }
 
 /* A broker applies its own options, such as a shorter retention, to the replicas that it gets. */
-static void add_options(MrArena *arena, const MrTree *kafka, MrTree *terms) {
+static void add_options(const MrTree *kafka, Terms terms) {
         static const char *const fields[] = {"metadataVersion", "authorization", "tieredStorage",
                                              "quotas", "config"};
 
         for (size_t i = 0; i < MR_ELEMENTS(fields); i++)
-                set_term(arena, terms, mr_arena_strf(arena, "spec.kafka.%s", fields[i]),
+                set_term(terms, mr_arena_strf(terms.arena, "spec.kafka.%s", fields[i]),
                          mr_tree_get(kafka, fields[i]));
 }
 
-static const MrTree *terms_of(const KafkaCluster *cluster) {
+static Terms terms_of(const KafkaCluster *cluster) {
         const MrTree *kafka = mr_tree_find(cluster->resource->tree, "spec.kafka", false);
         const MrList *listeners = &cluster->spec->kafka->listeners;
         MrTree *terms = mr_parts_own(cluster->parts, mr_tree_new_map());
         MrArena *arena = cluster->arena;
+        const Terms all = {arena, terms, mr_parts_own(cluster->parts, mr_tree_new_map())};
 
         mr_tree_set_string(terms, "metadata.name", cluster->resource->name);
         mr_tree_set_string(terms, "spec.kafka.version", cluster->version->name);
-        add_options(arena, kafka, terms);
-        mr_tree_set_string(terms, "spec.clusterCa",
-                           authority_text(cluster, cluster->spec->cluster_ca, "-cluster-ca-cert"));
-        mr_tree_set_string(terms, "spec.clientsCa",
-                           authority_text(cluster, cluster->spec->clients_ca, "-clients-ca-cert"));
+        add_options(kafka, all);
+        set_authority(cluster, all, "cluster", cluster->spec->cluster_ca);
+        set_authority(cluster, all, "clients", cluster->spec->clients_ca);
         mr_tree_set_string(terms, "the listener between brokers", cluster->replication_listener);
         mr_tree_set_string(terms, "the listener of controllers", cluster->control_listener);
         for (size_t i = 0; i < listeners->n; i++) {
@@ -169,7 +194,7 @@ static const MrTree *terms_of(const KafkaCluster *cluster) {
                         listener_text(arena, listener,
                                       mr_tree_at(mr_tree_get(kafka, "listeners"), i)));
         }
-        return terms;
+        return all;
 }
 
 static const MrTree *list_of(const KafkaCluster *cluster, MrStrings texts) {
@@ -250,10 +275,12 @@ static MrNumber room_of(const KafkaCluster *cluster) {
 
 Side side_describe(const KafkaCluster *cluster, MrStrings problems) {
         const uint64_t rate = policy_throttle(&(KafkaPolicy){}, cluster->resource);
+        const Terms terms = terms_of(cluster);
         Side side = {
                 .id = cluster->relocation->id,
                 .version = cluster->version->name,
-                .terms = terms_of(cluster),
+                .terms = terms.compared,
+                .values = terms.values,
                 .names = list_of(cluster, names_of(cluster)),
                 .problems = list_of(cluster, problems),
                 .room = room_of(cluster),

@@ -68,6 +68,7 @@ const Option ctl_options[] = {
         {"target", "COMMAND", "runs a program beside the target's daemon", 0, AT(target)},
         {"target-namespace", "NAME", "the namespace at the target (default: that of -n)", 0,
          AT(target_ns)},
+        {"network", "KIND", "hosts, or for pods route, loadbalancer or routable", 0, AT(network)},
         {"help", NULL, "this text", 'h', AT(help)},
         {},
 };

@@ -44,6 +44,7 @@ typedef struct Options {
         const char *role, *expires, *revoke;         /* of `kubeconfig` */
         const char *name, *cluster_id, *keep_groups; /* of `adopt` */
         const char *source, *target, *target_ns;     /* of `relocate` */
+        const char *network;
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;

@@ -27,12 +27,26 @@ const Verb procedure_subcommands[] = {
 #define RELOCATE_OPTIONS "namespace source target target-namespace timeout"
 
 const Verb relocate_subcommands[] = {
+        {"export", RELOCATE_OPTIONS " network", "NAME",
+         "print the target's resources, with free node ids",
+         "It prints no Secret. Notes at the top say what to review, and which Secrets to copy.\n",
+         .examples = "relocate export my-cluster --network route >target.yaml"},
         {"check", RELOCATE_OPTIONS, "NAME",
          "list everything that blocks the relocation; it changes nothing",
          .examples = "relocate check my-cluster --target 'ssh root@h5'"},
+        {"start", RELOCATE_OPTIONS " no-wait", "NAME",
+         "check, hand the cluster over to the target, and follow the copy",
+         "On Kubernetes, your own kubectl makes the changes.\n",
+         .examples = "relocate start my-cluster --target 'ssh root@h5'"},
         {"hand-over", RELOCATE_OPTIONS, "NAME",
          "freeze the source, and print the Secret with which the target joins",
          .examples = "relocate hand-over my-cluster --target 'ssh root@h5' >hand-over.yaml"},
+        {"clean-up", RELOCATE_OPTIONS " dry-run yes", "NAME",
+         "after the finish, delete the source's resources; its disks stay",
+         .examples = "relocate clean-up my-cluster --target 'ssh root@h5' --yes"},
+        {"delete-data", RELOCATE_OPTIONS " dry-run yes", "NAME",
+         "after the clean-up, delete the source's disks; this cannot be undone",
+         .examples = "relocate delete-data my-cluster --target 'ssh root@h5' --yes"},
         {},
 };
 

@@ -108,8 +108,8 @@ static const Verb changes[] = {
          "keep. It stops before the last step. 'millctl procedure' finishes or undoes "
          "it.\n" WAYS_TO_MOVE,
          verb_migrate, .examples = "migrate kafka my-cluster --dry-run"},
-        {"relocate", "namespace source target target-namespace timeout", "check|hand-over NAME",
-         "hand a running cluster to another daemon or platform (preview)",
+        {"relocate", "namespace source target target-namespace network no-wait timeout dry-run yes",
+         "COMMAND NAME", "hand a running cluster to another daemon or platform (preview)",
 
          "--source and --target take 'ssh root@HOST', or\n"
          "'kubectl exec -i -n millrace deploy/millrace --'. A side without one is this daemon.\n"

@@ -91,6 +91,22 @@ static void test_a_user_that_was_copied_with_its_finalizer_is_no_backup(void **s
         CHECK(m.sim, !has_words(sim_status(m.target.sim, "KafkaUser", "ann"), "Secret ann"));
 }
 
+static void test_the_claims_of_a_deleted_source_name_the_cluster_that_has_left(
+        void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *kept = NULL;
+        _cleanup_move_ m;
+
+        begin(&m, false, COMBINED, 1);
+        finish(&m);
+        sim_delete(m.source.sim, "Kafka", "c");
+        run(&m, 60);
+        assert_int_equal(engine_list_kept(m.source.sim->engine, "default", &kept, NULL), 0);
+        assert_int_equal(mr_tree_size(kept), 3);
+        TREE_EACH (claim, kept)
+                CHECK(m.sim,
+                      mr_streq(mr_tree_get_string(claim, "handedOverCluster"), cluster_of(&m)->id));
+}
+
 static int64_t level(const Move *m) {
         return mr_tree_get_int(cluster_of(m)->features, "metadata.version", 0);
 }
@@ -128,6 +144,8 @@ static void test_an_upgrade_after_a_move_waits_calmly_for_the_old_controllers(
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(
+                        test_the_claims_of_a_deleted_source_name_the_cluster_that_has_left),
                 cmocka_unit_test(test_the_check_names_missing_secrets_and_shows_values),
                 cmocka_unit_test(test_open_internal_ports_beside_a_restricted_listener_warn),
                 cmocka_unit_test(test_a_user_that_was_copied_with_its_finalizer_is_no_backup),

@@ -70,3 +70,14 @@ void relocate_connect(const MrTree *addresses, bool may_refuse, MrTree *faults) 
                 }
         }
 }
+
+void relocate_resolve(const MrTree *names, MrTree *faults) {
+        for (size_t i = 0; i < mr_tree_size(names); i++) {
+                struct addrinfo *found;
+                int r = getaddrinfo(mr_tree_key(names, i), NULL, NULL, &found);
+                if (r == 0)
+                        freeaddrinfo(found);
+                else
+                        mr_tree_set_string(faults, mr_tree_key(names, i), gai_strerror(r));
+        }
+}

@@ -1,1 +1,10 @@
-ctl_sources += files('connect.c', 'step.c', 'verb.c')
+ctl_sources += files(
+  'check.c',
+  'clean-up.c',
+  'compare.c',
+  'connect.c',
+  'daemons.c',
+  'export.c',
+  'step.c',
+  'verb.c',
+)

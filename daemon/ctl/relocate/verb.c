@@ -1,96 +1,22 @@
-/* millctl relocate: checks a move to another daemon, and hands the cluster over. Each command can
- * be repeated. Only the hand-over goes to standard output. */
+/* millctl relocate: moves a cluster to another daemon. Each command can be repeated. */
 
-#include <errno.h>
-#include <inttypes.h>
-#include <string.h>
-#include <unistd.h>
-
-#include "base/clock.h"
-#include "ctl/follower.h"
 #include "ctl/relocate/relocate.h"
-#include "io/filter.h"
-#include "kafka/trees.h"
-#include "sdk/alloc.h"
-#include "sdk/relocation.h"
-#include "sdk/str.h"
 
 #define REQUEST_MAX (1024 * 1024)
 
-typedef struct Daemon {
-        const char *name;
-        const char *command; /* runs a program beside it; NULL: it is ours */
-        const char *ns;
-        MrTree *answer; /* its last one with a description */
-} Daemon;
-
-typedef struct Relocate {
-        Ctl *ctl;
-        const char *cluster;
-        Daemon source, target;
-        MrBuf annotation;
-        MrBuf blockers; /* lines */
-} Relocate;
+static void daemon_done(Daemon *daemon) {
+        mr_tree_free(daemon->state);
+        mr_tree_free(daemon->answer);
+        mr_tree_free(daemon->resources);
+}
 
 static void relocate_done(Relocate *r) {
-        mr_tree_free(r->source.answer);
-        mr_tree_free(r->target.answer);
+        daemon_done(&r->source);
+        daemon_done(&r->target);
+        follower_done(&r->progress);
         mr_buf_done(&r->annotation);
         mr_buf_done(&r->blockers);
-}
-
-static const MrTree *relocation_of(const Daemon *daemon) {
-        return mr_tree_get(daemon->answer, MR_RELOCATION_KEY);
-}
-
-static const MrTree *description_of(const Daemon *daemon) {
-        return mr_tree_get(relocation_of(daemon), MR_DESCRIPTION_KEY);
-}
-
-static const char *text_of(const Daemon *daemon, const char *key) {
-        return mr_tree_get_string(relocation_of(daemon), key) ?: "";
-}
-
-/* --- steps */
-
-static int run_elsewhere(const Daemon *daemon, const MrTree *request, MrTree **ret, MrError *err) {
-        _cleanup_free_ char *line = mr_strf("%s millctl relocation-step", daemon->command);
-        _cleanup_buf_ MrBuf input = {}, output = {};
-        char shell[] = "sh", option[] = "-c";
-
-        mr_json_write(request, 0, &input);
-        int r = filter_run((char *[]){shell, option, line, NULL}, mr_buf_text(&input), input.size,
-                           &output, err);
-        if (r < 0)
-                return r;
-        *ret = mr_json_parse(mr_buf_text(&output));
-        if (mr_tree_type(*ret) != MR_TREE_MAP)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "'%s' gave no answer; the command must pass on its standard input, "
-                               "and print nothing else",
-                               line);
-        if (mr_tree_get_string(*ret, "error"))
-                return mr_fail(err, MR_INVALID, NULL, "%s", mr_tree_get_string(*ret, "error"));
-        return 0;
-}
-
-/* Replaces `*answer`. `request` may be NULL. */
-static int ask(Relocate *r, const Daemon *daemon, const char *step, MrTree *take_request,
-               MrTree **answer, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *request = take_request ?: mr_tree_new_map();
-        _cleanup_error_ MrError why = MR_ERROR_INIT;
-
-        mr_tree_set_string(request, "step", step);
-        mr_tree_set_string(request, "name", r->cluster);
-        mr_tree_set_string(request, "namespace", daemon->ns);
-        mr_tree_set_string(request, "target", r->annotation.size > 0 ? r->annotation.data : NULL);
-        mr_tree_free(*answer);
-        *answer = daemon->command ? NULL : mr_tree_new_map();
-        int result = daemon->command ? run_elsewhere(daemon, request, answer, &why)
-                                     : relocate_step(r->ctl, request, *answer, &why);
-        r->ctl->options.ns = r->source.ns;
-        return result < 0 ? mr_fail(err, MR_INVALID, NULL, "the %s: %s", daemon->name, why.message)
-                          : 0;
+        mr_arena_free(r->arena);
 }
 
 int verb_relocation_step(Ctl *ctl) {
@@ -111,164 +37,68 @@ int verb_relocation_step(Ctl *ctl) {
         return CTL_OK;
 }
 
-/* --- the check */
-
-static int read_target(Relocate *r, MrError *err) {
-        _cleanup_buf_ MrBuf json = {};
-
-        int result = ask(r, &r->target, STEP_DESCRIBE, NULL, &r->target.answer, err);
-        if (result < 0)
-                return result;
-        if (mr_is_empty(text_of(&r->target, "phase")))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the target's %s does not wait for a hand-over. It needs the "
-                               "annotation millrace.io/join: \"true\" from its start; if it has "
-                               "that, see 'millctl describe' there",
-                               r->cluster);
-        if (!mr_streq(text_of(&r->target, "phase"), "Waiting"))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the target waits for no hand-over; it is in the phase %s: %s",
-                               text_of(&r->target, "phase"), text_of(&r->target, "message"));
-        if (!mr_tree_get(description_of(&r->target), "key"))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the target has no key yet; try again in a moment");
-        mr_json_write(description_of(&r->target), 0, &json);
-        mr_base64(json.data, json.size, &r->annotation);
-        return 0;
-}
-
-static void add_address(MrTree *addresses, const MrTree *node, const char *address,
-                        const char *listener) {
-        _cleanup_free_ char *what =
-                mr_strf("the listener %s of %s", listener, mr_tree_get_string(node, "name") ?: "");
-
-        if (address)
-                mr_tree_set_string(addresses, address, what);
-}
-
-/* The target's nodes do not run yet, so a refusal shows that the way to them is open. The source
- * stands in for the clients. */
-static int connect_to(Relocate *r, const Daemon *from, const Daemon *to, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *addresses = mr_tree_new_map(), *faults = NULL;
-        const bool is_target = to == &r->target;
-
-        if (is_target && mr_tree_get_bool(description_of(to), "lacksNames", false)) {
-                fputs("Connections to the target are not tried: its pods have no addresses yet.\n",
-                      r->ctl->errors);
-                return 0;
-        }
-        TREE_EACH_IN (node, description_of(to), "nodes") {
-                const MrTree *clients = is_target ? mr_tree_get(node, "clients") : NULL;
-                add_address(addresses, node, mr_tree_get_string(node, "control"),
-                            "for controllers");
-                add_address(addresses, node, mr_tree_get_string(node, "replication"),
-                            "for brokers");
-                for (size_t i = 0; i < mr_tree_size(clients); i++)
-                        add_address(addresses, node, mr_tree_string(mr_tree_at(clients, i)),
-                                    mr_tree_key(clients, i));
-        }
-        MrTree *request = mr_tree_new_map();
-        mr_tree_set(request, "addresses", mr_tree_copy(addresses));
-        mr_tree_set_bool(request, "mayRefuse", is_target);
-        int result = ask(r, from, STEP_CONNECT, request, &faults, err);
-        for (size_t i = 0; result >= 0 && i < mr_tree_size(faults); i++)
-                mr_buf_printf(&r->blockers,
-                              "- the %s cannot connect to %s, %s: %s; correct DNS, the routes or "
-                              "the firewall\n",
-                              from->name, mr_tree_key(faults, i),
-                              mr_tree_get_string(addresses, mr_tree_key(faults, i)) ?: "",
-                              mr_tree_string(mr_tree_at(faults, i)) ?: "");
-        return result;
-}
-
-static void add_blockers(Relocate *r) {
-        TREE_EACH_IN (blocker, relocation_of(&r->source), "blockers")
-                mr_buf_printf(&r->blockers, "- %s\n", mr_tree_string(blocker) ?: "");
-}
-
-static int fail_if_blocked(const Relocate *r, MrError *err) {
-        return r->blockers.size == 0
-                       ? 0
-                       : mr_fail(err, MR_INVALID, NULL, "%s cannot be handed over:\n%.*s",
-                                 r->cluster, (int) r->blockers.size - 1, r->blockers.data);
-}
-
-static void print_estimate(const Relocate *r) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const int64_t bytes = mr_tree_get_int(relocation_of(&r->source), "bytes", -1),
-                      seconds = mr_tree_get_int(relocation_of(&r->source), "seconds", -1);
-
-        if (bytes >= 0 && seconds < 0)
-                fprintf(r->ctl->errors, "The copy has %s, and no throttle.\n",
-                        mr_size_text(arena, bytes));
-        else if (bytes >= 0)
-                fprintf(r->ctl->errors,
-                        "The copy has %s, and takes at least %" PRId64 " min at its throttle.\n",
-                        mr_size_text(arena, bytes), seconds / 60 + 1);
-}
-
-/* A source that is frozen for this target passes, so that its hand-over can be printed again. */
 static int check(Relocate *r, MrError *err) {
-        int result = read_target(r, err);
+        int result = relocate_check(r, err);
 
         if (result >= 0)
-                result = ask(r, &r->source, STEP_CHECK, NULL, &r->source.answer, err);
-        if (result < 0)
-                return result;
-        if (!mr_matches(text_of(&r->source, "phase"), "Checking|Freezing|HandedOver") ||
-            !description_of(&r->source))
-                return mr_fail(err, MR_INVALID, NULL, "the source is in the phase %s: %s",
-                               text_of(&r->source, "phase"), text_of(&r->source, "message"));
-        if (!mr_streq(mr_tree_get_string(description_of(&r->target), "key"),
-                      mr_tree_string(mr_tree_find(relocation_of(&r->source), "peer.key", false))) &&
-            !mr_streq(text_of(&r->source, "phase"), "Checking"))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the source is handed over to another target; take it back with "
-                               "'millctl procedure undo kafka %s' there",
-                               r->cluster);
-        add_blockers(r);
-        const MrTree *tenants = mr_tree_get(r->source.answer, "tenants");
-        for (size_t i = 0; i < mr_tree_size(tenants); i++)
-                if (!mr_tree_get(mr_tree_get(r->target.answer, "tenants"), mr_tree_key(tenants, i)))
-                        mr_buf_printf(&r->blockers, "- the target lacks the %s; apply it there\n",
-                                      mr_tree_key(tenants, i));
-        result = connect_to(r, &r->target, &r->source, err);
-        if (result >= 0)
-                result = connect_to(r, &r->source, &r->target, err);
-        print_estimate(r);
-        return result < 0 ? result : fail_if_blocked(r, err);
+                fputs("Nothing blocks the hand-over.\n", r->ctl->errors);
+        return result;
 }
 
 /* --- the hand-over */
 
-static int hand_over(Relocate *r, MrError *err) {
-        _cleanup_(follower_done) Follower progress = {r->ctl, .out = r->ctl->errors};
-        const int64_t timeout = r->ctl->options.timeout_sec;
-        const uint64_t begin = now_usec();
-        _cleanup_buf_ MrBuf text = {};
+static bool needs_annotation(const Relocate *r) {
+        return mr_matches(phase_of(&r->source), "(Checking)?") &&
+               !mr_streq(text_at(r->source.state,
+                                 "kafka.metadata.annotations[\"" MR_HAND_OVER_ANNOTATION "\"]"),
+                         r->annotation.data);
+}
 
-        progress.name = mr_strdup(r->cluster);
-        for (bool is_first = true;; is_first = false) {
-                int result = ask(r, &r->source, STEP_HAND_OVER, NULL, &r->source.answer, err);
-                if (result < 0)
-                        return result;
-                if (mr_tree_get(r->source.answer, "secret"))
+static int find_kubectl(Relocate *r, Daemon *daemon, MrError *err) {
+        return daemon_find_kubectl(r, daemon, mr_tree_get(daemon->state, "kafka"), err);
+}
+
+/* Afterwards the source's answer has the Secret. */
+static int freeze(Relocate *r, MrError *err) {
+        int result = needs_annotation(r)
+                             ? daemon_patch_kafka(r, &r->source,
+                                                  patch_annotate(NULL, MR_HAND_OVER_ANNOTATION,
+                                                                 r->annotation.data),
+                                                  err)
+                             : 0;
+
+        for (bool is_first = true; result >= 0; is_first = false) {
+                result = daemon_ask(r, &r->source, STEP_HAND_OVER, NULL, &r->source.answer, err);
+                if (result < 0 || mr_tree_get(r->source.answer, "secret"))
                         break;
                 /* The first answer is older than the annotation. */
                 if (!is_first)
-                        add_blockers(r);
-                follower_report(&progress, NULL,
-                                r->blockers.size > 0
-                                        ? r->blockers.data
-                                        : mr_tree_get_string(relocation_of(&r->source), "message"));
+                        relocate_add_blockers(r, r->source.answer);
+                result = relocate_wait(
+                        r,
+                        r->blockers.data ?: text_at(r->source.answer, MR_RELOCATION_KEY ".message"),
+                        err);
                 mr_buf_done(&r->blockers);
-                if (timeout >= 0 && (now_usec() - begin) / 1000000 >= (uint64_t) timeout) {
-                        (void) !mr_fail(err, MR_TRANSIENT, NULL,
-                                        "the time is up; the same command goes on");
-                        return -ETIME;
-                }
-                (void) sleep(1);
         }
+        return result;
+}
+
+static int hand_over(Relocate *r, MrError *err) {
+        _cleanup_error_ MrError why = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf text = {};
+
+        int result = relocate_check(r, err);
+        /* In the daemon's pod there is no kubectl. */
+        if (result >= 0 && needs_annotation(r) && find_kubectl(r, &r->source, &why) < 0)
+                return mr_fail(err, MR_DENIED, NULL,
+                               "%s. Or run this, and then the same command again:\n  kubectl "
+                               "annotate --overwrite -n %s kafkas %s " MR_HAND_OVER_ANNOTATION
+                               "=%s",
+                               why.message, r->source.ns, r->cluster, r->annotation.data);
+        if (result >= 0)
+                result = freeze(r, err);
+        if (result < 0)
+                return result;
         mr_yaml_write(mr_tree_get(r->source.answer, "secret"), &text);
         ctl_print(r->ctl, &text);
         fprintf(r->ctl->errors,
@@ -278,25 +108,118 @@ static int hand_over(Relocate *r, MrError *err) {
         return 0;
 }
 
+/* The source freezes only once the way to change the target is known. */
+static int deliver(Relocate *r, MrError *err) {
+        int result = relocate_check(r, err);
+
+        if (result >= 0)
+                result = find_kubectl(r, &r->target, err);
+        if (result >= 0)
+                result = find_kubectl(r, &r->source, err);
+        if (result >= 0)
+                result = freeze(r, err);
+        if (result >= 0)
+                result = daemon_apply_secret(r, &r->target, mr_tree_get(r->source.answer, "secret"),
+                                             err);
+        if (result >= 0)
+                fputs("The source is frozen, and the target has the hand-over. The move goes on "
+                      "without this command.\n",
+                      r->ctl->errors);
+        return result;
+}
+
+static int start(Relocate *r, MrError *err) {
+        Daemon *target = &r->target;
+
+        int result = daemon_need_kafka(r, target, false, err);
+        if (result >= 0 && !mr_matches(phase_of(target), "Joining|Copying|AwaitingFinish"))
+                result = deliver(r, err);
+        if (r->ctl->options.no_wait)
+                return result;
+        while (result >= 0 && mr_matches(phase_of(target), "Waiting|Joining|Copying")) {
+                result = relocate_wait(
+                        r,
+                        condition_message(mr_tree_get(target->state, "kafka"), "Relocation")
+                                ?: message_of(target),
+                        err);
+                if (result >= 0)
+                        result = daemon_need_kafka(r, target, false, err);
+        }
+        if (result >= 0 && mr_matches(phase_of(target), "Undoing|Returned"))
+                return mr_fail(err, MR_INVALID, NULL, "the move is undone: %s", message_of(target));
+        if (result >= 0)
+                fprintf(r->ctl->out,
+                        "All replicas are at the target. Point the clients' bootstrap name there. "
+                        "Then finish there, which cannot be undone:\n  %s procedure finish -n %s "
+                        "kafka %s\n",
+                        daemon_has_pods(target) ? "kubectl millrace" : "millctl", target->ns,
+                        r->cluster);
+        return result;
+}
+
+/* --- the verb */
+
+static const struct Command {
+        const char *name;
+        int (*run)(Relocate *r, MrError *err);
+        bool needs_yes;
+} commands[] = {
+        {"export", relocate_export},
+        {"check", check},
+        {"start", start},
+        {"hand-over", hand_over},
+        {"clean-up", relocate_clean_up, true},
+        {"delete-data", relocate_delete_data, true},
+        {},
+};
+
+/* NULL if the command line is right. */
+static const char *find_misuse(const Ctl *ctl, const struct Command *command) {
+        const Options *options = &ctl->options;
+
+        if (options->n_arguments != 2 || !command->name)
+                return "give export, check, start, hand-over, clean-up or delete-data, and the "
+                       "name of one Kafka";
+        if (!mr_is_object_name(options->arguments[1]) || !mr_is_object_name(api_namespace(ctl)) ||
+            (options->target_ns && !mr_is_object_name(options->target_ns)))
+                return "the name or the namespace is not valid";
+        if (options->dry_run && !command->needs_yes)
+                return "only clean-up and delete-data have --dry-run; 'millctl relocate check' "
+                       "changes nothing";
+        if (command->run == relocate_export)
+                return mr_matches(options->network ?: "", "hosts|route|loadbalancer|routable")
+                               ? NULL
+                               : "say how the target's nodes are reached: --network hosts, or for "
+                                 "pods route, loadbalancer or routable";
+        if (!options->source && !options->target && !options->target_ns)
+                return "say how to reach the other daemon, such as --target 'ssh root@HOST'";
+        return NULL;
+}
+
 int verb_relocate(Ctl *ctl) {
         const Options *options = &ctl->options;
+        const struct Command *command = commands;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
+        const MrKind *kind;
 
-        if (options->n_arguments != 2 || !mr_matches(options->arguments[0], "check|hand-over"))
-                return ctl_misused(ctl, "give check or hand-over, and the name of one Kafka");
-        if (!options->source && !options->target && !options->target_ns)
-                return ctl_misused(ctl, "say how to reach the other daemon, such as --target "
-                                        "'ssh root@HOST'");
+        while (command->name && options->n_arguments > 0 &&
+               !mr_streq(command->name, options->arguments[0]))
+                command++;
+        const char *misuse = find_misuse(ctl, command);
+        if (misuse)
+                return ctl_misused(ctl, "%s", misuse);
+        if (ctl_kind(ctl, "Kafka", &kind, &err) < 0)
+                return ctl_fail(ctl, &err);
         _cleanup_(relocate_done) Relocate r = {
                 ctl,
                 options->arguments[1],
-                {"source", options->source, options->ns},
-                {"target", options->target, options->target_ns ?: options->ns},
+                mr_arena_new(),
+                {"source", options->source, api_namespace(ctl)},
+                {"target", options->target, options->target_ns ?: api_namespace(ctl)},
+                follower_make(ctl, kind, options->arguments[1], ctl->errors),
         };
-        int result = check(&r, &err);
-        if (result >= 0 && mr_streq(options->arguments[0], "hand-over"))
-                result = hand_over(&r, &err);
-        else if (result >= 0)
-                fputs("Nothing blocks the hand-over.\n", ctl->errors);
-        return result < 0 ? follower_fail(ctl, result, &err) : CTL_OK;
+        int result = command->run(&r, &err);
+        if (result < 0)
+                return follower_fail(ctl, result, &err);
+        return command->needs_yes && !ctl_is_confirmed(ctl) ? ctl_end_preview(ctl) : CTL_OK;
 }

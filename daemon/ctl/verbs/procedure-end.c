@@ -76,7 +76,8 @@ static bool end_relocation(const ProcedureCommand *command) {
                 fputs("The source manages the cluster again. Delete this Kafka and its claims.\n",
                       out);
         else
-                fputs("The cluster has moved here. Delete the source's Kafka; its claims stay.\n",
+                fputs("The cluster has moved here. 'millctl relocate clean-up' removes the "
+                      "source.\n",
                       out);
         return true;
 }

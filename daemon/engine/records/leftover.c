@@ -9,6 +9,7 @@
 #include "reconcile/identity.h"
 #include "records.h"
 #include "sdk/owner.h"
+#include "sdk/relocation.h"
 
 /* A deleted cluster gets no new nodes. */
 static bool may_have_unknown_nodes(const Tracked *tracked, const char *ns) {
@@ -106,6 +107,10 @@ static void add_kept(const NodeRecords *records, const char *ns, const char *nod
         mr_tree_set_string(entry, "claim", claim);
         mr_tree_set_string(entry, "cluster", cluster);
         mr_tree_set_int(entry, "size", mr_number_or(found.size, 0));
+        const MrTree *seen = mr_tree_get(observer_last(records->observer)->claims,
+                                         mr_arena_strf(arena, "%s/%s", ns, claim));
+        if (mr_tree_get_string(seen, MR_HANDED_OVER_KEY))
+                mr_tree_set_string(entry, "handedOverCluster", found.identity.cluster_id);
 }
 
 MrTree *records_kept(NodeRecords *records, const char *ns, const char *owner) {

@@ -14,6 +14,7 @@ unit_tests += [
   'ctl/ctl-help',
   'ctl/ctl-hosts',
   'ctl/ctl-procedure',
+  'ctl/ctl-relocate',
   'ctl/ctl-resources',
   'ctl/options',
   'ctl/recover/pod',

@@ -1,6 +1,7 @@
 #!/bin/bash
-# A cluster under load moves from a host into pods through a router, and back. The first attempt is undone, and the second loses its
-# link. Java writes with SCRAM and librdkafka with a certificate. The router is imitated: tests/stack/kube/router.
+# A cluster under load moves from a host into pods, into other pods, and back, with the commands of relocation.md. The first attempt
+# is undone, and the second loses its link. Java writes with SCRAM and librdkafka with a certificate. The router is imitated:
+# tests/stack/kube/router.
 # patience: 3600
 package=$(dirname "$0")/../../packaging/build
 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$package")} || { echo "not ok 1 - the package builds"; exit 1; }
@@ -43,52 +44,69 @@ daemon_up() {
 }
 cut_link() { nft 'add table inet cut; add chain inet cut in { type filter hook prerouting priority -300; }; add rule inet cut in iifname way drop'; }
 
-# SIDE is "host" or "pods".
-ctl() { if [ "$1" = host ]; then h1 millctl "${@:2}"; else millctl "${@:2}"; fi; }   # SIDE ARGUMENT...
-res() { if [ "$1" = host ]; then h1 millctl "${@:2}"; else kubectl "${@:2}"; fi; }   # SIDE ARGUMENT...
+# SIDE is "host", "pods", or "other" for the pods of a second namespace.
+namespace_of() { if [ "$1" = other ]; then echo other; else echo default; fi; } # SIDE
+ctl() { if [ "$1" = host ]; then h1 millctl "${@:2}"; else millctl "${@:2}" -n "$(namespace_of "$1")"; fi; } # SIDE ARGUMENT...
+res() { if [ "$1" = host ]; then h1 millctl "${@:2}"; else kubectl -n "$(namespace_of "$1")" "${@:2}"; fi; } # SIDE ARGUMENT...
 relocation() { ctl "$1" get kafka my-cluster -o json | jq -r ".status.relocation | $2"; } # SIDE FILTER
 is_in() { relocation "$1" '"\(.phase): \(.message)"' | tee /dev/stderr | grep -qE "^($2):"; }
 reaches() { wait_for 300 "the phase $2" is_in "$@" || { ctl "$1" describe kafka my-cluster | head -n 20 && false; }; } # SIDE PHASE
-relocate() { # FROM COMMAND
-        local there=--target
-        [ "$1" = pods ] || there=--source
-        client "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" relocate "$2" my-cluster "$there" "$MILLRACE_REPOSITORY/tests/stack/host exec h1"
+# The daemon runs in no pod here, so this kubectl imitates exec.
+cat >"$scratch/kubectl" <<-SH
+	#!/bin/sh
+	[ "\$1" != exec ] || exec "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" relocation-step
+	echo "\$*" >>"$scratch/kubectl.log"
+	exec kubectl "\$@"
+SH
+chmod +x "$scratch/kubectl"
+beside() { # SIDE
+        [ "$1" != host ] || { echo "$MILLRACE_REPOSITORY/tests/stack/host exec h1" && return; }
+        echo "$scratch/kubectl exec --kubeconfig $KUBECONFIG -i -n millrace deploy/millrace --"
+}
+sides() { source=$1 target=$2; }
+relocate() { # COMMAND [OPTION...]
+        client "$MILLRACE_BUILD/millctl" relocate "$1" my-cluster --timeout 6m "${@:2}" \
+                --source "$(beside "$source")" -n "$(namespace_of "$source")" --target "$(beside "$target")" --target-namespace "$(namespace_of "$target")"
 }
 
-resources() { # POOL FIRST-ID LISTENER-TYPE [ANNOTATIONS]
-        local name="alternativeNames: [kafka.$domain]"
-        [ "$3" != route ] || name="host: kafka.$domain"
+resources() {
         cat <<-YAML
 	apiVersion: kafka.strimzi.io/v1
 	kind: KafkaNodePool
-	metadata: {name: $1, labels: {strimzi.io/cluster: my-cluster}, annotations: {strimzi.io/next-node-ids: "[$2-$(($2 + 2))]"}}
+	metadata: {name: dual, labels: {strimzi.io/cluster: my-cluster}}
 	spec:
 	  replicas: 3
 	  roles: [controller, broker]
 	  jvmOptions: {-Xms: 64m, -Xmx: 256m, "-XX": {TieredStopAtLevel: 1}}
 	  storage: {type: persistent-claim, size: 1Gi}
-	  template: {pod: {terminationGracePeriodSeconds: 40}}
+	  template: {pod: {terminationGracePeriodSeconds: 25}}
 	---
 	apiVersion: kafka.strimzi.io/v1
 	kind: Kafka
-	metadata: {name: my-cluster, annotations: {${4:-}}}
+	metadata: {name: my-cluster}
 	spec:
 	  kafka:
 	    version: 4.3.1
 	    authorization: {type: simple}
 	    listeners:
-	    - {name: mtls, port: 9093, type: $3, tls: true, authentication: {type: tls}, configuration: {bootstrap: {$name}}}
-	    - {name: scram, port: 9094, type: $3, tls: true, authentication: {type: scram-sha-512}}
+	    - {name: mtls, port: 9093, type: internal, tls: true, authentication: {type: tls}, configuration: {bootstrap: {alternativeNames: [kafka.$domain]}}}
+	    - {name: scram, port: 9094, type: internal, tls: true, authentication: {type: scram-sha-512}}
 	    config: {default.replication.factor: 3, min.insync.replicas: 2, offsets.topic.num.partitions: 3}
 	YAML
-        tenant KafkaUser my-user "authentication: {type: tls}, $(may All "{resource: {type: group, name: readers}, operations: [All]}")"
+        tenant KafkaUser my-user "authentication: {type: tls}, $(may All "{resource: {type: group, name: readers}, operations: [All]}, {resource: {type: topic, name: '*'}, operations: [Describe]}")"
         tenant KafkaUser ann "authentication: {type: scram-sha-512}, $(may All)"
+        tenant KafkaUser bob "authentication: {type: scram-sha-512, password: {valueFrom: {secretKeyRef: {name: chosen, key: password}}}}"
+        printf '%s\n' --- "$chosen"
         for topic in orders-java orders-c orders-read; do
                 tenant KafkaTopic "$topic" "partitions: 3, replicas: 3"
         done
 }
-joins='millrace.io/join: "true"'
-in_pods() { resources pods "$1" route "$joins, millrace.io/node-addresses: route" >"$spec"; } # FIRST-ID
+chosen='{apiVersion: v1, kind: Secret, metadata: {name: chosen}, stringData: {password: of-bob}}'
+apply_export() { relocate export --network "$1" | sed "${2:-}" >"$spec" && res "$target" apply -f - <"$spec"; } # NETWORK [SED]
+copy_password() { printf '%s\n' --- "$chosen" | res "$target" apply -f -; }
+# Of the leaders or the preferred leaders: how many brokers have any, and whether their counts differ by at most one.
+spread() { kcat -L -J -m 20 "${login[@]}" | jq -r "[.topics[].partitions[] | $1] | group_by(.) | map(length) | debug | \"\(length) \(max - min <= 1)\""; }
+are_leaders_level() { prints "3 true" spread '.replicas[0].id' && wait_for 90 "the leaders" prints "3 true" spread .leader; }
 brokers_are() { prints "$1" eval 'kcat -L -J -m 20 "${login[@]}" | jq -r "[.brokers[].id] | sort | join(\" \")"'; } # IDS
 secret_of() { ctl "$1" get secret "$2" -o json | jq -r --arg key "$3" '.data[$key]' | base64 -d; } # SIDE NAME KEY
 identity() { # SIDE
@@ -99,7 +117,36 @@ is_the_same() { wait_for 60 "the identity" prints "$before" identity "$1"; } # S
 writes_go_on() { load_goes_on && wait_for 60 "Java" eval "[ \"\$(producer acked h1)\" -gt $(($(producer acked h1) + 10)) ]"; }
 remove_from_pods() { kubectl delete -f "$spec" --ignore-not-found --timeout=300s && kubectl delete pvc --all --timeout=120s && kubectl delete secret my-cluster-hand-over; }
 
+has_nothing() { # SIDE
+        local kind
+        for kind in kafkas kafkanodepools kafkatopics kafkausers; do
+                res "$1" get $kind -o json | jq -e '.items == []' || return
+        done
+        ctl "$1" list retained >"$scratch/retained" && ! grep my-cluster "$scratch/retained" && { [ "$1" = host ] || prints_nothing res "$1" get pvc -o name; }
+}
+finish() {
+        [ "$target" = host ] || { res "$target" annotate kafka my-cluster millrace.io/procedure=finish; return; }
+        h1 millctl procedure finish kafka my-cluster --timeout 6m
+}
+# The last three commands of the page.
+end_move() { # IDS
+        local move="$source to $target"
+        check "$move: a clean-up before the finish is refused" refuses "no move to the target has finished" relocate clean-up --yes
+        check "$move: the finish is accepted" finish
+        check "$move: the clean-up ends" relocate clean-up --yes || bail "the move has not ended"
+        check "$move: the source's disks stay" says "claim data-my-cluster-dual" relocate delete-data --dry-run
+        check "$move: the source's disks are deleted" relocate delete-data --yes
+        check "$move: nothing is left at the source" wait_for 60 "the claims" has_nothing "$source"
+        check "$move: the target has no hand-over" is_absent res "$target" get secret my-cluster-hand-over
+        check "$move: the target settles" ctl "$target" wait kafka/my-cluster --timeout 6m
+        check "$move: only the target's brokers are left" wait_for 60 "the brokers" brokers_are "$1"
+        check "$move: the leaders are level" are_leaders_level
+        check "$move: the cluster id, topic ids, CA and credentials stay" is_the_same "$target"
+        check "$move: the writes go on" writes_go_on
+}
+
 stage_start() {
+        sides host pods
         # shellcheck disable=SC2086
         set_up "Routes" established $types
         set_up "the hosts of Routes" kubectl apply --server-side -f "$kube/routes.yaml"
@@ -108,7 +155,7 @@ stage_start() {
         set_up "DNS for the host and the pods" names_up
         router_up
         check "the daemon of the pods starts" eval 'daemon_config && daemon_up'
-        resources old 0 internal | h1 millctl apply -f - >/dev/null
+        resources | h1 millctl apply -f - >/dev/null
         check "the cluster becomes ready on the host" h1 millctl wait kafka/my-cluster kafkauser/{my-user,ann} kafkatopic/orders-{java,c,read} --timeout 10m ||
                 bail "there is no cluster"
         before=$(identity host)
@@ -125,24 +172,27 @@ stage_start() {
 }
 
 lists_all_blockers() {
-        ! relocate host check 2>"$scratch/blockers" && cat "$scratch/blockers" && grep -q "both sides have the node id 2" "$scratch/blockers" &&
-                grep -q "lacks the KafkaUser ann" "$scratch/blockers" && grep -q "the target cannot connect to h1:9091" "$scratch/blockers"
+        ! relocate check 2>"$scratch/blockers" && cat "$scratch/blockers" && grep -q "both sides have the node id 2" "$scratch/blockers" &&
+                grep -q "lacks the KafkaUser ann" "$scratch/blockers" && grep -q "the target cannot connect to h1:9091" "$scratch/blockers" &&
+                grep -q "lacks the password in the Secret chosen" "$scratch/blockers" && grep -q "the source will not resolve my-cluster-dual-" "$scratch/blockers"
 }
 stage_check() {
-        in_pods 2
-        check "a target waits for its hand-over" eval 'kubectl apply -f "$spec" && kubectl delete kafkauser ann && reaches pods Waiting'
+        check "a target waits for its hand-over" eval 'apply_export routable s/10-19/2-4/ && kubectl delete kafkauser ann && reaches pods Waiting'
         h1 nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in iifname != lo tcp dport 9091 drop'
-        check "relocate check lists a duplicate node id, a missing user and a closed port" wait_for 30 "the blockers" lists_all_blockers
+        check "relocate check lists a duplicate node id, a missing user and password, a closed port and unknown names" wait_for 30 "the blockers" lists_all_blockers
         check "relocate check estimates the time of the copy" grep -E "The copy has [0-9.]+ .iB, and takes at least 1 min" "$scratch/blockers"
+        check "relocate check warns of the next upgrade" grep 'warning: .*next-node-ids: "\[0, 1, 2]"' "$scratch/blockers"
         h1 nft delete table inet test
+        h1 sh -c 'echo search cluster.local >>/etc/resolv.conf'
+        check "the names pass with the cluster domain in the search list" eval 'refuses "node id 2" relocate check && lacks "not resolve" -- eval "! relocate check 2>&1"'
+        h1 sed -i /^search/d /etc/resolv.conf
         check "relocate check leaves no relocation in the source's status" same null "$(relocation host .)"
         check "the waiting target has no pod" are_none
         check "a waiting target can be deleted" kubectl delete -f "$spec" --ignore-not-found --timeout=120s
 }
 
 hand_over_to_pods() {
-        in_pods 10
-        kubectl apply -f "$spec" && wait_for 60 "the check" relocate host check && relocate host hand-over >"$scratch/hand-over.yaml" &&
+        copy_password && apply_export route && relocate check && relocate hand-over >"$scratch/hand-over.yaml" &&
                 kubectl create -f "$scratch/hand-over.yaml"
 }
 holds_restart() { h1 millctl plan kafka my-cluster | grep -A1 "^restart" | contains "handed over"; }
@@ -152,24 +202,33 @@ stage_undo() {
         check "all replicas move into pods" reaches pods AwaitingFinish || bail "the copy has not ended"
         check "a finish at the source points to the target" eval '! h1 millctl procedure finish kafka my-cluster 2>"$scratch/said" && contains "at the target" <"$scratch/said"'
         check "the writes go on after the copy" writes_go_on
-        check "the frozen source holds a restart back" eval 'h1 millctl restart my-cluster-old-0 && wait_for 30 "the plan" holds_restart &&
-                h1 millctl withdraw my-cluster-old-0'
+        check "the frozen source holds a restart back" eval 'h1 millctl restart my-cluster-dual-0 && wait_for 30 "the plan" holds_restart &&
+                h1 millctl withdraw my-cluster-dual-0'
         check "an undo gives the cluster back" eval 'kubectl annotate kafka my-cluster millrace.io/procedure=undo && reaches pods Returned && reaches host null'
         check "only the host's brokers are left after the undo" wait_for 60 "the brokers" brokers_are "0 1 2"
+        check "the leaders are level after the undo" are_leaders_level
         check "the target can be deleted after the undo" remove_from_pods
         check "the undo keeps the cluster id, topic ids, CA and credentials" is_the_same host
         check "the writes go on after the undo" writes_go_on
         note "after the undo: longest gap $(producer gap h1) s for Java, longest wait $(longest_wait) s for librdkafka"
 }
 
+# The export, and the first three commands of the page.
+begin_move() { # NETWORK SED [OPTION...]
+        set_up "the user's own Secret" copy_password
+        check "$source to $target: the export is applied" apply_export "$1" "$2"
+        check "$source to $target: the check passes" relocate check
+        check "$source to $target: the move starts" relocate start "${@:3}" || bail "there is no move"
+}
+
 stage_into_pods() {
-        check "the host hands the cluster over again" hand_over_to_pods || bail "there is no hand-over"
+        begin_move route "" --no-wait
         check "the copy begins" reaches pods "Copying|AwaitingFinish"
         check "the link between the host and the pods is cut" cut_link
         check "the source's topics are deleted, and its daemon restarts" eval 'h1 millctl delete kafkatopic orders-java orders-c orders-read && h1 systemctl restart millraced'
         sleep 45
         nft delete table inet cut
-        check "the copy ends when the link is back" reaches pods AwaitingFinish || bail "the copy has not ended"
+        check "the copy ends when the link is back" says "All replicas are at the target" relocate start || bail "the copy has not ended"
         check "the writes go on when the link is back" writes_go_on
         check "the source's brokers run until the finish" wait_for 60 "the brokers" brokers_are "0 1 2 10 11 12"
         note "with the cut link: longest gap $(producer gap h1) s for Java, longest wait $(longest_wait) s for librdkafka"
@@ -177,44 +236,35 @@ stage_into_pods() {
         sed -i '/^slow/d' "$scratch/load.log"
         bootstrap=kafka.$domain:443
         check "the bootstrap name leads to the pods" brokers_are "0 1 2 10 11 12"
-        check "a finish moves the quorum into pods" eval 'kubectl annotate kafka my-cluster millrace.io/procedure=finish && reaches pods "Joined|null" && reaches host Left' ||
-                bail "the move has not ended"
-        check "only the brokers in pods are left" brokers_are "10 11 12"
-        check "the pods keep the cluster id, topic ids, CA and credentials" is_the_same pods
-        check "the cluster settles in pods" settled 300
-        check "the source can be deleted, and keeps its disks" eval 'h1 millctl delete kafka my-cluster && h1 millctl delete kafkanodepool old && h1 millctl delete kafkauser my-user ann &&
-                same 3 "$(h1 millctl list retained | grep -c my-cluster-old)"'
-        check "the writes go on in pods" writes_go_on
+        end_move "10 11 12"
+        check "the clean-up removes the Routes between the nodes" wait_for 60 "the Routes" eval 'same 0 "$(inner_routes pods)"'
 }
 
-inner_routes() { kubectl get routes -o name | grep -cE -- '-(ctrl|repl)$'; }
-restarts_for() { # ANNOTATION ROUTES
-        local before
-        before=$(uids)
-        kubectl annotate kafka my-cluster "$1" && wait_for 300 "new pods" eval '[ "$(comm -12 <(uids) - <<<"$before" | wc -l)" = 0 ]' &&
-                settled 300 && wait_for 30 "the Routes" eval "same $2 \"\$(inner_routes)\""
-}
-stage_addresses() {
-        check "the pods restart without node-addresses, and their Routes are removed" restarts_for millrace.io/node-addresses- 0
-        check "the writes go on after node-addresses is removed" writes_go_on
-        check "the pods restart with node-addresses=route, and get six Routes" restarts_for millrace.io/node-addresses=route 6
+inner_routes() { res "$1" get routes -o json | jq '[.items[].metadata.name | select(test("-(ctrl|repl)$"))] | length'; } # SIDE
+open_source() {
+        res "$source" annotate kafka my-cluster millrace.io/node-addresses=route && wait_for 60 "the Routes" prints 6 inner_routes "$source" &&
+                ctl "$source" wait kafka/my-cluster --timeout 6m
 }
 
-hand_over_to_host() {
-        ! relocate pods hand-over 2>"$scratch/advice" && eval "$(grep '^  kubectl annotate' "$scratch/advice")" && relocate pods hand-over | h1 millctl apply -f -
+stage_across() {
+        sides pods other
+        set_up "a second namespace" kubectl create namespace other
+        check "the source's pods get six Routes" open_source
+        # One router gives a host to only one Route.
+        begin_move route "s/kafka.$domain/other.$domain/"
+        bootstrap=other.$domain:443
+        end_move "20 21 22"
 }
+
 stage_back() {
-        check "the retained disks on the host are deleted" eval 'for id in 0 1 2; do h1 millctl delete-data my-cluster-old-$id --yes || exit; done | cat'
-        resources new 20 internal "$joins" | h1 millctl apply -f - >/dev/null
-        check "relocate check passes for the move back to the host" wait_for 60 "the check" relocate pods check
-        check "the pods hand the cluster over, with the annotation that millctl advises" hand_over_to_host || bail "there is no hand-over"
-        check "millctl follows the copy to the host" h1 millctl procedure resume kafka my-cluster --timeout 20m
-        check "millctl finishes the move to the host" h1 millctl procedure finish kafka my-cluster --timeout 20m
+        local ids="30 31 32"
+        [ "$target" = other ] || ids="20 21 22"
+        sides "$target" host
+        check "the pods get six Routes for the move to the host" open_source
+        begin_move hosts ""
         bootstrap=h1:9093
-        check "no pod is left after the move to the host" eval 'reaches pods Left && wait_for 60 "the pods" are_none'
-        check "only the host's new brokers are left" brokers_are "20 21 22"
-        check "the host keeps the cluster id, topic ids, CA and credentials" is_the_same host
-        check "the writes go on after the move back to the host" writes_go_on
+        end_move "$ids"
+        check "kubectl gets the options of the side's command" grep -e "^--kubeconfig $KUBECONFIG .* patch " "$scratch/kubectl.log"
 }
 
 stage_end() {
@@ -227,6 +277,6 @@ stage_end() {
         check "the daemon of the pods exits cleanly" daemon_down
 }
 
-for stage in ${MILLRACE_STAGES:-start check undo into_pods addresses back end}; do
+for stage in ${MILLRACE_STAGES:-start check undo into_pods across back end}; do
         "stage_$stage"
 done

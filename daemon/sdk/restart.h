@@ -3,6 +3,7 @@
 /* An operand may need a restart that changes nothing in the node's files. It follows the rules of
  * every restart. The operand asks in each pass, until it sees another process. */
 
+#include "facts.h"
 #include "part.h"
 
 /* The strings are borrowed, and must live as long as the parts. */
@@ -32,3 +33,16 @@ const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);
 /* mr_facts_remembered() has this key while the views are older than the last step, or than the pass
  * that first saw a new process. */
 #define MR_OLD_VIEWS_FACT "old-views"
+
+/* The core stops a whole cluster on request, if the status of its kind has the field stopPhase.
+ * This is 0 while it stops, 1 while it is stopped, and otherwise MR_STAGE_END of work.h. */
+size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource);
+/* The resource raises no alerts while the one with this key is stopped. The key is borrowed. */
+void mr_parts_rely_on(MrParts *parts, const char *key);
+/* A platform with MR_FINAL_STOP gets those stops with a manifest of this kind. They should begin
+ * together, and last over a reboot. */
+#define MR_LASTING_STOP "lasting_stop"
+/* In the body of a node's object: true if the node starts at boot. */
+#define MR_ENABLED_KEY "enabled"
+/* In the map of an observed node: why a stop would not last. */
+#define MR_STOP_REFUSAL_KEY "stop_refusal"

@@ -107,6 +107,8 @@ static const MrField stop_fields[] = {
         CLASS_FIELD,
         MR_BOOL("final", HostStep, is_final, .fallback = "false",
                 .doc = "The node is about to be removed."),
+        MR_BOOL("lasting", HostStep, is_lasting, .fallback = "false",
+                .doc = "The unit is also disabled, and the step does not wait for its end."),
         {},
 };
 

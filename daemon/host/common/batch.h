@@ -128,6 +128,7 @@ typedef struct HostStep {
         const char *version;
         const char *artifacts; /* id of a set */
         int is_final;          /* a stop precedes a removal */
+        int is_lasting;        /* a stop also disables the unit */
         int is_ephemeral;
         int64_t size; /* of a claim, bytes, 0 unlimited */
         int is_deleted_with_node;

@@ -168,12 +168,37 @@ static int run_unit_write(HostJob *job, const HostStep *step, MrError *err) {
         return r < 0 ? r : 1;
 }
 
+static void stop_told(void *userdata _unused_, int r, const MrError *err) {
+        if (r < 0)
+                log_warning(NULL, NULL, "A stop did not end: %s", err->message);
+}
+
+/* A node needs its peers for a clean shutdown, and disabling a unit is slow. So consecutive stops
+ * all begin first. The daemon observes their ends. */
+static int run_lasting_stop(HostJob *job, MrError *err) {
+        const HostStep *steps = job->batch->steps;
+        int r = 0;
+
+        job->n_told = job->n_told > job->at ? job->n_told : job->at;
+        for (; r >= 0 && job->n_told < job->batch->n_steps && steps[job->n_told].is_lasting;
+             job->n_told++) {
+                _cleanup_free_ char *unit =
+                        host_unit_name(steps[job->n_told].class_name, steps[job->n_told].instance);
+                r = host_units_stop(job->args.units, unit, stop_told, NULL, err);
+        }
+        if (r >= 0)
+                r = host_units_disable(job->args.units, job->unit, job_part_done, job, err);
+        return r < 0 ? r : 1;
+}
+
 /* systemd must see the drop-in before it starts the unit, but a stop need not wait for that. */
 static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         int r;
 
         if (job->phase > 0)
                 return 0;
+        if (step->is_lasting)
+                return run_lasting_stop(job, err);
         if (step->op != HOST_STOP) {
                 r = job_stale_flush(job, err);
                 if (r != 0)

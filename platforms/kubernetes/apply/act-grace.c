@@ -1,6 +1,7 @@
 /* Gives a pod another grace period than its own, as the annotations of its set say. */
 
 #include "act.h"
+#include "restart.h"
 
 #define TIMEOUT_SEC 30
 
@@ -39,7 +40,7 @@ static void on_pod_ended(void *userdata, int r, const MrError *err _unused_,
                 act_done(act, r, &why);
 }
 
-/* A stop has a manifest only as MR_FINAL_STOP. */
+/* A stop has a manifest only as MR_FINAL_STOP or MR_LASTING_STOP. */
 static bool is_final(const MrAction *action) {
         return action->node && action->manifest &&
                (action->verb == MR_VERB_STOP || (action->verb == MR_VERB_REMOVE &&
@@ -59,7 +60,8 @@ int act_end_pod_first(Act *act) {
         if (!pod || pod->is_deleting || !mr_tree_get(pod->state, "machine"))
                 return 0;
         _cleanup_(mr_tree_freep) MrTree *options = removal_of(pod);
-        if (!set_grace(set, REMOVAL_ANNOTATION, options))
+        const bool lasts = mr_streq(action->manifest->kind, MR_LASTING_STOP);
+        if (!set_grace(set, lasts ? STOP_ANNOTATION : REMOVAL_ANNOTATION, options))
                 return 0;
         _cleanup_free_ char *path = api_path(pod->kind, pod->ns, pod->name);
         act->request = client_request(platform->client, &(RequestArgs){

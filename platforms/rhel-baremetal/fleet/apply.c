@@ -7,6 +7,7 @@
 #include <errno.h>
 
 #include "private.h"
+#include "restart.h"
 #include "str.h"
 
 #define WATCH_USEC (SEC / 4)
@@ -25,28 +26,29 @@ static void end_watch(Fleet *fleet) {
         fleet->silent_usec = 0;
 }
 
-static bool removes_unit(const MrAction *action) {
-        return action->verb == MR_VERB_REMOVE && action->manifest &&
-               mr_streq(action->manifest->kind, "Unit");
+static bool ends_unit(const MrAction *action) {
+        return action->manifest &&
+               mr_streq(action->manifest->kind,
+                        action->verb == MR_VERB_REMOVE ? "Unit" : MR_LASTING_STOP);
 }
 
-/* If action `at` is the first of consecutive unit removals on several machines, returns their
- * number. Otherwise returns 0. */
-static size_t count_joint_removals(const Fleet *fleet, size_t at) {
+/* If action `at` is the first of consecutive unit removals or lasting stops on several machines,
+ * returns their number. Otherwise returns 0. */
+static size_t count_joint_ends(const Fleet *fleet, size_t at) {
         const MrAction *first = fleet->actions + at;
         bool is_spread = false;
         size_t n = 0;
 
-        if (at > 0 && removes_unit(first - 1))
+        if (at > 0 && ends_unit(first - 1))
                 return 0;
-        for (; at + n < fleet->n_actions && removes_unit(first + n); n++)
+        for (; at + n < fleet->n_actions && ends_unit(first + n); n++)
                 is_spread |= !mr_streq(first[n].machine, first->machine);
         return is_spread ? n : 0;
 }
 
-/* A node needs its quorum for a clean shutdown, so all machines begin these removals at once. Each
- * removal is sent again in its turn, which waits for it and reports a failure. */
-static void remove_together(Fleet *fleet, const MrAction *actions, size_t n) {
+/* A node needs its quorum for a clean shutdown, so all machines begin these steps at once. Each
+ * step is sent again in its turn, which waits for it and reports a failure. */
+static void end_together(Fleet *fleet, const MrAction *actions, size_t n) {
         _cleanup_free_ MrAction *own = mr_new(MrAction, n);
 
         for (size_t i = 0; i < n; i++) {
@@ -56,8 +58,8 @@ static void remove_together(Fleet *fleet, const MrAction *actions, size_t n) {
                 for (size_t k = 0; k < n; k++)
                         if (mr_streq(actions[k].machine, actions[i].machine))
                                 own[n_own++] = actions[k];
-                /* A machine gets all its removals with the first one. */
-                if (member && !member->offline && own[0].manifest == actions[i].manifest)
+                /* A machine gets all its steps with the first one. */
+                if (member && !member->offline && mr_streq(own[0].node, actions[i].node))
                         link_send_ahead(member->link, own, n_own);
         }
 }
@@ -69,11 +71,11 @@ static int send_next(Fleet *fleet, MrError *err) {
         if (!member || member->offline)
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s",
                                member ? member->offline : "it is not a Host any more");
-        remove_together(fleet, first, count_joint_removals(fleet, fleet->n_done));
+        end_together(fleet, first, count_joint_ends(fleet, fleet->n_done));
         fleet->n_sent = 1;
         while (fleet->n_done + fleet->n_sent < fleet->n_actions &&
                mr_streq(first[fleet->n_sent].machine, first->machine) &&
-               count_joint_removals(fleet, fleet->n_done + fleet->n_sent) == 0)
+               count_joint_ends(fleet, fleet->n_done + fleet->n_sent) == 0)
                 fleet->n_sent++;
         int r = link_apply(member->link, first, fleet->n_sent, on_applied, member, err);
         if (r < 0)

@@ -6,6 +6,7 @@
 
 #include "adoption.h"
 #include "aside.h"
+#include "restart.h"
 #include "rhel-baremetal/names.h"
 #include "space.h"
 #include "str.h"
@@ -125,7 +126,10 @@ static void add_node_verb(Batch *batch, const MrAction *action) {
         mr_tree_set_string(step, "instance", instance_name(batch->arena, action->ns, action->node));
         mr_tree_set_string(step, "class", action->role);
         if (action->manifest && batch->protocol >= PROTOCOL_FINAL_STOP)
-                mr_tree_set_bool(step, "final", true);
+                mr_tree_set_bool(step,
+                                 mr_streq(action->manifest->kind, MR_LASTING_STOP) ? "lasting"
+                                                                                   : "final",
+                                 true);
 }
 
 static void add_action(Batch *batch, const MrAction *action) {

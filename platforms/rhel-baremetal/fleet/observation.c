@@ -11,6 +11,7 @@
 #include "node-version.h"
 #include "owner.h"
 #include "relocation.h"
+#include "restart.h"
 #include "retained.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
@@ -76,7 +77,7 @@ static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const c
         MrTree *body = mr_tree_new_map();
         mr_tree_set_string(body, "class", mr_tree_get_string(instance, "class"));
         mr_tree_set_string(body, "dropin", mr_tree_get_string(instance, "dropin"));
-        mr_tree_set_bool(body, "enabled", mr_tree_get_bool(instance, "enabled", false));
+        mr_tree_set_bool(body, MR_ENABLED_KEY, mr_tree_get_bool(instance, "enabled", false));
         mr_tree_set(body, "properties", mr_tree_share(properties));
         mr_manifests_add(seen->out->found,
                          (MrManifest){
@@ -171,6 +172,9 @@ MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
 
         if (killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, killed);
+        if (mr_tree_get_int(observed, "version", 0) < PROTOCOL_FINAL_STOP)
+                mr_tree_set_string(node, MR_STOP_REFUSAL_KEY,
+                                   "its host has an older millrace; run 'millctl host upgrade'");
         return mr_node_set_applied_version(
                 node, mr_tree_get_string(mr_tree_get(instance, "unit"), "version"));
 }

@@ -13,6 +13,7 @@
 #include "kubernetes/apply/act.h"
 #include "kubernetes/client/pace.h"
 #include "retained.h"
+#include "sdk/restart.h"
 #include "unit/platforms/fake-api.h"
 
 #define PATH "/api/v1/namespaces/d/persistentvolumeclaims/c"
@@ -225,12 +226,19 @@ static void a_stop_before_a_removal_has_half_a_minute(void **state) {
                          1);
 }
 
+static void the_stop_of_a_cluster_is_not_cut_short(void **state) {
+        assert_int_equal(end_node(*state, MR_VERB_STOP, &(MrManifest){.kind = MR_LASTING_STOP},
+                                  "PATCH" SET_PATH),
+                         0);
+}
+
 static void any_other_stop_has_the_time_of_its_pod(void **state) {
         assert_int_equal(end_node(*state, MR_VERB_STOP, NULL, "PATCH" SET_PATH), 0);
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                TEST(the_stop_of_a_cluster_is_not_cut_short),
                 TEST(any_other_stop_has_the_time_of_its_pod),
                 TEST(a_stop_before_a_removal_has_half_a_minute),
                 TEST(a_removed_node_has_half_a_minute),

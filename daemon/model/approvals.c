@@ -101,13 +101,18 @@ void approvals_add_hold(MrFacts *facts, const char *node) {
         facts_remember(facts, key, "true");
 }
 
+bool approvals_has_hold(const MrFacts *facts, const char *node) {
+        _cleanup_free_ char *key = mr_strf(HOLD_FACT, node);
+
+        return mr_facts_remembered(facts, key);
+}
+
 /* A hold stops the steps on its node. An approval can also allow steps elsewhere, such as
  * elections. */
 static bool is_held(const MrFacts *facts, const char *subject) {
-        _cleanup_free_ char *key = mr_strf(HOLD_FACT, subject);
         const MrNodeFact *node = mr_facts_node(facts, subject);
 
-        return mr_facts_remembered(facts, key) || (node && node->state == MR_NODE_HELD);
+        return approvals_has_hold(facts, subject) || (node && node->state == MR_NODE_HELD);
 }
 
 static void decide(MrArena *arena, const MrFacts *facts, const MrTree *fact, Asked *asked) {

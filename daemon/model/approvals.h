@@ -27,6 +27,7 @@ void approvals_add_facts(MrFacts *facts, const MrResource *resource, const MrTre
                          bool has_commands);
 /* No approval about this node takes effect. */
 void approvals_add_hold(MrFacts *facts, const char *node);
+bool approvals_has_hold(const MrFacts *facts, const char *node);
 /* Adds it to the list unless it is there. The result lives in the arena. */
 const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts, MrApproval approval);
 Asked **approvals_of_parts(MrParts *parts);

@@ -238,7 +238,7 @@ static const MrField verdict_rows[] = {
         {.name = "state",
          .type = MR_TYPE_STRING,
          .doc = "From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, "
-                "WaitingForYou, Changing or Healthy."},
+                "WaitingForYou, Changing or Healthy. Stopped is on request."},
         {.name = "message", .type = MR_TYPE_STRING, .doc = "The reason, in one short sentence."},
         {.name = "details", .type = MR_TYPE_STRING, .doc = "The rest of a long reason."},
         {.name = "affected",

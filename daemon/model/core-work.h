@@ -2,6 +2,7 @@
 
 /* The core's own kinds of long work, and what the core needs to run and show any kind. */
 
+#include "cluster-stop.h"
 #include "sdk/adoption.h"
 #include "sdk/work.h"
 
@@ -26,6 +27,7 @@ typedef struct WorkList {
         MrArena *arena;
         MrUnderWay *first;
         bool must_roll; /* a certificate would expire, so no pause holds a restart */
+        ClusterStop stop;
 } WorkList;
 
 WorkList *work_of_parts(const MrParts *parts);

@@ -13,6 +13,7 @@
 #include "node-notes.h"
 #include "node-version.h"
 #include "owner.h"
+#include "sdk/restart.h"
 #include "str.h"
 #include "strays.h"
 #include "unready.h"
@@ -194,6 +195,13 @@ const char *facts_node_unready(const MrFacts *facts, const char *node) {
         return mr_facts_node(facts, node)
                        ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
                                             MR_UNREADY_KEY)
+                       : NULL;
+}
+
+const char *facts_node_stop_refusal(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
+                                            MR_STOP_REFUSAL_KEY)
                        : NULL;
 }
 

@@ -5,6 +5,7 @@ library_sources += files(
   'artifacts.c',
   'ca-key-rule.c',
   'claim.c',
+  'cluster-stop.c',
   'core-annotations.c',
   'core-kinds.c',
   'core-work.c',

@@ -11,6 +11,7 @@
 #include "model/manifests.h"
 #include "name-checks.h"
 #include "owner.h"
+#include "reconcile/order/cluster-stop.h"
 #include "reconcile/order/drain.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
@@ -309,8 +310,10 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
         int r = transfer_desire((DesireInput){registry, platform, document, facts, observed}, ret,
                                 err);
 
-        if (r >= 0)
-                work_answer(&document->resource, *ret);
+        if (r < 0)
+                return r;
+        work_answer(&document->resource, *ret);
+        stop_decide(&document->resource, facts, *ret);
         return r;
 }
 

@@ -37,6 +37,13 @@ void work_answer(const MrResource *resource, Desire *desire) {
                                       at->work->title, no_way_back(at));
 }
 
+const char *work_ends_first(const Desire *desire) {
+        for (const MrUnderWay *at = mr_work_declared(desire->parts); at; at = at->next)
+                if (lasts(at, desire))
+                        return at->work->reason;
+        return desire->adoption || desire->plan ? "the change of its operator ends first" : NULL;
+}
+
 bool work_is_finishing(const Desire *desire) {
         for (const MrUnderWay *at = mr_work_declared(desire->parts); at; at = at->next)
                 if (at->request == MR_WORK_FINISH && work_needs_finish(at->work) &&

@@ -8,6 +8,8 @@
 
 /* Declares the procedure of the desire, and refuses an undo that cannot work. */
 void work_answer(const MrResource *resource, Desire *desire);
+/* Names work that is under way, in the words of a wait. NULL: there is none. */
+const char *work_ends_first(const Desire *desire);
 /* Whether the annotation asks for a finish, and work has begun that. */
 bool work_is_finishing(const Desire *desire);
 /* The list for `millctl describe`, or NULL. The caller frees it. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "model/annotations.h"
+#include "model/cluster-stop.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "store/resources.h"
@@ -60,7 +61,7 @@ static MrTree *fields_of_object(const MrTree *object) {
 }
 
 /* An untracked object was never applied, or comes from an older millraced whose apply replaced
- * everything. All its fields count as applied, except the pause annotation. Removing a pause by
+ * everything. All its fields count as applied, except a pause and a stop. Removing a pause by
  * mistake could restart nodes. Keeping one is harmless: `millctl get` shows it and `millctl resume`
  * removes it. */
 static MrTree *fields_assumed(const MrTree *stored) {
@@ -68,6 +69,7 @@ static MrTree *fields_assumed(const MrTree *stored) {
                *metadata = mr_tree_get(fields, PREFIX "metadata");
 
         mr_tree_remove(mr_tree_get(metadata, PREFIX "annotations"), PREFIX ANNOTATION_PAUSE);
+        mr_tree_remove(mr_tree_get(metadata, PREFIX "annotations"), PREFIX STOP_ANNOTATION_KEY);
         return fields;
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "plugins/common/nodes/pools.h"
+#include "sdk/restart.h"
 
 #define BOOTSTRAP "-kafka-bootstrap"
 
@@ -163,6 +164,14 @@ bool client_servers_overlap(const Workers *workers, const char *ns_a, const char
                         return true;
         }
         return false;
+}
+
+void client_rely_on_kafka(const Workers *workers, const Client *client) {
+        const char *list = client->servers,
+                   *host = destination_next(workers, workers->resource->ns, &list).host;
+
+        if (strchr(host, '/'))
+                mr_parts_rely_on(workers->parts, mr_arena_strf(workers->arena, "Kafka/%s", host));
 }
 
 void client_check_factor(const Workers *workers, const Client *client, const char *where,

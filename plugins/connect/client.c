@@ -234,6 +234,7 @@ int client_options(Workers *workers, const Client *client, const char *where, Mr
         int r = client_servers(workers, client, &servers, err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", where);
+        client_rely_on_kafka(workers, client);
         set(&making, SERVERS_OPTION, servers);
         set(&making, PROTOCOL, protocol_of(client));
         if (client->tls && client->tls->trusted.n > 0) {

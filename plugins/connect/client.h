@@ -91,3 +91,5 @@ void client_check_factor(const Workers *workers, const Client *client, const cha
                          const MrPairs *config, const char *option, int64_t usual);
 /* Warns if a key of the config at `where` is nearly the name of a known option. */
 void client_warn_of_spelling(const Workers *workers, const char *where, const char *key);
+/* Calls mr_parts_rely_on() if the first server is the service of a Kafka. */
+void client_rely_on_kafka(const Workers *workers, const Client *client);

@@ -16,6 +16,9 @@ const MrAnnotation kafka_annotations[] = {
          .doc = "selects the ids to add first: `\"[0, 2, 10-20]\"`"},
         {"strimzi.io/remove-node-ids", .kinds = "KafkaNodePool",
          .doc = "selects the ids to remove first"},
+        {"millrace.io/stop", .kinds = "Kafka",
+         .doc = "[stops the whole cluster](stopping.md) if the value is its `NAMESPACE/NAME`, as "
+                "`millctl stop` does. Remove it to start the cluster"},
         {"millrace.io/roll-batch", .kinds = "Kafka",
          .doc = "restarts [several brokers or a rack](changes.md#batches-pauses-and-windows) at a "
                 "time"},

@@ -6,6 +6,7 @@ sim_tests += [
   'authorities',
   'changes',
   'claim-changes',
+  'cluster-stop',
   'crash',
   'deletions',
   'disks',
@@ -87,4 +88,4 @@ subdir('slips')
 subdir('world')
 
 # These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'relocation_status', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'stalls', 'stops', 'volumes', 'votes']
+simulates_weeks = ['adoption', 'authorities', 'cluster_stop', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'relocation_status', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'stalls', 'stops', 'volumes', 'votes']

@@ -270,6 +270,7 @@ static const Work works[] = {
         {"HandOver", OPERATOR},
         {"TakeBack", OPERATOR},
         {"Join", OPERATOR},
+        {"Stop"},
 };
 
 /* --- what a user does with any of them */

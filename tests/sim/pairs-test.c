@@ -18,6 +18,7 @@
  *      B   Both wait, and the user is told to ask for the second only after the first.
  *      N   It waits because it needs what the first brings about. `holdsUp` does not list that.
  *      R   The second waits. One is part of a relocation, so two daemons play them.
+ *      S   The second waits. One is the stop of the cluster, which lasts until a start.
  *      .   Both go on.
  *      ,   The second waits only while a node is not ready, or is due to restart.
  *
@@ -38,28 +39,30 @@
  *      r   A take-back is only the undo of a hand-over.
  *      p   One exists only on hosts, and the other only on Kubernetes. */
 static const char *const matrix[N_WORKS] = {
-        /*                   Mo Mi Ad TO HB Up Vo DQ ST ZS ZT CA HO TB Jo */
-        /* Moves         */ "-  W  f  f  w  .  .  .  .  .  .  .  w  r  f",
-        /* Migration     */ "W  -  f  f  w  W  W  k  t  W  t  .  w  r  f",
-        /* Adoption      */ "W  W  -  w  w  B  W  W  W  W  W  W  w  r  f",
-        /* TakeOver      */ "w  w  w  -  w  w  w  w  p  w  p  w  w  r  f",
-        /* HandBack      */ "w  w  w  w  -  w  w  w  p  w  p  w  w  r  f",
-        /* Upgrade       */ ".  W  f  f  s  -  .  W  .  .  .  .  R  r  f",
-        /* Voters        */ ",  k  f  f  s  .  -  d  t  k  k  .  R  r  f",
-        /* DynamicQuorum */ ".  k  f  f  s  .  .  -  t  k  k  .  n  r  f",
-        /* SecureTraffic */ ".  W  f  p  p  .  N  W  -  .  .  .  n  r  f",
-        /* ZooKeeperSize */ ".  W  f  f  s  .  k  k  .  -  .  .  k  r  f",
-        /* ZooKeeperTls  */ ",  W  f  p  p  .  k  k  .  .  -  .  k  r  f",
-        /* CaKey         */ ".  .  f  f  s  .  .  .  .  .  .  -  R  r  f",
-        /* HandOver      */ "w  k  f  f  w  R  R  t  t  k  k  R  -  r  f",
-        /* TakeBack      */ "n  k  f  f  w  R  R  t  t  k  k  R  r  -  f",
-        /* Join          */ "n  k  f  f  w  R  R  t  t  k  k  R  n  r  -",
+        /*                   Mo Mi Ad TO HB Up Vo DQ ST ZS ZT CA HO TB Jo St */
+        /* Moves         */ "-  W  f  f  w  .  .  .  .  .  .  .  w  r  f  S",
+        /* Migration     */ "W  -  f  f  w  W  W  k  t  W  t  .  w  r  f  S",
+        /* Adoption      */ "W  W  -  w  w  B  W  W  W  W  W  W  w  r  f  S",
+        /* TakeOver      */ "w  w  w  -  w  w  w  w  p  w  p  w  w  r  f  n",
+        /* HandBack      */ "w  w  w  w  -  w  w  w  p  w  p  w  w  r  f  n",
+        /* Upgrade       */ ".  W  f  f  s  -  .  W  .  .  .  .  R  r  f  S",
+        /* Voters        */ ",  k  f  f  s  .  -  d  t  k  k  .  R  r  f  S",
+        /* DynamicQuorum */ ".  k  f  f  s  .  .  -  t  k  k  .  n  r  f  S",
+        /* SecureTraffic */ ".  W  f  p  p  .  N  W  -  .  .  .  n  r  f  S",
+        /* ZooKeeperSize */ ".  W  f  f  s  .  k  k  .  -  .  .  k  r  f  S",
+        /* ZooKeeperTls  */ ",  W  f  p  p  .  k  k  .  .  -  .  k  r  f  S",
+        /* CaKey         */ ".  .  f  f  s  .  .  .  .  .  .  -  R  r  f  S",
+        /* HandOver      */ "w  k  f  f  w  R  R  t  t  k  k  R  -  r  f  n",
+        /* TakeBack      */ "n  k  f  f  w  R  R  t  t  k  k  R  r  -  f  n",
+        /* Join          */ "n  k  f  f  w  R  R  t  t  k  k  R  n  r  -  n",
+        /* Stop          */ "S  S  f  f  w  S  S  S  S  S  S  S  w  r  f  -",
 };
 
-static const char quick[] = "Moves, then (Migration|HandBack)|Migration, then (Moves|Upgrade)|"
-                            "Adoption, then (Moves|Migration)|Upgrade, then DynamicQuorum|"
-                            "(Moves|Migration|Adoption|Upgrade|Voters|CaKey) is paused|"
-                            "(Moves|Adoption|Upgrade) is undone|a leftover undo .*|each kind .*";
+static const char quick[] =
+        "Moves, then (Migration|HandBack|Stop)|Stop, then CaKey|Migration, then (Moves|Upgrade)|"
+        "Adoption, then (Moves|Migration)|Upgrade, then DynamicQuorum|"
+        "(Moves|Migration|Adoption|Upgrade|Voters|CaKey) is paused|"
+        "(Moves|Adoption|Upgrade) is undone|a leftover undo .*|each kind .*";
 
 typedef struct Case {
         const Work *first, *second;
@@ -71,8 +74,7 @@ static char cell(const Work *first, const Work *second) {
         return matrix[first - works][3 * (second - works)];
 }
 
-/* Returns a cluster in which the first work is held in its middle. */
-static Sim *begin_case(Case *c) {
+static Sim *begin_cluster(Case *c) {
         const Traits traits = c->first->needs | c->second->needs;
         Sim *sim = c->sim = cluster_new(traits);
 
@@ -81,6 +83,13 @@ static Sim *begin_case(Case *c) {
                 complete(sim, &works[ADOPTION]);
                 settle(sim);
         }
+        return sim;
+}
+
+/* Returns a cluster in which the first work is held in its middle. */
+static Sim *begin_case(Case *c) {
+        Sim *sim = begin_cluster(c);
+
         hold(sim, c->first, true);
         c->first->ask(sim);
         reach(sim, c->first, UNDER_WAY);
@@ -176,6 +185,56 @@ static void a_hand_back_stops_no_node_until_the_moves_have_ended(void **state) {
         }
         expect(sim, broker->has_ended, "the hand-back does not begin");
         expect(sim, stage_of_moves(sim) == DONE, "the hand-back does not wait");
+}
+
+/* --- with the stop of the cluster */
+
+static size_t count_disabled(const Sim *sim) {
+        size_t n = 0;
+
+        TREE_EACH (instance, sim->instances)
+                n += mr_tree_get(instance, "unit") && !mr_tree_get_bool(instance, "enabled", true);
+        return n;
+}
+
+static void play_before_stop(void **state) {
+        Case *c = *state;
+        Sim *sim = begin_case(c);
+
+        annotate(sim, "millrace.io/stop", "default/c");
+        sim_run(sim, HOLD_SEC * SIM_SEC);
+        expect(sim, count_disabled(sim) == 0, "the stop does not wait");
+        expect_told(sim, NULL, "the stop of the cluster waits: .* ends first");
+        hold(sim, c->first, false);
+        if (!c->first->hold)
+                complete(sim, c->first);
+        sim_run(sim, PATIENCE_SEC * SIM_SEC);
+        expect_told(sim, NULL, "the cluster is stopped");
+        /* Only running nodes show the stage. */
+        annotate(sim, "millrace.io/stop", "null");
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                for (int sec = 0; sec < PATIENCE_SEC && sim->nodes[i]->state != SIM_RUNNING; sec++)
+                        sim_run(sim, SIM_SEC);
+        expect(sim, c->first->stage(sim) == DONE, "the stop came before the end of the first");
+        settle(sim);
+}
+
+static void play_while_stopped(void **state) {
+        Case *c = *state;
+        Sim *sim = begin_cluster(c);
+
+        annotate(sim, "millrace.io/stop", "default/c");
+        sim_run(sim, HOLD_SEC * SIM_SEC);
+        const size_t before = sim->n_actions;
+        hold(sim, c->second, false);
+        c->second->ask(sim);
+        sim_run(sim, HOLD_SEC * SIM_SEC);
+        expect(sim, sim->n_actions == before && count_disabled(sim) > 0,
+               "the second does not wait");
+        annotate(sim, "millrace.io/stop", "null");
+        sim_run(sim, HOLD_SEC * SIM_SEC);
+        complete(sim, c->second);
+        settle(sim);
 }
 
 /* --- with two daemons. Both kinds of work are asked of the one on the host. */
@@ -375,6 +434,9 @@ int main(void) {
                                 add(&all,
                                     works[i].ask ? play_before_hand_over : play_during_relocation,
                                     i, k, mr_strf("%s, then %s", works[i].name, works[k].name));
+                        else if (cell(&works[i], &works[k]) == 'S')
+                                add(&all, works[i].ask ? play_before_stop : play_while_stopped, i,
+                                    k, mr_strf("%s, then %s", works[i].name, works[k].name));
         add(&all, each_kind_of_work_has_a_row, 0, 0, mr_strdup("each kind of work has a row"));
         add(&all, a_hand_back_stops_no_node_until_the_moves_have_ended, MOVES, HAND_BACK,
             mr_strdup("Moves, then HandBack"));

@@ -9,6 +9,7 @@
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "reconcile/readiness.h"
+#include "sdk/restart.h"
 #include "sdk/retained.h"
 
 static void batch_free(Batch *batch) {
@@ -194,13 +195,15 @@ static const char *machine_of(const Batch *batch, const Step *step) {
 }
 
 static const MrManifest *manifest_of(const Batch *batch, const Step *step) {
-        static const MrManifest final_stop = {.kind = MR_FINAL_STOP, .name = ""};
+        static const MrManifest final_stop = {.kind = MR_FINAL_STOP, .name = ""},
+                                lasting_stop = {.kind = MR_LASTING_STOP, .name = ""};
 
-        if (step->verb == MR_VERB_STOP &&
-            !mr_manifests_find_node(batch->desire->wanted, step->node) &&
-            mr_facts_has_final_stop(batch->facts))
-                return &final_stop;
-        return step->manifest;
+        if (step->verb != MR_VERB_STOP || !mr_facts_has_final_stop(batch->facts))
+                return step->manifest;
+        if (step->is_lasting)
+                return &lasting_stop;
+        return mr_manifests_find_node(batch->desire->wanted, step->node) ? step->manifest
+                                                                         : &final_stop;
 }
 
 static int begin_platform(Batch *batch, MrError *err) {

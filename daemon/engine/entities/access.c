@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "engine/metrics/metrics.h"
+#include "model/cluster-stop.h"
 #include "private.h"
 #include "protocols/access.h"
 #include "sdk/adoption.h"
@@ -10,7 +11,10 @@
 #include "sdk/relocation.h"
 
 static char *not_running(const Tracked *cluster) {
-        return mr_strf("the cluster %s does not answer yet", cluster->document->resource.name);
+        const MrResource *resource = &cluster->document->resource;
+
+        return mr_strf("the cluster %s %s", resource->name,
+                       stop_is_asked(resource) ? "was asked to stop" : "does not answer yet");
 }
 
 /* The warning about strays stands until the first sweep, so a start does not rewrite the status. */

@@ -157,7 +157,7 @@ static void slow_undoing(Emitter *emitter, Tracked *tracked, History *history, P
         const Step *step = plan_at(plan, at);
         int over = history->n_undoings - UNDOINGS;
 
-        if (over < 0 || step->waits || step->verb == MR_VERB_START ||
+        if (over < 0 || step->waits || step->verb == MR_VERB_START || step->is_lasting ||
             !undoes(history, state_after(step)))
                 return;
         _cleanup_free_ char *message =

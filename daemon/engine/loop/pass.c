@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/message-ids.h"
 #include "engine/secrets/hand-over.h"
+#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
@@ -184,9 +185,18 @@ static bool may_end_anything(const Pass *pass) {
         return plan_has_ready(pass->plan, pass->desire->adoption ? STEP_ANY : ending, STEP_ANY);
 }
 
+static bool is_settled(const Pass *pass) {
+        const Views *views = monitor_views(pass->tracked);
+
+        if (plan_size(pass->plan) > 0)
+                return false;
+        return stop_of_parts(pass->desire->parts)->phase == STOP_STOPPED ||
+               (desire_all_ready(pass->desire) && !desire_progress(pass->desire) &&
+                !views_are_outdated(views) && !views_lack_any(views, &pass->desire->probes));
+}
+
 static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         Tracked *tracked = pass->tracked;
-        const Views *views = monitor_views(tracked);
 
         /* Nothing can fail any more, so the status must not repeat an earlier error. */
         if (plan_ready(pass->plan) == 0 &&
@@ -200,10 +210,7 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
                                  pass->desire->status);
         status_report(&engine->reporter, tracked, pass->desire, pass->plan, pass->facts);
         monitor_note_fresh(&engine->monitor, tracked, pass->desire, pass->facts);
-        tracked_set_settled(tracked, plan_size(pass->plan) == 0 && desire_all_ready(pass->desire) &&
-                                             !desire_progress(pass->desire) &&
-                                             !views_are_outdated(views) &&
-                                             !views_lack_any(views, &pass->desire->probes));
+        tracked_set_settled(tracked, is_settled(pass));
         tracked->is_in_force = tracked->is_in_force || tracked->is_settled;
         if (allocates_from_old_facts(engine, pass)) {
                 observer_refresh(engine->observer);

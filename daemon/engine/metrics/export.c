@@ -173,6 +173,22 @@ static void put_issuer(Samples *samples, const char *labels, const MrTree *note)
         samples_put(samples, FAMILY_ISSUER, labels, mr_tree_get_int(note, "expires", -1));
 }
 
+/* Leaves out each series that an alert on a fault would read, so that users' own rules are quiet
+ * too. The rest excuses the nodes in the daemon's totals, and their failed scrapes. */
+static void put_muted(Samples *samples, const char *labels, const Tracked *tracked,
+                      const MrTree *status) {
+        const MrTree *nodes = tracked_nodes(tracked);
+
+        samples_put(samples, FAMILY_MUTED, labels, 1);
+        if (progress_is_planned_outage(tracked))
+                put_verdict(samples, labels, mr_tree_get(status, MR_VERDICT_KEY));
+        for (size_t i = 0; i < mr_tree_size(nodes); i++)
+                samples_put(samples, FAMILY_NODE_PROGRESSING,
+                            samples_label(samples, labels, "node",
+                                          mr_tree_get_string(mr_tree_at(nodes, i), "name")),
+                            !mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false));
+}
+
 static void put_resource(const Meter *meter, Samples *samples, const Tracked *tracked,
                          MrTree *counts) {
         const MrTree *authorities = mr_tree_get(tracked->metrics->pass, "authorities");
@@ -186,6 +202,11 @@ static void put_resource(const Meter *meter, Samples *samples, const Tracked *tr
         const char *labels = samples_group(samples, tracked, tracked->cluster);
         count(counts, labels);
         labels = samples_label(samples, labels, "name", tracked->name);
+        if (meter_is_muted(tracked->kind->owner_kind
+                                   ? cache_get(meter->cache, tracked->kind->owner_kind, tracked->ns,
+                                               tracked->cluster ?: "")
+                                   : tracked))
+                return put_muted(samples, labels, tracked, status);
         if (status)
                 put_status(samples, labels, status);
         if (tracked->metrics->pass)

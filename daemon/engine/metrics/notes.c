@@ -2,10 +2,13 @@
  * frequent, and disk use changes all the time. */
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "adoption.h"
 #include "claim-fact.h"
 #include "crypto/certificate-expiry.h"
+#include "engine/monitor/progress.h"
+#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/references.h"
 #include "reconcile/secrets/request.h"
@@ -29,6 +32,7 @@ void meter_track(Tracked *tracked) {
 
 void meter_forget(Tracked *tracked) {
         mr_tree_free(tracked->metrics->pass);
+        free(tracked->metrics->cluster_ns);
         free(TAKE(tracked->metrics));
 }
 
@@ -71,6 +75,10 @@ void meter_note_status(const Tracked *tracked, const MrTree *status) {
         if (!tracked->tenant || !tracked->metrics)
                 return;
         tracked->metrics->counts = meter_counts_of(status);
+        const char *cluster = mr_tree_get_string(status, MR_TENANT_CLUSTER);
+        free(TAKE(tracked->metrics->cluster_ns));
+        if (cluster && !mr_below(cluster, tracked->ns))
+                tracked->metrics->cluster_ns = mr_strndup(cluster, strcspn(cluster, "/"));
         /* A paused or failing user is not renewed, so the date must not come from a plan. */
         tracked->metrics->expiry =
                 secret && cache_secret(tracked->cache, tracked->ns, secret, "user.crt", &pem)
@@ -196,11 +204,25 @@ void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts
                         note_certificate(mr_tree_need_map(mr_tree_need_map(notes, "certificates"),
                                                           part->file.node),
                                          &part->file, desire, facts);
+        const MrStrings *needs = &stop_of_parts(desire->parts)->needs;
+        for (size_t i = 0; i < needs->n; i++)
+                mr_tree_set(mr_tree_need_map(notes, "needs"), needs->items[i], NULL);
         note_inherited(notes, desire, facts);
         note_issuer(notes, desire);
         mr_tree_set(notes, "targets", meter_targets_of(&tracked->document->resource, desire));
         mr_tree_free(tracked->metrics->pass);
         tracked->metrics->pass = notes;
+}
+
+bool meter_is_muted(const Tracked *tracked) {
+        const MrTree *needs = tracked ? mr_tree_get(tracked->metrics->pass, "needs") : NULL;
+
+        for (size_t i = 0; i < mr_tree_size(needs); i++) {
+                const Tracked *other = cache_get_key(tracked->cache, mr_tree_key(needs, i));
+                if (other && progress_is_planned_outage(other))
+                        return true;
+        }
+        return tracked && progress_is_planned_outage(tracked);
 }
 
 void meter_add_usage(const Tracked *tracked, MrTree *node) {

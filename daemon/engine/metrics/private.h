@@ -17,12 +17,14 @@ typedef struct StatusCounts {
 typedef struct MeterNotes {
         StatusCounts counts; /* of a tenant */
         int64_t expiry;      /* of a user's certificate; 0 or less: it has none */
+        char *cluster_ns;    /* of a tenant whose cluster is in another namespace; else NULL */
         bool tenants_wait;   /* of a cluster; see meter_note_transfer() */
         /* Of other resources; NULL before the first pass:
          *      authorities: {SECRET: null}
          *      issuer: {issuer, state, message, expires}
          *      claims: {CLAIM: {used, capacity, available}}
          *      targets: as for meter_targets()
+         *      needs: {KEY OF A RESOURCE: null}
          *      partitions: {total, …}
          *      certificates: {NODE: {ENDPOINT: expiry}} */
         MrTree *pass;
@@ -44,6 +46,7 @@ typedef enum Family {
         FAMILY_NODES_READY,
         FAMILY_STEPS,
         FAMILY_PROGRESSING,
+        FAMILY_MUTED,
         FAMILY_ROLL_STALLED,
         FAMILY_NODE_PROGRESSING,
         FAMILY_NODE_READY,
@@ -85,6 +88,8 @@ void samples_put(Samples *samples, Family family, const char *labels, int64_t va
 /* Appends the samples to `out` and frees them. */
 void samples_finish(Samples *samples, MrBuf *out);
 
+/* Whether it, or a cluster that it relies on, is down on request. `tracked` may be NULL. */
+bool meter_is_muted(const Tracked *tracked);
 StatusCounts meter_counts_of(const MrTree *status);
 MrTree *meter_targets_of(const MrResource *resource, const Desire *desire);
 void meter_export_tenants(const Meter *meter, Samples *samples);

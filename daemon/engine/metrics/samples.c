@@ -29,6 +29,8 @@ static const struct {
         [FAMILY_STEPS] = {"millrace_resource_pending_steps", "Steps in the plan."},
         [FAMILY_PROGRESSING] = {"millrace_resource_progressing",
                                 "1 if nodes are not ready, and all of them make progress."},
+        [FAMILY_MUTED] = {"millrace_resource_planned_outage",
+                          "1 while its cluster stops, is stopped or starts on request."},
         [FAMILY_ROLL_STALLED] = {"millrace_resource_roll_stalled",
                                  "1 if a rolling restart stands still."},
         [FAMILY_NODE_PROGRESSING] = {"millrace_node_progressing",

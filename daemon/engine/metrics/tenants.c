@@ -70,10 +70,14 @@ void meter_note_transfer(const Tracked *cluster, bool tenants_wait) {
         cluster->metrics->tenants_wait = tenants_wait;
 }
 
+static const Tracked *cluster_of(const Meter *meter, const Tracked *tenant) {
+        return cache_get(meter->cache, tenant->kind->about_kind,
+                         tenant->metrics->cluster_ns ?: tenant->ns, tenant->cluster ?: "");
+}
+
 /* An adoption of large brokers takes hours, and needs no attention while it goes on. */
 static bool awaits_transfer(const Meter *meter, const Tracked *tracked) {
-        const Tracked *cluster = cache_get(meter->cache, tracked->kind->about_kind, tracked->ns,
-                                           tracked->cluster ?: "");
+        const Tracked *cluster = cluster_of(meter, tracked);
 
         return cluster && cluster->metrics->tenants_wait && !progress_is_stalled(cluster);
 }
@@ -89,6 +93,8 @@ void meter_export_tenants(const Meter *meter, Samples *samples) {
                 last = tracked;
                 Group *group = group_of(meter, &groups, samples, tracked);
                 group->n++;
+                if (meter_is_muted(cluster_of(meter, tracked)))
+                        continue;
                 group->sum.warnings += counts->warnings;
                 group->sum.failed_connectors += counts->failed_connectors;
                 group->sum.failed_tasks += counts->failed_tasks;

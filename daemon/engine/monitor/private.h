@@ -12,8 +12,9 @@ typedef struct Progress {
         uint64_t deadline_usec;
         int64_t generation;
         bool is_stalled, is_rolling;
-        bool is_blocked;  /* it has not moved since all nodes were ready */
-        bool has_orphans; /* copies lag that belong to no node */
+        bool is_blocked;        /* it has not moved since all nodes were ready */
+        bool has_orphans;       /* copies lag that belong to no node */
+        bool is_planned_outage; /* unless it is stalled */
 } Progress;
 
 void progress_done(Progress *progress);

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "model/annotations.h"
+#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/artifacts.h"
@@ -188,6 +189,9 @@ static void note_node(const Pass *pass, const char *name) {
         Progress *progress = pass->progress;
         NodeProgress *node = find_node(progress, name);
 
+        /* Nothing else is expected of the nodes, so their clocks begin again at the start. */
+        if (stop_is_in_force(pass->desire->parts) && fact->state != MR_NODE_STOPPING)
+                return;
         if (!node) {
                 MR_GROW(progress->nodes, progress->n, progress->allocated);
                 node = &progress->nodes[progress->n++];
@@ -342,6 +346,21 @@ static void note_resource(const Tracked *tracked, const Pass *pass) {
                 extend(progress, UINT64_MAX);
 }
 
+/* A stopped cluster has all the time. Any fault during a start is real. */
+static void note_stop(const Pass *pass) {
+        const ClusterStop *stop = stop_of_parts(pass->desire->parts);
+        Progress *progress = pass->progress;
+
+        if (stop->phase == STOP_STOPPED && plan_size(pass->plan) == 0)
+                extend(progress, UINT64_MAX);
+        progress->is_planned_outage = stop->message && !is_held(pass->plan) &&
+                                      !waits_for(pass->plan, NULL, (Wait){WAIT_APPROVAL});
+        NODE_EACH (node, progress)
+                if (stop->phase == STOP_STARTING &&
+                    (node->state == MR_NODE_UNKNOWN || is_looping(node)))
+                        progress->is_planned_outage = false;
+}
+
 static void judge(const Tracked *tracked, Progress *progress) {
         const uint64_t now = now_usec();
 
@@ -375,12 +394,18 @@ void progress_note(const Tracked *tracked, const Desire *desire, const Plan *pla
         drop_unseen(pass.progress);
         pass.progress->has_orphans = mr_parts_backlog_of(desire->parts, NULL);
         note_resource(tracked, &pass);
+        note_stop(&pass);
         judge(tracked, pass.progress);
 }
 
-void progress_note_failure(const Tracked *tracked) {
-        if (tracked->probing && tracked->document)
-                judge(tracked, &tracked->probing->progress);
+void progress_note_failure(const Tracked *tracked, bool is_stopped) {
+        if (!tracked->probing || !tracked->document)
+                return;
+        if (is_stopped) {
+                tracked->probing->progress.is_planned_outage = true;
+                extend(&tracked->probing->progress, UINT64_MAX);
+        }
+        judge(tracked, &tracked->probing->progress);
 }
 
 /* --- answers */
@@ -408,6 +433,11 @@ bool progress_is_restarting(const Tracked *tracked) {
                 if (was_down(node) || node->marks.has_gained)
                         return progress_is_healthy(tracked);
         return false;
+}
+
+bool progress_is_planned_outage(const Tracked *tracked) {
+        return tracked->probing && tracked->probing->progress.is_planned_outage &&
+               !progress_is_stalled(tracked);
 }
 
 bool progress_is_stalled(const Tracked *tracked) {

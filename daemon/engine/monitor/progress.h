@@ -18,8 +18,8 @@
  */
 void progress_note(const Tracked *tracked, const Desire *desire, const Plan *plan,
                    const MrFacts *facts, bool was_ready);
-/* Call it instead when a pass fails. */
-void progress_note_failure(const Tracked *tracked);
+/* Call it instead when a pass fails. `is_stopped`: the cluster stays stopped on request. */
+void progress_note_failure(const Tracked *tracked, bool is_stopped);
 
 /* Whether the node is not ready, but stops, starts or catches up as it should. */
 bool progress_node_is_healthy(const Tracked *tracked, const char *node);
@@ -27,6 +27,8 @@ bool progress_node_is_healthy(const Tracked *tracked, const char *node);
 bool progress_is_healthy(const Tracked *tracked);
 /* Whether one of those has been restarted or gains on its backlog. */
 bool progress_is_restarting(const Tracked *tracked);
+/* Whether the whole cluster stops, is stopped or starts on request, and nothing has gone wrong. */
+bool progress_is_planned_outage(const Tracked *tracked);
 /* Whether the resource has missed its deadline. */
 bool progress_is_stalled(const Tracked *tracked);
 /* Whether it has done so while a restart cannot begin or does not end. */

@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "environment.h"
+#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/adoption.h"
@@ -48,6 +49,8 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_bool(node, "ready", desire_node_is_ready(desire, facts, wanted->node));
         mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
         mr_tree_set_string(node, "interrupts", health ? health->interrupts : NULL);
+        if (stop_is_in_force(desire->parts))
+                mr_tree_set_bool(node, "staysDown", true);
         if (health && health->leads)
                 mr_tree_set_bool(node, "leads", true);
         if (fact) {
@@ -123,7 +126,8 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
 static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *facts) {
         const MrStrings *hints = mr_manifests_hints(desire->wanted);
 
-        if (!mr_environment(facts)->machines || mr_manifests_nodes(desire->wanted) == 0)
+        if (!mr_environment(facts)->machines || mr_manifests_nodes(desire->wanted) == 0 ||
+            stop_is_in_force(desire->parts))
                 return;
         _cleanup_free_ char *risk = risk_of(desire, facts);
         mr_tree_set_string(tree, "survival", risk ? risk : "it survives the loss of any one host");

@@ -4,6 +4,7 @@ core_sources += files(
   'missing.c',
   'progress.c',
   'status.c',
+  'stop.c',
   'verdict-failures.c',
   'verdict.c',
   'waits.c',

@@ -29,6 +29,14 @@ void status_add_failure_verdict(Tracked *tracked, const Standing *standing, cons
                                 MrTree *status);
 void status_set_verdict(MrTree *status, MrFinding finding);
 
+/* stop.c: a planned outage replaces what the nodes would report. The second returns false without
+ * one. */
+void status_note_stop(Reporter *reporter, const Tracked *tracked, const MrTree *old,
+                      Standing *standing);
+bool status_set_stop_verdict(Tracked *tracked, const Desire *desire, MrTree *status);
+/* Whether it was stopped and is to stay so. A failed pass is then no outage. */
+bool status_stays_stopped(const Tracked *tracked, const MrTree *old);
+
 /* failed.c: these return Standing.failure. Call the last one before `tracked` gets the error. */
 const char *failed_cluster(const Tracked *tracked, const Desire *desire);
 const char *failed_tenant(const Reporter *reporter, const Tracked *tracked, const Desire *desire,

@@ -416,6 +416,7 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
                              .desire = desire,
                              .plan = plan,
                              .facts = facts};
+        status_note_stop(reporter, tracked, old, &standing);
         emitter_waiting(reporter->emitter, tracked, desire, plan, progress_is_restarting(tracked));
         report_status(reporter, tracked, desire, &standing, old);
         report_members(reporter, tracked, facts, &standing);
@@ -474,8 +475,9 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
         Standing standing = {.missing = text,
                              .reason = failure->reason ? failure->reason : "Error",
                              .is_of_steps = failure->is_of_steps};
+        _cleanup_(mr_tree_freep) MrTree *old = old_status(reporter, tracked);
 
-        progress_note_failure(tracked);
+        progress_note_failure(tracked, status_stays_stopped(tracked, old));
         standing.failure = failed_pass(reporter, tracked, failure);
         free(tracked->error);
         tracked->error = text;
@@ -483,7 +485,6 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
                 report_undecoded(reporter, tracked, &standing);
                 return;
         }
-        _cleanup_(mr_tree_freep) MrTree *old = old_status(reporter, tracked);
         report_status(reporter, tracked, NULL, &standing, old);
         report_members(reporter, tracked, NULL, &standing);
 }

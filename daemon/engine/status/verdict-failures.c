@@ -13,6 +13,8 @@ void status_add_failure_verdict(Tracked *tracked, const Standing *standing, cons
                                 MrTree *status) {
         const char *last = mr_tree_get_string(mr_tree_get(old, MR_VERDICT_KEY), "state");
 
+        if (status_stays_stopped(tracked, old))
+                return;
         if (!standing->is_of_steps && status_was_ready(old))
                 return set_unknown(tracked, standing->missing, status);
         for (MrVerdict worse = MR_VERDICT_REDUNDANCY_LOST; worse <= MR_VERDICT_OFFLINE; worse++)
@@ -26,7 +28,7 @@ void status_report_unobserved(Reporter *reporter, const char *why) {
                 _cleanup_resource_ StoreResource stored = {};
                 (void) store_get_key(reporter->args->store, tracked->key, &stored, NULL);
                 const MrTree *old = mr_tree_get(stored.tree, "status");
-                if (!mr_tree_get(old, MR_VERDICT_KEY))
+                if (!mr_tree_get(old, MR_VERDICT_KEY) || status_stays_stopped(tracked, old))
                         continue;
                 _cleanup_(mr_tree_freep) MrTree *status = mr_tree_copy(old);
                 set_unknown(tracked, why, status);

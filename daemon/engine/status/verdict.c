@@ -6,6 +6,7 @@
 #include "engine/entities/entities.h"
 #include "engine/monitor/progress.h"
 #include "model/approvals.h"
+#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 
@@ -292,6 +293,8 @@ void status_add_verdict(Tracked *tracked, const Standing *standing, const MrTree
                                                 ? "all nodes are ready"
                                                 : "it has no nodes"};
 
+        if (status_set_stop_verdict(tracked, desire, status))
+                return;
         mr_tree_free(tracked->findings);
         tracked->findings = mr_tree_share(mr_parts_findings(desire->parts));
         if (is_unprobed(&judge) && mr_tree_get(old, MR_VERDICT_KEY)) {
@@ -305,7 +308,10 @@ void status_add_verdict(Tracked *tracked, const Standing *standing, const MrTree
 MrTree *status_entity_verdicts(const Tracked *tracked) {
         MrTree *answer = mr_tree_new_map(), *entities = mr_tree_need_map(answer, "entities");
 
-        mr_tree_set_string(answer, "others", mr_verdict_name(MR_VERDICT_UNKNOWN));
+        mr_tree_set_string(answer, "others",
+                           progress_is_planned_outage(tracked)
+                                   ? STOPPED
+                                   : mr_verdict_name(MR_VERDICT_UNKNOWN));
         for (MrVerdict verdict = MR_VERDICT_HEALTHY; verdict <= MR_VERDICT_OFFLINE; verdict++)
                 for (size_t i = 0; i < mr_tree_size(tracked->findings); i++) {
                         const MrTree *finding = mr_tree_at(tracked->findings, i),

@@ -3,7 +3,9 @@
 #include <string.h>
 
 #include "engine/monitor/monitor.h"
+#include "engine/monitor/progress.h"
 #include "model/approvals.h"
+#include "model/cluster-stop.h"
 #include "model/conditions.h"
 #include "model/drains.h"
 #include "model/failed.h"
@@ -86,6 +88,8 @@ static bool shows_token(const MrTree *list, const char *field, const MrTree *app
 const char *status_drain_waits(const Desire *desire, const Plan *plan) {
         const char *waits = drains_wait(desire->wanted);
 
+        if (mr_streq(desire->condition, STOPPED))
+                return NULL;
         for (size_t i = 0; !waits && i < plan_size(plan); i++)
                 if (plan_at(plan, i)->is_of_drain)
                         waits = plan_at(plan, i)->waits ?: "the nodes are being checked";
@@ -140,7 +144,10 @@ void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer
                 return status_add_approvals(mr_tree_get(status, MR_APPROVALS_KEY), answer);
         if (monitor_window_sec(tracked) > 0)
                 mr_tree_set_int(answer, "windowClosedSeconds", monitor_window_sec(tracked));
-        if (status_was_ready(status))
+        if (stop_phase_of(status) == STOP_STOPPING || stop_phase_of(status) == STOP_STOPPED)
+                return add(waits, mr_strdup(mr_tree_string(
+                                          mr_tree_find(status, MR_VERDICT_KEY ".message", false))));
+        if (status_was_ready(status) && !progress_is_planned_outage(tracked))
                 add_quorum(waits, nodes);
         add_nodes(waits, nodes, steps);
         add_warnings(waits, tracked, conditions);

@@ -1,4 +1,5 @@
 core_sources += files(
+  'cluster-stop.c',
   'deadlock.c',
   'drain.c',
   'empty.c',
@@ -9,6 +10,7 @@ core_sources += files(
   'order.c',
   'pace.c',
   'removals.c',
+  'starts.c',
   'stops.c',
   'ways.c',
 )

@@ -15,16 +15,17 @@
  * 7. A discard, a move or a rest comes before the roll; see leave.c.
  * 8. Removals come last. Data is removed only if the spec says so.
  * 9. A node on a machine that cannot be observed gets no step.
- * 10. A foreign node counts for these rules, but its process and its files are left alone. */
+ * 10. A foreign node counts for these rules, but its process and its files are left alone.
+ * 11. None of this applies while the whole cluster stops; see cluster-stop.c. */
 
 #include "order.h"
 #include "claim-fact.h"
+#include "cluster-stop.h"
 #include "drain.h"
 #include "empty.h"
 #include "gates.h"
 #include "naming.h"
 #include "pace.h"
-#include "reconcile/report/advice.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "str.h"
@@ -82,7 +83,7 @@ static const char *what_all_lacks(const Order *order) {
 }
 
 /* `pending` names what must exist first, and may be NULL. An operand may put an approval there. */
-static const char *wait_for_object(const Order *order, const char *pending) {
+const char *order_object_wait(const Order *order, const char *pending) {
         for (const Asked *asked = order->input->asked; asked; asked = asked->next)
                 if (asked->message == pending)
                         return pending;
@@ -95,7 +96,7 @@ static const char *pending_of(const Order *order, const Change *change) {
 
         return change->pending && lacks && mr_streq(change->wanted->kind, "Secret")
                        ? lacks
-                       : wait_for_object(order, change->pending);
+                       : order_object_wait(order, change->pending);
 }
 
 void order_add_change(Order *order, const Change *change, const char *waits, bool is_in_roll) {
@@ -155,93 +156,6 @@ static void add_ways(Order *order, const char *node, const char *turn) {
                 if (mr_streq(change->node, node) && order_is_new_way(change))
                         order_add_way(order, change, turn, true);
         }
-}
-
-/* Seconds until a node stopped by hand is started; 0: now. */
-static int64_t grace_left(Order *order, const MrNodeFact *fact) {
-        if (!fact || fact->state != MR_NODE_STOPPED || fact->since == 0 ||
-            order_begins_anew(order, fact->node))
-                return 0;
-        int64_t left = fact->since + order->input->grace_sec - mr_facts_now(order->input->facts);
-        return left > 0 ? left : 0;
-}
-
-static const char *start_reason(Order *order, const MrNodeFact *fact, bool is_ours) {
-        MrArena *arena = plan_arena(order->plan);
-
-        if (fact && order_begins_anew(order, fact->node))
-                return mr_arena_strf(arena, "its data was discarded: %s",
-                                     order_discard_reason(order, fact->node));
-        if (fact && fact->state == MR_NODE_FAILED && fact->message &&
-            mr_starts_with(fact->message, "it failed"))
-                return mr_arena_strdup(arena, fact->message);
-        if (fact && fact->state == MR_NODE_FAILED)
-                return mr_arena_strf(arena, "it failed%s%s", fact->message ? ": " : "",
-                                     fact->message ? fact->message : "");
-        if (fact && fact->state == MR_NODE_STOPPED &&
-            (is_ours || (gates_hold(order->input, fact->node) && fact->since > 0)))
-                return "it is stopped";
-        if (fact && fact->state == MR_NODE_STOPPED && fact->since > 0)
-                return mr_arena_strf(arena, "it was stopped by hand; %s",
-                                     advice_to_hold(arena, order->input->platform, fact->node));
-        return "it does not run yet";
-}
-
-/* An adoption has stopped its foreign process. */
-static bool is_just_taken(const Order *order, const char *node) {
-        MrForeignFact foreign = mr_foreign_fact(order->input->facts, node);
-
-        return foreign.state == MR_FOREIGN_TAKEN && !foreign.has_own;
-}
-
-static void plan_start(Order *order, const MrNodeWanted *wanted) {
-        const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
-        const char *hold = gates_held(order->input, order->plan, wanted->node),
-                   *waits = gates_empty_start(order->input, order->plan, wanted);
-        bool is_ours = empty_has_stopped(order, wanted) || is_just_taken(order, wanted->node);
-        int64_t left = wanted->placed || is_ours ? 0 : grace_left(order, fact);
-
-        const MrNodeHealth *health = gates_health(order->input, wanted->node);
-        if (health && health->start_waits)
-                waits = health->start_waits;
-        waits = waits ?: empty_return_waits(order, wanted);
-        waits = waits ? waits : wait_for_object(order, wanted->pending);
-        /* gates_keep_held() adds the hold. */
-        if (!hold && !waits && left > 0) {
-                waits = plan_waitf(order->plan, (Wait){WAIT_TIME, "StoppedByHand"},
-                                   "stopped by hand, starts again in %lld s", (long long) left);
-                plan_set_recheck(order->plan, left);
-        }
-        plan_add(
-                order->plan,
-                (Step){
-                        .verb = MR_VERB_START,
-                        .ns = wanted->ns,
-                        .node = wanted->node,
-                        .role = wanted->role,
-                        .subject = wanted->node,
-                        .reason = wanted->placed ? wanted->placed
-                                                 : start_reason(order, fact, is_ours),
-                        .follows_spec = !wanted->placed && (!fact || fact->state == MR_NODE_ABSENT),
-                        .waits = waits,
-                        .is_repair = fact && !wanted->placed &&
-                                     (fact->state == MR_NODE_FAILED || fact->since > 0),
-                        .begins_anew = order_begins_anew(order, wanted->node),
-                });
-}
-
-/* A retained node starts with the unit that it has; see sdk/retained.h. */
-static void start_retained(Order *order, const MrNodeHealth *health) {
-        const MrNodeFact *fact = mr_facts_node(order->input->facts, health->node);
-
-        if (!gates_awaits_retained(order->input, health) || !fact->applied ||
-            (fact->state != MR_NODE_STOPPED && fact->state != MR_NODE_FAILED))
-                return;
-        const MrManifest *found = order_object_of(order, health->node);
-        if (found)
-                plan_start(
-                        order,
-                        &(MrNodeWanted){.node = found->node, .ns = found->ns, .role = fact->role});
 }
 
 #define NOT_IN_ROLL INT64_MAX
@@ -327,7 +241,7 @@ static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, i
         Delay window = name ? (Delay){name}
                             : pace_window(order->input, order->plan, wanted->node, is_for_config),
               turn = window.waits ? window : turn_of(order, roll, wanted, weight);
-        const char *waits = turn.waits ? turn.waits : wait_for_object(order, wanted->pending);
+        const char *waits = turn.waits ? turn.waits : order_object_wait(order, wanted->pending);
 
         add_ways(order, wanted->node, turn.waits);
         add_changes(order, wanted->node, turn.waits, waits, true);
@@ -392,10 +306,10 @@ static void plan_nodes(Order *order) {
                 const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, i);
                 if (!is_left_alone(order, wanted) &&
                     !gates_is_up(gates_state(order->input, wanted->node)))
-                        plan_start(order, wanted);
+                        order_add_start(order, wanted);
         }
         for (size_t i = 0; order->input->health && i < order->input->health->n; i++)
-                start_retained(order, &order->input->health->items[i]);
+                order_start_retained(order, &order->input->health->items[i]);
         plan_roll(order);
 }
 
@@ -465,6 +379,40 @@ static void plan_lack(Order *order) {
                  });
 }
 
+static void plan_all(Order *order) {
+        const PlanInput *input = order->input;
+
+        if (!input->is_deleted) {
+                plan_shared(order);
+                drain_mark_steps(input, order->plan);
+                order_leaves(order);
+                plan_nodes(order);
+                empty_hold_starts(order);
+        }
+        if (what_all_lacks(order))
+                plan_lack(order);
+        order_removals(order);
+        naming_hold_steps(order);
+        order_name_way_out(order);
+        gates_spare_foreign(input, order->plan);
+        gates_keep_held(input, order->plan);
+}
+
+/* Changes wait for the start, because most checks need a running system. But the claims must be
+ * right for a deletion, and a new daemon may need the copies of the secrets. */
+static void plan_stopped(Order *order) {
+        stop_add_steps(order->input, order->plan);
+        for (size_t i = 0; i < diff_size(order->diff); i++) {
+                const Change *change = diff_at(order->diff, i);
+                if (change->pending || (change->node && gates_unseen(order->input, change->node)))
+                        continue;
+                if ((updates_claim(order, change) && change->wanted->keep != change->found->keep) ||
+                    (change->verb == MR_VERB_CREATE &&
+                     mr_streq(change->wanted->kind, MR_SECRET_COPY)))
+                        order_add_change(order, change, NULL, false);
+        }
+}
+
 int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         _cleanup_(plan_freep) Plan *plan = plan_new();
         _cleanup_(diff_freep) Diff *diff = NULL;
@@ -474,20 +422,10 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
                 return r;
         Order order = {.input = input, .plan = plan, .diff = diff};
         plan_know_asked(plan, input->asked);
-        if (!input->is_deleted) {
-                plan_shared(&order);
-                drain_mark_steps(input, plan);
-                order_leaves(&order);
-                plan_nodes(&order);
-                empty_hold_starts(&order);
-        }
-        if (what_all_lacks(&order))
-                plan_lack(&order);
-        order_removals(&order);
-        naming_hold_steps(&order);
-        order_name_way_out(&order);
-        gates_spare_foreign(input, plan);
-        gates_keep_held(input, plan);
+        if (stop_is_in_force(input->parts))
+                plan_stopped(&order);
+        else
+                plan_all(&order);
         if (input->unsaved)
                 plan_hold(plan, plan_wait(plan, (Wait){WAIT_SAVE, "UnsavedRequest",
                                                        .message = input->unsaved}));

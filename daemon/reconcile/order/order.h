@@ -19,6 +19,11 @@ const char *order_runs_as_before(Order *order);
 void order_add_change(Order *order, const Change *change, const char *waits, bool is_in_roll);
 /* Adds a remove step. `waits` may be NULL. */
 void order_add_removal(Order *order, const Change *change, const char *waits, bool is_gated);
+/* The wait for what must exist first, or NULL without `pending`. */
+const char *order_object_wait(const Order *order, const char *pending);
+/* starts.c: add the start of a wanted node, and of a retained one that is needed. */
+void order_add_start(Order *order, const MrNodeWanted *wanted);
+void order_start_retained(Order *order, const MrNodeHealth *health);
 /* ways.c: whether the change creates a way, such as a service or route. */
 bool order_is_new_way(const Change *change);
 /* Adds a new way. One that replaces a way still in use is added with the node's restart

@@ -2056,7 +2056,7 @@ spec:
                     description: The reason, in one short sentence.
                     type: string
                   state:
-                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
+                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy. Stopped is on request.'
                     type: string
                 type: object
             type: object
@@ -4107,7 +4107,7 @@ spec:
                     description: The reason, in one short sentence.
                     type: string
                   state:
-                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
+                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy. Stopped is on request.'
                     type: string
                 type: object
             type: object

@@ -2329,7 +2329,7 @@ spec:
                     description: The reason, in one short sentence.
                     type: string
                   state:
-                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
+                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy. Stopped is on request.'
                     type: string
                 type: object
             type: object
@@ -4653,7 +4653,7 @@ spec:
                     description: The reason, in one short sentence.
                     type: string
                   state:
-                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
+                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy. Stopped is on request.'
                     type: string
                 type: object
             type: object

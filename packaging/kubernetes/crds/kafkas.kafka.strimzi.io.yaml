@@ -6628,6 +6628,9 @@ spec:
                 description: JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or Retain for their claims. Only these are emptied.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              stopPhase:
+                description: Stopping, Stopped, Starting or StartedByHand, after a request to stop the whole cluster.
+                type: string
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:
@@ -6643,7 +6646,7 @@ spec:
                     description: The reason, in one short sentence.
                     type: string
                   state:
-                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
+                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy. Stopped is on request.'
                     type: string
                 type: object
             type: object
@@ -13262,6 +13265,9 @@ spec:
                 description: JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or Retain for their claims. Only these are emptied.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              stopPhase:
+                description: Stopping, Stopped, Starting or StartedByHand, after a request to stop the whole cluster.
+                type: string
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:
@@ -13277,7 +13283,7 @@ spec:
                     description: The reason, in one short sentence.
                     type: string
                   state:
-                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy.'
+                    description: 'From worst to best: Offline, WritesRefused, Failed, Unknown, RedundancyLost, WaitingForYou, Changing or Healthy. Stopped is on request.'
                     type: string
                 type: object
             type: object

@@ -135,6 +135,14 @@ static const MrStage target[] = {
         {},
 };
 
+#define START "'millctl start' starts the cluster"
+
+static const MrStage stop[] = {
+        {"Stopping", "the brokers stop, and then the quorum", 1, .no_way_back = START},
+        {"Stopped", "all nodes stay down", END, .no_way_back = START},
+        {},
+};
+
 /* What each kind changes, and then what it forbids. An adoption forbids everything. */
 
 const MrWork migration_work = {
@@ -164,3 +172,5 @@ const MrWork take_back_work = {MR_WORK("TakeBack", 0, "the return from the targe
 const MrWork join_work = {MR_WORK("Join", 0, "the relocation", target), MR_CHANGE_SUPERVISOR,
                           MR_CHANGE_ALL & ~(MR_CHANGE_VOTERS | MR_CHANGE_REPLICAS),
                           .cancel = MR_WORK_PAUSE};
+const MrWork stop_work = {MR_WORK("Stop", 0, "the stop of the cluster", stop), MR_CHANGE_ALL,
+                          MR_CHANGE_ALL};

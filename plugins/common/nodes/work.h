@@ -60,3 +60,5 @@ extern const MrWork upgrade_work, voters_work, dynamic_quorum_work, ensemble_siz
 extern const MrWork hand_over_work, take_back_work, join_work;
 /* Each has one phase for each of its three rolls. */
 extern const MrWork traffic_work, ensemble_tls_work;
+/* Its phases are those of mr_stop_stage(). */
+extern const MrWork stop_work;

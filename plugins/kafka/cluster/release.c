@@ -132,6 +132,17 @@ static int64_t level_seen(const KafkaCluster *cluster) {
         return feature_seen(cluster, METADATA_FEATURE);
 }
 
+/* A stopped cluster has no view, and all its nodes would start with a release that is too old. */
+static int64_t level_known(const KafkaCluster *cluster) {
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const KafkaMetadata *last =
+                kafka_metadata(mr_tree_get_string(status, "kafkaMetadataVersion"));
+
+        return level_seen(cluster) < 0 && last && mr_tree_get(status, "stopPhase")
+                       ? last->level
+                       : level_seen(cluster);
+}
+
 /* The metadata version that the cluster has, as far as it is known. A new one gets `own`. */
 static const KafkaMetadata *metadata_found(const KafkaCluster *cluster, const KafkaMetadata *own) {
         int64_t level = level_seen(cluster);
@@ -166,7 +177,7 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
         const KafkaMetadata *wanted = metadata_wanted(cluster, &asked, own);
         const KafkaMetadata *oldest =
                 kafka_metadata(cluster->version->major >= 4 ? "3.3-IV3" : "3.0-IV1");
-        int64_t level = level_seen(cluster);
+        int64_t level = level_known(cluster);
 
         if (!wanted || wanted->level > own->level)
                 return mr_fail(err, MR_INVALID, "spec.kafka.metadataVersion",
@@ -301,7 +312,7 @@ bool kafka_metadata_is_seen(const KafkaCluster *cluster) {
 }
 
 const char *kafka_metadata_now(const KafkaCluster *cluster) {
-        int64_t level = level_seen(cluster);
+        int64_t level = level_known(cluster);
 
         return level < 0 ? cluster->metadata_version : kafka_metadata_name(cluster->arena, level);
 }

@@ -10,6 +10,7 @@
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
+#include "sdk/restart.h"
 
 typedef struct KafkaWork {
         const MrWork *work;
@@ -21,6 +22,11 @@ typedef struct KafkaWork {
         /* May be NULL. It begins or advances the work, once the nodes' health is known. */
         void (*desire)(const KafkaCluster *cluster, MrDesired *out);
 } KafkaWork;
+
+/* The core begins it, because it also waits for the core's work, and covers ZooKeeper's nodes. */
+static size_t stop_stage(const KafkaCluster *cluster) {
+        return mr_stop_stage(cluster->facts, cluster->resource);
+}
 
 static size_t migration_stage(const KafkaCluster *cluster) {
         return cluster->migration.is_active ? cluster->migration.phase : MR_STAGE_END;
@@ -63,6 +69,7 @@ static size_t join_stage(const KafkaCluster *cluster) {
 
 /* By priority. Work that only follows the spec comes after all that may hold it up. */
 static const KafkaWork works[] = {
+        {&stop_work, stop_stage},
         {&migration_work, migration_stage, .desire = migration_desire},
         {&moves_work, moves_stage, .desire = moves_desire},
         {&ensemble_size_work, ensemble_size_stage},

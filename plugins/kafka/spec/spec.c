@@ -355,6 +355,9 @@ static const MrField kafka_status_fields[] = {
         MR_TREE("brokerStarts", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "Whether each broker has caught up and got its leaders back since it "
                        "started."),
+        MR_STRING("stopPhase", MrUnread, text,
+                  .doc = "Stopping, Stopped, Starting or StartedByHand, after a request to stop "
+                         "the whole cluster."),
         MR_MAP("droppedClaims", MrUnread, pairs,
                .doc = "Claims that version 0.2 kept (Kept), and the one that the annotation "
                       "discard-claim no longer releases (Spent)."),

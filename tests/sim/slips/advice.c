@@ -13,6 +13,7 @@ static const struct {
 } commands[] = {
         {"ca-grace-period of Kafka ", "end-grace"},
         {"take the name back", "old-names"},
+        {"millctl start ", "start-cluster"},
         {"millctl release ", "release"},
         {"millctl undelete ", "undelete"},
         {"millctl restart ", "restart"},

@@ -156,6 +156,14 @@ static void undo(Slip *slip, const char *first _unused_, char *rest _unused_) {
         ask_of_adoption(slip, "undo");
 }
 
+static void stop_cluster(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        set(slip, "Kafka/c", (char[]){"metadata.annotations[\"millrace.io/stop\"]=\"default/c\""});
+}
+
+static void start_cluster(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        set(slip, "Kafka/c", (char[]){"metadata.annotations[\"millrace.io/stop\"]"});
+}
+
 /* The user goes back to the first documents, and repairs what can be repaired. */
 static void revert(Slip *slip, const char *first _unused_, char *rest _unused_) {
         Sim *sim = slip->sim;
@@ -199,6 +207,8 @@ static const SlipStep own_steps[] = {
         {"delete", delete_resource}, /* KIND/NAME */
         {"finish", finish},          /* the adoption */
         {"undo", undo},
+        {"stop-cluster", stop_cluster},
+        {"start-cluster", start_cluster},
         {"revert", revert},
         {"put-back", put_back}, /* N: the documents as they were after so many edits */
         {"expect-applied", slip_expect_applied},

@@ -63,6 +63,16 @@ static const struct {
         {ONCE, "$S=4 & wait 0.5 & $S=3"},
         {BROKERS, "$S=4; $S=3; $R"},
         {BROKERS, "$R; elect"},
+        /* The whole cluster stops. The final revert starts it. */
+        {ONCE, "stop-cluster & wait 0.5 & daemon"},
+        {ONCE, "stop-cluster & wait 0.5 & start-cluster"},
+        {ONCE, "stop-cluster; start-cluster & wait 0.5 & stop-cluster"},
+        {ONCE, "stop-cluster; $S=4; start-cluster"},
+        {ONCE, "$S=4; stop-cluster; $S=3; start-cluster"},
+        {ONCE, "stop-cluster; $D"},
+        {0, "kill $A; stop-cluster"},
+        {0, "stop-cluster; $R; start-cluster"},
+        {0, "$R & wait 0.5 & stop-cluster"},
         /* Approvals and holds */
         {0, "discard $A; " APPROVE},
         {0, "down $A; discard $A; " APPROVE},

@@ -341,6 +341,11 @@ static void stop_node(Sim *sim, const MrTree *step) {
         check_hold(sim, step);
         if (!node)
                 return;
+        if (mr_tree_get(step, "lasting")) {
+                mr_tree_set_bool(mr_tree_get(sim->instances, node->instance), "enabled", false);
+                sim_node_down(sim, node, SIM_DOWN);
+                return sim_happened(sim, "stop", NULL);
+        }
         /* Nobody waits for a broker that could as well be removed. */
         node->by_us = !(node->is_drained && may_go(sim, node));
         why = node->by_us ? sim_node_spared(sim, node) : NULL;

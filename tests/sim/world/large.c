@@ -73,7 +73,7 @@ bool sim_large_leave(Sim *sim, const MrTree *step) {
                    *name = mr_tree_get_string(step, "instance");
 
         sim_note(sim, "%s %s ends its batch", op, name);
-        if (mr_streq(op, "unit.remove"))
+        if (mr_streq(op, "unit.remove") || mr_tree_get(step, "lasting"))
                 mr_tree_set_bool(mr_tree_get(sim->instances, name), "enabled", false);
         if (mr_streq(op, "origin.take"))
                 sim_origin_block(sim, name);

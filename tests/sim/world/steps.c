@@ -142,6 +142,8 @@ static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
                 sim_rule_remove(sim, node, false);
                 remove_instance(sim, node);
                 sim_happened(sim, "remove", "Unit");
+        } else if (mr_tree_get(step, "lasting")) {
+                sim_host_carry_out(sim, step);
         } else if (is_op(step, "stop")) {
                 sim_rule_take_down(sim, node, false);
                 sim_node_down(sim, node, SIM_DOWN);

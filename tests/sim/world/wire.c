@@ -226,8 +226,13 @@ static void early_batch_arrives(Sim *sim, Message *take_message) {
         const MrTree *steps = mr_tree_get(take_message->tree, "steps");
 
         sim->batch_seen_usec = take_message->seen_usec;
-        for (size_t i = 0; i < mr_tree_size(steps); i++)
-                sim_step(sim, take_message->wire->machine, mr_tree_at(steps, i));
+        for (size_t i = 0; i < mr_tree_size(steps); i++) {
+                const MrTree *step = mr_tree_at(steps, i);
+                if (mr_tree_get(step, "lasting") && sim_large_wait(sim, step) > 0)
+                        (void) sim_large_leave(sim, step);
+                else
+                        sim_step(sim, take_message->wire->machine, step);
+        }
         message_free(take_message);
 }
 

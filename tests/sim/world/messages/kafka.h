@@ -195,7 +195,8 @@ struct SimKafka {
         bool is_slow;      /* no new replica catches up, nor any that its leader throttles */
         bool has_producer; /* it sends to every partition after each change */
         uint64_t n_changes, changed_usec;
-        uint64_t busy_usec;    /* when a large broker last stopped, recovered or caught up */
+        uint64_t busy_usec; /* when a large broker last stopped, recovered or caught up */
+        uint64_t stops_until_usec;
         uint64_t request_usec; /* when the user last asked for something */
         uint64_t secret_usec;  /* when a Secret last changed */
         int64_t n_serials;

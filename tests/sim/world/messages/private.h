@@ -136,6 +136,7 @@ void ledger_check(SimKafka *kafka);
 void wishes_follow(void *userdata, const StoreEvent *event);
 void wishes_review(SimKafka *kafka);
 bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster);
+bool wishes_stop(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_hold(const SimKafka *kafka, const char *node);
 /* The user has drained a host, and the spec ties the node to it. That holds it down. */
 bool wishes_rest(const SimKafka *kafka, const SimProcess *process);

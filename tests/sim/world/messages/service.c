@@ -98,7 +98,7 @@ void service_after(SimKafka *kafka, const SimProcess *stopped, const char *step)
         if (!kafka->checks_service)
                 return;
         SIM_EACH (cluster, kafka->clusters) {
-                if (wishes_delete(kafka, cluster))
+                if (wishes_delete(kafka, cluster) || wishes_stop(kafka, cluster))
                         continue;
                 if (stopped && stopped->cluster == cluster && wishes_hold(kafka, stopped->name) &&
                     !is_stopped_by_hand(kafka, stopped))
@@ -141,7 +141,8 @@ static void review_partition(SimKafka *kafka, SimPartition *partition) {
                 partition->stopped = NULL;
                 return;
         }
-        if (wishes_rest(kafka, partition->stopped)) {
+        if (wishes_rest(kafka, partition->stopped) ||
+            wishes_stop(kafka, partition->topic->cluster)) {
                 partition->stopped_usec = kafka->sim->now;
                 return;
         }

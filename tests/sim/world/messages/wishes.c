@@ -56,6 +56,17 @@ bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster) {
         return is_deleted(document(kafka, "Kafka", cluster->owner));
 }
 
+static bool asks_to_stop(const SimKafka *kafka) {
+        return mr_streq(text_at(document(kafka, "Kafka", "c"),
+                                "metadata.annotations[\"millrace.io/stop\"]"),
+                        "default/c");
+}
+
+bool wishes_stop(const SimKafka *kafka, const SimCluster *cluster) {
+        return mr_streq(cluster->owner, "c") &&
+               (asks_to_stop(kafka) || kafka->sim->now < kafka->stops_until_usec);
+}
+
 bool wishes_hold(const SimKafka *kafka, const char *node) {
         _cleanup_(mr_tree_freep) MrTree *holds = NULL;
 
@@ -190,6 +201,9 @@ void wishes_follow(void *userdata, const StoreEvent *event) {
         if (!event->json || event->is_status_only || event->change == STORE_DELETED ||
             kafka->sim->is_ending)
                 return;
+        /* A pod whose stop has begun ends a moment later, even if the user starts the cluster. */
+        if (asks_to_stop(kafka))
+                kafka->stops_until_usec = kafka->sim->now + 5 * SIM_SEC;
         _cleanup_free_ char *key = mr_strf("%s/%s", event->kind, event->name);
         MrTree *resource = mr_tree_set(kafka->documents, key, mr_json_parse(event->json));
 

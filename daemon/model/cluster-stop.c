@@ -1,0 +1,53 @@
+#include "cluster-stop.h"
+
+#include "core-work.h"
+#include "sdk/restart.h"
+#include "sdk/stored.h"
+#include "sdk/str.h"
+
+static const char *const names[] = {
+        [STOP_STOPPING] = "Stopping",
+        [STOP_STOPPED] = STOPPED,
+        [STOP_STARTING] = "Starting",
+        [STOP_STARTED_BY_HAND] = "StartedByHand",
+};
+
+const char *stop_phase_name(StopPhase phase) {
+        return names[phase];
+}
+
+StopPhase stop_phase_of(const MrTree *status) {
+        for (StopPhase phase = STOP_STOPPING; phase < MR_ELEMENTS(names); phase++)
+                if (mr_streq(mr_tree_get_string(status, STOP_KEY), names[phase]))
+                        return phase;
+        return STOP_NONE;
+}
+
+ClusterStop *stop_of_parts(const MrParts *parts) {
+        return &work_of_parts(parts)->stop;
+}
+
+bool stop_is_in_force(const MrParts *parts) {
+        const StopPhase phase = parts ? stop_of_parts(parts)->phase : STOP_NONE;
+
+        return phase == STOP_STOPPING || phase == STOP_STOPPED;
+}
+
+bool stop_is_asked(const MrResource *resource) {
+        const char *value = mr_pairs_get(&resource->annotations, STOP_ANNOTATION_KEY);
+
+        return value && !resource->is_deleted &&
+               mr_streq(mr_below(value, resource->ns), resource->name);
+}
+
+size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource) {
+        const StopPhase phase = stop_phase_of(mr_facts_status(facts, resource));
+
+        if (!stop_is_asked(resource) || (phase != STOP_STOPPING && phase != STOP_STOPPED))
+                return MR_STAGE_END;
+        return phase - STOP_STOPPING;
+}
+
+void mr_parts_rely_on(MrParts *parts, const char *key) {
+        mr_strings_add(mr_parts_arena(parts), &stop_of_parts(parts)->needs, key);
+}

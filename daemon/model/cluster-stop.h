@@ -1,0 +1,35 @@
+#pragma once
+
+/* The stop and start of a whole cluster. An operand offers it by having STOP_KEY in the status of
+ * its kind. reconcile/order/cluster-stop.c decides the phase and plans the steps. */
+
+#include "sdk/facts.h"
+#include "sdk/part.h"
+
+/* Its value is NAMESPACE/NAME, so a copy on another cluster has no effect. */
+#define STOP_ANNOTATION_KEY "millrace.io/stop"
+#define STOP_KEY "stopPhase"
+/* The verdict, and the condition. MrVerdict has no such value, because no operand finds it. */
+#define STOPPED "Stopped"
+
+typedef enum StopPhase {
+        STOP_NONE,
+        STOP_STOPPING,
+        STOP_STOPPED,
+        STOP_STARTING,
+        STOP_STARTED_BY_HAND, /* the request is used up, and the cluster is managed as usual */
+} StopPhase;
+
+/* What a pass has decided. */
+typedef struct ClusterStop {
+        StopPhase phase;
+        const char *message; /* while it stops, is stopped or starts */
+        MrStrings needs;     /* see mr_parts_rely_on() */
+} ClusterStop;
+
+ClusterStop *stop_of_parts(const MrParts *parts);
+/* Whether its nodes are to be down. `parts` may be NULL. */
+bool stop_is_in_force(const MrParts *parts);
+bool stop_is_asked(const MrResource *resource);
+const char *stop_phase_name(StopPhase phase); /* NULL for STOP_NONE */
+StopPhase stop_phase_of(const MrTree *status);

@@ -1,0 +1,102 @@
+/* Plans the start of a node that is down. */
+
+#include "empty.h"
+#include "gates.h"
+#include "model/cluster-stop.h"
+#include "order.h"
+#include "reconcile/report/advice.h"
+#include "sdk/adoption.h"
+#include "str.h"
+
+/* Seconds until a node stopped by hand is started; 0: now. */
+static int64_t grace_left(Order *order, const MrNodeFact *fact) {
+        if (!fact || fact->state != MR_NODE_STOPPED || fact->since == 0 ||
+            order_begins_anew(order, fact->node))
+                return 0;
+        int64_t left = fact->since + order->input->grace_sec - mr_facts_now(order->input->facts);
+        return left > 0 ? left : 0;
+}
+
+static const char *start_reason(Order *order, const MrNodeFact *fact, bool is_ours) {
+        MrArena *arena = plan_arena(order->plan);
+
+        if (fact && order_begins_anew(order, fact->node))
+                return mr_arena_strf(arena, "its data was discarded: %s",
+                                     order_discard_reason(order, fact->node));
+        if (fact && fact->state == MR_NODE_FAILED && fact->message &&
+            mr_starts_with(fact->message, "it failed"))
+                return mr_arena_strdup(arena, fact->message);
+        if (fact && fact->state == MR_NODE_FAILED)
+                return mr_arena_strf(arena, "it failed%s%s", fact->message ? ": " : "",
+                                     fact->message ? fact->message : "");
+        if (fact && fact->state == MR_NODE_STOPPED &&
+            (is_ours || (gates_hold(order->input, fact->node) && fact->since > 0)))
+                return "it is stopped";
+        if (fact && fact->state == MR_NODE_STOPPED && fact->since > 0)
+                return mr_arena_strf(arena, "it was stopped by hand; %s",
+                                     advice_to_hold(arena, order->input->platform, fact->node));
+        return "it does not run yet";
+}
+
+/* An adoption has stopped its foreign process. */
+static bool is_just_taken(const Order *order, const char *node) {
+        MrForeignFact foreign = mr_foreign_fact(order->input->facts, node);
+
+        return foreign.state == MR_FOREIGN_TAKEN && !foreign.has_own;
+}
+
+static const char *start_of_all(const Order *order) {
+        const MrParts *parts = order->input->parts;
+
+        return parts && stop_of_parts(parts)->phase == STOP_STARTING ? stop_of_parts(parts)->message
+                                                                     : NULL;
+}
+
+void order_add_start(Order *order, const MrNodeWanted *wanted) {
+        const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
+        const char *hold = gates_held(order->input, order->plan, wanted->node),
+                   *waits = gates_empty_start(order->input, order->plan, wanted);
+        const char *planned = wanted->placed ?: start_of_all(order);
+        bool is_ours = empty_has_stopped(order, wanted) || is_just_taken(order, wanted->node);
+        int64_t left = planned || is_ours ? 0 : grace_left(order, fact);
+
+        const MrNodeHealth *health = gates_health(order->input, wanted->node);
+        if (health && health->start_waits)
+                waits = health->start_waits;
+        waits = waits ?: empty_return_waits(order, wanted);
+        waits = waits ? waits : order_object_wait(order, wanted->pending);
+        /* gates_keep_held() adds the hold. */
+        if (!hold && !waits && left > 0) {
+                waits = plan_waitf(order->plan, (Wait){WAIT_TIME, "StoppedByHand"},
+                                   "stopped by hand, starts again in %lld s", (long long) left);
+                plan_set_recheck(order->plan, left);
+        }
+        plan_add(order->plan,
+                 (Step){
+                         .verb = MR_VERB_START,
+                         .ns = wanted->ns,
+                         .node = wanted->node,
+                         .role = wanted->role,
+                         .subject = wanted->node,
+                         .reason = planned ? planned : start_reason(order, fact, is_ours),
+                         .follows_spec = !planned && (!fact || fact->state == MR_NODE_ABSENT),
+                         .waits = waits,
+                         .is_repair = fact && !planned &&
+                                      (fact->state == MR_NODE_FAILED || fact->since > 0),
+                         .begins_anew = order_begins_anew(order, wanted->node),
+                 });
+}
+
+/* A retained node starts with the unit that it has; see sdk/retained.h. */
+void order_start_retained(Order *order, const MrNodeHealth *health) {
+        const MrNodeFact *fact = mr_facts_node(order->input->facts, health->node);
+
+        if (!gates_awaits_retained(order->input, health) || !fact->applied ||
+            (fact->state != MR_NODE_STOPPED && fact->state != MR_NODE_FAILED))
+                return;
+        const MrManifest *found = order_object_of(order, health->node);
+        if (found)
+                order_add_start(
+                        order,
+                        &(MrNodeWanted){.node = found->node, .ns = found->ns, .role = fact->role});
+}

@@ -1,0 +1,299 @@
+/* The stop and start of a whole cluster. MILLRACE_QUICK plays the first few cases, and
+ * MILLRACE_SIM_TEST those that match its pattern. */
+
+#include "played.h"
+#include "sim/world/large.h"
+
+#define N_QUICK 9
+#define DAY_USEC (86400 * SIM_SEC)
+#define ANNOTATE(key, value) "set Kafka/c metadata.annotations[\"" key "\"]" value
+#define NEW_TOPIC "set KafkaTopic/single metadata.name=\"new\""
+
+typedef struct Case {
+        const char *cluster;
+        Slip slip;
+} Case;
+
+static Sim *go(void **state, const char *steps) {
+        Case *c = *state;
+
+        play(&c->slip, c->cluster, steps);
+        return c->slip.sim;
+}
+
+static bool says(Sim *sim, const char *path, const char *words) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(mr_tree_find(status, path, false), 0, &text);
+        sim_note(sim, "%s: %s", path, mr_buf_text(&text));
+        return strstr(mr_buf_text(&text), words);
+}
+
+static size_t count_running(Sim *sim) {
+        size_t n = 0;
+
+        SIM_EACH (process, sim->kafka->processes)
+                n += !process->has_ended || process->exits_usec > sim->now;
+        return n;
+}
+
+static void check_stopped(Sim *sim) {
+        CHECK(sim, count_running(sim) == 0);
+        CHECK(sim, says(sim, "verdict.state", "Stopped"));
+        CHECK(sim, plan_says(sim, "\"steps\":[]"));
+}
+
+static void check_serves(Sim *sim) {
+        check_whole(sim);
+        CHECK(sim, says(sim, "verdict.state", "Healthy"));
+        TREE_EACH (instance, sim->instances)
+                CHECK(sim, mr_tree_get_bool(instance, "enabled", false));
+}
+
+static void check_alerts(Sim *sim, const char *expected) {
+        _cleanup_free_ char *fired = sim_alerts_fired(sim);
+
+        sim_note(sim, "alerts: %s", fired);
+        CHECK(sim, expected ? !!strstr(fired, expected) : !*fired);
+}
+
+static void check_order(Sim *sim) {
+        SIM_EACH (voter, sim->kafka->processes)
+                SIM_EACH (broker, sim->kafka->processes)
+                        CHECK(sim, !voter->is_voter || broker->is_voter ||
+                                           (broker->ended_usec < voter->ended_usec &&
+                                            broker->exits_usec <= voter->ended_usec));
+}
+
+static void set_power(Sim *sim, size_t first, bool is_on) {
+        for (size_t i = first; i < sim->n_machines; i++)
+                sim_machine_power(sim, sim->machines[i], is_on);
+        sim_run(sim, 60 * SIM_SEC);
+}
+
+static void start_by_hand(Sim *sim, SimNode *node) {
+        mr_tree_set_bool(mr_tree_get(sim->instances, node->instance), "enabled", true);
+        sim_node_start(sim, node);
+}
+
+/* A host with a node, but without the daemon. */
+static SimMachine *other_host(Sim *sim) {
+        return sim->nodes[sim->nodes[0]->machine == sim->machines[0]]->machine;
+}
+
+static void it_stops_in_order_and_each_node_starts_once(void **state) {
+        Sim *sim = go(state, "wait 1");
+        const size_t n = count_running(sim), before = sim->kafka->processes.n;
+
+        check_stopped(go(state, "stop-cluster"));
+        check_order(sim);
+        set_power(sim, 0, false);
+        set_power(sim, 0, true);
+        check_stopped(go(state, "daemon; wait 400"));
+        for (size_t i = 0; i < sim->n_machines; i++)
+                CHECK(sim, sim_user_may_stop(sim, sim->machines[i]));
+        check_serves(go(state, "start-cluster"));
+        CHECK(sim, sim->kafka->processes.n == before + n);
+        PARTITION_EACH (partition, sim->kafka->clusters.items[0])
+                CHECK(sim, partition->assignment.leader == partition->assignment.replicas.items[0]);
+}
+
+static void a_copied_or_blocked_request_stops_no_node(void **state) {
+        Sim *sim = go(state, ANNOTATE("millrace.io/stop", "=\"other/c\""));
+
+        CHECK(sim,
+              count_running(sim) == 3 && says(sim, "conditions", "does not name this cluster"));
+        go(state, ANNOTATE("millrace.io/stop", "=\"default/d\""));
+        CHECK(sim, count_running(sim) == 3);
+        go(state, "hold c-dual-0; stop-cluster");
+        CHECK(sim, count_running(sim) == 3 && says(sim, "verdict", "millctl release c-dual-0"));
+        go(state, ANNOTATE("strimzi.io/pause-reconciliation", "=\"true\"") "; release c-dual-0");
+        CHECK(sim, count_running(sim) == 3 && says(sim, "conditions[Ready]", "True"));
+        check_stopped(go(state, ANNOTATE("strimzi.io/pause-reconciliation", "=\"false\"")));
+}
+
+static void ephemeral_data_keeps_it_running(void **state) {
+        Sim *sim =
+                go(state,
+                   "set KafkaNodePool/dual metadata.name=\"more\" spec.replicas=1 "
+                   "spec.roles=[\"broker\"] spec.storage={\"type\":\"ephemeral\"}; stop-cluster");
+
+        CHECK(sim, count_running(sim) == 4 && says(sim, "verdict", "would lose its ephemeral"));
+}
+
+static void it_pages_nobody(void **state) {
+        Sim *sim = go(state, SLIP_SAFE_DRAIN);
+
+        sim_alerts_begin(sim);
+        check_stopped(go(state, "stop-cluster; " NEW_TOPIC "; wait 2000"));
+        CHECK(sim, !says(sim, "conditions", "NotReady"));
+        check_serves(go(state, "start-cluster; expect-applied"));
+        check_alerts(sim, NULL);
+}
+
+static bool exports(Sim *sim, const char *words) {
+        _cleanup_buf_ MrBuf text = {};
+
+        sim_metrics(sim, &text);
+        return strstr(mr_buf_text(&text), words);
+}
+
+static void only_its_own_connectors_are_excused(void **state) {
+        static const char unready[] = "strimzi_resource_state{kind=\"KafkaConnector\"";
+        Sim *sim = go(state, "stop-cluster");
+
+        sim_apply(sim,
+                  "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaConnect\nmetadata: {name: w}\n"
+                  "spec: {replicas: 0, bootstrapServers: 'c-kafka-bootstrap.other:9092'}\n---\n"
+                  "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaConnector\nspec: {class: a.B}\n"
+                  "metadata: {name: sink, labels: {strimzi.io/cluster: w}}\n");
+        CHECK(sim, exports(go(state, "wait 1"), unready));
+        sim_patch(sim, "KafkaConnect", "w", "spec: {bootstrapServers: 'c-kafka-bootstrap:9092'}");
+        CHECK(sim, !exports(go(state, "wait 1"), unready));
+        CHECK(sim, exports(go(state, "start-cluster"), unready));
+}
+
+static void slow_stops_keep_their_order_and_page_nobody(void **state) {
+        Sim *sim = go(state, "large");
+
+        sim_alerts_begin(sim);
+        check_stopped(go(state, "stop-cluster; wait 900"));
+        check_order(sim);
+        go(state, "start-cluster");
+        CHECK(sim, count_running(sim) == 6);
+        check_alerts(sim, NULL);
+}
+
+static void a_start_without_the_control_host_lasts(void **state) {
+        Sim *sim = go(state, "stop-cluster");
+        const size_t before = sim->kafka->processes.n;
+
+        set_power(sim, 0, false);
+        set_power(sim, 1, true);
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim->nodes[i]->machine != sim->machines[0])
+                        start_by_hand(sim, sim->nodes[i]);
+        sim_run(sim, 60 * SIM_SEC);
+        sim_machine_power(sim, sim->machines[0], true);
+        check_serves(go(state, "wait 60"));
+        CHECK(sim, sim->kafka->processes.n == before + sim->n_nodes);
+        CHECK(sim, says(sim, "conditions", "was started after its stop"));
+        check_stopped(go(state, "start-cluster; stop-cluster"));
+}
+
+static void a_host_that_missed_the_stop_follows(void **state) {
+        Sim *sim = go(state, "wait 1");
+
+        sim_machine_power(sim, other_host(sim), false);
+        check_stopped(go(state, "wait 60; stop-cluster"));
+        CHECK(sim, says(sim, "verdict", "out of reach"));
+        sim_machine_power(sim, other_host(sim), true);
+        check_stopped(go(state, "wait 60"));
+        check_serves(go(state, "start-cluster"));
+}
+
+static void a_start_without_one_host_shows_the_fault(void **state) {
+        Sim *sim = go(state, "stop-cluster");
+
+        sim_machine_power(sim, other_host(sim), false);
+        sim_alerts_begin(sim);
+        go(state, "wait 60; start-cluster; wait 420");
+        CHECK(sim, count_running(sim) == 2 && says(sim, "verdict", "out of reach"));
+        check_alerts(sim, "MillraceNodeDown");
+        sim_machine_power(sim, other_host(sim), true);
+        check_serves(go(state, "wait 60"));
+}
+
+static void an_old_backup_neither_stops_nor_starts_it(void **state) {
+        Sim *sim = go(state, "backup; stop-cluster; restore");
+
+        CHECK(sim, count_running(sim) == 0 && plan_says(sim, "needs your consent"));
+        go(state, "accept; stop-cluster; backup; start-cluster; restore");
+        CHECK(sim, count_running(sim) == 3 && says(sim, "stopPhase", "StartedByHand"));
+}
+
+static void a_start_renews_what_has_expired(void **state) {
+        Sim *sim = go(state, "stop-cluster");
+        const size_t before = sim->kafka->processes.n;
+        _cleanup_buf_ MrBuf old = {}, new = {};
+
+        CHECK(sim, sim_secret(sim, "c-cluster-ca-cert", "ca.crt", &old));
+        sim_stop(sim);
+        sim->now += 800 * DAY_USEC;
+        sim_start(sim);
+        check_stopped(go(state, "wait 10"));
+        check_serves(go(state, "start-cluster"));
+        CHECK(sim, sim_secret(sim, "c-cluster-ca-cert", "ca.crt", &new));
+        CHECK(sim, !mr_streq(old.data, new.data));
+        CHECK(sim, sim->kafka->processes.n == before + count_running(sim));
+}
+
+static void edits_wait_for_the_start(void **state) {
+        Sim *sim = go(state, "stop-cluster");
+        const size_t before = sim->n_actions;
+
+        check_stopped(go(state, "set KafkaNodePool/brokers spec.replicas=4; restart; discard B"));
+        check_stopped(go(state, "set Kafka/c spec.kafka.version=\"3.9.1\""));
+        go(state, "start-cluster");
+        CHECK(sim, sim->n_actions == before && says(sim, "verdict", "Kafka 3.9.1 cannot read"));
+        check_serves(go(state, "set Kafka/c spec.kafka.version=\"4.3.1\""));
+        CHECK(sim, count_running(sim) == 7);
+}
+
+static void a_deletion_follows_the_last_wish_for_the_claims(void **state) {
+        Sim *sim = go(state, "stop-cluster; set KafkaNodePool/dual spec.storage.deleteClaim=false; "
+                             "delete Kafka/c");
+
+        CHECK(sim, !sim_is_stored(sim, "Kafka", "c"));
+        check_serves(go(state, "revert; approve Kafka/c"));
+}
+
+static int set_up(void **state) {
+        Case *c = *state;
+
+        c->slip = slip_set_up(cluster_named(c->cluster), 1);
+        c->slip.sim->kafka->checks_service = c->slip.sim->kafka->checks_truth = true;
+        return 0;
+}
+
+static int tear_down(void **state) {
+        slip_done(&((Case *) *state)->slip);
+        return 0;
+}
+
+#define ON(test, cluster)                                                                          \
+        {                                                                                          \
+#test " on " cluster, test, set_up, tear_down, &(Case) {                           \
+                        cluster                                                                    \
+                }                                                                                  \
+        }
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                ON(it_stops_in_order_and_each_node_starts_once, "machines-split"),
+                ON(it_stops_in_order_and_each_node_starts_once, "pods-zookeeper"),
+                ON(a_copied_or_blocked_request_stops_no_node, "hosts-dual"),
+                ON(ephemeral_data_keeps_it_running, "pods-dual"),
+                ON(it_pages_nobody, "pods-dual"),
+                ON(only_its_own_connectors_are_excused, "pods-dual"),
+                ON(a_start_without_the_control_host_lasts, "machines-dual"),
+                ON(a_host_that_missed_the_stop_follows, "machines-dual"),
+                ON(a_start_renews_what_has_expired, "hosts-zookeeper"),
+                ON(a_start_renews_what_has_expired, "pods-dual"),
+                ON(it_stops_in_order_and_each_node_starts_once, "routes-dual"),
+                ON(it_stops_in_order_and_each_node_starts_once, "machines-adopted"),
+                ON(slow_stops_keep_their_order_and_page_nobody, "machines-split"),
+                ON(slow_stops_keep_their_order_and_page_nobody, "pods-zookeeper"),
+                ON(a_start_without_one_host_shows_the_fault, "machines-dual"),
+                ON(an_old_backup_neither_stops_nor_starts_it, "hosts-dual"),
+                ON(edits_wait_for_the_start, "hosts-jbod"),
+                ON(a_deletion_follows_the_last_wish_for_the_claims, "hosts-dual"),
+                ON(a_deletion_follows_the_last_wish_for_the_claims, "pods-dual"),
+        };
+
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
+        return _cmocka_run_group_tests("cluster stop", tests,
+                                       getenv("MILLRACE_QUICK") ? N_QUICK : MR_ELEMENTS(tests),
+                                       NULL, NULL);
+}

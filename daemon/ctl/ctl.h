@@ -165,6 +165,8 @@ int verb_free_reserve(Ctl *ctl);
 int verb_migrate(Ctl *ctl);
 int verb_move(Ctl *ctl);
 int verb_restart(Ctl *ctl);
+int verb_stop(Ctl *ctl);
+int verb_start(Ctl *ctl);
 int verb_secret(Ctl *ctl);
 int verb_top(Ctl *ctl);
 int verb_version(Ctl *ctl);

@@ -4,6 +4,7 @@
 
 #include "kafka/trees.h"
 #include "model/annotations.h"
+#include "model/cluster-stop.h"
 #include "model/failed.h"
 #include "sdk/adoption.h"
 #include "sdk/procedure.h"
@@ -60,7 +61,8 @@ const char *obstacle_of_status(const MrTree *resource) {
         const char *state = mr_tree_string(mr_tree_find(resource, "status.state", false));
 
         if (is_option_refused(resource, ready) || condition(resource, "type", CONDITION_STALLED) ||
-            mr_matches(state ?: "", "ProposalReady|Stopped|NotReady"))
+            mr_matches(state ?: "", "ProposalReady|Stopped|NotReady") ||
+            (annotation(resource, STOP_ANNOTATION_KEY) && condition(resource, "type", STOPPED)))
                 return mr_tree_get_string(ready, "message");
         return NULL;
 }

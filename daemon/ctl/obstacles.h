@@ -9,7 +9,7 @@
 const char *obstacle_of_pause(const MrTree *resource);
 /* Its procedures are paused, or an undo keeps new ones from beginning. */
 const char *obstacle_of_request(const MrTree *resource);
-/* Its spec is refused, or it is a task that does not run by itself. */
+/* Its spec is refused, it is stopped, or it is a task that does not run by itself. */
 const char *obstacle_of_status(const MrTree *resource);
 /* Returns a step that cannot run within `left_sec`, and sets *ret_why. */
 const MrTree *obstacle_of_plan(const MrTree *plan, bool with_removals, int64_t left_sec,

@@ -136,6 +136,15 @@ static const Verb maintenance[] = {
          "restart a node, or all nodes of a cluster one by one", NULL, verb_restart,
          .examples = "restart my-cluster-kafka-1\n"
                      "restart kafka my-cluster"},
+        {"stop", "namespace no-wait timeout", "kafka NAME",
+         "stop a whole cluster, and keep its data",
+         "Clients lose the cluster until 'millctl start', also over reboots. Other long work ends\n"
+         "first. Brokers stop before controllers or ZooKeeper.\n",
+         verb_stop, .examples = "stop kafka my-cluster"},
+        {"start", "namespace no-wait timeout", "kafka NAME", "start a stopped cluster",
+         "It renews expired certificates, starts all nodes together, and waits until they are "
+         "ready.\n",
+         verb_start, .examples = "start kafka my-cluster"},
         {"hold", "namespace reason", "NODE", "stop managing a node during maintenance", NULL,
          verb_hold, .examples = "hold my-cluster-kafka-1 --reason 'new disk'"},
         {"release", "namespace", "NODE", "end a hold", NULL, verb_release,

@@ -11,7 +11,8 @@
 #define COMMAND_USE_KUBECTL "change it there, with kubectl"
 
 /* Patterns of verbs: those that need the user's kubectl, and all that the plugin takes. */
-#define VERBS_WITH_KUBECTL "annotate|apply|delete|edit|logs|migrate|pause|procedure|resume|scale"
+#define VERBS_WITH_KUBECTL                                                                         \
+        "annotate|apply|delete|edit|logs|migrate|pause|procedure|resume|scale|start|stop"
 #define VERBS_OF_PLUGIN                                                                            \
         VERBS_WITH_KUBECTL "|approve|crd|delete-data|describe|discard|explain|get|help|hold|kafka" \
                            "|list|plan|rebalance|release|renew|restart|review|secret|start-empty"  \

@@ -163,7 +163,7 @@ _millctl() {
                 [[ annotations != "$cur"* ]] || COMPREPLY+=(annotations)
                 compopt -o nospace 2>/dev/null
                 ;;
-        get | describe | edit | scale | migrate | delete | plan | wait | crd | pause | resume | annotate)
+        get | describe | edit | scale | migrate | delete | plan | wait | crd | pause | resume | stop | start | annotate)
                 if ((${#words[@]} > 0)); then _millctl_words names "${words[0]}"; else _millctl_words kinds; fi
                 ;;
         esac

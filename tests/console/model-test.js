@@ -52,6 +52,7 @@ test("a cluster shows the daemon's verdict, whatever its conditions and nodes sa
   const shown = verdict => clusterVerdict({ nodes, survival: "it survives", status: { conditions, verdict } });
   assert.deepEqual(shown({ state: "WritesRefused", message: "of a" }), { tone: "bad", label: "Writes refused", reason: "of a" });
   assert.deepEqual(shown({ state: "Healthy", message: "ok" }), { tone: "good", label: "Healthy", reason: "Ok. It survives." });
+  assert.equal(shown({ state: "Stopped" }).tone, "idle");
   assert.equal(shown({ state: "Newer" }).tone, "warn");
   assert.equal(shown(undefined).label, "Not checked yet");
 });

@@ -203,6 +203,23 @@ def plans():
             assert done.returncode == code and plan.get("error", "Nothing to do") in done.stdout, done
 
 
+def stops():
+    for line, value in [("stop kafka c -n shop", "shop/c"), ("start kafka/c -n shop", None)]:
+        code, write = effect(f"{line} --no-wait")
+        assert (code, write[2]) == (0, {"metadata": {"annotations": {"millrace.io/stop": value}}}), write
+        ANSWERS["c"] = {"metadata": {"annotations": {"millrace.io/stop": "default/c"}}}
+    for line, condition, code, text in [
+            ("kafka c", {"type": "Stopped", "status": "True"}, 0, "is asked to stop"),
+            ("kafka c", {"reason": "StopWaits", "message": "the upgrade ends first"}, 3, "the upgrade ends first"),
+            ("kafka c", {"reason": "StartedByHand"}, 1, "then stop it again"), ("c-a-0", {}, 2, "name a whole cluster"),
+            ("kafka c d", {}, 2, "one cluster at a time"), ("kafkaconnect c", {}, 2, "only a Kafka")]:
+        ANSWERS["c"]["status"] = {"conditions": [condition]}
+        done = millctl(f"stop {line} --timeout 0")
+        assert (done.returncode, writes) == (code, []) and text in done.stdout, done
+    ANSWERS["c"]["status"] = {"conditions": [{"type": "Stopped"}, {"type": "Ready", "status": "False", "message": "it is stopped"}]}
+    assert "could only time out: it is stopped" in millctl("wait kafka/c --timeout 50s").stdout
+
+
 def logs():
     ANSWERS["describe"]["nodes"][0].pop("host")
     os.environ["PATH"] = folder

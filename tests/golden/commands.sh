@@ -9,6 +9,7 @@ verdict "the commands of 366c17f6 send the same requests from a terminal, withou
 verdict "with --yes, a renamed command does what its former name does" "$(run new-names)"
 verdict "a preview or a list names the data and changes nothing" "$(run previews)"
 verdict "wait fails during an outage, and --for=complete also waits for what is held back" "$(run waits)"
+verdict "stop names its cluster in the request and follows it, and start removes the request" "$(run stops)"
 verdict "logs names the command of kubectl where there is no journal" "$(run logs)"
 verdict "describe shows the details of a verdict once" "$(run details)"
 verdict "plan fails for a spec that cannot be planned" "$(run plans)"

@@ -30,6 +30,7 @@ ctl_sources += files(
   'review.c',
   'scale.c',
   'secret.c',
+  'stop.c',
   'storage.c',
   'top.c',
   'version.c',

@@ -33,6 +33,7 @@
  * @property {string} [runBy]
  * @property {string} [host]
  * @property {string} [waits]
+ * @property {boolean} [staysDown] its whole cluster is stopped on request
  * @property {string} [interrupts] what clients lose while it is down
  * @property {string} [message]
  * @property {Claim[]} [storage]

@@ -17,11 +17,13 @@ export function resourceVerdict(status) {
   if (paused?.status === "True") return { tone: "idle", label: "Paused", reason: paused.message };
   if (!ready) return { tone: "idle", label: "Not checked yet" };
   if (ready.status === "True") return { tone: "good", label: "Ready" };
+  if (ready.reason === "Stopped") return { tone: "idle", label: "Stopped", reason: ready.message };
   return { tone: "bad", label: "Not ready", reason: ready.message };
 }
 
 /** @type {(node: ClusterNode) => Verdict} */
-export function nodeVerdict({ ready, state, waits, message }) {
+export function nodeVerdict({ ready, state, waits, message, staysDown }) {
+  if (staysDown && state === "stopped") return { tone: "idle", label: "Stopped" };
   if (ready) return { tone: "good", label: "Ready" };
   if (state === "running") return { tone: "warn", label: "Not ready", reason: waits };
   // The last message of a process outlasts it.
@@ -32,7 +34,7 @@ export function nodeVerdict({ ready, state, waits, message }) {
 /** @type {Record<string, Tone>} */
 const TONES = {
   Offline: "bad", WritesRefused: "bad", Failed: "bad", Unknown: "warn", RedundancyLost: "warn", WaitingForYou: "warn",
-  Changing: "busy", Healthy: "good",
+  Changing: "busy", Healthy: "good", Stopped: "idle",
 };
 
 /** A state of the daemon's verdict: "WritesRefused" becomes "Writes refused". @type {(state: string) => Verdict} */

@@ -7,6 +7,7 @@ import { ask } from "../widgets/dialog.js";
 /** @import { ClusterNode, Resource } from "../model/types.js" */
 
 const DEFAULT_REASON = "by a user of Cockpit";
+const STOP = "millrace.io/stop";
 
 /** @type {(cluster: Resource, target: object) => (reason: string) => Promise<unknown>} */
 const restart = (cluster, target) => reason =>
@@ -20,6 +21,28 @@ export const restartCluster = (cluster, nodes) => ask({
   verb: "Restart",
   asksReason: true,
   act: restart(cluster, { cluster: `${cluster.kind}/${cluster.metadata.name}` }),
+});
+
+/** @type {(cluster: Resource, value: string | null) => () => Promise<unknown>} */
+const setStop = (cluster, value) => () => call("PATCH", pathOf(cluster), { metadata: { annotations: { [STOP]: value } } });
+
+/** @type {(cluster: Resource) => boolean} */
+export const isAskedToStop = ({ metadata }) => metadata.annotations?.[STOP] === `${metadata.namespace}/${metadata.name}`;
+
+/** @type {(cluster: Resource) => void} */
+export const stopCluster = cluster => ask({
+  title: `Stop all nodes of ${cluster.metadata.name}?`,
+  text: "Clients lose the cluster until you start it again. Its data stays. Other long work ends first.",
+  verb: "Stop the cluster",
+  act: setStop(cluster, `${cluster.metadata.namespace}/${cluster.metadata.name}`),
+});
+
+/** @type {(cluster: Resource) => void} */
+export const startCluster = cluster => ask({
+  title: `Start ${cluster.metadata.name}?`,
+  text: "Expired certificates are renewed, and all nodes start together.",
+  verb: "Start the cluster",
+  act: setStop(cluster, null),
 });
 
 /** @type {(cluster: Resource, node: ClusterNode) => void} */

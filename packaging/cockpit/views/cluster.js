@@ -6,7 +6,7 @@ import { keyOf, linkTo } from "../lib/route.js";
 import { description } from "../model/sources.js";
 import { clusterVerdict, verdictDetails, warningsOf } from "../model/verdict.js";
 import { button, note, state } from "../widgets/parts.js";
-import { restartCluster } from "./actions.js";
+import { isAskedToStop, restartCluster, startCluster, stopCluster } from "./actions.js";
 import { connectors } from "./connectors.js";
 import { editor } from "./editor.js";
 import { groups } from "./groups.js";
@@ -62,7 +62,9 @@ export function clusterPage(cluster, route, hasOthers) {
       h("div", { class: "row spread" },
         headline(cluster, h("h1", {}, cluster.metadata.name)),
         !hasOthers && newClusterLink(),
-        button("Rolling restart", () => restartCluster(cluster, description(cluster).data?.nodes ?? []))),
+        button("Rolling restart", () => restartCluster(cluster, description(cluster).data?.nodes ?? [])),
+        cluster.kind === "Kafka" && (isAskedToStop(cluster) ? button("Start cluster", () => startCluster(cluster))
+          : button("Stop cluster", () => stopCluster(cluster)))),
       h("nav", { "aria-label": "Views of the cluster" }, tabs.map(tab =>
         h("a", { href: linkTo(cluster, tab.id), "aria-current": tab === current && "page" }, tab.title)))),
     h("div", { key: `${keyOf(cluster)} ${current.id}`, class: "content" }, current.view(cluster, route.item)),

@@ -84,13 +84,21 @@ static int delete_named(Relocate *r, const Daemon *daemon, const char *kind, MrS
         return result;
 }
 
+/* Only the Kafka that has left keeps a deletion from reaching the cluster. Without it, the target
+ * or another operator may manage a topic or user. */
+static bool may_delete(const Daemon *source, const MrTree *item) {
+        return daemon_is_home_of(source, item) &&
+               (mr_tree_get(source->state, "kafka") ||
+                mr_streq(text_at(item, "kind"), "KafkaNodePool"));
+}
+
 static int delete_kind(Relocate *r, const char *kind, MrError *err) {
         MrStrings names = {};
 
         if (mr_streq(kind, "Kafka") && mr_tree_get(r->source.state, "kafka"))
                 mr_strings_add(r->arena, &names, r->cluster);
         TREE_EACH (item, r->source.resources)
-                if (mr_streq(text_at(item, "kind"), kind) && daemon_is_home_of(&r->source, item))
+                if (mr_streq(text_at(item, "kind"), kind) && may_delete(&r->source, item))
                         mr_strings_add(r->arena, &names, text_at(item, "metadata.name"));
         return delete_named(r, &r->source, kind, names, err);
 }
@@ -98,7 +106,7 @@ static int delete_kind(Relocate *r, const char *kind, MrError *err) {
 /* One resource that the clean-up deletes, or NULL. */
 static const MrTree *find_remaining(const Daemon *source) {
         TREE_EACH (item, mr_tree_get(source->state, "kafka") ? NULL : source->resources)
-                if (daemon_is_home_of(source, item))
+                if (may_delete(source, item))
                         return item;
         return mr_tree_get(source->state, "kafka");
 }
@@ -123,7 +131,7 @@ static int await_deletions(Relocate *r, MrError *err) {
 static int check_source(Relocate *r, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *claims = NULL;
 
-        /* Topics without a Kafka may belong to a cluster that another operator runs. */
+        /* Pools without a Kafka may belong to a cluster that another operator runs. */
         if (!mr_tree_get(r->source.state, "kafka")) {
                 int result = list_claims(r, &claims, err);
                 if (result < 0 || mr_tree_size(claims) > 0)
@@ -148,6 +156,12 @@ static int clean_source(Relocate *r, MrError *err) {
                                             "KafkaTopic",  "Kafka",          "KafkaNodePool"};
 
         int result = daemon_list(r, &r->source, err);
+        TREE_EACH (item, r->source.resources)
+                if (!may_delete(&r->source, item))
+                        fprintf(r->ctl->out,
+                                "the source's %s stays; delete it yourself if no cluster manages "
+                                "it\n",
+                                mr_tree_key(r->source.resources, item_at));
         if (result < 0 || !find_remaining(&r->source))
                 return result;
         result = check_source(r, err);

@@ -40,12 +40,15 @@ static bool belongs(const Follower *kafka, const MrTree *item) {
                    *name = mr_tree_get_string(reference, "name")
                                    ?: text_at(item,
                                               "metadata.labels[\"" MR_FOREIGN_CLUSTER_LABEL "\"]");
+        const char *recorded = text_at(item, "status.cluster"), *slash = strchr(recorded, '/');
         _cleanup_free_ char *key = mr_strf("%s/%s", api_namespace(kafka->ctl), kafka->name);
 
+        /* A topic or user stays with its cluster, also if its own namespace has a namesake. */
+        if (!reference && slash && mr_streq(slash + 1, name))
+                return mr_streq(recorded, key);
         return mr_streq(name, kafka->name) &&
-               (mr_streq(mr_is_empty(ns) ? text_at(item, "metadata.namespace") : ns,
-                         api_namespace(kafka->ctl)) ||
-                (!reference && mr_streq(text_at(item, "status.cluster"), key)));
+               mr_streq(mr_is_empty(ns) ? text_at(item, "metadata.namespace") : ns,
+                        api_namespace(kafka->ctl));
 }
 
 static int list_kind(const Follower *kafka, const char *name, MrTree *all, MrError *err) {

@@ -100,7 +100,12 @@ static int describe_from_file(const Server *server, const char *name, MrTree **r
         if (rest)
                 put(server->fixture, file, rest + strlen("\n---\n"));
         *ret = mr_tree_copy(mr_tree_at(list, 0));
-        const MrTree *status = mr_tree_get(*ret, "status");
+        const MrTree *status = mr_tree_get(*ret, "status"),
+                     *topics = mr_tree_get(*ret, "topicStatuses");
+        for (size_t i = 0; i < mr_tree_size(topics); i++)
+                if (store_update_status(server->store, "KafkaTopic", "default",
+                                        mr_tree_key(topics, i), mr_tree_at(topics, i), 0, NULL) < 0)
+                        return -EINVAL;
         return status ? store_update_status(server->store, "Kafka", "default", name, status, 0,
                                             NULL)
                       : 0;

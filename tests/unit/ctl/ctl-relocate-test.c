@@ -181,6 +181,23 @@ static void a_clean_up_deletes_only_a_source_that_the_cluster_has_left(void **st
         expect(source, RELOCATE("delete-data --yes"), CTL_OK, "has no claim that c has left");
 }
 
+static void a_clean_up_keeps_topics_that_another_cluster_may_manage(void **state) {
+        CtlFixture *source = ((Sides *) *state)->source, *target = ((Sides *) *state)->target;
+
+        apply(source, TOPIC("foreign", "1"));
+        put(source, "on-none",
+            "{kind: Kafka, namespace: default, name: c, topicStatuses: {foreign: {cluster: "
+            "other/c}, t: {cluster: default/c}}}");
+        assert_int_equal(type(source, "procedure kafka c"), CTL_OK);
+        set_status(source, "clusterId: a, relocation: {phase: Left}");
+        set_status(target, "clusterId: a");
+        expect(source, RELOCATE("clean-up --yes"), CTL_OK, "KafkaTopic t is deleted");
+        expect(source, "get kafkatopic foreign", CTL_OK, "foreign");
+        apply(source, TOPIC("later", "1"));
+        expect(source, RELOCATE("clean-up --yes"), CTL_OK, "KafkaTopic later stays");
+        expect(source, "get kafkatopic later", CTL_OK, "later");
+}
+
 int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
         const struct CMUnitTest tests[] = {
@@ -189,6 +206,7 @@ int main(void) {
                 TEST(the_check_waits_for_each_address_of_a_new_target),
                 TEST(an_export_may_be_larger_than_one_answer),
                 TEST(a_clean_up_deletes_only_a_source_that_the_cluster_has_left),
+                TEST(a_clean_up_keeps_topics_that_another_cluster_may_manage),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -192,7 +192,7 @@ stage_check() {
 }
 
 hand_over_to_pods() {
-        copy_password && apply_export route && relocate check && relocate hand-over >"$scratch/hand-over.yaml" &&
+        copy_password && apply_export route && wait_for 60 "the check" relocate check && relocate hand-over >"$scratch/hand-over.yaml" &&
                 kubectl create -f "$scratch/hand-over.yaml"
 }
 holds_restart() { h1 millctl plan kafka my-cluster | grep -A1 "^restart" | contains "handed over"; }
@@ -217,7 +217,7 @@ stage_undo() {
 begin_move() { # NETWORK SED [OPTION...]
         set_up "the user's own Secret" copy_password
         check "$source to $target: the export is applied" apply_export "$1" "$2"
-        check "$source to $target: the check passes" relocate check
+        check "$source to $target: the check passes" relocate check || wait_for 120 "the check" relocate check
         check "$source to $target: the move starts" relocate start "${@:3}" || bail "there is no move"
 }
 

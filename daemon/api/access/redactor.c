@@ -158,7 +158,8 @@ static MrTree *copy_text(const Place *place, const MrTree *tree) {
                 start == SIZE_MAX ? NULL : mr_strf("%.*s" VIEW_MASK, (int) start, text);
         _cleanup_(mr_tree_freep) MrTree *result = mr_tree_new_string(cut ? cut : text);
         /* Only in prose: a Secret may also hold the name of a user, a host or a resource. */
-        const Masks *masks = strchr(text, ' ') || mr_streq(place->name, "message")
+        const Masks *masks = strchr(text, ' ') || mr_streq(place->name, "message") ||
+                                             mr_streq(place->name, "details")
                                      ? masks_of(place->redactor, place->ns)
                                      : NULL;
 

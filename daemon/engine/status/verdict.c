@@ -7,6 +7,7 @@
 #include "engine/monitor/progress.h"
 #include "model/approvals.h"
 #include "model/cluster-stop.h"
+#include "model/secret-text.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 
@@ -34,28 +35,32 @@ static MrVerdict verdict_of(const MrTree *finding) {
         return (MrVerdict) mr_tree_get_int(finding, "verdict", MR_VERDICT_UNKNOWN);
 }
 
-/* The first `mark` outside parentheses that follows at least three words, or the end. Fewer words
- * are only the name of a node or field. */
+/* The first `mark` outside parentheses and quotes that follows at least three words, or the end.
+ * Fewer words are only the name of a node or field. */
 static size_t clause_size(const char *text, const char *mark) {
         size_t n = 0;
 
-        for (int spaces = 0, depth = 0; text[n]; n++) {
-                if (spaces >= 2 && depth <= 0 && mr_starts_with(text + n, mark))
+        for (int spaces = 0, depth = 0, quotes = 0; text[n]; n++) {
+                if (spaces >= 2 && depth <= 0 && quotes % 2 == 0 && mr_starts_with(text + n, mark))
                         break;
                 spaces += text[n] == ' ';
+                quotes += text[n] == '"';
                 depth += (text[n] == '(') - (text[n] == ')');
         }
         return n;
 }
 
 /* Findings say what is wrong first, and then why and what to do. A long one is cut at ever weaker
- * marks until its start is short. */
+ * marks until its start is short. One with a secret stays whole, because the mask for viewers finds
+ * a secret by the words before it. */
 static void set_message(MrTree *verdict, const char *text) {
         static const char *const marks[] = {"\n",         ". ",     "; ",     ": ",      ", so ",
                                             ", because ", ", but ", ", and ", ", which "};
+        const bool may_cut =
+                secret_text_find(text, NULL, NULL) == SIZE_MAX && !strstr(text, "PRIVATE KEY-----");
         size_t size = strlen(text);
 
-        for (size_t i = 0; i < MR_ELEMENTS(marks) && size > MESSAGE_MAX; i++) {
+        for (size_t i = 0; may_cut && i < MR_ELEMENTS(marks) && size > MESSAGE_MAX; i++) {
                 size_t n = clause_size(text, marks[i]);
                 size = n < size ? n : size;
         }

@@ -88,6 +88,7 @@ static void statuses_events_and_plans_quote_no_present_or_former_secret(void **s
         static const char *const answers[] = {
                 "{status: {conditions: [{message: cannot log in with CANARY-old}]}}",
                 "{events: [{message: CANARY-new}]}",
+                "{status: {verdict: {details: CANARY-new}}}",
                 "{steps: [{reason: it was CANARY-stored}]}",
                 "{error: the value CANARY-file is wrong}",
                 "{error: the value CANARY-made is wrong}",

@@ -8,6 +8,7 @@
 #include "model/failed.h"
 #include "sdk/adoption.h"
 #include "sdk/procedure.h"
+#include "sdk/spelling.h"
 #include "sdk/str.h"
 
 static const char *annotation(const MrTree *resource, const char *key) {
@@ -59,10 +60,13 @@ static bool is_option_refused(const MrTree *resource, const MrTree *ready) {
 const char *obstacle_of_status(const MrTree *resource) {
         const MrTree *ready = condition(resource, "type", "Ready");
         const char *state = mr_tree_string(mr_tree_find(resource, "status.state", false));
+        bool approves_itself =
+                mr_is_word(annotation(resource, "strimzi.io/rebalance-auto-approval"), "true");
 
         if (is_option_refused(resource, ready) || condition(resource, "type", CONDITION_STALLED) ||
-            mr_matches(state ?: "", "ProposalReady|Stopped|NotReady") ||
-            (annotation(resource, STOP_ANNOTATION_KEY) && condition(resource, "type", STOPPED)))
+            (annotation(resource, STOP_ANNOTATION_KEY) && condition(resource, "type", STOPPED)) ||
+            mr_matches(state ?: "", "Stopped|NotReady") ||
+            (mr_streq(state, "ProposalReady") && !approves_itself))
                 return mr_tree_get_string(ready, "message");
         return NULL;
 }

@@ -44,7 +44,7 @@ static const Verb daily[] = {
         {"wait", "namespace for timeout", "KIND/NAME…",
          "wait until resources are ready, and show what they wait for",
          "A change that is held back only gives a warning; --for=complete waits for it too.\n"
-         "The exit code is 3 after a timeout.\n",
+         "The exit code is 1 if a resource needs your help, and 3 after a timeout.\n",
          verb_wait, .examples = "wait kafka/my-cluster --timeout 10m"},
         {"logs", "namespace follow lines since host", "NODE", "show what a node has logged", NULL,
          verb_logs, .examples = "logs my-cluster-kafka-1 --lines 100 -f"},

@@ -155,10 +155,16 @@ def obstacles():
              ("kafka", {}, step("remove", "approval", "Loss"), "", None),
              ("kafka", {}, step("start", "approval", "Loss", unready="m"), "", None),
              ("kafka", {}, step("restart", "time", "Window", windowClosedSeconds=1), "", None),
-             ("kafka", {}, step("start", "hold", "Held"), "--for=condition=Degraded", None)]
+             ("kafka", {}, step("start", "hold", "Held"), "--for=condition=Degraded", None),
+             ("kafkarebalance", {"state": "ProposalReady"}, {}, "", None),
+             ("kafka", {}, step("remove", "approval", "Loss"), "--for=delete", "remove n waits: Loss"),
+             ("kafka", {}, step("remove", "approval", "Loss", pending="the plan is old"), "--for=delete", None)]
     runs = []
     for i, (kind, status, plan, option, why) in enumerate(cases):
         ANSWERS[f"r{i}"], ANSWERS[f"r{i}/plan"] = {"spec": {"config": {"a.b": 1}}, "status": {"conditions": [unready]} | status}, plan
+        ANSWERS[f"r{i}"]["metadata"] = {"deletionTimestamp": "now"} if "delete" in option else {
+            "annotations": {"strimzi.io/rebalance-auto-approval": "true"}}
+        ANSWERS[f"r{i}/fresh"] = plan
         line = f"wait {kind}/r{i} --timeout {50 if why else 3}s {option}"
         runs.append((why, subprocess.Popen([f"{build}/millctl", "--socket", socket, *line.split()], text=True, stdout=subprocess.PIPE,
                                            stderr=subprocess.STDOUT, env=os.environ | {"MILLRACE_PLUGINS": build})))

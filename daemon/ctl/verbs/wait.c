@@ -354,11 +354,11 @@ static char *find_obstacle(const Wait *wait, const MrTree *object) {
 /* An obstacle counts once the daemon has observed again, because the user may just have removed it.
  */
 static int check_obstacle(Wait *wait, const MrTree *object) {
-        _cleanup_free_ char *why =
-                mr_tree_get(wait->fresh.answer, "pending") ? NULL : find_obstacle(wait, object);
+        _cleanup_free_ char *why = find_obstacle(wait, object);
+        const bool counts = why && fresh_ask(wait->ctl, &wait->fresh, 0, NULL) != 0;
 
-        wait->obstructed_since = why ? wait->obstructed_since ?: now_usec() : 0;
-        if (!why || now_usec() - wait->obstructed_since < OBSTACLE_USEC ||
+        wait->obstructed_since = counts ? wait->obstructed_since ?: now_usec() : 0;
+        if (!counts || now_usec() - wait->obstructed_since < OBSTACLE_USEC ||
             now_usec() >= wait->deadline)
                 return CTL_TIMEOUT;
         return ctl_fail_text(wait->ctl, "the wait for %s could only time out: %s", wait->title,

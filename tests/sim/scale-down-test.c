@@ -495,6 +495,25 @@ static void a_cancel_restores_the_order_of_the_replicas(void **state) {
         }
 }
 
+static void a_cancel_restores_an_order_that_kraft_has_sorted(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = five_empty_brokers(SEPARATE);
+
+        sim_add_topic(sim, (SimTopic){"orders", 1, 3, 100 * MIB});
+        MrTree *partition = mr_tree_at(mr_tree_get(sim->replicas, "partitions"), 0);
+        mr_tree_set(partition, "on", mr_json_parse("[5,4,3]"));
+        sim_add_topic(sim, (SimTopic){"single", 5, 1, MIB});
+        run(sim, 61);
+        annotate(sim, RATE, "1Mi");
+        sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 3}");
+        run_until_moving(sim);
+        run(sim, 2);
+        assert_non_null(mr_tree_get(partition, "to"));
+        annotate(sim, PROCEDURE, "cancel");
+        run(sim, 15);
+        assert_string_equal(phase(sim), "");
+        assert_string_equal(text_at(partition, "on"), "[5,4,3]");
+}
+
 static void a_roll_waits_for_the_batch_and_goes_before_the_next(void **state) {
         Sim *sim = *state;
 
@@ -700,6 +719,7 @@ int main(void) {
                 TEST_FIVE(a_throttle_that_shows_only_after_the_cancel_is_removed),
                 TEST_FIVE(a_pause_ends_the_batch_and_a_cancel_undoes_it),
                 TEST_FIVE(a_cancel_restores_the_order_of_the_replicas),
+                cmocka_unit_test(a_cancel_restores_an_order_that_kraft_has_sorted),
                 TEST_FIVE(a_roll_waits_for_the_batch_and_goes_before_the_next),
                 TEST_FIVE(the_rate_doubles_while_all_is_well_and_halves_when_a_broker_dies),
                 TEST_FIVE(a_higher_limit_applies_at_once),

@@ -330,35 +330,33 @@ const char *batch_cancel(MrRun *run) {
         return n == 0 ? NULL : MR_RUN_BUSY;
 }
 
-/* Kafka's list during a move, or after its cancel: the target comes first. */
-static Replicas listed_by_kafka(const Mover *mover, Move move, bool is_cancelled) {
-        Replicas all = {
-                mr_arena_new_array(mover->cluster->arena, int32_t, move.from.n + move.to.n + 1)};
+/* Whether Kafka lists the replicas as during the move, or as after its cancel. The target comes
+ * first. The rest keeps its order with ZooKeeper, but KRaft sorts it by id. */
+static bool is_listed_as(Move move, bool is_cancelled) {
+        const Replicas now = move.partition->replicas;
+        size_t n = 0;
 
         for (size_t i = 0; i < move.to.n; i++)
-                if (!is_cancelled || replicas_have(move.from, move.to.ids[i]))
-                        all.ids[all.n++] = move.to.ids[i];
-        for (size_t i = 0; i < move.from.n; i++)
-                if (!replicas_have(move.to, move.from.ids[i]))
-                        all.ids[all.n++] = move.from.ids[i];
-        return all;
+                if ((!is_cancelled || replicas_have(move.from, move.to.ids[i])) &&
+                    (n == now.n || now.ids[n++] != move.to.ids[i]))
+                        return false;
+        return now.n == n + (size_t) replicas_added(move.to, move.from) &&
+               replicas_added(now, move.from) == 0;
 }
 
 /* A cancel leaves the old replicas in the order of the target, so with another preferred leader.
  * Returns true if nothing is left to wait for, such as a view that lags or a cordon being lifted.
  */
 static bool restore_order(const Mover *mover, Move move) {
-        Replicas left = listed_by_kafka(mover, move, true);
-
         if (!move.partition || reassignment_of(mover, move.partition) ||
-            replicas_added(move.from, move.to) == 0 || replicas_equal(left, move.from) ||
+            replicas_added(move.from, move.to) == 0 ||
+            replicas_equal(move.partition->replicas, move.from) ||
             replicas_equal(move.partition->replicas, move.to))
                 return true;
-        if (!replicas_equal(move.partition->replicas, left))
-                return !replicas_equal(move.partition->replicas,
-                                       listed_by_kafka(mover, move, false));
+        if (!is_listed_as(move, true))
+                return !is_listed_as(move, false);
         if (!why_stuck(mover, move.partition, move.from))
-                reassign(mover, (Move){move.partition, left, move.from}, false);
+                reassign(mover, (Move){move.partition, move.partition->replicas, move.from}, false);
         return false;
 }
 

@@ -229,17 +229,28 @@ void sim_add_topic(Sim *sim, SimTopic topic) {
         note_drained(sim);
 }
 
-/* Kafka lists the target first during a move. A cancel only drops the new replicas from that list.
- */
-static void cancel_move(MrTree *partition) {
+static bool is_kraft(const Sim *sim) {
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim_node_has_role(sim, sim->nodes[i], "controller"))
+                        return true;
+        return false;
+}
+
+/* Kafka lists the target first during a move, and KRaft sorts the rest by id. A cancel only drops
+ * the new replicas from that list. */
+static void cancel_move(const Sim *sim, MrTree *partition) {
         MrTree *left = mr_tree_new_list();
 
         TREE_EACH_IN (id, partition, "to")
                 if (has(partition, "on", mr_tree_int(id, -1)))
                         mr_tree_append(left, mr_tree_copy(id));
-        TREE_EACH_IN (id, partition, "on")
-                if (!has(partition, "to", mr_tree_int(id, -1)))
-                        mr_tree_append(left, mr_tree_copy(id));
+        for (size_t i = 0; mr_tree_size(left) < tree_count(partition, "on"); i++) {
+                int64_t id = is_kraft(sim)
+                                     ? (int64_t) i
+                                     : mr_tree_int(mr_tree_at(mr_tree_get(partition, "on"), i), -1);
+                if (has(partition, "on", id) && !has(partition, "to", id))
+                        mr_tree_append(left, mr_tree_new_int(id));
+        }
         mr_tree_set(partition, "on", left);
         mr_tree_remove(partition, "to");
 }
@@ -258,7 +269,7 @@ static void reassign(Sim *sim, const char *topic, int index, const char *target)
                         continue;
                 mr_tree_remove(partition, "copied");
                 if (!target)
-                        return cancel_move(partition);
+                        return cancel_move(sim, partition);
                 mr_tree_set(partition, "to", mr_json_parse(target));
                 if (only_reorders(partition))
                         return end_move(partition);

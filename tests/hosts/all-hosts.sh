@@ -45,11 +45,14 @@ bundled() { h1 tar -xzOf /root/bundle.tgz "$1"; } # FILE
 must "the cluster is ready" ctl wait kafka/c --timeout 2m
 must "a Secret has a word that Kafka logs" h1 sh -c 'echo KafkaRaftServer | millctl create secret generic word --from-file=a=-'
 must "the node has logged that word" says KafkaRaftServer ctl logs c-a-0
+must "a log has the end of a key" h1 systemd-run -q --wait -u millrace-key sh -c 'seq -f body%g 2; echo "-----END EC PRIVATE" "KEY-----"; sleep 1'
+must "the daemon logs after that" h1 systemctl reload millraced
 must "a bundle is made" ctl bundle /root/bundle.tgz
-check "it has the log of the node on h2" says "Kafka Server started" bundled logs/default/c-a-0.log
-check "the word is masked there" lacks KafkaRaftServer -- bundled logs/default/c-a-0.log
-check "it has the daemon's journal" says "millraced[" bundled logs/millrace.log
-check "it has the findings of check" says "with a warning" bundled check.txt
+check "the bundle has the log of the node on h2" says "Kafka Server started" bundled logs/default/c-a-0.log
+check "the Secret's word is masked in the node's log" lacks KafkaRaftServer -- bundled logs/default/c-a-0.log
+check "the rest of a cut key is masked" lacks body2 -- bundled logs/millrace.log
+check "the bundle has the daemon's journal" says "millraced[" bundled logs/millrace.log
+check "the bundle has the findings of check" says "with a warning" bundled check.txt
 
 # --- a lost host
 

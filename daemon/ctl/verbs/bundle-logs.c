@@ -9,6 +9,7 @@
 #include "kafka/trees.h"
 #include "model/secret-text.h"
 #include "reconcile/report/mask-learn.h"
+#include "sdk/ca-keys.h"
 
 #define LINES "2000"
 #define REASON "in the bundle"
@@ -26,17 +27,25 @@ static int secrets_learn(Ctl *ctl, Masks *masks, MrError *err) {
         return r;
 }
 
+/* The last lines of a log may begin in the middle of a key. */
+static bool begins_in_key(const char *text) {
+        const char *marker = strstr(text, MR_PRIVATE_KEY_MARK);
+        const char *dash = marker ? memrchr(text, '-', (size_t) (marker - text)) : NULL;
+
+        return dash && mr_starts_with(dash, "-END ");
+}
+
 /* The end of an unknown secret is unknown too, so the rest of its line goes. */
 static void add_masked(Backup *bundle, const Masks *masks, const char *name, const char *text) {
         _cleanup_(mr_tree_freep) MrTree *plain = mr_tree_new_string(text),
                                         *masked = masks_copy(masks, plain);
         _cleanup_(mr_string_wipe) char *lines = mr_strdup(mr_tree_string(masked));
         MrBuf *out = backup_add(bundle, name);
-        bool is_in_key = false;
+        bool is_in_key = begins_in_key(lines);
 
         for (char *rest = lines; !mr_is_empty(rest);) {
                 const char *line = strsep(&rest, "\n");
-                bool is_marker = strstr(line, "PRIVATE KEY-----");
+                bool is_marker = strstr(line, MR_PRIVATE_KEY_MARK);
                 size_t start = is_in_key || is_marker ? 0 : secret_text_find(line, NULL, NULL);
                 if (start == SIZE_MAX)
                         mr_buf_printf(out, "%s\n", line);

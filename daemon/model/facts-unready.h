@@ -6,5 +6,5 @@
 const char *facts_node_unready(const MrFacts *facts, const char *node);
 /* When its last stop ended with a kill, or 0. */
 int64_t facts_node_killed(const MrFacts *facts, const char *node);
-/* Why a stop would not last, or NULL; see sdk/restart.h. */
+/* Why the node blocks a stop of its cluster, or NULL; see sdk/restart.h. */
 const char *facts_node_stop_refusal(const MrFacts *facts, const char *node);

@@ -44,5 +44,5 @@ void mr_parts_rely_on(MrParts *parts, const char *key);
 #define MR_LASTING_STOP "lasting_stop"
 /* In the body of a node's object: true if the node starts at boot. */
 #define MR_ENABLED_KEY "enabled"
-/* In the map of an observed node: why a stop would not last. */
+/* In the map of an observed node: why a stop would not last, or would lose data. */
 #define MR_STOP_REFUSAL_KEY "stop_refusal"

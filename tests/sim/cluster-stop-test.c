@@ -8,6 +8,9 @@
 #define DAY_USEC (86400 * SIM_SEC)
 #define ANNOTATE(key, value) "set Kafka/c metadata.annotations[\"" key "\"]" value
 #define NEW_TOPIC "set KafkaTopic/single metadata.name=\"new\""
+#define EPHEMERAL_POOL                                                                             \
+        "set KafkaNodePool/dual metadata.name=\"more\" spec.replicas=1 "                           \
+        "spec.roles=[\"broker\"] spec.storage={\"type\":\"ephemeral\"}"
 
 typedef struct Case {
         const char *cluster;
@@ -114,12 +117,35 @@ static void a_copied_or_blocked_request_stops_no_node(void **state) {
 }
 
 static void ephemeral_data_keeps_it_running(void **state) {
-        Sim *sim =
-                go(state,
-                   "set KafkaNodePool/dual metadata.name=\"more\" spec.replicas=1 "
-                   "spec.roles=[\"broker\"] spec.storage={\"type\":\"ephemeral\"}; stop-cluster");
+        Sim *sim = go(state, EPHEMERAL_POOL "; stop-cluster");
 
         CHECK(sim, count_running(sim) == 4 && says(sim, "verdict", "would lose its ephemeral"));
+}
+
+static void ephemeral_data_counts_after_its_pool_is_deleted(void **state) {
+        Sim *sim = go(state, EPHEMERAL_POOL "; " NEW_TOPIC " spec.replicas=4; "
+                                            "delete KafkaNodePool/more; stop-cluster");
+
+        CHECK(sim, says(sim, "conditions", "would lose its ephemeral") && count_running(sim) == 4);
+}
+
+/* Failed probes keep the rolling restart from replacing the pod. */
+static void ephemeral_data_counts_after_an_edit(void **state) {
+        Sim *sim = go(state, EPHEMERAL_POOL "; stop-cluster");
+
+        sim->look_fails = 100;
+        go(state, "wait 120; set KafkaNodePool/more "
+                  "spec.storage={\"type\":\"persistent-claim\",\"size\":\"1Gi\"}");
+        CHECK(sim, says(sim, "conditions", "would lose its ephemeral") && count_running(sim) == 4);
+}
+
+static void a_lost_status_starts_no_node(void **state) {
+        Sim *sim = go(state, "stop-cluster; hold c-dual-0");
+        MrTree *status = sim_status(sim, "Kafka", "c");
+
+        mr_tree_remove(status, "stopPhase");
+        sim_write_status(sim, "Kafka/default/c", status);
+        check_stopped(go(state, "daemon; wait 400"));
 }
 
 static void it_pages_nobody(void **state) {
@@ -205,6 +231,15 @@ static void a_start_without_one_host_shows_the_fault(void **state) {
         check_serves(go(state, "wait 60"));
 }
 
+static void a_pause_does_not_hide_a_start_that_stands_still(void **state) {
+        Sim *sim = go(state, "stop-cluster");
+
+        sim->look_fails = 100;
+        go(state,
+           "start-cluster; " ANNOTATE("strimzi.io/pause-reconciliation", "=\"true\"") "; wait 900");
+        CHECK(sim, says(sim, "stopPhase", "Starting") && exports(sim, "nodes_ready{"));
+}
+
 static void an_old_backup_neither_stops_nor_starts_it(void **state) {
         Sim *sim = go(state, "backup; stop-cluster; restore");
 
@@ -287,6 +322,10 @@ int main(void) {
                 ON(slow_stops_keep_their_order_and_page_nobody, "pods-zookeeper"),
                 ON(a_start_without_one_host_shows_the_fault, "machines-dual"),
                 ON(an_old_backup_neither_stops_nor_starts_it, "hosts-dual"),
+                ON(ephemeral_data_counts_after_its_pool_is_deleted, "pods-dual"),
+                ON(ephemeral_data_counts_after_an_edit, "pods-dual"),
+                ON(a_lost_status_starts_no_node, "hosts-dual"),
+                ON(a_pause_does_not_hide_a_start_that_stands_still, "hosts-dual"),
                 ON(edits_wait_for_the_start, "hosts-jbod"),
                 ON(a_deletion_follows_the_last_wish_for_the_claims, "hosts-dual"),
                 ON(a_deletion_follows_the_last_wish_for_the_claims, "pods-dual"),

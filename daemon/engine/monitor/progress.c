@@ -314,7 +314,9 @@ static bool goes_on(const Pass *pass) {
 static void note_spec(const Tracked *tracked, Progress *progress) {
         const MrResource *resource = &tracked->document->resource;
 
-        if (progress->generation != resource->generation || resource_is_paused(resource))
+        /* A planned outage mutes the alerts, so a pause must not prolong it. */
+        if (progress->generation != resource->generation ||
+            (resource_is_paused(resource) && !progress->is_planned_outage))
                 extend(progress, UINT64_MAX);
         extend(progress, tracked->arrived_usec + PROGRESS_PATIENCE_USEC);
         progress->generation = resource->generation;

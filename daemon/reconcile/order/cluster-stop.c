@@ -9,7 +9,6 @@
 
 #include <ctype.h>
 
-#include "claim-fact.h"
 #include "gates.h"
 #include "model/annotations.h"
 #include "model/facts-unready.h"
@@ -136,13 +135,6 @@ static const char *node_obstacle(const Decision *d) {
                 if (why)
                         return mr_arena_strf(arena, "%s: %s", name, why);
         }
-        PART_EACH (part, d->desire->parts, MR_PART_VOLUME)
-                if (part->volume.is_ephemeral && mr_tree_get(d->left, part->volume.node) &&
-                    !mr_claim_fact(d->facts, part->volume.claim).is_seen)
-                        return mr_arena_strf(arena,
-                                             "%s would lose its ephemeral storage; move the data "
-                                             "to a pool with persistent claims",
-                                             part->volume.node);
         return NULL;
 }
 
@@ -174,6 +166,13 @@ static size_t count_starting(const Decision *d) {
         return n;
 }
 
+/* A restored resource may lack its status. No hold or edit may then start the nodes. But a
+ * procedure may have stopped them for its own purpose. */
+static bool is_down_already(const Decision *d) {
+        return d->nodes.n_voters > 0 && mr_tree_size(d->left) == 0 && !may_have_quorum(&d->nodes) &&
+               !d->desire->procedure.kind && !d->desire->adoption && !d->desire->plan;
+}
+
 static StopPhase next_phase(const Decision *d, StopPhase last) {
         const bool is_asked = stop_is_asked(d->resource);
 
@@ -181,7 +180,7 @@ static StopPhase next_phase(const Decision *d, StopPhase last) {
                 return is_asked ? last : STOP_NONE;
         if (is_asked && last == STOP_STOPPED)
                 return d->nodes.n_voters_up > d->nodes.n_voters / 2 ? STOP_STARTED_BY_HAND : last;
-        if (is_asked && (last == STOP_STOPPING || may_begin(d)))
+        if (is_asked && (last == STOP_STOPPING || is_down_already(d) || may_begin(d)))
                 return mr_tree_size(d->left) > 0 || may_have_quorum(&d->nodes) ? STOP_STOPPING
                                                                                : STOP_STOPPED;
         return last != STOP_NONE && count_starting(d) > 0 ? STOP_STARTING : STOP_NONE;

@@ -6,6 +6,7 @@
 #include "node-fact.h"
 #include "node-version.h"
 #include "observe.h"
+#include "restart.h"
 #include "state.h"
 #include "unready.h"
 
@@ -157,6 +158,10 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
         if (set && set->killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, set->killed);
+        if (pod && mr_tree_get(pod->state, "ephemeral"))
+                mr_tree_set_string(node, MR_STOP_REFUSAL_KEY,
+                                   "it would lose its ephemeral storage; move the data to a pool "
+                                   "with persistent claims");
         if (pod && mr_tree_get(pod->state, "fails_check"))
                 mr_tree_set_bool(node, MR_FAILS_CHECK_KEY, true);
         if (pod && mr_tree_get(pod->state, "passed_check"))

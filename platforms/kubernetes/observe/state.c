@@ -232,6 +232,17 @@ static MrTree *claims_of(const MrTree *pod_spec) {
         return claims;
 }
 
+/* Only the pod can tell: its pool may be gone, or ask for claims by now. */
+static void note_ephemeral(MrTree *state, const MrTree *volumes) {
+        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
+                const MrTree *volume = mr_tree_at(volumes, i);
+                const char *name = mr_tree_get_string(volume, "name") ?: "";
+                if (mr_tree_get(volume, "emptyDir") && mr_starts_with(name, "data") &&
+                    mr_matches(name, "data(-[0-9]+)?"))
+                        mr_tree_set_bool(state, "ephemeral", true);
+        }
+}
+
 /* The deletionTimestamp is the end of the grace period. A container that gets SIGKILL then has run
  * out of time. The spec is not to blame if the deletion asked for less. */
 static void note_stop(MrTree *state, const MrTree *pod) {
@@ -286,6 +297,7 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
         note_unresized(state, metadata, conditions);
         note_unplaced(state, conditions);
         note_containers(state, status, mr_tree_get_string(state, "role"));
+        note_ephemeral(state, mr_tree_find(pod, "spec.volumes", false));
         note_stop(state, pod);
         note_learned(state, status);
         note_settings(state, metadata);

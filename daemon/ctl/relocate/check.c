@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "ctl/relocate/relocate.h"
+#include "model/cluster-stop.h"
 
 /* About the seconds that a target which was just applied gets for its key and its addresses. */
 #define TARGET_TRIES 60
@@ -61,9 +62,10 @@ static int read_target(Relocate *r, MrError *err) {
                                text_at(r->target.state, "failure"));
         if (mr_is_empty(text_of(&r->target, "phase")))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "the target's %s does not wait for a hand-over. It needs the "
-                               "annotation millrace.io/join: \"true\" from its start; if it has "
-                               "that, see 'millctl describe' there",
+                               "the target's %s does not wait for a hand-over. Are --source and "
+                               "--target swapped? A target is a new Kafka from 'millctl relocate "
+                               "export', with the annotation millrace.io/join; if it is one, "
+                               "see 'millctl describe' there",
                                r->cluster);
         if (!mr_streq(text_of(&r->target, "phase"), "Waiting"))
                 return mr_fail(err, MR_INVALID, NULL,
@@ -279,6 +281,9 @@ int relocate_check(Relocate *r, MrError *err) {
         if (result < 0)
                 return result;
         relocate_add_blockers(r, r->source.answer);
+        if (*text_at(r->target.state, "kafka.metadata.annotations[\"" STOP_ANNOTATION_KEY "\"]"))
+                mr_buf_puts(&r->blockers, "- the target would stop the cluster after the move; "
+                                          "remove " STOP_ANNOTATION_KEY " from its Kafka\n");
         print_warnings(r, &r->source, mr_tree_get(r->source.answer, "warnings"));
         print_warnings(r, &r->target,
                        mr_tree_find(r->target.state, "kafka.status.conditions", false));

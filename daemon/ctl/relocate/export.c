@@ -12,7 +12,8 @@
 /* These describe the source's nodes, its unfinished work, or the tool that has applied it. */
 #define SOURCE_ANNOTATIONS                                                                         \
         "strimzi\\.io/(next|remove)-node-ids|millrace\\.io/"                                       \
-        "(procedure|take-over|demoted-brokers|discard-claim|accept-metadata|node-addresses)|("     \
+        "(procedure|stop|take-over|demoted-brokers|discard-claim|accept-metadata|node-addresses)|" \
+        "("                                                                                        \
         "kubectl\\.kubernetes\\.io|meta\\.helm\\.sh)/.*|argocd\\.argoproj\\.io/tracking-id"
 
 typedef struct Export {

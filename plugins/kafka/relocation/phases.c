@@ -196,7 +196,7 @@ static void read_target(const KafkaCluster *cluster, const MrTree *stored) {
         }
         if (!r->id)
                 r->refused = "the annotation " MR_HAND_OVER_ANNOTATION " describes no target; "
-                             "remove it, and use 'millctl relocate hand-over'";
+                             "remove it, and use 'millctl relocate start'";
         if (!mr_streq(r->peer.id, r->id))
                 (void) side_read(mr_tree_get(stored, "peer"), cluster->arena, &r->peer);
         if (!r->id || !mr_streq(r->peer.id, r->id))

@@ -79,11 +79,11 @@ static void await_hand_over(Pass *p) {
 
         pass_set_side(p, MR_DESCRIPTION_KEY, &own);
         p->core->only_secrets = relocation_secret(cluster, MR_JOIN_KEY_SECRET);
-        hold_nodes(p, p->r->refused
-                              ?: mr_arena_strf(
-                                         cluster->arena,
-                                         "it needs the Secret %s from 'millctl relocate hand-over'",
-                                         name));
+        hold_nodes(p,
+                   p->r->refused
+                           ?: mr_arena_strf(cluster->arena,
+                                            "it needs the Secret %s from 'millctl relocate start'",
+                                            name));
 }
 
 static void join(Pass *p) {

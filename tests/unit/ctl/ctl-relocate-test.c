@@ -35,7 +35,8 @@
         "namespace: web}, spec: {kafka: {name: c, namespace: default}}}"
 #define CLUSTER                                                                                    \
         "---\n{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: c, annotations: "    \
-        "{strimzi.io/manual-rolling-update: 'true'}}, spec: {kafka: {logging: {type: external, "   \
+        "{millrace.io/stop: default/c, "                                                           \
+        "strimzi.io/manual-rolling-update: 'true'}}, spec: {kafka: {logging: {type: external, "    \
         "valueFrom: {configMapKeyRef: {name: log, key: k}}}, listeners: [{name: tls, port: 9093, " \
         "type: internal, tls: true, configuration: {bootstrap: {alternativeNames: [kafka.test]}, " \
         "brokers: [{broker: 0, advertisedHost: old.test}]}}]}}}\n---\n{apiVersion: v1, kind: "     \
@@ -106,9 +107,10 @@ static void an_export_has_free_ids_and_nothing_of_the_source_s_machines(void **s
                                               "kind: ConfigMap",
                                               "# - Secret chosen: copy it",
                                               "NO AUTHENTICATION"},
-                                 *const absent[] = {"hunter2",        "digest", "old.test",
-                                                    "class:",         "uid:",   "status:",
-                                                    "manual-rolling", "v1beta2"};
+                                 *const absent[] = {
+                                         "hunter2",        "digest",  "old.test",
+                                         "class:",         "uid:",    "status:",
+                                         "manual-rolling", "v1beta2", "millrace.io/stop"};
         CtlFixture *source = ((Sides *) *state)->source;
 
         for (size_t i = 0; i < MR_ELEMENTS(present); i++)
@@ -132,6 +134,14 @@ static void the_check_compares_topics_acls_and_passwords(void **state) {
         assert_says(source->errors, "has another password in the Secret chosen");
         assert_says(source->errors, "only the target has the KafkaTopic old");
         assert_null(strstr(source->errors, "hunter"));
+}
+
+static void the_check_refuses_swapped_sides_and_a_target_that_would_stop(void **state) {
+        Sides *sides = *state;
+
+        expect(sides->source, "relocate check c --source @/there", CTL_FAILED, "swapped?");
+        expect(sides->target, "annotate kafka c millrace.io/stop=default/c", CTL_OK, "/c");
+        expect(sides->source, RELOCATE("start"), CTL_FAILED, "would stop the cluster");
 }
 
 static void the_check_waits_for_each_address_of_a_new_target(void **state) {
@@ -201,6 +211,8 @@ static void a_clean_up_keeps_topics_that_another_cluster_may_manage(void **state
 int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test_setup_teardown(
+                        the_check_refuses_swapped_sides_and_a_target_that_would_stop, begin, end),
                 TEST(an_export_has_free_ids_and_nothing_of_the_source_s_machines),
                 TEST(the_check_compares_topics_acls_and_passwords),
                 TEST(the_check_waits_for_each_address_of_a_new_target),

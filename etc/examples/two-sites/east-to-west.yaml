@@ -1,4 +1,4 @@
-# Runs in the west, and copies all topics and groups of the east under their own names.
+# Runs in the west, and copies the topics and groups of the east under their own names.
 #
 # Never run it together with west-to-east.yaml: the two would copy each message back and forth without end.
 apiVersion: kafka.strimzi.io/v1

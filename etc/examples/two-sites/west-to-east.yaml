@@ -1,4 +1,4 @@
-# Runs in the east, and copies all topics and groups of the west under their own names.
+# Runs in the east, and copies the topics and groups of the west under their own names.
 #
 # Never run it together with east-to-west.yaml: the two would copy each message back and forth without end.
 apiVersion: kafka.strimzi.io/v1

@@ -20,6 +20,8 @@ release=(
         journeys/{losing-a-disk,storage-slips,needed-nodes} hosts/{crash,standby,old-backup}
         # Changes that have no way back
         journeys/migration-in-pods hosts/{certificates,scale-controllers}
+        # Leaving a site
+        journeys/{stop-on-a-host,stop-in-pods,site-loss,snapshots-in-pods}
         # Upgrades, and the platforms that CI leaves out
         hosts/{upgrade-midway,rpm,rpm-signed} cluster/{pods-upgrade,pods-adopt,pods-openshift}
 )

@@ -58,7 +58,9 @@ test("a cluster shows the daemon's verdict, whatever its conditions and nodes sa
 });
 
 test("the details of a verdict stand once", () => {
-  const beside = type => verdictDetails({ status: { verdict: { details: "add a host" }, conditions: [{ type, message: "no room; add a host" }] } });
+  const beside = type => verdictDetails({
+    status: { verdict: { details: "add a host" }, conditions: [{ type, message: "no room; add a host" }] },
+  });
   assert.equal(beside("Ready"), "add a host");
   assert.equal(beside("Warning"), undefined);
 });

@@ -52,7 +52,8 @@ export function clusterVerdict({ status, survival }) {
 /** The verdict's details, unless a warning or a procedure shows them. @type {(description: Description) => string | undefined} */
 export function verdictDetails({ status, procedures = [] }) {
   const details = status?.verdict?.details;
-  return details && [...warningsOf(status), ...procedures].some(({ message }) => message?.includes(details)) ? undefined : details;
+  const shown = [...warningsOf(status), ...procedures];
+  return details && shown.some(({ message }) => message?.includes(details)) ? undefined : details;
 }
 
 /** @type {(verdicts: Verdicts, name: string) => Verdict} */

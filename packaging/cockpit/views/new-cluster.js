@@ -52,7 +52,8 @@ function choose(hosts, distributions, pools) {
   }
   if (releases.length === 0) {
     return card("Install Kafka first",
-      note(names.length > 1 ? `Run this on the control host, to install it on ${names.join(", ")}:` : "Run this on the host, and this page goes on:"),
+      note(names.length > 1 ? `Run this on the control host, to install it on ${names.join(", ")}:`
+        : "Run this on the host, and this page goes on:"),
       h("pre", {}, "sudo millctl install kafka 4.3.2 --all-hosts"),
       list(distributions.map(({ host = "This host", software, version, state }) => `${host}: ${software} ${version}, ${state}`)));
   }

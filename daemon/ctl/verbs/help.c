@@ -10,7 +10,7 @@
 
 void help_print_use(Ctl *ctl, Where where, const char *examples) {
         static const char *const places[] = {
-                [WHERE_ALL] = "on hosts, and on Kubernetes with '" COMMAND_PLUGIN "'",
+                [WHERE_ALL] = ("on hosts, and on Kubernetes with '" COMMAND_PLUGIN "'"),
                 [WHERE_OFFLINE] = "everywhere, without a daemon",
                 [WHERE_PACKAGE] =
                         "on hosts, and for Kubernetes from a Linux machine with the package",

@@ -2,7 +2,8 @@
 # A cluster under load moves from a host into pods, into other pods, and back, with the commands of relocation.md. The first attempt
 # is undone, and the second loses its link. Java writes with SCRAM and librdkafka with a certificate. The router is imitated:
 # tests/stack/kube/router.
-# patience: 3600
+# patience: 5400
+# alone: six nodes, two daemons and the clients take both processors, and a starved daemon gets no fresh view
 package=$(dirname "$0")/../../packaging/build
 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$package")} || { echo "not ok 1 - the package builds"; exit 1; }
 export MILLRACE_PACKAGE MILLRACE_VERSIONS=4.3.1 KAFKA_VERSION=4.3.1

@@ -21,7 +21,7 @@ release=(
         # Changes that have no way back
         journeys/migration-in-pods hosts/{certificates,scale-controllers}
         # Leaving a site
-        journeys/{stop-on-a-host,stop-in-pods,site-loss,snapshots-in-pods}
+        journeys/{stop-on-a-host,stop-in-pods,site-loss,snapshots-in-pods} cluster/pods-relocation
         # Upgrades, and the platforms that CI leaves out
         hosts/{upgrade-midway,rpm,rpm-signed} cluster/{pods-upgrade,pods-adopt,pods-openshift}
 )

@@ -177,6 +177,8 @@ static const struct Command {
 static const char *find_misuse(const Ctl *ctl, const struct Command *command) {
         const Options *options = &ctl->options;
 
+        if (options->n_arguments > 0 && mr_matches(options->arguments[0], "finish|undo"))
+                return "run 'millctl procedure finish' or 'millctl procedure undo' at the target";
         if (options->n_arguments != 2 || !command->name)
                 return "give export, check, start, hand-over, clean-up or delete-data, and the "
                        "name of one Kafka";

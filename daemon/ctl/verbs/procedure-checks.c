@@ -80,6 +80,11 @@ static int check_finish(const Follower *cluster, const MrTree *procedures, const
                         return mr_fail(
                                 err, MR_INVALID, NULL,
                                 "this is the source of a relocation; finish it at the target");
+                if (mr_streq(text_of(procedure, "kind"), "Join") &&
+                    mr_streq(text_of(procedure, "phase"), "Waiting"))
+                        return mr_fail(
+                                err, MR_INVALID, NULL,
+                                "the relocation has not begun; run 'millctl relocate start'");
                 if (!procedure_is_affected(procedure, PROCEDURE_FINISH))
                         continue;
                 if (has(procedure, "awaitsFinish") || is_finishing(procedure) ||

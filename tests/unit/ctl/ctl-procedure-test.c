@@ -106,6 +106,8 @@ static void a_finish_is_refused_unless_the_work_waits_for_it(void **state) {
         refused(fixture, "procedure finish kafka c --dry-run", "cannot finish yet");
         put(fixture, "on-none", ADOPTION("Returning", "isUndoing: true"));
         refused(fixture, "procedure finish kafka c", "during the undo of the adoption");
+        put(fixture, "on-none", LISTS(ENTRY("Join", "the relocation", "Waiting", "noWayBack: no")));
+        refused(fixture, "procedure finish kafka c --no-wait", "run 'millctl relocate start'");
 }
 
 static void an_undo_is_refused_with_the_reason_of_each_procedure(void **state) {

@@ -119,6 +119,7 @@ static void an_export_has_free_ids_and_nothing_of_the_source_s_machines(void **s
                 if (strstr(source->out, absent[i]))
                         fail_msg("%s is in: %s", absent[i], source->out);
         expect(source, "relocate export c", CTL_USAGE, "--network hosts");
+        expect(source, "relocate finish c", CTL_USAGE, "millctl procedure finish");
 }
 
 static void the_check_compares_topics_acls_and_passwords(void **state) {

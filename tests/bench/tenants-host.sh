@@ -34,7 +34,7 @@ load() { "$bench/tenants-load" "$@"; }
 has_settled() { [ "$(metric millrace_resources_settled)" = "$1" ]; } # RESOURCES
 is_empty() { [ "$(metric millrace_resources)" = "$others" ]; }
 pid_of() { systemctl show -P MainPID "${1:-millraced}"; } # [UNIT]
-anonymous() { awk '/^RssAnon/ {printf "%.2f", $2 / 1024}' "/proc/$(pid_of)/status"; } # MiB
+resident() { awk '/^VmRSS/ {printf "%.2f", $2 / 1024}' "/proc/$(pid_of)/status"; } # MiB
 cpu() { awk -v tick="$(getconf CLK_TCK)" '{print ($14 + $15) / tick}' "/proc/$(pid_of "$@")/stat"; } # [UNIT]: seconds
 version() { api http://localhost/apis/kafka.strimzi.io/v1/namespaces/default/kafkas | jq -r .metadata.resourceVersion; }
 
@@ -116,7 +116,7 @@ rest() {
         figure "(u) CPU, idle for $idle s" "$(rate "$(difference "$spent" "$(cpu)")" "$(rate "$idle" 100)")" % 1
         figure "(u) writes, idle" $(($(version) + $(metric millrace_steps_total) - before)) "" 0
         journalctl -q -u millraced -o cat -n 5 --since "@$since" | sed 's/^/# /' >&2
-        figure "(u) RssAnon, idle" "$(anonymous)" MiB 200
+        figure "(u) resident memory, idle" "$(resident)" MiB 200
 }
 
 both='{topicOperator: {}, userOperator: {}}'
@@ -135,7 +135,7 @@ users
 topics "$n"
 compare_topics "$n"
 is_quick || one_change
-figure "(u) RssAnon, $n topics and $n users" "$(anonymous)" MiB 200
+figure "(u) resident memory, $n topics and $n users" "$(resident)" MiB 200
 restart
 [ "$idle" = 0 ] || rest
 end

@@ -68,7 +68,7 @@ topics() { # N
         run_until_ready kafkatopics "$1" "$1"
         topics_took=$took
         figure_above "(t) topics a second, $1, beside Strimzi" "$(rate "$1" "$took")" "" $strimzi_topics 1
-        told "(t) RssAnon, $1 topics" "$(anonymous)" MiB
+        told "(t) resident memory, $1 topics" "$(resident)" MiB
         load save "$scratch/statuses"
         ! is_quick || return 0
         load change 21 "$plain" >"$scratch/figures" || die "no change reaches Kafka"
@@ -105,7 +105,7 @@ users_and_idle() { # N
         figure_above "(t) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 1
         users scram $half "$1" $((2 * $1))
         figure_above "(t) SCRAM users a second, beside Strimzi" "$(rate $half "$took")" "" $strimzi_passwords 1
-        figure "(t) RssAnon, $1 topics and $1 users" "$(anonymous)" MiB 200
+        figure "(t) resident memory, $1 topics and $1 users" "$(resident)" MiB 200
         told "(t) peak resident memory, with libraries" "$(awk '/^VmHWM/ {print $2 / 1024}' "/proc/$daemon/status")" MiB
         [ "$idle" -gt 0 ] || return 0
 
@@ -116,12 +116,12 @@ users_and_idle() { # N
         told "(t) start beside $((2 * $1)) to all settled" "$(difference "$first" "$EPOCHREALTIME")" s
         sleep 5
         figure "(t) its writes, to the server and to Kafka" $(($(load writes "$first" | cut -d' ' -f1) + $(metric steps_total))) "" 0
-        figure "(t) its RssAnon" "$(anonymous)" MiB 200
+        figure "(t) its resident memory" "$(resident)" MiB 200
 
         first=$EPOCHREALTIME spent=$(cpu)
         sleep "$idle"
         figure "(t) CPU, idle for $idle s" "$(rate "$(difference "$spent" "$(cpu)")" "$(rate "$idle" 100)")" % 1
-        figure "(t) RssAnon, idle" "$(anonymous)" MiB 200
+        figure "(t) resident memory, idle" "$(resident)" MiB 200
         figure "(t) writes, idle" $(($(load writes "$first" | cut -d' ' -f1) + $(metric steps_total))) "" 0
 }
 

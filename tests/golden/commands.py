@@ -224,6 +224,8 @@ def stops():
         assert (done.returncode, writes) == (code, []) and text in done.stdout, done
     ANSWERS["c"]["status"] = {"conditions": [{"type": "Stopped"}, {"type": "Ready", "status": "False", "message": "it is stopped"}]}
     assert "could only time out: it is stopped" in millctl("wait kafka/c --timeout 50s").stdout
+    ANSWERS["describe"]["status"] = {"stopPhase": "Stopped"}
+    assert "the cluster is stopped" in millctl("kafka topics list").stdout
 
 
 def logs():

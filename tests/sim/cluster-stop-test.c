@@ -268,6 +268,12 @@ static void edits_wait_for_the_start(void **state) {
         Sim *sim = go(state, "stop-cluster");
         const size_t before = sim->n_actions;
 
+        _cleanup_(mr_tree_freep) MrTree *previews =
+                sim_preview(sim, "{apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: "
+                                 "{name: more, labels: {strimzi.io/cluster: c}}, spec: {replicas: "
+                                 "1, roles: [broker], storage: {type: ephemeral}}}");
+        const MrTree *waits = mr_tree_get(mr_tree_at(previews, 0), "waits");
+        CHECK(sim, strstr(mr_tree_string(mr_tree_at(waits, 0)) ?: "", "the cluster is stopped"));
         check_stopped(go(state, "set KafkaNodePool/brokers spec.replicas=4; restart; discard B"));
         check_stopped(go(state, "set Kafka/c spec.kafka.version=\"3.9.1\""));
         go(state, "start-cluster");

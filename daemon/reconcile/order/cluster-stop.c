@@ -123,7 +123,7 @@ typedef struct Decision {
         MrTree *left, *unseen; /* maps: the names of nodes */
 } Decision;
 
-/* Half a stop is an outage that serves nobody. So all that could block a step is checked first. */
+/* A stop that is blocked midway leaves an outage, so every step is checked before the first. */
 static const char *node_obstacle(const Decision *d) {
         MrArena *arena = d->desire->arena;
 

@@ -61,7 +61,8 @@ check "all replicas are in sync after a host was patched" prints 0 load lagging
 
 under_load "the start of a fourth broker" add_broker
 under_load "a minute of moves at 200 KiB/s" move_slowly
-check "partitions move at the given rate" eval 'ctl describe kafka my-cluster | grep -E "200(\.0)? KiB/s"'
+# The status has no rate between two batches.
+check "partitions move at the given rate" wait_for 20 "the rate" eval 'ctl describe kafka my-cluster | grep -E "200(\.0)? KiB/s"'
 under_load "a rebalance" move_fast
 check "the fourth broker has more than 100 replicas" test "$(replicas_on 6)" -gt 100
 

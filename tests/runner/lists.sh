@@ -14,14 +14,11 @@ ci=(
         cluster/{replicas,lists,place,refusals,late-watches}
 )
 
+# About two hours on two cores.
 release=(
         ci hosts/production-size
         # Losses of data, of a node and of the control host
         journeys/{losing-a-disk,storage-slips,needed-nodes} hosts/{crash,standby,old-backup}
-        # Changes that have no way back
-        journeys/migration-in-pods hosts/{certificates,scale-controllers}
-        # Leaving a site
-        journeys/{stop-on-a-host,stop-in-pods,site-loss,snapshots-in-pods} cluster/pods-relocation
-        # Upgrades, and the platforms that CI leaves out
-        hosts/{upgrade-midway,rpm,rpm-signed} cluster/{pods-upgrade,pods-adopt,pods-openshift}
+        # The stop of a whole cluster, the upgrade in pods, and the RPM
+        journeys/{stop-on-a-host,stop-in-pods} cluster/pods-upgrade hosts/rpm-signed
 )

@@ -125,7 +125,7 @@ has_nothing() { # SIDE
         done
         ctl "$1" list retained >"$scratch/retained" && ! grep my-cluster "$scratch/retained" && { [ "$1" = host ] || prints_nothing res "$1" get pvc -o name; }
 }
-finish() {
+finish_move() {
         [ "$target" = host ] || { res "$target" annotate kafka my-cluster millrace.io/procedure=finish; return; }
         h1 millctl procedure finish kafka my-cluster --timeout 6m
 }
@@ -133,7 +133,7 @@ finish() {
 end_move() { # IDS
         local move="$source to $target"
         check "$move: a clean-up before the finish is refused" refuses "no move to the target has finished" relocate clean-up --yes
-        check "$move: the finish is accepted" finish
+        check "$move: the finish is accepted" finish_move
         check "$move: the clean-up ends" relocate clean-up --yes || bail "the move has not ended"
         check "$move: the source's disks stay" says "claim data-my-cluster-dual" relocate delete-data --dry-run
         check "$move: the source's disks are deleted" relocate delete-data --yes

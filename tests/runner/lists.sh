@@ -14,7 +14,6 @@ ci=(
         cluster/{replicas,lists,place,refusals,late-watches}
 )
 
-# About two hours on two cores.
 release=(
         ci hosts/production-size
         # Losses of data, of a node and of the control host

@@ -1,11 +1,13 @@
 /* Loaded before a program (LD_PRELOAD): its idea of the time of day is MILLRACE_SKEW seconds off.
  * Without the variable it is SKEW_SEC off, for /etc/ld.so.preload. What only measures how long
- * something takes is as it was. */
+ * something takes is as it was. If the variable is the path of a symbolic link, its target has the
+ * seconds, so the clock of a running process can jump. */
 
 #include <dlfcn.h>
 #include <stdlib.h>
 #include <sys/time.h>
 #include <time.h>
+#include <unistd.h>
 
 #ifndef SKEW_SEC
 #define SKEW_SEC 0
@@ -13,7 +15,10 @@
 
 static time_t skew(void) {
         const char *text = getenv("MILLRACE_SKEW");
+        char target[32] = "";
 
+        if (text && text[0] == '/' && readlink(text, target, sizeof(target) - 1) > 0)
+                text = target;
         return text ? (time_t) strtol(text, NULL, 10) : SKEW_SEC;
 }
 

@@ -21,6 +21,15 @@ kill_daemon() {
                 wait_for 60 "its answer" ctl get kafka
 }
 
+daemon_clock() {
+        local root drop_in=etc/systemd/system/millraced.service.d
+        root=$(root_of h1) && ln -sfn -- "$1" "$root/etc/skew" || return
+        [ ! -e "$root/$drop_in/skew.conf" ] || return 0
+        skew_build "$root/usr/lib/daemon-skew.so" && mkdir -p "$root/$drop_in" &&
+                printf '%s\n' '[Service]' 'Environment=LD_PRELOAD=/usr/lib/daemon-skew.so MILLRACE_SKEW=/etc/skew' >"$root/$drop_in/skew.conf" &&
+                h1 systemctl daemon-reload && kill_daemon
+}
+
 on_each() { for machine in "${machines[@]}"; do on "$machine" "$@" || return; done; } # CMD...
 running_units() { # HOST: prints "UNIT PID"
         on "$1" systemctl show -p Id -p MainPID 'kafka@*' 'zookeeper@*' 'connect@*' |

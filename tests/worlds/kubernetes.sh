@@ -10,8 +10,10 @@ crds_install() { kubectl apply --server-side -f "$crds" && wait_for 30 "the CRDs
 
 # Its id is in a file, because a scenario may start a daemon that the next one kills.
 daemon_up() {
+        local skew=()
+        [ ! -e "$scratch/skew.so" ] || skew=("LD_PRELOAD=$scratch/skew.so" "MILLRACE_SKEW=$scratch/skew")
         rm -f "$scratch/api.sock"
-        ("$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >>"$scratch/log" 2>&1 </dev/null & echo $! >"$scratch/daemon.pid")
+        (env "${skew[@]}" "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >>"$scratch/log" 2>&1 </dev/null & echo $! >"$scratch/daemon.pid")
         wait_for 60 "the daemon" millctl get kafka
 }
 
@@ -24,6 +26,10 @@ daemon_down() {
         kill -KILL "$pid" && wait_for 10 "the daemon's end" test ! -e "/proc/$pid/exe" && rm -f "$scratch"/state.db*
 }
 kill_daemon() { daemon_down && daemon_up; }
+daemon_clock() {
+        [ -e "$scratch/skew.so" ] || { ln -sfn 0 "$scratch/skew" && skew_build "$scratch/skew.so" && kill_daemon; } || return
+        ln -sfn -- "$1" "$scratch/skew"
+}
 
 # kubectl returns before the daemon has heard of a change.
 generations() { "$1" get kafka,kafkanodepool -o json | jq -c '[.items[] | [.kind, .metadata.name, .metadata.generation]] | sort'; } # TOOL

@@ -7,6 +7,7 @@
 #   is_settled [NAME]          the Kafka is ready, and nothing is planned
 #   settles                    waits for that. On hosts, another pass must then do nothing
 #   kill_daemon                returns when the next daemon answers. On Kubernetes, that one has no state
+#   daemon_clock SECONDS       puts only the daemon's clock so far ahead, or back if negative. The first call restarts the daemon
 #   daemon_log                 prints what the daemons have logged
 #   metrics                    prints the daemon's metrics
 #   client CMD...              runs a program of this machine where it reaches the nodes by their names
@@ -21,6 +22,7 @@ poll_pauses=(.5 1)
 on_hosts() { [[ $world == *host* ]]; }
 has_zookeeper() { [ "$quorum" = zookeeper ]; }
 explain() { millctl describe kafka my-cluster; processes; daemon_log | tail -n 15; }
+skew_build() { ${CC:-cc} -shared -fPIC -O2 -D_GNU_SOURCE -o "$1" "$MILLRACE_REPOSITORY/tests/stack/skew.c"; } # FILE
 # Runs the commands that a page of the manual marks with "checked: MARK", and compares what they print.
 follow_manual() ( # PAGE MARK
         shell=(env -C "$scratch" "scratch=$scratch" bash -c)

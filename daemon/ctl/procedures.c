@@ -4,6 +4,7 @@
 
 #include "ctl/ctl-api.h"
 #include "kafka/trees.h"
+#include "model/kubectl-options.h"
 #include "sdk/alloc.h"
 #include "sdk/procedure.h"
 #include "sdk/str.h"
@@ -50,7 +51,7 @@ static char *steering_command(const Ctl *ctl, const MrTree *description, const c
 
         if (procedures_may_steer(ctl, description))
                 return procedures_command(ctl, verb, kind, name);
-        return mr_strf("'kubectl annotate --overwrite -n %s %s %s " MR_PROCEDURE_ANNOTATION "=%s'",
+        return mr_strf("'" KUBECTL_ANNOTATE " -n %s %s %s " MR_PROCEDURE_ANNOTATION "=%s'",
                        api_namespace(ctl), kind, name, verb);
 }
 

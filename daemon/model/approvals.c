@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "facts.h"
+#include "kubectl-options.h"
 #include "str.h"
 
 /* The key of the remembered fact: {seed, given, advice, approvals, approvalRecord}. */
@@ -38,8 +39,8 @@ static char *advice_for(const MrResource *resource, bool has_commands) {
                 return mr_strf("millctl approve %s%s%s%s %s ", is_default ? "" : "-n ",
                                is_default ? "" : resource->ns, is_default ? "" : " ", kind,
                                resource->name);
-        return mr_strf("kubectl annotate --overwrite -n %s %s %s " MR_APPROVE_ANNOTATION "=",
-                       resource->ns, kind, resource->name);
+        return mr_strf(KUBECTL_ANNOTATE " -n %s %s %s " MR_APPROVE_ANNOTATION "=", resource->ns,
+                       kind, resource->name);
 }
 
 /* A store in memory derives the uid of a file's resource, and forgets the round with the status.

@@ -9,10 +9,16 @@ cat >"$scratch/kubectl" <<'T'
 echo "$*" >>"$calls"
 case " $* " in
 *" config view "*) printf shop ;;
-*" get pods "*) printf '%s\n' ${daemons:-ops/a} ;;
+*" get pods "*)
+        [[ $* == *=Running* ]] || daemons+=" $pending"
+        [[ $* =~ --namespace=([a-z]+) ]]
+        printf '%s\n' ${daemons:-ops/a} | grep "^${BASH_REMATCH[1]}" || true
+        ;;
+*" get pod "*) [[ " $* " == *" c-zone-1-0-0 "* ]] ;;
 *" get leases "*) printf 'other b' ;;
 *" patch "*) [ -z "$denied" ] ;;
 *" exec "*)
+        [ -z "$killed" ] || exit 137
         while [ "$1" != millctl ]; do shift; done
         [ -n "$request" ] || exec env -C / "${@:1:5}" --socket "$calls.sock" "${@:6}"
         echo "${request/MARK/$5}" >&2
@@ -35,6 +41,25 @@ verdict "advice repeats the context and the namespace" "$(shows "kubectl millrac
 verdict "the plugin exits with millctl's code" "$(shows 'status 2' pause)"
 verdict "the plugin uses the replica that holds the lease" "$(daemons='ops/a ops/b ops/c' shows 'exec -i -n ops b ' help plan)"
 verdict "the plugin does not choose between installations" "$(daemons='ops/a dev/b' shows 'several namespaces' help plan)"
+verdict "the daemon in millrace comes before a labelled pod of the user's namespace" \
+        "$(daemons='shop/a millrace/b' shows 'exec -i -n millrace b ' help plan)"
+verdict "the plugin says how to use that other pod" "$(daemons='shop/a millrace/b' shows 'add --daemon-namespace shop' help plan)"
+verdict "no other pod stands in while the daemon restarts" "$(daemons=shop/a pending=millrace/b shows 'no running pod' help plan)"
+verdict "a daemon in the user's namespace is found" "$(daemons='shop/a dev/b' shows 'exec -i -n shop a ' help plan)"
+verdict "a command whose pod ends fails with advice" "$(killed=yes shows 'repeat the command' wait kafka c; grep 'status 137' "$scratch/said")"
+verdict "millctl in the pod does not advise systemctl" \
+        "$(KUBERNETES_SERVICE_HOST=api.invalid MILLRACE_LAUNCHER_IMAGE=i shows 'its pod is starting' get kafkas; grep systemctl "$scratch/said")"
+verdict "logs takes the name of a node or of its pod" "$(for name in c-zone-1-0{,-0}; do
+        shows 'status 0' logs "$name" -n a
+        grep -qx 'logs --namespace=a c-zone-1-0-0' "$calls" || cat "$calls"
+done)"
+verdict "a reason may look like an option" "$(shows 'hold n --reason -needs a disk' hold n --reason '-needs a disk')"
+verdict "each change has a field manager that Flux leaves alone" "$(
+        request='MARK PATCH kafkas c {}' shows --field-manager=millctl pause
+        request='MARK POST kafkanodepools c {}' shows '?fieldManager=millctl' migrate
+        shows --field-manager=millctl annotate secret s a=b
+        shows --field-manager=millctl edit kafka c
+)"
 verdict "kubectl makes a requested change" \
         "$(request='MARK PATCH kafkas c {}' shows 'patch -n shop kafkas.kafka.strimzi.io/c --type=merge -p {}' pause)"
 verdict "a request outside Kafka's resources is refused" "$(request='MARK POST ../roles c {}' shows 'answer n' pause; grep create "$calls")"

@@ -17,6 +17,8 @@ verdict "every journal message id is used in the daemon's code" "$unsaid"
 unmarked=$(awk '/^```console$/ && before !~ /^<!-- checked: / {print FILENAME ":" FNR} {before = $0}' \
         "$doc"/*.md "$repository/README.md")
 verdict "every command of the manual is run by a test" "$unmarked"
+verdict "Flux takes back no annotation that the manual or a message advises" \
+        "$(grep -rnE '(kubectl|oc) annotate [^`]|"annotate --overwrite' "$doc" daemon plugins platforms | grep -v -e --field-manager= -e KUBECTL_MANAGER)"
 
 mapfile -t naming < <(project_files | grep -vx tests/golden/manual.sh | xargs -d '\n' grep -lI '\.md\b\|](')
 verdict "every page and heading that a file names exists" "$(errors_of tests/golden/links.py "${naming[@]}")"

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "ctl/relocate/relocate.h"
 #include "io/filter.h"
+#include "model/kubectl-options.h"
 
 #define NAMES_AT_ONCE 200
 
@@ -227,11 +228,13 @@ int daemon_patch_kafka(Relocate *r, const Daemon *daemon, MrTree *take_patch, Mr
 
         if (!daemon->kubectl)
                 return patch(r, daemon, path, "application/merge-patch+json", body, err);
-        return run_kubectl(r, daemon,
-                           mr_arena_strf(r->arena,
-                                         "patch %s.%s %s --type=merge --patch-file=/dev/stdin",
-                                         kind->plural, kind->group, r->cluster),
-                           body, err);
+        return run_kubectl(
+                r, daemon,
+                mr_arena_strf(
+                        r->arena,
+                        "patch %s.%s %s --type=merge --patch-file=/dev/stdin " KUBECTL_MANAGER,
+                        kind->plural, kind->group, r->cluster),
+                body, err);
 }
 
 int daemon_apply_secret(Relocate *r, const Daemon *daemon, const MrTree *secret, MrError *err) {

@@ -1,6 +1,7 @@
 /* millctl relocate: moves a cluster to another daemon. Each command can be repeated. */
 
 #include "ctl/relocate/relocate.h"
+#include "model/kubectl-options.h"
 
 #define REQUEST_MAX (1024 * 1024)
 
@@ -90,11 +91,11 @@ static int hand_over(Relocate *r, MrError *err) {
         int result = relocate_check(r, err);
         /* In the daemon's pod there is no kubectl. */
         if (result >= 0 && needs_annotation(r) && find_kubectl(r, &r->source, &why) < 0)
-                return mr_fail(err, MR_DENIED, NULL,
-                               "%s. Or run this, and then the same command again:\n  kubectl "
-                               "annotate --overwrite -n %s kafkas %s " MR_HAND_OVER_ANNOTATION
-                               "=%s",
-                               why.message, r->source.ns, r->cluster, r->annotation.data);
+                return mr_fail(
+                        err, MR_DENIED, NULL,
+                        "%s. Or run this, and then the same command again:\n  " KUBECTL_ANNOTATE
+                        " -n %s kafkas %s " MR_HAND_OVER_ANNOTATION "=%s",
+                        why.message, r->source.ns, r->cluster, r->annotation.data);
         if (result >= 0)
                 result = freeze(r, err);
         if (result < 0)

@@ -9,6 +9,7 @@
 #include "ctl/procedures.h"
 #include "ctl/verbs/approvals.h"
 #include "ctl/verbs/migrate.h"
+#include "model/kubectl-options.h"
 #include "sdk/procedure.h"
 
 #define CONFIRM_MSEC 5000
@@ -56,13 +57,12 @@ static int ask(ProcedureCommand *command, MrError *err) {
         if (procedures_may_steer(cluster->ctl, command->description))
                 return follower_patch(cluster, patch_annotate(NULL, MR_PROCEDURE_ANNOTATION, value),
                                       err);
-        return mr_fail(
-                err, MR_DENIED, NULL,
-                "the API server keeps %s. Run this, and then the same command again to "
-                "follow it:\n  kubectl annotate --overwrite -n %s %s %s " MR_PROCEDURE_ANNOTATION
-                "%s%s",
-                cluster->name, api_namespace(cluster->ctl), cluster->kind->plural, cluster->name,
-                value ? "=" : "-", value ?: "");
+        return mr_fail(err, MR_DENIED, NULL,
+                       "the API server keeps %s. Run this, and then the same command again to "
+                       "follow it:\n  " KUBECTL_ANNOTATE " -n %s %s %s " MR_PROCEDURE_ANNOTATION
+                       "%s%s",
+                       cluster->name, api_namespace(cluster->ctl), cluster->kind->plural,
+                       cluster->name, value ? "=" : "-", value ?: "");
 }
 
 static void print_preview(const ProcedureCommand *command) {

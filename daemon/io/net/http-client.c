@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "io/command-name.h"
 #include "sdk/alloc.h"
 
 #define TIMEOUT_MSEC 30000
@@ -34,10 +35,10 @@ const char *http_client_warning(const HttpClient *client, size_t i) {
 
 static int fail_connect(const char *path, int errnum, MrError *err) {
         if (errnum == ENOENT || errnum == ECONNREFUSED) {
-                (void) mr_fail(
-                        err, MR_TRANSIENT, NULL,
-                        "cannot reach millraced at %s; is it running? systemctl status millraced",
-                        path);
+                (void) mr_fail(err, MR_TRANSIENT, NULL, "cannot reach millraced at %s; %s", path,
+                               command_is_in_pod() ? "its pod is starting, stopping or standing "
+                                                     "by; try again in a few seconds"
+                                                   : "is it running? systemctl status millraced");
                 return -ECONNREFUSED;
         }
         /* The socket's mode admits this user, so a security module has refused. */

@@ -299,9 +299,10 @@ static void on_kubernetes_it_names_the_command_of_kubectl_and_then_follows(void 
                 cluster(*state, MOVES("Moving", "") "source: platform\nkind: Kafka\nname: c");
 
         expect(fixture, "describe kafka c", CTL_OK,
-               "'kubectl annotate --overwrite -n default Kafka c millrace.io/procedure=undo'");
+               "'kubectl annotate --field-manager=millctl --overwrite -n default Kafka c "
+               "millrace.io/procedure=undo'");
         refused(fixture, "procedure pause kafka c",
-                "\n  kubectl annotate --overwrite -n default kafkas c "
+                "\n  kubectl annotate --field-manager=millctl --overwrite -n default kafkas c "
                 "millrace.io/procedure=pause\n");
         put(fixture, "on-pause", MOVES("Planning", "isPaused: true") "source: platform");
         expect(fixture, "annotate kafka c millrace.io/procedure=pause", CTL_OK, "annotated");

@@ -1,5 +1,4 @@
-#!/bin/bash
-# An upgrade of the installed daemon from the last release restarts no pod. The daemon has no state of its own here: the new one
+# An upgrade of the installed daemon from $MILLRACE_UPGRADE_FROM restarts no pod. The daemon has no state of its own here: the new one
 # knows only what the old one left in the API server.
 earlier=$("$(dirname "$0")/../stack/earlier")
 case $? in

@@ -1,5 +1,4 @@
-#!/bin/bash
-# An upgrade from the package of the last release, with clusters running, restarts no node. A plugin that was built against that
+# An upgrade from the package of $MILLRACE_UPGRADE_FROM, with clusters running, restarts no node. A plugin that was built against that
 # release's development package keeps working. A cluster that names no version keeps its release, although the new default is installed.
 MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2"
 . "$(dirname "$0")/../stack/lib.sh"

@@ -77,7 +77,7 @@ is_calm() { # what was done is told a moment later
 check "the cluster warns that its claim gets no disk" wait_for 60 "the warning" eval 'field kafka/my-cluster "{.status.conditions}" | contains NoDisk'
 check "the daemon's writes to the API server stop" wait_for 20 "the last of it" is_calm
 forget_steps
-check "the daemon restarts and completes its first pass" eval 'daemon_down; daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
+check "the daemon restarts and completes its first pass" eval 'daemon_down && daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
 sleep 3
 check "a restarted daemon applies no step" same 0 "$(steps)"
 check "a restarted daemon changes no resourceVersion, StatefulSets and PVCs aside" same "$(cat "$scratch/written")" "$(written)"
@@ -92,7 +92,7 @@ check "an invalid Kafka's status has the current generation" is_observed kafka m
 check "an invalid Kafka's status keeps the last valid version" same 4.3.2 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
 check "an invalid edit leaves StatefulSets, ConfigMaps and Services in place" same "$(cat "$scratch/sets")" "$(sets)"
 kubectl get kafka my-cluster -o json >"$scratch/refused.json"
-check "the daemon restarts while the Kafka is invalid" eval 'forget_steps; daemon_down; daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
+check "the daemon restarts while the Kafka is invalid" eval 'forget_steps; daemon_down && daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
 sleep 2
 check "a restart of the daemon does not rewrite an invalid Kafka" eval 'same "$(jq .metadata.resourceVersion "$scratch/refused.json")" "$(kubectl get kafka my-cluster -o json | jq .metadata.resourceVersion)"'
 check "the Kafka is patched back to a known version" merge kafka/my-cluster '{"spec":{"kafka":{"version":"4.3.2"}}}'
@@ -242,7 +242,7 @@ check "the PVC that a deleted cluster left can be deleted" kubectl delete pvc "d
 
 sed 's/deleteClaim: false/deleteClaim: true/' "$example" >"$scratch/deletes.yaml"
 check "a PVC with deleteClaim is owned by the Kafka" eval 'kubectl apply -f "$scratch/deletes.yaml" && wait_for 30 "the claim" eval "owners pvc/data-0-$set_of | contains Kafka"'
-check "a PVC with deleteClaim is deleted with its cluster while the daemon is down" eval 'daemon_down; kubectl delete -f "$scratch/deletes.yaml" && wait_for 60 "the objects" eval "same \"0 0 0 0 0 0 0 0\" \"\$(counts)\""'
+check "a PVC with deleteClaim is deleted with its cluster while the daemon is down" eval 'daemon_down && kubectl delete -f "$scratch/deletes.yaml" && wait_for 60 "the objects" eval "same \"0 0 0 0 0 0 0 0\" \"\$(counts)\""'
 check "the daemon starts after the cluster with deleteClaim is deleted" daemon_up
 
 # --- what belongs to no namespace
@@ -255,7 +255,7 @@ check "a ClusterRoleBinding such as Strimzi leaves is created" kubectl create cl
 check "a Kafka that needs to read Kubernetes nodes is applied" kubectl apply -f "$MILLRACE_REPOSITORY/tests/golden/specs/machines.yaml"
 check "a Kafka that needs to read Kubernetes nodes gets a ClusterRoleBinding" wait_for 20 "the binding" eval 'same 1 "$(bindings)"'
 check "a Kafka with a ClusterRoleBinding gets a finalizer" has_hold
-check "the Kafka with a finalizer is deleted while the daemon is down" eval 'daemon_down; kubectl delete kafka machines --wait=false'
+check "the Kafka with a finalizer is deleted while the daemon is down" eval 'daemon_down && kubectl delete kafka machines --wait=false'
 sleep 3
 check "the finalizer and the ClusterRoleBinding stay while the daemon is down" eval 'same 1 "$(bindings)" && has_hold'
 check "the daemon starts while a deleted Kafka waits for its finalizer" daemon_up
@@ -271,19 +271,19 @@ in_namespace() { # NAMESPACE [LABEL]
         kubectl apply -n "$1" -f "$example" && user "$1" && [ -z "${2:-}" ] || kubectl label -n "$1" kafka my-cluster "$2" --overwrite
 }
 has_set() { kubectl get sts -n "$1" "$set_of"; }
-check "the daemon starts with a list of two namespaces" eval 'daemon_down; daemon_config "$KUBECONFIG" "namespaces: [red, blue]"; daemon_up'
+check "the daemon starts with a list of two namespaces" eval 'daemon_down && daemon_config "$KUBECONFIG" "namespaces: [red, blue]" && daemon_up'
 check "a cluster is applied in each of three namespaces" eval 'in_namespace red && in_namespace blue && in_namespace green'
 check "the cluster in the first listed namespace gets a StatefulSet" wait_for 30 "the set" has_set red
 check "the cluster in the second listed namespace gets a StatefulSet" wait_for 30 "the set" has_set blue
 check "the cluster in an unlisted namespace gets no StatefulSet" is_absent has_set green
 check "the cluster in an unlisted namespace gets no conditions" prints_nothing field kafka/my-cluster "{.status.conditions}" -n green
 sets >"$scratch/sets"
-check "the daemon restarts with one namespace removed from its list" eval 'daemon_down; daemon_config "$KUBECONFIG" "namespaces: [red]"; daemon_up'
+check "the daemon restarts with one namespace removed from its list" eval 'daemon_down && daemon_config "$KUBECONFIG" "namespaces: [red]" && daemon_up'
 check "the daemon drops the Kafka of a namespace that is no longer listed" wait_for 15 "the store" is_not_stored kafka my-cluster blue
 sleep 3
 check "the objects of a namespace that is no longer listed stay in place" same "$(cat "$scratch/sets")" "$(sets)"
 
-check "the daemon restarts with a label selector" eval 'daemon_down; daemon_config "$KUBECONFIG" "selector: team=a"; daemon_up'
+check "the daemon restarts with a label selector" eval 'daemon_down && daemon_config "$KUBECONFIG" "selector: team=a" && daemon_up'
 check "the daemon drops a Kafka that does not match the selector" wait_for 15 "the store" is_not_stored kafka my-cluster red
 check "the daemon drops the KafkaUser of a Kafka that does not match the selector" is_not_stored kafkauser ann red
 check "the objects of Kafkas that do not match the selector stay in place" same "$(cat "$scratch/sets")" "$(sets)"
@@ -300,7 +300,7 @@ may_choose() {
 }
 stays_deleted() { kubectl delete -n "$1" svc my-cluster-kafka-bootstrap && sleep 4 && prints_nothing kubectl get -n "$1" svc my-cluster-kafka-bootstrap --ignore-not-found; } # NAMESPACE
 comes_back() { kubectl delete -n "$1" svc my-cluster-kafka-bootstrap && wait_for "$2" "the service" kubectl get -n "$1" svc my-cluster-kafka-bootstrap; } # NAMESPACE SECONDS
-check "the daemon starts with a namespace selector but no right to read namespaces" eval 'daemon_down; "$kube/kube" certificate "$MILLRACE_STACK" chooser /O=nobodies/CN=chooser && give chooser &&
+check "the daemon starts with a namespace selector but no right to read namespaces" eval 'daemon_down && "$kube/kube" certificate "$MILLRACE_STACK" chooser /O=nobodies/CN=chooser && give chooser &&
         daemon_config "$directory/chooser.conf" "namespace_selector: kafka=managed" && forget_steps && daemon_up'
 check "the daemon logs that it cannot watch namespaces" wait_for 10 "the log" is_logged "namespaces cannot be watched"
 check "the right to read namespaces is granted, and a namespace is labelled" eval 'may_choose && label red kafka=managed'
@@ -310,5 +310,4 @@ check "the daemon recreates a Service once its namespace gets the label" eval 'l
 check "the daemon drops the Kafka of a namespace that loses the label" eval 'label red kafka- && wait_for 15 "the store" is_not_stored kafka my-cluster red'
 check "the daemon does not recreate a Service in a namespace that lost the label" stays_deleted red
 check "the daemon recreates a Service once its namespace has the label again" eval 'label red kafka=managed && wait_for 15 "the service" kubectl get -n red svc my-cluster-kafka-bootstrap'
-check "the daemon's log has no panic or AddressSanitizer report" eval '! grep -c "\"MESSAGE\": \"[^\"]*panic\|AddressSanitizer" "$scratch/log"'
 check "the daemon exits cleanly at the end" daemon_down

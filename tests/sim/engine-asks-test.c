@@ -40,7 +40,7 @@ static void a_restart_that_was_asked_for_happens_once(void **state) {
         size_t actions = sim->n_actions;
 
         sim_ask_restart(sim, "c-kafka-1", "a new kernel");
-        assert_true(sim_settle(sim, 60) || true);
+        assert_true(sim_settle(sim, 60));
         sim_run(sim, 20 * SIM_SEC);
         assert_int_equal(sim->n_actions, actions + 1);
         assert_true(is_told(sim, "Restarted", "asked for: a new kernel"));

@@ -39,7 +39,8 @@ sim_libraries += static_library('sim-fleet', files(
 if cc.get_linker_id() == 'ld.bfd'
   test_build += {'link_args': cc.get_supported_link_arguments('-fuse-ld=gold')}
 endif
-sim_build = test_build + {'link_with': sim_libraries + test_libraries}
+sim_build = test_build + {'link_with': sim_libraries + test_libraries,
+  'link_whole': static_library('sim-caches', 'sim/world/caches.c', kwargs: test_build)}
 test_build += {'link_with': test_libraries}
 
 foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_tests}

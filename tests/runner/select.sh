@@ -1,0 +1,83 @@
+# The part of tests/run that guesses which jobs a change can affect. programs.py chooses the test programs.
+
+# A longer job is named, but does not run.
+longest_guess=150
+
+# A file gets the jobs of each row that it matches.
+jobs_for() { # FILE
+        local pattern names
+        while read -r pattern names; do
+                [[ ! $1 =~ ^($pattern) ]] || eval "printf '%s\n' $names"
+        done <<-'MAP'
+		.                                               lint/{words,version}
+		.*\.[ch]$                                       changed/format analysis/tidy lint/sizes
+		.*\.(sh|py)$|(.*/)?[^./]+$                      lint/scripts analysis/scripts
+		.*\.md$|packaging/man/                          golden/{manual,annotations}
+		.*meson\.build$                                 lint/{meson,installed}
+		(daemon|plugins|platforms)/.*\.([ch]|txt)$      lint/{facts,layers,purity,reasons,state,texts}
+		daemon/sdk/                                     golden/abi
+		daemon/(api|store)/                             api/{access,files,kubectl}
+		daemon/ctl/|packaging/(completion|kubectl-)     golden/{commands,completion,kubectl-plugin}
+		daemon/(tree|schema|model)/|plugins/            golden/{annotations,crds,inputs,java}
+		daemon/(kafka|launch)/|platforms/rhel-          journeys/tenants
+		daemon/host/|units/                             hosts/hostd
+		daemon/place/                                   cluster/place
+		platforms/kubernetes/                           cluster/first-pass
+		(platforms|packaging)/openshift/                cluster/openshift
+		packaging/(kubernetes|helm|olm)/                golden/{crds,monitoring} cluster/packaging
+		packaging/(deploy|dependencies)                 golden/deploy runner/dependencies
+		packaging/(build|debian/|sdk/)                  hosts/plugin
+		packaging/cockpit/|tests/console/               analysis/console
+		packaging/selinux/                              golden/selinux
+		etc/|tests/(golden/.*/|specs/|fields)           golden/{programs,manual,monitoring}
+		tests/fuzz/corpus/                              fuzz/programs
+		tests/(run$|runner/)                            runner/{changed,order,release,results,resume}
+	MAP
+        [[ $1 != tests/* ]] || job_using "${1#tests/}"
+}
+
+# A script's own job. For a scenario, a library or an input, the shortest job that names it.
+job_using() { # PATH: below tests
+        local job name=${1##*/}
+        [[ " ${jobs[*]} " != *" ${1%.sh} "* ]] || { echo "${1%.sh}"; return; }
+        case $1 in
+        run | *.md | *.passed | *meson.build | unit/* | sim/* | runner/*) ;;
+        scenarios/*) grep -E "^[a-z].* ${name%.sh}( |\$)" tests/journeys | sed 's,^,journeys/,; s/ .*//' ;;
+        worlds/*) echo journeys/tenants ;;
+        *) grep -slFw -- "$name" tests/*/* | sed 's,^tests/,,; s/\.sh$//' | grep -xFf <(printf '%s\n' "${jobs[@]}") ;;
+        esac | while read -r job; do echo "${expected[$job]:-180} $job"; done | sort -n | sed -n '1s/.* //p'
+}
+
+changed_files() { # [PATH|COMMIT|RANGE...]
+        local name
+        for name in "${@:-HEAD}"; do
+                if [ -e "$name" ]; then
+                        find "$(realpath --relative-to=. -- "$name")" -type f | sed 's,^\./,,'
+                else
+                        git diff --no-renames --name-only --end-of-options "$name" -- ||
+                                refuse "'$name' is no commit of this clone, and no path from its top folder"
+                        [[ $name == *..* ]] || git ls-files -o --exclude-standard
+                fi
+        done | sort -u
+}
+
+# Adds to $selected. The objects tell which programs have a file, so this builds first.
+select_changed() {
+        local job file files left=()
+        mapfile -t files <<<"$MILLRACE_CHANGED"
+        enqueue prepare/build
+        queue_run && [ "${outcome[prepare/build]}" = passed ] || return
+        export MILLRACE_CHANGED_PROGRAMS
+        MILLRACE_CHANGED_PROGRAMS=$(tests/runner/programs.py build "${files[@]}") || return
+        [ -z "$MILLRACE_CHANGED_PROGRAMS" ] || selected+=(changed/programs)
+        for job in $(for file in "${files[@]}"; do jobs_for "$file"; done | sort -u); do
+                if [[ $job != analysis/* ]] && [ "${expected[$job]:-0}" -gt $longest_guess ]; then left+=("$job"); else selected+=("$job"); fi
+        done
+        expected[changed/programs]=120 expected[changed/format]=1
+        {
+                echo "Changed files: ${files[*]}"
+                echo "Chosen programs: $(xargs <<<"${MILLRACE_CHANGED_PROGRAMS:-none}")"
+                echo "Chosen jobs: ${selected[*]}"
+                [ ${#left[@]} = 0 ] || echo "Too long for this run: tests/run ${left[*]}"
+        } | fold -s -w 130
+}

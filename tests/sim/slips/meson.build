@@ -1,5 +1,6 @@
 sim_sources += files(
   'advice.c',
+  'clocks.c',
   'clusters.c',
   'commands.c',
   'faults.c',

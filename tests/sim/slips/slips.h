@@ -49,7 +49,8 @@ typedef struct SlipStep {
 } SlipStep;
 
 /* Each ends with a step without a name. */
-extern const SlipStep slip_faults[], slip_commands[], slip_issuers[], slip_names[], slip_sizes[];
+extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_issuers[], slip_names[],
+        slip_sizes[];
 
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);

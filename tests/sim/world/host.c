@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "clocks.h"
 #include "ensemble.h"
 #include "host/common/batch.h"
 #include "large.h"
@@ -128,6 +129,9 @@ static void end_observe(Sim *sim, void *data) {
                 mr_tree_remove(call->answer, sim_chance(sim, 50) ? "instances" : "claims");
         int r = observation_of_host(TAKE(call->answer), &observation, &err);
         sim->observed_well = r >= 0;
+        if (r >= 0)
+                mr_tree_set_int(observation.host, "clock_sec",
+                                sim_clocks.world - sim_clocks.daemon);
         if (fails && r >= 0)
                 sim_violated(sim, "half an observation was taken for a whole one");
         if (r < 0)

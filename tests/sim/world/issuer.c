@@ -4,7 +4,7 @@
 #include <openssl/x509v3.h>
 #include <string.h>
 
-#include "base/clock.h"
+#include "clocks.h"
 #include "sdk/str.h"
 
 #define CA_SEC (INT64_C(3650) * 86400)
@@ -83,8 +83,8 @@ static X509 *begin_certificate(Sim *sim, EVP_PKEY *key, int64_t sec) {
         X509_set_version(certificate, X509_VERSION_3);
         X509_set_pubkey(certificate, key);
         ASN1_INTEGER_set(X509_get_serialNumber(certificate), ++sim->issuers->n_made);
-        ASN1_TIME_set(X509_getm_notBefore(certificate), (time_t) now_realtime_sec());
-        ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t) (now_realtime_sec() + sec));
+        ASN1_TIME_set(X509_getm_notBefore(certificate), (time_t) sim_world_sec());
+        ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t) (sim_world_sec() + sec));
         return certificate;
 }
 

@@ -1,6 +1,6 @@
 #include "large.h"
 
-#include "base/clock.h"
+#include "clocks.h"
 #include "messages/origins.h"
 #include "messages/private.h"
 #include "sdk/unready.h"
@@ -88,7 +88,7 @@ void sim_large_observe(const Sim *sim, const char *node, MrTree *instance) {
                     process->exits_usec <= sim->now)
                         mr_tree_set_int(instance, "killed",
                                         process->is_killed
-                                                ? now_realtime_sec() -
+                                                ? sim_world_sec() -
                                                           (int64_t) (sim->now / SIM_SEC -
                                                                      process->exits_usec / SIM_SEC)
                                                 : 0);

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "base/clock.h"
+#include "clocks.h"
 #include "messages/origins.h"
 #include "sdk/str.h"
 
@@ -158,7 +158,7 @@ MrTree *sim_machine_observe(Sim *sim, SimMachine *machine) {
         machine->n_observed++;
         mr_tree_set_string(host, "machine_id", machine->id);
         mr_tree_set_int(host, "time",
-                        now_realtime_sec() * 1000 + (int64_t) (sim->now % SIM_SEC / SIM_MSEC));
+                        sim_world_sec() * 1000 + (int64_t) (sim->now % SIM_SEC / SIM_MSEC));
         for (size_t i = 0; i < mr_tree_size(sim->homes); i++) {
                 if (mr_tree_int(mr_tree_at(sim->homes, i), -1) != (int64_t) machine->index)
                         continue;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "clocks.h"
 #include "ensemble.h"
 #include "kafka/view/view.h"
 #include "large.h"
@@ -122,7 +123,7 @@ static void after(Sim *sim, SimNode *node, uint64_t usec, SimFunction run) {
 static void set_state(Sim *sim, SimNode *node, SimState state) {
         node->state = state;
         node->state_usec = sim->now;
-        node->since = 1790000000 + (int64_t) (sim->now / SIM_SEC);
+        node->since = sim_world_sec();
         if (node->unwell_since == 0)
                 node->unwell_since = sim->now;
         if (node->has_caught_up) {

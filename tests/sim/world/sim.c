@@ -6,12 +6,14 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "clocks.h"
 
 /* Far behind every real clock, so that no timer of the event loop goes off by itself. */
 #define CLOCK_START (UINT64_C(1000000000) * SIM_SEC)
 #define REALTIME_START INT64_C(1790000000)
 
 Sim *sim_now;
+SimClocks sim_clocks;
 
 /* Distributions are only fetched; a setting always has some value, which changes. */
 const char *const sim_steps[] = {
@@ -32,6 +34,14 @@ uint64_t now_usec(void) {
 }
 
 int64_t now_realtime_sec(void) {
+        return sim_true_sec() + sim_clocks.daemon;
+}
+
+int64_t sim_world_sec(void) {
+        return sim_true_sec() + sim_clocks.world;
+}
+
+int64_t sim_true_sec(void) {
         return REALTIME_START + (int64_t) (sim_now->now / SIM_SEC);
 }
 

@@ -5,7 +5,7 @@
 #include <openssl/x509v3.h>
 #include <string.h>
 
-#include "base/clock.h"
+#include "clocks.h"
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
 #include "sdk/str.h"
@@ -63,7 +63,7 @@ bool sim_tls_is_shut(Sim *sim, const SimNode *node) {
         if (!sim->refuses_ended || !node->loaded)
                 return false;
         CertificateBriefs briefs = certificate_memo_briefs(sim->memo, own_certificate(node), arena);
-        return briefs.n > 0 && briefs.items[0].not_after <= now_realtime_sec();
+        return briefs.n > 0 && briefs.items[0].not_after <= sim_world_sec();
 }
 
 /* --- what can be seen */
@@ -119,6 +119,7 @@ static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint,
                 return shown;
         }
         mr_tree_set_string(shown, "certificate", briefs.items[0].digest);
+        mr_tree_set_int(shown, "not_before", briefs.items[0].not_before);
         mr_tree_set_int(shown, "not_after", briefs.items[0].not_after);
         if (address && !sim_tls_has_name(shown_at(node, endpoint), address->host))
                 mr_tree_set_string(shown, "lacks", address->host);
@@ -171,7 +172,7 @@ static int64_t trusted_until(const char *certificate, const char *bundle, int64_
 
 /* Verifying takes long, and most of the time nothing has changed. */
 bool sim_tls_is_trusted(Sim *sim, const char *certificate, const char *bundle) {
-        int64_t now = now_realtime_sec(), until;
+        int64_t now = sim_world_sec(), until;
         char digest[MR_DIGEST_MAX];
 
         if (!certificate || !bundle)
@@ -278,7 +279,7 @@ static void check_user(Sim *sim, const SimNode *node, const char *who, const cha
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         CertificateBriefs briefs = certificate_memo_briefs(sim->memo, certificate, arena);
 
-        if (!trust || briefs.n == 0 || briefs.items[0].not_after <= now_realtime_sec())
+        if (!trust || briefs.n == 0 || briefs.items[0].not_after <= sim_world_sec())
                 return;
         sim->n_links++;
         if (!sim_tls_is_trusted(sim, certificate, trust))
@@ -294,7 +295,7 @@ static void check_users(Sim *sim, const SimNode *node) {
                 return;
         check_user(sim, node, "the user", mr_buf_text(&certificate));
         CertificateBriefs lazy = certificate_memo_briefs(sim->memo, sim->lazy_user, arena);
-        if (lazy.n > 0 && lazy.items[0].not_after <= now_realtime_sec())
+        if (lazy.n > 0 && lazy.items[0].not_after <= sim_world_sec())
                 free(TAKE(sim->lazy_user));
         if (!sim->lazy_user)
                 sim->lazy_user = mr_strdup(mr_buf_text(&certificate));

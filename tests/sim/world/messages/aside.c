@@ -1,7 +1,7 @@
 /* The only host sets the data of removed claims aside, as daemon/host/README.md describes. */
 
-#include "base/clock.h"
 #include "private.h"
+#include "sim/world/clocks.h"
 
 #define HOURS 24
 
@@ -45,8 +45,8 @@ static void put(SimKafka *kafka, const MrTree *step) {
         mr_tree_set_string(entry, "id", text(step, "group") ?: name);
         mr_tree_set_string(entry, "claim", text(step, "claim"));
         mr_tree_set_int(entry, "used", disk_used(kafka, disk));
-        mr_tree_set_int(entry, "since", now_realtime_sec());
-        mr_tree_set_int(entry, "until", now_realtime_sec() + INT64_C(3600) * HOURS);
+        mr_tree_set_int(entry, "since", sim_world_sec());
+        mr_tree_set_int(entry, "until", sim_world_sec() + INT64_C(3600) * HOURS);
         tree_carry(entry, "identity", claim, "identity");
         tree_carry(entry, "storage_class", claim, "storage_class");
         mr_tree_set(entry, "saved", mr_tree_copy(claim));

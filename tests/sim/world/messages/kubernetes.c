@@ -3,8 +3,8 @@
 
 #include <time.h>
 
-#include "base/clock.h"
 #include "objects.h"
+#include "sim/world/clocks.h"
 
 typedef struct SimClient {
         MrPlatformArgs args;
@@ -35,7 +35,7 @@ bool object_is_deleted(const MrTree *object) {
 }
 
 void set_time(MrTree *map, const char *key) {
-        const time_t now = now_realtime_sec();
+        const time_t now = sim_world_sec();
         struct tm fields;
         char text[32];
 
@@ -291,6 +291,8 @@ static void end_call(Sim *sim, void *data) {
         if (call->observed) {
                 sim_watch_observe(sim->kafka->kubernetes->watch, call->client->args.last,
                                   &observation);
+                mr_tree_set_int(observation.host, "clock_sec",
+                                sim_clocks.world - sim_clocks.daemon);
                 return call->observed(call->userdata, 0, &err, &observation);
         }
         while (n < call->n && !(why = act(sim->kafka, call, &call->actions[n])))

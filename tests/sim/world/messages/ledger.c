@@ -4,8 +4,8 @@
  * A partition owes each message that it has acknowledged. A message is struck off when the user
  * asks for its loss, or when a fault destroys its last copy. Every other one must stay readable. */
 
-#include "base/clock.h"
 #include "private.h"
+#include "sim/world/clocks.h"
 
 #define WORD_EACH(i) for (size_t i = 0; i < SIM_MESSAGES_MAX / 64; i++)
 
@@ -16,7 +16,7 @@ void messages_add(SimMessages *messages, int serial) {
 /* Timestamps grow with the serial number. */
 void messages_drop_older(SimMessages *messages, const SimPartition *partition, int64_t age_ms) {
         for (int i = 0; i < partition->n_acknowledged &&
-                        (now_realtime_sec() - partition->times[i]) * 1000 > age_ms;
+                        (sim_true_sec() - partition->times[i]) * 1000 > age_ms;
              i++)
                 messages->bits[i / 64] &= ~(UINT64_C(1) << i % 64);
 }

@@ -1,9 +1,11 @@
 /* Names: no node starts under a name that its certificate from millrace lacks. Followers, voters,
- * clients and the daemon verify names, and refuse a process that cannot prove its own. */
+ * clients and the daemon verify names, and refuse a process that cannot prove its own. They
+ * also check the dates of certificates, by the world's clock. */
 
 #include <ctype.h>
 
 #include "private.h"
+#include "sim/world/clocks.h"
 #include "sim/world/tls.h"
 
 /* The file that a listener presents, or NULL without TLS. */
@@ -16,6 +18,15 @@ static const char *file_of(const SimProcess *process, const char *listener) {
         return slash ? slash + 1 : NULL;
 }
 
+/* Whether the first certificate is valid now. */
+static bool is_current(SimKafka *kafka, const char *pem) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        CertificateBriefs all = certificate_memo_briefs(kafka->sim->memo, pem, arena);
+
+        return all.n == 0 || (all.items[0].not_before <= sim_world_sec() &&
+                              sim_world_sec() < all.items[0].not_after);
+}
+
 /* Of a pod, only the node's own certificate is known. */
 static bool proves(SimKafka *kafka, const SimProcess *process, const char *file, const char *host) {
         const SimNode *node =
@@ -26,6 +37,9 @@ static bool proves(SimKafka *kafka, const SimProcess *process, const char *file,
         if (!node && store_secret_get((kafka->sim->peer ?: kafka->sim)->store, "default",
                                       process->name, file, &mounted, NULL) > 0)
                 pem = mr_buf_text(&mounted);
+        if (!is_current(kafka, pem) ||
+            (node && !is_current(kafka, mr_tree_get_string(node->loaded, "cluster-ca.crt"))))
+                return false;
         /* A pod learns the address of a node port only when it starts. */
         return !pem || strpbrk(host, "${") || sim_tls_has_name(pem, host);
 }
@@ -36,7 +50,8 @@ static void check(SimKafka *kafka, SimProcess *process, const char *file, const 
 
         if (!file || proves(kafka, process, file, host))
                 return;
-        sim_note(kafka->sim, "  %s of %s lacks the name %s", file, process->name, host);
+        sim_note(kafka->sim, "  %s of %s is not valid now for the name %s", file, process->name,
+                 host);
         if (is_for_peers)
                 process->is_refused = true;
         else if (mr_starts_with(file, process->name))

@@ -1,8 +1,8 @@
 /* Controllers and ZooKeeper servers elect leaders. A majority of empty voters founds a new cluster,
  * whatever exists elsewhere. */
 
-#include "base/clock.h"
 #include "private.h"
+#include "sim/world/clocks.h"
 
 #define FIRST_LEVEL_WITH_ELR 26
 
@@ -110,7 +110,7 @@ static SimCluster *found(SimKafka *kafka, const SimProcess *process) {
 
 static void join(SimProcess *process, SimCluster *cluster) {
         process->cluster = cluster;
-        process->fetched_ms = 1000 * now_realtime_sec();
+        process->fetched_ms = 1000 * sim_world_sec();
         if (process->is_voter || !process->uses_zookeeper) {
                 process->home->cluster = cluster;
                 process->home->is_of_voter = process->is_voter;
@@ -180,10 +180,10 @@ static void note_fetches(const SimKafka *kafka, SimCluster *cluster) {
         for (size_t i = 0; i < mr_tree_size(voters); i++)
                 if (quorum_voter(kafka, cluster, mr_tree_key(voters, i)))
                         mr_tree_set_int(cluster->fetched, mr_tree_key(voters, i),
-                                        1000 * now_realtime_sec());
+                                        1000 * sim_world_sec());
         RUNNING_EACH (process, kafka)
                 if (process->cluster == cluster && is_up(process))
-                        process->fetched_ms = 1000 * now_realtime_sec();
+                        process->fetched_ms = 1000 * sim_world_sec();
 }
 
 void quorum_review(SimKafka *kafka) {

@@ -1,7 +1,7 @@
 /* What brokers do with their logs: create, append, fetch, truncate, expire and delete. */
 
-#include "base/clock.h"
 #include "private.h"
+#include "sim/world/clocks.h"
 
 /* In ticks. */
 #define CATCH_UP 2
@@ -262,7 +262,7 @@ bool sim_partition_produce(SimKafka *kafka, SimPartition *partition, int64_t age
                 log->end++;
                 log->epoch = a->epoch;
         }
-        partition->times[serial] = now_realtime_sec() - age_sec;
+        partition->times[serial] = sim_true_sec() - age_sec;
         messages_add(&partition->owed, serial);
         partition->n_acknowledged++;
         kafka->n_acknowledged++;

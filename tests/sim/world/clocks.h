@@ -1,0 +1,17 @@
+#pragma once
+
+/* Wrong clocks. now_realtime_sec() is the daemon's clock. */
+
+#include <stdint.h>
+
+/* How many seconds each clock is ahead of the true time. */
+typedef struct SimClocks {
+        int64_t daemon;
+        int64_t world; /* of hosts, the API server, nodes and clients */
+} SimClocks;
+
+/* A slip has a process to itself, so these need no place in its Sim. */
+extern SimClocks sim_clocks;
+
+int64_t sim_true_sec(void);
+int64_t sim_world_sec(void);

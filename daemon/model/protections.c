@@ -98,7 +98,8 @@ static bool keeps(const MrTree *storage, int64_t id) {
         const MrTree *volumes = mr_tree_get(storage, "volumes");
         bool any = says(mr_tree_get(storage, DELETE_CLAIM), "false");
 
-        if (id == NO_ID && !volumes && mr_tree_type(storage) == MR_TREE_MAP)
+        if (id == NO_ID && mr_tree_type(storage) == MR_TREE_MAP &&
+            (!volumes || says(mr_tree_get(storage, "type"), "persistent-claim")))
                 return !says(mr_tree_get(storage, DELETE_CLAIM), "true");
         for (size_t i = 0; i < mr_tree_size(volumes); i++) {
                 const MrTree *volume = mr_tree_at(volumes, i);

@@ -124,12 +124,8 @@ static int jbod_check(const Storage *storage, MrError *err) {
 int storage_rule(const void *object, MrError *err) {
         const Storage *storage = object;
 
-        if (storage->type == STORAGE_JBOD)
-                return jbod_check(storage, err);
-        if (storage->volumes.n > 0)
-                return mr_fail(err, MR_INVALID, "volumes",
-                               "volumes need type jbod; set type: jbod or remove them");
-        return volume_check(storage, err);
+        return storage->type == STORAGE_JBOD ? jbod_check(storage, err)
+                                             : volume_check(storage, err);
 }
 
 size_t storage_volumes(const Storage *storage) {

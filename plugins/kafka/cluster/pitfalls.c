@@ -54,6 +54,29 @@ static void warn_of_ephemeral_metadata(const KafkaCluster *cluster, MrParts *par
                               "claims; use a persistent-claim");
 }
 
+static void warn_of_volumes(const Storage *storage, const char *path, const char *pool,
+                            MrParts *parts) {
+        if (storage && storage->type != STORAGE_JBOD && storage->volumes.n > 0)
+                mr_parts_warn(parts, "IgnoredOption",
+                              "%s%s has no effect, so each node has one %s volume; set type: jbod, "
+                              "or remove the volumes",
+                              path, pool,
+                              storage->type == STORAGE_EPHEMERAL ? "ephemeral" : "persistent");
+}
+
+/* Charts write volumes whatever the type is, and Strimzi accepts that. */
+static void warn_of_unused_volumes(const KafkaCluster *cluster, MrParts *parts) {
+        const MrResource *const *pools;
+        size_t n = mr_facts_members(cluster->facts, POOL_KIND, cluster->resource->name, &pools);
+
+        if (n == 0)
+                warn_of_volumes(cluster->spec->kafka->storage, "spec.kafka.storage.volumes", "",
+                                parts);
+        for (size_t i = 0; i < n; i++)
+                warn_of_volumes(((const PoolSpec *) pools[i]->spec)->storage,
+                                "storage.volumes of the pool ", pools[i]->name, parts);
+}
+
 /* "MAJOR.MINOR" from the name of an image of Strimzi, Apache or Red Hat; or NULL. */
 static const char *release_of_image(MrArena *arena, const char *image) {
         const char *base = strrchr(image, '/') ? strrchr(image, '/') + 1 : image,
@@ -116,6 +139,7 @@ void pitfalls_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_before_take_over(cluster, parts);
         warn_of_even_quorum(cluster, parts);
         warn_of_ephemeral_metadata(cluster, parts);
+        warn_of_unused_volumes(cluster, parts);
         warn_of_image(cluster, parts);
         kafka_warn_of_windows(cluster, parts);
 }

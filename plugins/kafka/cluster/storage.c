@@ -327,9 +327,10 @@ static size_t metadata_volume(const Settling *s) {
 
 static Storage *copy_of(MrArena *arena, const Storage *storage) {
         Storage *copy = mr_arena_new_array(arena, Storage, 1);
-        size_t n = storage->volumes.n;
+        size_t n = storage->type == STORAGE_JBOD ? storage->volumes.n : 0;
 
         *copy = *storage;
+        copy->volumes.n = n;
         if (n == 0)
                 return copy;
         Storage *volumes = mr_arena_new_array(arena, Storage, n);

@@ -38,6 +38,8 @@ static void each_volume_has_its_own_protection(void **state _unused_) {
                 {KAFKA(JBOD("id: 0", "id: 1, " GOES)), {true, false, false}},
                 {KAFKA(JBOD("id: 0, " GOES, STAYS)), {false, true, false}},
                 {KAFKA("zookeeper: {storage: {" STAYS "}}"), {false, false, true}},
+                {KAFKA("zookeeper: {storage: {type: persistent-claim, volumes: []}}"),
+                 {false, false, true}},
                 {KAFKA("kafka: 3, zookeeper: {storage: []}"), {false, false, false}},
         };
         _cleanup_(world_freep) World *world = world_new();

@@ -114,6 +114,45 @@ static int check_node(const KafkaCluster *cluster, size_t i, const KafkaNode *no
         return r < 0 ? r : check_address(cluster, listener, node, err);
 }
 
+/* `users` maps each node port so far to whom it leads. */
+static int use_node_port(MrArena *arena, MrPairs *users, int64_t port, const char *user,
+                         MrError *err) {
+        const char *key = mr_arena_strf(arena, "%" PRId64, port), *other = mr_pairs_get(users, key);
+
+        if (other)
+                return mr_fail(err, MR_INVALID, "configuration",
+                               "%s and %s both have the nodePort %s; give each its own", other,
+                               user, key);
+        mr_pairs_set(arena, users, key, user);
+        return 0;
+}
+
+/* Two services cannot have one node port. Without services, a broker may have the bootstrap port.
+ */
+static int check_node_ports(const KafkaCluster *cluster, const Listener *listener, MrPairs *users,
+                            MrError *err) {
+        MrArena *arena = cluster->arena;
+        int r = 0;
+
+        if (!listener->configuration || !mr_environment(cluster->facts)->has_services)
+                return 0;
+        const ListenerBootstrap *bootstrap = listener->configuration->bootstrap;
+        if (bootstrap && bootstrap->node_port != MR_INT_UNSET &&
+            listener_first_contact(cluster, listener))
+                r = use_node_port(
+                        arena, users, bootstrap->node_port,
+                        mr_arena_strf(arena, "the bootstrap service of %s", listener->name), err);
+        for (size_t i = 0; i < cluster->n_nodes && r >= 0; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                if (node->is_broker && listener_port_is_fixed(listener, node->id))
+                        r = use_node_port(arena, users, listener_port(listener, node->id),
+                                          mr_arena_strf(arena, "broker %" PRId64 " of %s", node->id,
+                                                        listener->name),
+                                          err);
+        }
+        return r;
+}
+
 /* --- secrets */
 
 static int fail_pem(const KeyPairSecret *pair, const char *field, const char *found, MrError *err) {
@@ -159,6 +198,8 @@ static int check_secrets(const KafkaCluster *cluster, const Listener *listener, 
 }
 
 int listeners_check_nodes(const KafkaCluster *cluster, MrError *err) {
+        MrPairs node_ports = {};
+
         for (size_t i = 0; i < n_listeners(cluster); i++) {
                 int r = check_secrets(cluster, listener_at(cluster, i), err);
                 for (size_t k = 0; k < cluster->n_nodes && r >= 0; k++) {
@@ -168,6 +209,8 @@ int listeners_check_nodes(const KafkaCluster *cluster, MrError *err) {
                         if (r < 0)
                                 r = mr_error_within(err, r, "configuration");
                 }
+                if (r >= 0 && !cluster->resource->is_deleted)
+                        r = check_node_ports(cluster, listener_at(cluster, i), &node_ports, err);
                 if (r < 0)
                         return mr_error_within(err, r, "spec.kafka.listeners[%zu]", i);
         }

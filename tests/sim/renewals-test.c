@@ -331,6 +331,47 @@ static void a_forgotten_pause_lets_no_certificate_expire(void **state _unused_) 
         pause_an_upgrade_for_five_weeks(WITHOUT_ZOOKEEPER(THIRTY_DAYS("replace-key")));
 }
 
+/* --- certificates of earlier releases */
+
+#define NAME "all.example.org"
+
+static MrPlatformOps usual;
+
+static int lower_as_0_5(const MrPlatformOps *ops, const char *ns, const MrParts *parts,
+                        const MrFacts *facts, MrManifests *ret, MrError *err) {
+        PART_EACH (part, parts, MR_PART_CERTIFICATE)
+                for (size_t i = 0; i < part->certificate.names.n; i++)
+                        if (mr_streq(part->certificate.names.items[i], NAME))
+                                part->certificate.names.items[i] = NAME ".";
+        return usual.lower(ops, ns, parts, facts, ret, err);
+}
+
+static bool has_name(Sim *sim, const char *name) {
+        _cleanup_free_ char *pem = value_of(sim, "c-p-0", "c-p-0.crt");
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+
+        assert_int_equal(certificate_facts_read(pem, &facts, NULL), 0);
+        return certificate_facts_has_name(&facts, name);
+}
+
+static void a_name_without_its_last_dot_waits_for_the_renewal(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(WITHOUT_ZOOKEEPER(""));
+
+        usual = sim->ops;
+        sim->ops.lower = lower_as_0_5;
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "
+                  "configuration: {bootstrap: {alternativeNames: [" NAME ".]}}}]}}");
+        settle(sim);
+        sim->ops.lower = usual.lower;
+        sim_crash(sim);
+        settle(sim);
+        assert_true(has_name(sim, NAME ".") && !has_name(sim, NAME));
+        sim_apply(sim, ASK("c-p-0", "force-renew", "true"));
+        settle(sim);
+        assert_true(has_name(sim, NAME ".") && has_name(sim, NAME));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(short_lives_renewed_with_zookeeper),
@@ -347,6 +388,7 @@ int main(void) {
                 cmocka_unit_test(a_held_broker_reloads_its_certificate),
                 cmocka_unit_test(a_held_node_that_must_restart_for_it_waits),
                 cmocka_unit_test(so_does_a_masked_broker),
+                cmocka_unit_test(a_name_without_its_last_dot_waits_for_the_renewal),
                 cmocka_unit_test(a_forgotten_pause_lets_no_certificate_expire),
         };
 

@@ -128,8 +128,8 @@ static const char *reason_of(Lowering *lowering, const MrCertificate *certificat
                              CertificateTerms *terms) {
         MrCertificate required = terms->is_from_issuer ? leaf->wanted : *certificate;
 
-        if (terms->is_from_issuer)
-                required.names = names_required(lowering, certificate, required.names);
+        required.names =
+                names_required(lowering, certificate, required.names, terms->is_from_issuer);
         CertificateVerdict verdict = certificate_judge(lowering, &required, terms);
         _cleanup_free_ char *reason = verdict.reason;
 

@@ -143,21 +143,39 @@ static bool is_newly_advertised(const Lowering *lowering, const char *node, cons
                !(fact && has_host(mr_node_told(fact), "/", name));
 }
 
+/* Whether 0.5.0 gave the certificate this name only with a dot at its end. */
+static bool has_only_dotted(const CertificateFacts *facts, const MrStrings *names,
+                            const char *name) {
+        _cleanup_free_ char *dotted = mr_strf("%s.", name);
+
+        return mr_strings_has(names, dotted) && certificate_facts_has_name(facts, dotted);
+}
+
+static bool is_any_dotted(const MrStrings *names) {
+        for (size_t i = 0; i < names->n; i++)
+                if (mr_ends_with(names->items[i], "."))
+                        return true;
+        return false;
+}
+
 /* A new certificate restarts its node, which an upgrade must not do. Only the node's address and a
  * name that it is about to advertise cannot wait. */
-MrStrings names_required(Lowering *lowering, const MrCertificate *asked, MrStrings requested) {
+MrStrings names_required(Lowering *lowering, const MrCertificate *asked, MrStrings requested,
+                         bool is_from_issuer) {
+        const bool is_of_0_4 = is_from_issuer && !mr_environment(lowering->facts)->has_services &&
+                               !facts_annotation(lowering->facts, asked->name, ALL_NAMES_NOTE);
         _cleanup_certificate_facts_ CertificateFacts facts = {};
         const char *stored = authority_leaf(&lowering->loading, asked), *lacked = NULL;
         MrStrings required = {};
 
-        if (!stored || requested.n < 2 || mr_environment(lowering->facts)->has_services ||
-            facts_annotation(lowering->facts, asked->name, ALL_NAMES_NOTE) ||
+        if (!stored || requested.n < 2 || !(is_of_0_4 || is_any_dotted(&requested)) ||
             certificate_facts_read(stored, &facts, NULL) < 0)
                 return requested;
         for (size_t i = 0; i < requested.n; i++) {
                 const char *name = requested.items[i];
-                if (i > 0 && was_left_out(&asked->names, name) &&
-                    !certificate_facts_has_name(&facts, name) &&
+                if (i > 0 && !certificate_facts_has_name(&facts, name) &&
+                    ((is_of_0_4 && was_left_out(&asked->names, name)) ||
+                     has_only_dotted(&facts, &requested, name)) &&
                     !is_newly_advertised(lowering, asked->name, name))
                         lacked = name;
                 else

@@ -85,7 +85,8 @@ MrStrings names_to_request(const Lowering *lowering, const MrCertificate *certif
 /* None unless the certificate's node is about to move. */
 MrStrings names_after_move(const Lowering *lowering, const MrCertificate *certificate);
 /* Of the requested names, those that the stored certificate must have. Warns about the others. */
-MrStrings names_required(Lowering *lowering, const MrCertificate *asked, MrStrings requested);
+MrStrings names_required(Lowering *lowering, const MrCertificate *asked, MrStrings requested,
+                         bool is_from_issuer);
 NameLack names_lack(const Lowering *lowering, const MrCertificate *certificate);
 void request_note_lifetime(Lowering *lowering, const Leaf *leaf);
 /* Call it after all certificates. */

@@ -225,6 +225,9 @@ static void add_name(MrArena *arena, MrStrings *names, const char *name) {
                 if (mr_streq(names->items[i], name))
                         return;
         mr_strings_add(arena, names, name);
+        /* Java drops the last dot of a name before it checks the certificate. */
+        if (mr_matches(name, ".*[^.]\\."))
+                add_name(arena, names, mr_arena_strndup(arena, name, strlen(name) - 1));
 }
 
 bool listener_is_historic(const Listener *listener) {

@@ -8,6 +8,7 @@
 #include "host-labels.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
+#include "verdict.h"
 
 bool homes_is_maintained(const MrMachine *machine) {
         return machine->is_in_maintenance && !machine->replaced_by;
@@ -194,24 +195,31 @@ PlaceInput homes_board(const Housing *housing) {
         return board;
 }
 
-static void check_rules(const Housing *housing, const MrWorkload *workload, MrManifests *out) {
+/* `found` maps each problem to the nodes that have it. */
+static void find_problems(const Housing *housing, const MrWorkload *workload, MrTree *found) {
         const MrStrings problems = place_check(housing->arena, workload->pod);
 
         if (!housing->machines && place_has_rules(workload->pod))
-                mr_manifests_warn(out, "Ignored",
-                                  "%s: the placement rules of template.pod have no effect until "
-                                  "'millctl host add' adds hosts",
-                                  workload->node);
+                mr_tree_set(mr_tree_need_map(found, "the placement rules of template.pod have no "
+                                                    "effect until 'millctl host add' adds hosts"),
+                            workload->node, NULL);
         for (size_t i = 0; housing->machines && i < problems.n; i++)
-                mr_manifests_warn(out, "Ignored", "%s: template.pod.%s", workload->node,
-                                  problems.items[i]);
+                mr_tree_set(mr_tree_need_map(found, mr_arena_strf(housing->arena, "template.pod.%s",
+                                                                  problems.items[i])),
+                            workload->node, NULL);
 }
 
-/* The nodes of a pool are neighbors and share a template, so only the first is named. */
+/* The nodes of a pool are neighbors and share a template, so only the first is named. Pools with
+ * the same problem share a warning. */
 void homes_check_rules(const Housing *housing, MrManifests *out) {
+        _cleanup_(mr_tree_freep) MrTree *found = mr_tree_new_map();
         const Home *homes = housing->homes.items;
 
         for (size_t i = 0; i < housing->homes.n; i++)
                 if (i == 0 || !mr_tree_equal(homes[i].workload->pod, homes[i - 1].workload->pod))
-                        check_rules(housing, homes[i].workload, out);
+                        find_problems(housing, homes[i].workload, found);
+        for (size_t i = 0; i < mr_tree_size(found); i++)
+                mr_manifests_warn(out, "Ignored", "%s: %s",
+                                  mr_names_text(housing->arena, mr_tree_at(found, i)),
+                                  mr_tree_key(found, i));
 }

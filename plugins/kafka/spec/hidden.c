@@ -3,6 +3,7 @@
 #include "plugins/kafka/cluster/cluster.h"
 
 #include "plugins/common/nodes/pools.h"
+#include "sdk/verdict.h"
 
 /* A pool replaces these fields as a whole; they are not merged with the cluster's. */
 static const char *const whole[] = {
@@ -27,20 +28,29 @@ static void add_hidden(const MrTree *own, const MrTree *general, const char *abo
         }
 }
 
-static void note_pool(KafkaCluster *cluster, const MrResource *pool) {
-        const MrTree *server = mr_tree_find(cluster->resource->tree, "spec.kafka", false),
-                     *spec = mr_tree_get(pool->tree, "spec");
+/* Pools that hide the same values share a warning. */
+static void note_field(KafkaCluster *cluster, const char *field, const MrResource *const *pools,
+                       size_t n) {
+        const MrTree *server = mr_tree_find(cluster->resource->tree, "spec.kafka", false);
+        _cleanup_(mr_tree_freep) MrTree *groups = mr_tree_new_map();
 
-        for (size_t i = 0; i < MR_ELEMENTS(whole); i++) {
-                const MrTree *own = mr_tree_find(spec, whole[i], false);
+        for (size_t i = 0; i < n; i++) {
+                const MrTree *own = mr_tree_find(mr_tree_get(pools[i]->tree, "spec"), field, false);
                 _cleanup_buf_ MrBuf hidden = {};
                 if (own)
-                        add_hidden(own, mr_tree_find(server, whole[i], false), "", &hidden);
+                        add_hidden(own, mr_tree_find(server, field, false), "", &hidden);
                 if (hidden.size > 0)
-                        kafka_note(cluster, "HiddenByPool",
-                                   "spec.%s of the pool %s replaces spec.kafka.%s, whose %s has no "
-                                   "effect on its nodes; repeat it in the pool",
-                                   whole[i], pool->name, whole[i], mr_buf_text(&hidden));
+                        mr_tree_set(mr_tree_need_map(groups, hidden.data), pools[i]->name, NULL);
+        }
+        for (size_t i = 0; i < mr_tree_size(groups); i++) {
+                const MrTree *names = mr_tree_at(groups, i);
+                const bool is_one = mr_tree_size(names) == 1;
+                kafka_note(cluster, "HiddenByPool",
+                           "spec.%s of the %s %s replaces spec.kafka.%s, whose %s has no effect on "
+                           "%s nodes; repeat it in %s pool",
+                           field, is_one ? "pool" : "pools", mr_names_text(cluster->arena, names),
+                           field, mr_tree_key(groups, i), is_one ? "its" : "their",
+                           is_one ? "the" : "each");
         }
 }
 
@@ -53,6 +63,6 @@ void kafka_note_hidden(KafkaCluster *cluster) {
                 kafka_note(cluster, "HiddenByPool",
                            "spec.kafka.replicas and spec.kafka.storage have no effect, because "
                            "node pools define the nodes");
-        for (size_t i = 0; i < n; i++)
-                note_pool(cluster, pools[i]);
+        for (size_t i = 0; i < MR_ELEMENTS(whole); i++)
+                note_field(cluster, whole[i], pools, n);
 }

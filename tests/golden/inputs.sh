@@ -300,6 +300,37 @@ plans "a broker's placeholder without a provider is warned about" "no provider h
 plans "a pattern that replaces a connector's option is warned about" "checkpointConnector.config.topics has no effect" \
         < <(mirror "" "topicsPattern: a, checkpointConnector: {config: {topics: b}}")
 
+# --- ports, names and pools
+
+node_ports() { # CONFIGURATION...: a listener for each
+        local listeners='' port=9094 one
+        for one; do
+                listeners+="{name: a$port, port: $port, type: nodeport, tls: true, configuration: {$one}},"
+                port=$((port + 1))
+        done
+        member KafkaNodePool all "replicas: 1, roles: [controller, broker], storage: {type: ephemeral}"
+        resource Kafka k "kafka: {listeners: [$listeners]}"
+}
+first="bootstrap: {nodePort: 32000}" own="brokers: [{broker: 0, nodePort: 32000}]"
+refuses "a broker cannot have the node port of the bootstrap service" "both have the nodePort 32000" < <(node_ports "$first, $own")
+refuses "two listeners cannot share a node port" "both have the nodePort 32000" < <(node_ports "$first, ${own/32000/32001}" "$own")
+platform=rhel-baremetal plans "on a host, a broker may have the bootstrap port" < <(node_ports "$first, $own")
+prints "a certificate has an advertised name also without its last dot" $'- b0.example.org.\n' $'- b0.example.org\n' \
+        < <(kafka "configuration: {advertisedHostTemplate: 'b{nodeId}.example.org.'}")
+plans "volumes without the type jbod give a warning" "storage.volumes of the pool a has no effect" '!data-0' \
+        < <(kafka && member KafkaNodePool a "replicas: 1, roles: [broker], storage: {type: ephemeral, volumes: [{id: 0, type: ephemeral}]}")
+
+pools_with_templates() {
+        local name
+        for name in a b; do
+                member KafkaNodePool "$name" "replicas: 1, roles: [broker], storage: {type: ephemeral}, template: {pod: {affinity: {nodeAffinity:
+  {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: $name, operator: Exists}]}]}}}}}"
+        done
+        kafka "" "template: {pod: {priorityClassName: high}}"
+}
+plans "pools that hide the same template share a warning" "of the pools a and b replaces" < <(pools_with_templates)
+platform=rhel-baremetal plans "pools whose placement rules have no effect share a warning" "k-a-0 and k-b-2: the placement rules" < <(pools_with_templates)
+
 # --- old releases
 
 old_kafka() { # VERSION

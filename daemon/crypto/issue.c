@@ -323,7 +323,7 @@ static int leaf_add_store(Issue *issue, const char *key, const char *chain, Secr
         int r = issue_password(issue, &password, err);
 
         if (r >= 0)
-                r = pkcs12_make_key_store(key, chain, issue->wanted.key_prefix, password, &store,
+                r = pkcs12_make_key_store(key, chain, issue->wanted.common_name, password, &store,
                                           err);
         if (r < 0)
                 return r;

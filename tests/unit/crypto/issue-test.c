@@ -5,10 +5,12 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <openssl/rsa.h>
 #include <cmocka.h>
 
+#include "crypto/certificate.h"
 #include "crypto/fips.h"
 #include "crypto/pem.h"
 #include "crypto/pkcs12.h"
@@ -300,6 +302,31 @@ static void errors_name_the_certificate(void **state) {
         assert_string_equal(err.path, "certificate c-kafka-0");
 }
 
+static void a_name_with_a_last_dot_is_issued_in_both_forms(void **state) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+        const char *names[] = {"b0.example.org."};
+        MrCertificate wanted = node;
+
+        wanted.names = (MrStrings){names, 1};
+        issue_into(*state, &wanted, NOW);
+        assert_int_equal(certificate_facts_read(vault_lookup("c-kafka-0", "c-kafka-0.crt", *state),
+                                                &facts, NULL),
+                         0);
+        assert_int_equal(facts.n_names, 2);
+        assert_true(certificate_facts_has_name(&facts, "b0.example.org"));
+        expect(*state, &wanted, NOW, NULL);
+}
+
+/* The alias of the key is not encrypted, and is written as UTF-16. */
+static void the_alias_in_a_users_store_is_its_name(void **state) {
+        static const char alias[] = "\0m\0y\0-\0u\0s\0e\0r";
+        const char *store = vault_lookup("my-user", "user.p12", *state);
+        _cleanup_buf_ MrBuf bytes = {};
+
+        assert_true(mr_unbase64(store, strlen(store), &bytes) >= 0);
+        assert_non_null(memmem(bytes.data, bytes.size, alias, sizeof(alias) - 1));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(secrets_have_the_keys_clients_know, fill_vault,
@@ -325,6 +352,10 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_key_of_2048_bits_stays_under_a_larger_authority,
                                                 fill_vault, free_vault),
                 cmocka_unit_test_setup_teardown(errors_name_the_certificate, fill_vault,
+                                                free_vault),
+                cmocka_unit_test_setup_teardown(a_name_with_a_last_dot_is_issued_in_both_forms,
+                                                fill_vault, free_vault),
+                cmocka_unit_test_setup_teardown(the_alias_in_a_users_store_is_its_name, fill_vault,
                                                 free_vault),
         };
 

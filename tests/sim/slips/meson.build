@@ -9,6 +9,7 @@ sim_sources += files(
   'issuers.c',
   'names.c',
   'patience.c',
+  'ports.c',
   'progress.c',
   'run.c',
   'steps.c',

@@ -51,6 +51,7 @@ typedef struct SlipStep {
 /* Each ends with a step without a name. */
 extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_issuers[], slip_names[],
         slip_sizes[];
+extern const SlipStep slip_ports[];
 
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);

@@ -13,6 +13,7 @@
 #include "messages/origins.h"
 #include "migration.h"
 #include "model/annotations.h"
+#include "ports.h"
 #include "racks.h"
 #include "sdk/str.h"
 #include "sim.h"
@@ -63,6 +64,9 @@ void sim_host_observe_instance(Sim *sim, const char *name, MrTree *instances) {
         mr_tree_set_int(tree, "since", node->since);
         mr_tree_set_string(tree, "message",
                            node->state == SIM_FAILED ? "it failed (exit-code)" : mr_tree_get_string(stored, "message") ?: "");
+        if (node->state != SIM_RUNNING && sim_ports_refusal(sim, mr_tree_get(stored, "unit")))
+                mr_tree_set_string(tree, "message",
+                                   sim_ports_refusal(sim, mr_tree_get(stored, "unit")));
         mr_tree_set_int(tree, "restarts", (int64_t) node->restarts);
         mr_tree_set_int(tree, "pid", node->pid);
         mr_tree_need_map(tree, "files");
@@ -91,7 +95,7 @@ MrTree *sim_host_describe(MrTree *answer, const char *name, const MrTree *distri
 MrTree *sim_host_observe(Sim *sim) {
         MrTree *answer = mr_tree_new_map(), *instances = mr_tree_need_map(answer, "instances");
 
-        sim_host_describe(answer, "h1", sim->distributions);
+        sim_ports_observe(sim, NULL, sim_host_describe(answer, "h1", sim->distributions));
         for (size_t i = 0; i < mr_tree_size(sim->instances); i++)
                 sim_host_observe_instance(sim, mr_tree_key(sim->instances, i), instances);
         mr_tree_set(answer, "claims", mr_tree_copy(sim->claims));

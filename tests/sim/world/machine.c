@@ -6,6 +6,7 @@
 
 #include "clocks.h"
 #include "messages/origins.h"
+#include "ports.h"
 #include "sdk/str.h"
 
 SimMachine *sim_machine_add(Sim *sim) {
@@ -156,6 +157,7 @@ MrTree *sim_machine_observe(Sim *sim, SimMachine *machine) {
         MrTree *host = sim_host_describe(answer, machine->name, machine->distributions);
 
         machine->n_observed++;
+        sim_ports_observe(sim, machine, host);
         mr_tree_set_string(host, "machine_id", machine->id);
         mr_tree_set_int(host, "time",
                         sim_world_sec() * 1000 + (int64_t) (sim->now % SIM_SEC / SIM_MSEC));

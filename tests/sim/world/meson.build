@@ -15,6 +15,7 @@ sim_sources += files(
   'migration.c',
   'node.c',
   'observation.c',
+  'ports.c',
   'quorum.c',
   'racks.c',
   'replicas.c',

@@ -9,6 +9,7 @@
 #include "large.h"
 #include "messages/kafka.h"
 #include "migration.h"
+#include "ports.h"
 #include "sdk/str.h"
 #include "workers.h"
 
@@ -248,6 +249,10 @@ static void prepare_claims(Sim *sim, const SimNode *node) {
 }
 
 static bool may_run(Sim *sim, SimNode *node) {
+        if (sim_ports_refusal(sim, node->running)) {
+                sim_node_down(sim, node, SIM_FAILED);
+                return false;
+        }
         if (sim->kafka)
                 return sim_hosts_run(sim, node);
         return !node->is_broken &&

@@ -227,6 +227,7 @@ void sim_kafka_free(SimKafka *kafka) {
         mr_tree_free(kafka->documents);
         mr_tree_free(kafka->origins);
         mr_tree_free(kafka->aside);
+        mr_tree_free(kafka->taken_ports);
         mr_tree_free(kafka->status);
         free(kafka);
 }

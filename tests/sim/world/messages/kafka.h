@@ -190,6 +190,7 @@ struct SimKafka {
         MrTree *documents;         /* "KIND/NAME" → as the user last wrote it */
         MrTree *origins;           /* by node; see origins.h */
         MrTree *aside;             /* as in Observe; NULL: the host sets nothing aside */
+        MrTree *taken_ports;       /* PORT → the text of its refusal; may be NULL */
         bool fails_own_units;      /* no process starts in a unit of millrace */
         StoreSubscription *subscription;
         bool is_slow;      /* no new replica catches up, nor any that its leader throttles */

@@ -5,6 +5,7 @@
 
 #include "objects.h"
 #include "sim/world/clocks.h"
+#include "sim/world/ports.h"
 
 typedef struct SimClient {
         MrPlatformArgs args;
@@ -169,6 +170,8 @@ static const char *write_object(SimKafka *kafka, const Call *call, const MrManif
 
         if (object_is_deleted(former))
                 return "the former one is being deleted and is not gone yet";
+        if (sim_ports_refusal(kafka->sim, manifest->body))
+                return sim_ports_refusal(kafka->sim, manifest->body);
         MrTree *object = sim_watch_object(manifest), *metadata = mr_tree_get(object, "metadata");
 
         if (mr_streq(manifest->kind, SET))

@@ -1,4 +1,17 @@
 #!/bin/bash
-# Seeded slips lose no message on Kafka 3.9 with ZooKeeper. See slips.sh.
+# Slips lose no message on Kafka 3.9 with ZooKeeper. See stack/slips.sh.
 # patience: 3600
-KAFKA_VERSION=3.9.1 MILLRACE_SLIPS_SEED=${MILLRACE_SLIPS_SEED:-4630} exec "$(dirname "$0")/slips.sh"
+world=one-host KAFKA_VERSION=3.9.1
+fixed_steps=(
+        "lose_disk_and_renew last + kill_daemon"
+        "resize + kill_daemon"
+        "mislabel_pool brokers + kill_daemon"
+        "power_cut + crash 2"
+        "change kafka s/ms: 2592000000/minutes: 43200/"
+        "resize + kill_daemon"
+        "change kafka /zookeeper/s/persistent-claim[^}]*/ephemeral/ + crash 0"
+        "discard_then holder stopped"
+        "discard voter running + kill_daemon"
+        "annotate holder stopped"
+)
+. "$(dirname "$0")/../stack/slips.sh"

@@ -1,129 +1,175 @@
-# The cluster of hosts/slips.sh, its counting client, and the faults of its nodes.
+# Plays slips on real Kafka. A script sets $world and $fixed_steps, and sources this file.
+#
+# A step is one or more actions, such as "late certificate + edit heap + crash 2". Each action is a function slip_NAME of
+# slips-user.sh or slips-surroundings.sh. After the actions, the user removes the causes, and never approves a loss. The cluster must
+# then recover by itself, with every acknowledged message. Clients must be served all the time, unless a step crashes a node,
+# or stops a voter or a second broker.
+#
+#   MILLRACE_SLIPS_MINUTES=N          draws steps for so long. A new cluster follows a failure, or twelve steps
+#   MILLRACE_SLIPS=N                  draws so many steps instead
+#   MILLRACE_SLIPS_SEED=N             decides what is drawn. Alone, it draws ten steps
+#   MILLRACE_SLIPS_ONLY=STEPS         plays these steps, separated by semicolons: "discard holder stopped; resize"
+#   MILLRACE_SLIPS_CLUSTER=combined   three combined nodes, or "dedicated" for three brokers and one voter
+#   KAFKA_VERSION                     the release. One before Kafka 4 runs with ZooKeeper
+stack=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+worlds=${stack%/*}/worlds
+release=${KAFKA_VERSION:-4.3.1} quorum=kraft
+[[ $release != 3.* ]] || quorum=zookeeper
+export KAFKA_VERSION=$release MILLRACE_VERSIONS=$release
 
-data=/var/lib/millrace-data
-acked=/var/lib/acked
-topics=(one two three)
-# Brokers that a slip adds have later ports, and a client may find those, too.
-bootstrap=$(seq -s, -f h1:%g 9092 10 9162)
-brokers=3
+. "$worlds/$world.sh"
+for part in "$world" cluster clients user surroundings; do
+        . "$stack/slips-$part.sh"
+done
 
-has_zookeeper() { [[ $KAFKA_VERSION == 3.* ]]; }
+# --- chance. Bash's RANDOM differs between its versions. Only the choice of steps draws, so their text repeats them.
 
-# --- the spec
+draws=0
+draw() { draws=$((draws + 1)) && drawn=$((16#$(sha256sum <<<"$seed $draws" | cut -c1-8) % $1)); } # LIMIT: sets $drawn below it
+pick() { draw $# && picked=${*:drawn+1:1}; } # WORD...: sets $picked
 
-resource() { # KIND NAME SPEC
-        printf '%s\n' --- 'apiVersion: kafka.strimzi.io/v1beta2' "kind: $1" \
-                "metadata: {name: $2, labels: {strimzi.io/cluster: my-cluster}}" "spec: {$3}"
-}
-claim='type: persistent-claim, size: 1Gi, deleteClaim: true'
-node="jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}, storage: {$claim}"
-
-spec_brokers() { resource KafkaNodePool brokers "replicas: $brokers, roles: [broker], $node"; }
-spec_voter() { has_zookeeper || resource KafkaNodePool voter "replicas: 1, roles: [controller], $node"; }
-# With ZooKeeper, the Kafka still has the replicas and storage from the time before its pool.
-spec_kafka() {
-        local older='' zookeeper=''
-        ! has_zookeeper || older="replicas: 3, $node," zookeeper=", zookeeper: {replicas: 1, $node}"
-        resource Kafka my-cluster "kafka: {version: $KAFKA_VERSION, $older listeners: [{name: plain, port: 9092, type: internal, tls: false}],
-                config: {auto.create.topics.enable: false, log.retention.ms: 2592000000, log.cleaner.dedupe.buffer.size: 4194304}}$zookeeper"
-}
-spec_one() { resource KafkaTopic one "partitions: 1, replicas: 1"; }
-spec_two() { resource KafkaTopic two "partitions: 3, replicas: 2"; }
-spec_three() { resource KafkaTopic three "partitions: 3, replicas: 3, config: {min.insync.replicas: 2}"; }
-spec() { spec_brokers && spec_voter && spec_kafka && spec_one && spec_two && spec_three; }
-
-# --- what Kafka says
-
-partitions() { h1 kcat -L -J -m 20 -b "$bootstrap" 2>/dev/null | jq -e "[.topics[] | .topic as \$t | .partitions[] | .topic = \$t] | $1"; } # FILTER
-is_in_sync() { partitions 'length == 7 and all(.leader >= 0 and (.isrs | length) == (.replicas | length))'; }
-broker_nodes() { partitions '[.[].replicas[].id] | unique[]' | sed 's/^/my-cluster-brokers-/'; }
-
-# --- the client
-
-client_build() {
-        gcc -std=gnu11 -O2 -o "$(root_of h1)/usr/local/bin/counter" "$MILLRACE_REPOSITORY/tests/stack/counter.c" -lrdkafka
-}
-client_start() { h1 systemd-run -q --unit=counter -p "StandardOutput=append:$acked" /usr/local/bin/counter "$bootstrap" "${topics[@]}"; }
-acked_in() { sed -n "s/^$1 //p" "$(root_of h1)$acked"; } # TOPIC
-has_more_than() { [ "$(acked_in "$1" | wc -l)" -gt "$2" ]; } # TOPIC COUNT
-takes_writes() {
-        local topic
-        for topic in "${topics[@]}"; do
-                wait_for 60 "a write to $topic" has_more_than "$topic" "$(acked_in "$topic" | wc -l)" || return
+# The slips of a user need a pool of brokers and a voter, so combined nodes get only those of the surroundings.
+draw_steps() { # NUMBER: sets $shape and $steps
+        local i step
+        pick dedicated dedicated combined
+        ! has_zookeeper || picked=dedicated
+        shape=${MILLRACE_SLIPS_CLUSTER:-$picked} steps=()
+        for ((i = 0; i < $1; i++)); do
+                case $shape:$i in
+                dedicated:[37]) step=resize ;;
+                dedicated:*[159]) draw_user_slip ;;
+                *) draw_surroundings ;;
+                esac
+                draw 20
+                pick "" "" "" " + kill_daemon" " + crash $drawn"
+                steps+=("$step$picked")
         done
 }
 
-# The client goes on writing, so the acknowledgements are taken before the messages.
-reads_all() {
-        local topic lost status=0
-        for topic in "${topics[@]}"; do
-                acked_in "$topic" | sed '$d' | sort >"$scratch/acked"
-                h1 timeout 60 kcat -C -q -e -o beginning -X fetch.wait.max.ms=10 -b "$bootstrap" -t "$topic" 2>/dev/null | sort -u >"$scratch/read"
-                lost=$(comm -23 "$scratch/acked" "$scratch/read" | wc -l)
-                echo -n "$topic: $lost of $(wc -l <"$scratch/acked") missing. "
-                [ "$lost" = 0 ] && [ -s "$scratch/acked" ] || status=1
+# --- one step
+
+# A refusal is as good as a wait.
+try() { "$@" || echo "refused: $*"; }
+
+# Gives millrace time to act on a slip. How long that is decides only how much a run can find.
+linger() { sleep 8 && { millctl wait kafka my-cluster --timeout 12s || :; }; }
+
+slip_wait() { sleep "$1"; } # SECONDS
+slip_kill_daemon() { kill_daemon; }
+slip_crash() { crash "${running[$1 % ${#running[@]}]}"; } # NUMBER: counts through the nodes that ran before the step
+
+# An action says how its cause is removed. Nothing else is done, because any command could wake a daemon that is stuck.
+remedy() { remedies+=("${*@Q}"); } # CMD...
+
+play() { # STEP
+        local actions action words running remedies=() opposite=()
+        mapfile -t running < <(nodes)
+        mapfile -t actions <<<"${1// + /$'\n'}"
+        for action in "${actions[@]}"; do
+                read -ra words <<<"$action"
+                echo "$(date +%T) $action"
+                "slip_${words[0]}" "${words[@]:1}" || return
         done
-        echo
-        return "$status"
-}
-
-# --- gaps in service. The topic three can spare one broker, so only a crash or a second stop may keep it from taking writes.
-
-allow_gap() { touch "$scratch/gap"; }
-begin_service() { rm -f "$scratch/gap" "$scratch/stopped" && acked_in three | wc -l >"$scratch/acked-before"; }
-
-# The client numbers five messages a second, and gives each up after ten seconds. So 25 failures are a gap of at least 15 seconds,
-# which no change of leaders explains. A client that gets no CPU sends nothing, and so misses nothing. The last 100 may be under way.
-had_no_gap() {
-        acked_in three | sed '$d' | awk -F- -v before="$(cat "$scratch/acked-before")" '
-                { seen[$0] }
-                NR == before + 1 { run = $1; first = $2 }
-                $1 == run && $2 > last { last = $2 }
-                END {
-                        for (n = first; n < last - 100; n++) failed += !((run "-" n) in seen)
-                        print failed + 0 " of " last - first " messages to three failed"
-                        exit NR <= before || failed >= 25
-                }'
-}
-
-# --- faults. None of them destroys a disk that has the only copy of a message.
-
-unit_of() { if [[ $1 == *-zookeeper-* ]]; then echo "zookeeper@$1"; else echo "kafka@$1"; fi; } # NODE
-
-# A node that has a file in /run/down fails at each start. Unlike a hold or a mask, that leaves it to millrace.
-faults_prepare() {
-        local class
-        for class in kafka zookeeper; do
-                mkdir -p "$(root_of h1)/etc/systemd/system/$class@.service.d"
-                printf '%s\n' '[Service]' 'ExecStartPre=+/usr/bin/test ! -e /run/down/%i' \
-                        >"$(root_of h1)/etc/systemd/system/$class@.service.d/down.conf"
+        [[ $1 != resize* ]] || { is_resized; return; }
+        linger
+        echo "status: $(status 'conditions[] | select(.type == "Ready") | [.status, .reason, .message | values] | join(" ")')"
+        echo "$(date +%T) the causes are removed"
+        for action in "${remedies[@]}"; do
+                eval "$action" || return
         done
-        h1 systemctl daemon-reload
-}
-forbid() { h1 install -D /dev/null "/run/down/$1"; } # NODE
-crash() { allow_gap; h1 systemctl kill -s KILL "$(unit_of "$1")" || :; } # NODE
-# The daemon's own start of the node can cancel the job.
-has_ended() { same 0 "$(property "$(unit_of "$1")" MainPID)"; } # NODE
-stop() { # NODE
-        [[ $1 == *-brokers-* && ! -e $scratch/stopped ]] || allow_gap
-        touch "$scratch/stopped"
-        forbid "$1" && { h1 systemctl stop "$(unit_of "$1")" || :; } && wait_for 120 "the end of $1" has_ended "$1"
+        plug_in && permit_all_but none && apply spec && "${opposite[@]}"
 }
 
-# The disk is kept, so that it can return if millrace does not let the node start without it.
-unplug() { stop "$1" && h1 mkdir -p /var/lib/unplugged && h1 mv "$data/data-$1" "/var/lib/unplugged/$1" && h1 rm "/run/down/$1"; } # NODE
-plug_in() {
-        local name
-        for name in $(h1 ls /var/lib/unplugged 2>/dev/null); do
-                h1 systemctl stop millraced || return
-                if has_ended "$name" && ! h1 sh -c "ls $data/data-$name/data/*/meta.properties"; then
-                        echo "$name gets its disk back"
-                        h1 sh -c "systemctl stop $(unit_of "$name") && rm -rf $data/data-$name && mv /var/lib/unplugged/$name $data/data-$name"
-                else
-                        echo "$name has started with an empty disk"
-                        h1 rm -r "/var/lib/unplugged/$name"
-                fi || return
-                h1 systemctl reset-failed millraced
-                h1 systemctl start millraced || return
+recovers() {
+        settled 300 && millctl wait kafkatopic "${topics[@]}" --timeout 10m && wait_for 120 "all replicas to be in sync" is_in_sync &&
+                takes_writes && wait_for 120 "the added listeners" added_listeners_answer && settled 300
+}
+
+step() { # NUMBER STEP
+        local start=$SECONDS failed_before=$tests_failed
+        log_start=$(daemon_log | wc -l)
+        begin_service
+        check "step $1 is played: $2" play "$2" || return
+        cp "$scratch/check" "$scratch/played"
+        grep -aE '^(status|refused): |disk( back)?$' "$scratch/played" | cut -c1-240 | sed 's/^/# /'
+        check "step $1: the cluster recovers" recovers || return
+        check "step $1: every acknowledged message is read" wait_for 30 "the messages" reads_all
+        note "$((SECONDS - start)) s. $(tail -n 1 "$scratch/wait")"
+        note "$(had_no_gap). $(served_newcomers)"
+        if [ ! -e "$scratch/gap" ]; then
+                check "step $1: a topic that can spare a broker took writes all the time" had_no_gap
+                check "step $1: new clients were served all the time" served_newcomers
+        fi
+        [ "$tests_failed" = "$failed_before" ]
+}
+
+# --- a failure
+
+section() { echo "--- $1" && "${@:3}" 2>&1 | tail -n "$2"; } # TITLE LINES CMD...
+repeat_line() { # STEPS
+        echo "KAFKA_VERSION=$release MILLRACE_SLIPS_CLUSTER=$shape MILLRACE_SLIPS_ONLY=${1@Q} $(realpath --relative-to="$MILLRACE_REPOSITORY" "$0")"
+}
+
+report() {
+        {
+                section "the step" 40 cat "$scratch/played"
+                section "new clients" 20 uniq -c -f 1 -w 7 "$scratch/newcomers"
+                section "the cluster" 80 millctl describe kafka my-cluster
+                section "its annotations" 1 eval "res get kafka my-cluster -o json | jq -c '.metadata.annotations | del(.[\"kubectl.kubernetes.io/last-applied-configuration\"])'"
+                section "the plan" 30 millctl plan
+                section "the partitions" 20 kcat -L -m 5
+                section "the daemon" 80 eval 'daemon_log | tail -n "+$((log_start + 1))" | uniq'
+                report_nodes
+        } | cut -c1-400 | sed 's/^/# /'
+        [ -z "$played" ] || note "repeat it with: $(repeat_line "$played")"
+        [[ $played != *";"* ]] || note "or try its last step alone: $(repeat_line "${played##*; }")"
+        played=
+}
+explain() { :; }
+
+# --- the run
+
+has_time() { [ -z "${MILLRACE_SLIPS_MINUTES:-}" ] || [ "$SECONDS" -lt $((MILLRACE_SLIPS_MINUTES * 60)) ]; }
+
+# Plays $steps on a new cluster, up to the first failure.
+round() {
+        local text
+        log_start=0
+        clients_stop
+        world_up
+        set_up "the faults" faults_prepare
+        check "a cluster with $shape nodes becomes ready, and takes writes" eval 'cluster_begin && clients_start && recovers' ||
+                { report; bail "there is no cluster"; }
+        note "the cluster is ready after $SECONDS s"
+        for text in "${steps[@]}"; do
+                number=$((number + 1)) played+=${played:+; }${text# }
+                : >"$scratch/played"
+                step "$number" "${text# }" || { report; return; }
+                has_time || break
+        done
+        played=
+}
+
+explore() { # STEPS
+        seed=${MILLRACE_SLIPS_SEED:-$RANDOM}
+        note "seed $seed, Kafka $release"
+        while :; do
+                draw_steps $(($1 - number < 12 ? $1 - number : 12))
+                round
+                [ "$number" -lt "$1" ] && has_time && [[ -z ${MILLRACE_KEEP:-} || $tests_failed == 0 ]] || return 0
         done
 }
+
+number=0 played='' shape=${MILLRACE_SLIPS_CLUSTER:-dedicated} steps=("${fixed_steps[@]}")
+at_exit '[ -z "$played" ] || report; clients_stop'
+if [ -n "${MILLRACE_SLIPS_ONLY:-}" ]; then
+        IFS=';' read -ra steps <<<"$MILLRACE_SLIPS_ONLY"
+        round
+elif [ -n "${MILLRACE_SLIPS_MINUTES:-}" ]; then
+        # A stall then costs ten minutes of the run, and not twenty.
+        MILLRACE_TIMES=${MILLRACE_TIMES:-2} explore "${MILLRACE_SLIPS:-1000000}"
+elif [ -n "${MILLRACE_SLIPS:-}${MILLRACE_SLIPS_SEED:-}" ]; then
+        explore "${MILLRACE_SLIPS:-10}"
+else
+        round
+fi

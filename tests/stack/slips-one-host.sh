@@ -1,0 +1,57 @@
+# The faults of slips.sh on a systemd host. slips-pods.sh has the same functions.
+
+data=/var/lib/millrace-data
+
+unit_of() { if [[ $1 == *-zookeeper-* ]]; then echo "zookeeper@$1"; else echo "kafka@$1"; fi; } # NODE
+
+# A node that has a file in /run/down fails at each start. Unlike a hold or a mask, that leaves it to millrace.
+faults_prepare() {
+        local class
+        for class in kafka zookeeper; do
+                mkdir -p "$(root_of h1)/etc/systemd/system/$class@.service.d"
+                printf '%s\n' '[Service]' 'ExecStartPre=+/usr/bin/test ! -e /run/down/%i' \
+                        >"$(root_of h1)/etc/systemd/system/$class@.service.d/down.conf"
+        done
+        h1 systemctl daemon-reload
+}
+forbid() { h1 install -D /dev/null "/run/down/$1"; } # NODE
+permit_all_but() { h1 sh -c "mkdir -p /run/down && find /run/down -type f ! -name $1 -delete"; } # NODE
+kill_node() { h1 systemctl kill -s KILL "$(unit_of "$1")"; } # NODE
+has_ended() { same 0 "$(property "$(unit_of "$1")" MainPID)"; } # NODE
+# The daemon's own start of the node can cancel the job.
+end_node() { h1 systemctl stop "$(unit_of "$1")"; wait_for 120 "the end of $1" has_ended "$1"; } # NODE
+cut_power() { host crash h1 && host boot h1; }
+
+take_port() { h1 systemd-run --unit "other-$1" --socket-property "ListenStream=$1" sleep infinity; } # PORT
+free_port() { h1 systemctl stop "other-$1.*"; } # PORT
+
+ask_for_new_disk() { # NODE
+        remedy annotate kafka my-cluster strimzi.io/delete-pod-and-pvc-
+        annotate kafka my-cluster "strimzi.io/delete-pod-and-pvc=$1"
+}
+
+# The disk is kept, so that it can return if millrace does not let the node start without it.
+unplug() { h1 mkdir -p /var/lib/unplugged && h1 mv "$data/data-$1" "/var/lib/unplugged/$1" && h1 rm "/run/down/$1"; } # NODE
+plug_in() {
+        local name
+        for name in $(h1 ls /var/lib/unplugged 2>/dev/null); do
+                h1 systemctl stop millraced || return
+                if has_ended "$name" && ! h1 sh -c "ls $data/data-$name/data/*/meta.properties"; then
+                        echo "$name gets its disk back"
+                        h1 sh -c "systemctl stop $(unit_of "$name") && rm -rf $data/data-$name && mv /var/lib/unplugged/$name $data/data-$name"
+                else
+                        echo "$name has started with an empty disk"
+                        h1 rm -r "/var/lib/unplugged/$name"
+                fi || return
+                h1 systemctl reset-failed millraced
+                h1 systemctl start millraced || return
+        done
+}
+
+report_nodes() {
+        local unit
+        section "the units" 40 h1 journalctl -q -t systemd -g my-cluster -n 40
+        for unit in $(units); do
+                section "$unit" 12 h1 journalctl -q -o cat -n 12 -u "$unit"
+        done
+}

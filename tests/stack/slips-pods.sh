@@ -1,0 +1,86 @@
+# The faults of slips.sh in pods. slips-one-host.sh has the same functions.
+
+# The user's verbs go through the real plugin. This world's daemon has no pod, so a kubectl in between finds it and runs its millctl.
+ctl() { PATH=$scratch/bin:$PATH "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" --daemon-namespace millrace "$@"; }
+faults_prepare() {
+        rm -rf "$scratch"/{down,unplugged} && mkdir -p "$scratch"/{bin,down,unplugged} || return
+        install /dev/stdin "$scratch/bin/kubectl" <<-SH
+		#!/bin/bash
+		case "\$*" in
+		"get pods "*app.kubernetes.io/name=millrace*) echo millrace/daemon ;;
+		"exec "*)
+		        while [ "\$1" != millctl ]; do shift; done
+		        exec "$MILLRACE_BUILD/millctl" "\${@:2:4}" --socket "$scratch/api.sock" "\${@:6}" ;;
+		*) exec "$(command -v kubectl)" "\$@" ;;
+		esac
+	SH
+}
+
+# The node's next pod gets no machine. Unlike a hold, that leaves the node to millrace.
+forbid() { # NODE
+        cat >"$scratch/down/$1" <<-YAML
+		apiVersion: admissionregistration.k8s.io/v1
+		kind: ValidatingAdmissionPolicy
+		metadata: {name: $1}
+		spec:
+		  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/binding]}]}
+		  validations: [{expression: "request.name != '$1-0'", message: the test keeps it down}]
+		---
+		apiVersion: admissionregistration.k8s.io/v1
+		kind: ValidatingAdmissionPolicyBinding
+		metadata: {name: $1}
+		spec: {policyName: $1, validationActions: [Deny]}
+	YAML
+        kubectl apply -f "$scratch/down/$1" && wait_for 30 "the policy" refuses "keeps it down" try_binding "$1-0"
+}
+try_binding() { # POD
+        jq -n --arg name "$1" '{apiVersion: "v1", kind: "Binding", metadata: {$name}, target: {name: "node1"}}' |
+                kubectl create --raw "/api/v1/namespaces/default/pods/$1/binding?dryRun=All" -f -
+}
+permit() { kubectl delete -f "$scratch/down/$1" && rm "$scratch/down/$1"; } # NODE
+permit_all_but() { # NODE
+        local path
+        for path in "$scratch"/down/*; do
+                [[ ! -e $path || $path == */"$1" ]] || permit "${path##*/}" || return
+        done
+}
+
+# The kubelet would start the container of a forbidden node again in the same pod.
+kill_node() { signal_node KILL "$1"; [ ! -e "$scratch/down/$1" ] || end_node "$1"; } # NODE
+end_node() { kubectl delete pod "$1-0" --ignore-not-found --timeout 8m; } # NODE
+cut_power() { node kill 1 && node start 1; }
+
+take_port() { kubectl create service nodeport "other-$1" --tcp 80 --node-port "$1"; } # PORT
+free_port() { kubectl delete service "other-$1"; } # PORT
+
+ask_for_new_disk() { # NODE
+        remedy try annotate statefulset "$1" strimzi.io/delete-pod-and-pvc-
+        annotate statefulset "$1" strimzi.io/delete-pod-and-pvc=true
+}
+
+# The files are kept, so that they can return if millrace does not let the node start without them.
+unplug() { in_claim "data-$1" "cp -a . $scratch/unplugged/$1 && find . -mindepth 1 -delete" && permit "$1"; } # NODE
+plug_in() {
+        local path name
+        for path in "$scratch"/unplugged/*; do
+                name=${path##*/}
+                [ -e "$path" ] || continue
+                if in_claim "data-$name" "! ls */meta.properties" && forbid "$name" && end_node "$name" &&
+                        in_claim "data-$name" "! ls */meta.properties"; then
+                        echo "$name gets its disk back"
+                        in_claim "data-$name" "find . -mindepth 1 -delete && cp -a $path/. ." || return
+                else
+                        echo "$name has started with an empty disk"
+                fi
+                rm -r "$path"
+        done
+}
+
+report_nodes() {
+        local pod
+        section "the objects" 40 kubectl get pods,pvc,endpointslices
+        section "the warnings of Kubernetes" 20 kubectl get events --field-selector type=Warning --sort-by .lastTimestamp
+        for pod in $(kubectl get pods -o name); do
+                section "$pod" 12 kubectl logs --tail 12 "$pod"
+        done
+}

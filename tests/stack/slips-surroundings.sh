@@ -1,0 +1,69 @@
+# The slips in a cluster's surroundings, for slips.sh.
+
+# --- Secrets and ConfigMaps. slips-cluster.sh lists the inputs.
+
+# The spec names an object that comes later. If the spec has that field already, the name changes.
+slip_late() { input_name "$1" && remedy input_write "$1" && apply spec_kafka; } # INPUT
+# The object never comes, and the user takes the edit back.
+slip_missing() { remedy printf -v "named[$1]" %s "${named[$1]:-}" && input_name "$1" && apply spec_kafka; } # INPUT
+slip_changed() { input_write "$1"; } # INPUT
+slip_deleted() { remedy input_write "$1" && try ctl delete --no-wait "$(input_kind "$1")" "${named[$1]}"; } # INPUT
+slip_emptied() { remedy input_write "$1" && try input_write "$1" '{typo: .text}'; } # INPUT
+slip_garbled() { remedy input_write "$1" && try input_write "$1" '.text |= .[:24]'; } # INPUT
+
+# A valid edit, which stays. Only "threads" needs no restart.
+slip_edit() { # heap|queue|threads
+        printf -v "$1" %d $((${!1} + 1)) && try apply spec
+}
+
+# --- verbs on a refused spec. An API server stores such a spec, while the daemon on a host may refuse to store it.
+
+slip_refused() { # port|version
+        case $1 in
+        port) slip_change kafka 's/listeners: \[/&{name: twice, port: 9092, type: internal, tls: false}, /' ;;
+        version) slip_change kafka 's/version: ./version: 9/' ;;
+        esac && sleep 3
+}
+
+# The user gives the opposite verb after the spec is corrected, unless "undo" has succeeded before.
+slip_verb() { # stop|pause|hold|restart
+        case $1 in
+        stop) opposite=(ctl start kafka my-cluster --no-wait) && allow_gap && try ctl stop kafka my-cluster --timeout 30s ;;
+        pause) opposite=(ctl resume kafka my-cluster) && try ctl pause kafka my-cluster ;;
+        hold) opposite=(try ctl release "${running[0]}") && try ctl hold "${running[0]}" ;;
+        restart) opposite=(try ctl withdraw kafka my-cluster) && try ctl restart kafka my-cluster ;;
+        esac
+}
+slip_undo() {
+        local command=${opposite[*]}
+        if ${command#try }; then opposite=(); else echo "refused: $command"; fi
+}
+
+# --- the clock and the ports
+
+slip_clock() { remedy daemon_clock 0 && daemon_clock $(($1 * 3600)); } # HOURS
+
+# A listener gives one broker a node port that another program or Service has. Kubernetes assigns the lowest ports last.
+slip_taken_port() { # NUMBER: the first, second or third broker
+        local port=$((30000 + ++serial))
+        node_port="broker: ${running[$1 - 1]##*-}, nodePort: $port"
+        take_port "$port" && remedy free_port "$port" && try apply spec_kafka
+}
+
+draw_surroundings() { # sets $step
+        local verb
+        pick input input input input verb verb clock port
+        case $picked in
+        input) pick late late missing changed deleted emptied garbled && step=$picked && pick certificate "${inputs[@]}" && step+=" $picked" ;;
+        clock) pick {,-}{1,48,9600} 9600 && step="clock $picked" ;;
+        port) pick 1 2 3 && step="taken_port $picked" ;;
+        verb)
+                pick stop stop pause hold restart && verb="verb $picked" && pick port version
+                pick "refused $picked + $verb"{," + undo"} "$verb + refused $picked + undo" && step=$picked
+                return
+                ;;
+        esac
+        pick "$step" "$step" "$step + edit "{heap,queue,threads} "$step + verb restart" "edit queue + $step"
+        # A kubelet needs most of a minute to update a pod's files and to act on its probe.
+        pick "$picked" "$picked + wait 60" && step=$picked
+}

@@ -4,6 +4,7 @@
 
 #include "annotations.h"
 #include "foreign-names.h"
+#include "short-names.h"
 #include "spelling.h"
 
 /* As Strimzi writes it into labels and owner references. */
@@ -38,9 +39,15 @@ static bool is_made_by_strimzi(const MrTree *object) {
 static const char *user_of(const MrTree *secret) {
         const MrTree *owner = mr_tree_element(
                 mr_tree_find(secret, "metadata.ownerReferences", false), "kind", STRIMZI_USER);
+        const char *label = tag(secret, "labels", "app.kubernetes.io/instance"),
+                   *name = mr_tree_get_string(mr_tree_get(secret, "metadata"), "name");
 
-        return owner ? mr_tree_get_string(owner, "name")
-                     : tag(secret, "labels", "app.kubernetes.io/instance");
+        if (owner)
+                return mr_tree_get_string(owner, "name");
+        /* The label has only the start of a long name. The Secret's name ends with all of it. */
+        return label && name && strlen(name) > MR_LABEL_MAX && !mr_ends_with(name, label)
+                       ? strstr(name, label) ?: label
+                       : label;
 }
 
 char *mr_foreign_owner(const MrTree *object) {

@@ -84,11 +84,30 @@ static MrErrorKind kind_of(unsigned status) {
         }
 }
 
-/* A validation error may quote the object, so hide the message for Secrets. */
+static void add_causes(const MrTree *answer, MrBuf *out) {
+        const MrTree *causes = mr_tree_find(answer, "details.causes", false);
+
+        for (size_t i = 0; i < mr_tree_size(causes); i++) {
+                const MrTree *cause = mr_tree_at(causes, i);
+                const char *field = mr_tree_get_string(cause, "field");
+                if (field)
+                        mr_buf_printf(out, "%s%s: %s", out->size > 0 ? "; " : "", field,
+                                      mr_tree_get_string(cause, mr_starts_with(field, "metadata.")
+                                                                        ? "message"
+                                                                        : "reason")
+                                              ?: "is refused");
+        }
+}
+
+/* A validation error may quote the object, so for a Secret show only the fields, and what is wrong
+ * with its metadata. */
 static int fail_with_status(const Request *request, unsigned status, const MrTree *answer,
                             MrError *err) {
         bool may_quote = request->is_secret && kind_of(status) == MR_INVALID;
-        const char *message = may_quote ? NULL : mr_tree_get_string(answer, "message");
+        _cleanup_buf_ MrBuf causes = {};
+
+        add_causes(answer, &causes);
+        const char *message = may_quote ? causes.data : mr_tree_get_string(answer, "message");
         const char *reason = mr_tree_get_string(answer, "reason");
 
         if (!message)

@@ -1,11 +1,13 @@
 /* What all objects have in common: names, labels, annotations, owners; and quantities. */
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "binding.h"
 #include "lower.h"
 #include "owner.h"
 #include "quantity.h"
+#include "short-names.h"
 #include "tracking.h"
 
 #define LABEL_PREFIX "app.kubernetes.io/"
@@ -41,6 +43,17 @@ void object_set_common(MrTree *metadata, const MrTags *tags, Common common) {
                 set_user_pairs(metadata, "annotations", tags->template, true);
 }
 
+/* Cuts a name to a valid value, as the other operator does. RESOURCE_ANNOTATION has the whole name.
+ */
+static void set_name_label(MrTree *labels, const char *key, const char *name) {
+        if (!name)
+                return;
+        size_t n = strnlen(name, MR_LABEL_MAX);
+        while (n > 0 && strchr(".-", name[n - 1]))
+                n--;
+        mr_tree_set(labels, key, mr_tree_new_string_n(name, n));
+}
+
 void object_set_tags(const Lowering *lowering, MrTree *metadata, const MrTags *tags) {
         MrTree *labels = mr_tree_need_map(metadata, "labels");
 
@@ -50,9 +63,9 @@ void object_set_tags(const Lowering *lowering, MrTree *metadata, const MrTags *t
                                            tags->owner->labels.items[i].value);
         set_user_pairs(metadata, "labels", tags->template, false);
         set_user_pairs(metadata, "annotations", tags->template, false);
-        mr_tree_set_string(labels, LABEL_PREFIX "part-of", tags->part_of);
+        set_name_label(labels, LABEL_PREFIX "part-of", tags->part_of);
         mr_tree_set_string(labels, LABEL_PREFIX "name", tags->component);
-        mr_tree_set_string(labels, LABEL_PREFIX "instance", tags->instance);
+        set_name_label(labels, LABEL_PREFIX "instance", tags->instance);
         mr_tree_set_string(labels, MANAGED_BY, MANAGER);
         object_set_labels(metadata, "labels", &tags->labels);
         object_set_labels(metadata, "annotations", &tags->annotations);

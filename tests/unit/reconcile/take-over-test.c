@@ -153,6 +153,19 @@ static void an_undo_ends_a_hand_back_whose_request_is_removed(void **state _unus
         assert_null(desire->procedure.kind);
 }
 
+#define CUT "a123456789b123456789c123456789d123456789e123456789f123456789g12"
+
+static void a_restored_secret_names_its_user_despite_a_cut_label(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *secret = mr_json_parse(
+                "{\"metadata\": {\"namespace\": \"n\", \"name\": \"p-" CUT "34\", \"labels\": {"
+                "\"app.kubernetes.io/managed-by\": \"strimzi-user-operator\", "
+                "\"strimzi.io/kind\": \"KafkaUser\", \"app.kubernetes.io/instance\": \"" CUT
+                "\"}}}");
+        _cleanup_free_ char *owner = mr_foreign_owner(secret);
+
+        assert_string_equal(owner, "KafkaUser/n/" CUT "34");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(only_a_restart_into_another_version_is_irreversible),
@@ -163,6 +176,7 @@ int main(void) {
                 cmocka_unit_test(a_hand_back_stops_the_quorum_after_the_brokers),
                 cmocka_unit_test(a_hand_back_removes_the_aliases_after_the_nodes),
                 cmocka_unit_test(an_undo_ends_a_hand_back_whose_request_is_removed),
+                cmocka_unit_test(a_restored_secret_names_its_user_despite_a_cut_label),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,6 +13,7 @@
 #include <cmocka.h>
 
 #include "kubernetes/client/pace.h"
+#include "kubernetes/client/request.h"
 #include "kubernetes/client/sockets.c"
 #include "kubernetes/observe/watch.c"
 #include "kubernetes/observe/watches.c"
@@ -524,6 +525,23 @@ static void where_all_is_refused_nothing_is_known(void **state) {
         watch_free(watches[1]);
 }
 
+static void a_refused_secret_shows_its_fields_but_no_value(void **state _unused_) {
+        static const char body[] =
+                "{\"message\": \"hunter2\", \"details\": {\"causes\": ["
+                "{\"field\": \"metadata.labels\", \"message\": \"too long\"}, "
+                "{\"field\": \"data[k]\", \"reason\": \"Bad\", \"message\": \"hunter2\"}]}}";
+        Request *request =
+                request_new(&(RequestArgs){.method = "PATCH", .path = "/", .is_secret = true});
+        _cleanup_(mr_tree_freep) MrTree *answer = NULL;
+        _cleanup_error_ MrError err = {};
+
+        assert_int_equal(request_take(request, 422, body, strlen(body)), 0);
+        assert_true(request_answer(request, 422, &answer, &err) < 0);
+        request_free(request);
+        assert_string_equal(err.message,
+                            "the API server answers 422: metadata.labels: too long; data[k]: Bad");
+}
+
 int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
@@ -546,6 +564,7 @@ int main(void) {
                 TEST(a_namespace_that_is_refused_stops_no_other),
                 TEST(an_optional_kind_that_answers_503_stops_no_other),
                 TEST(where_all_is_refused_nothing_is_known),
+                cmocka_unit_test(a_refused_secret_shows_its_fields_but_no_value),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -53,6 +53,12 @@ static MrTree *api_file_errors(void *userdata) {
         return site->source ? source_list_errors(site->source) : mr_tree_new_list();
 }
 
+static MrTree *api_get_refused(void *userdata, const char *key) {
+        const Site *site = userdata;
+
+        return site->resources ? resources_get_refused(site->resources, key) : NULL;
+}
+
 static MrKind api_whole_kind(void *userdata, const MrKind *kind, MrArena *arena) {
         return registry_whole(((Site *) userdata)->args.registry, kind, arena);
 }
@@ -107,6 +113,7 @@ static void api_metrics(void *userdata, MrBuf *out) {
 static const ApiOps api_ops = {
         .absent_kinds = absent_kinds,
         .admit = admit,
+        .refused = api_get_refused,
         .plan = engine_plan,
         .preview = engine_preview,
         .describe = engine_describe,

@@ -38,6 +38,8 @@ typedef struct ApiOps {
          * body. Appends maps in the format of mr_decode() to the list `warnings`; their messages
          * become Warning headers. */
         int (*admit)(void *userdata, const MrTree *resource, MrTree *warnings, MrError *err);
+        /* As resources_get_refused(). NULL: the store has all that users wrote. */
+        MrTree *(*refused)(void *userdata, const char *key);
         /* `plan` returns the steps of the next pass, `describe` the state of the resource. -ENOENT
          * becomes 404. */
         ApiView plan, describe, verdicts, record, traffic, events, hand_over;

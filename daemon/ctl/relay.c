@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "io/command-name.h"
+#include "model/protections.h"
+#include "model/refused.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -117,6 +119,21 @@ static bool has_patch(const MrTree *value, const MrTree *patch) {
         return true;
 }
 
+static int check_in_force(const MrTree *result, const MrTree *change, MrError *err) {
+        const char *refusal = refusal_message(result);
+
+        if (!refusal)
+                return 0;
+        for (const MrPair *row = protecting_annotations; row->key; row++)
+                if (protection_is_set(change, row))
+                        return 0;
+        (void) mr_fail(err, MR_INVALID, NULL,
+                       "the spec of %s is refused: %s\nThe change is stored, and takes effect "
+                       "once that is corrected.",
+                       mr_tree_string(mr_tree_find(result, "metadata.name", false)), refusal);
+        return -EINPROGRESS;
+}
+
 int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *body, ApiReply *ret,
                MrError *err) {
         const char *name = mr_tree_string(mr_tree_find(body, "metadata.name", false));
@@ -134,7 +151,7 @@ int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *b
                 api_reply_done(ret);
                 int r = api_get(ctl, path, &ret->body, tries == COPY_TRIES ? err : NULL);
                 if (tries == COPY_TRIES || (r >= 0 && has_patch(ret->body, change)))
-                        return r;
+                        return r < 0 ? r : check_in_force(ret->body, change, err);
         }
 }
 

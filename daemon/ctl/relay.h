@@ -27,7 +27,8 @@ FILE *relay_stream(const Ctl *ctl, FILE *file);
 
 /* Whether the user's kubectl could make this request. */
 bool relay_takes(const Ctl *ctl, const char *method, const char *target);
-/* Has it made, and returns the daemon's copy of the result. */
+/* Has it made, and returns the daemon's copy of the result. -EINPROGRESS: it is made, but
+ * waits for a valid spec. */
 int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *body, ApiReply *ret,
                MrError *err) _must_check_;
 

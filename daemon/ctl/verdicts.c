@@ -45,3 +45,18 @@ char *verdicts_text(const MrTree *verdict) {
         return mr_strf("%s%s%s", mr_tree_get_string(verdict, "message") ?: "", details ? "; " : "",
                        details ?: "");
 }
+
+char *verdicts_for_clients(const MrTree *status) {
+        const MrTree *verdict = mr_tree_get(status, MR_VERDICT_KEY);
+        const char *state = mr_tree_get_string(verdict, "state");
+
+        if (mr_streq(mr_tree_string(mr_tree_find(status, "conditions[Ready].status", false)),
+                     "True"))
+                return NULL;
+        if (mr_streq(state, mr_verdict_name(MR_VERDICT_OFFLINE)) ||
+            mr_streq(state, mr_verdict_name(MR_VERDICT_WRITES_REFUSED)))
+                return verdicts_text(verdict);
+        return mr_tree_find(status, "conditions[Degraded]", false)
+                       ? mr_strdup("they are served, although not all nodes are ready")
+                       : NULL;
+}

@@ -10,3 +10,6 @@ bool verdicts_concern(const MrKind *kind);
 const char *verdicts_state(Ctl *ctl, const MrKind *kind, const MrTree *status, MrTree *known);
 /* The message of status.verdict with its details. The caller frees it. */
 char *verdicts_text(const MrTree *verdict);
+/* What clients get from a cluster that is not ready, if that is known; else NULL. The caller frees
+ * it. */
+char *verdicts_for_clients(const MrTree *status);

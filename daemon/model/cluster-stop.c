@@ -23,6 +23,10 @@ StopPhase stop_phase_of(const MrTree *status) {
         return STOP_NONE;
 }
 
+bool stop_has_begun(const MrTree *status) {
+        return stop_phase_of(status) == STOP_STOPPING || stop_phase_of(status) == STOP_STOPPED;
+}
+
 ClusterStop *stop_of_parts(const MrParts *parts) {
         return &work_of_parts(parts)->stop;
 }
@@ -41,11 +45,11 @@ bool stop_is_asked(const MrResource *resource) {
 }
 
 size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource) {
-        const StopPhase phase = stop_phase_of(mr_facts_status(facts, resource));
+        const MrTree *status = mr_facts_status(facts, resource);
 
-        if (!stop_is_asked(resource) || (phase != STOP_STOPPING && phase != STOP_STOPPED))
+        if (!stop_is_asked(resource) || !stop_has_begun(status))
                 return MR_STAGE_END;
-        return phase - STOP_STOPPING;
+        return stop_phase_of(status) - STOP_STOPPING;
 }
 
 void mr_parts_rely_on(MrParts *parts, const char *key) {

@@ -9,6 +9,7 @@
 /* Its value is NAMESPACE/NAME, so a copy on another cluster has no effect. */
 #define STOP_ANNOTATION_KEY "millrace.io/stop"
 #define STOP_KEY "stopPhase"
+#define STOP_PROCESSES_KEY "stopProcesses"
 /* The verdict, and the condition. MrVerdict has no such value, because no operand finds it. */
 #define STOPPED "Stopped"
 
@@ -33,3 +34,4 @@ bool stop_is_in_force(const MrParts *parts);
 bool stop_is_asked(const MrResource *resource);
 const char *stop_phase_name(StopPhase phase); /* NULL for STOP_NONE */
 StopPhase stop_phase_of(const MrTree *status);
+bool stop_has_begun(const MrTree *status); /* the phase is Stopping or Stopped */

@@ -3,7 +3,9 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "model/annotations.h"
+#include "model/cluster-stop.h"
 #include "model/kind-names.h"
+#include "model/overrides.h"
 #include "model/protections.h"
 #include "refusal.h"
 #include "store/amend.h"
@@ -29,11 +31,26 @@ static bool find(Store *store, const MrResource *named, StoreResource *ret) {
                store_get(store, named->kind->name, named->ns, named->name, ret, NULL) >= 0;
 }
 
+/* A stop that still waits must not begin after its user has withdrawn it. A file cannot withdraw
+ * what a command has set. */
+static bool withdraw_stop(StoreResource *stored, const MrTree *from) {
+        MrTree *annotations = mr_tree_find(stored->tree, "metadata.annotations", false);
+
+        if (!mr_tree_get(annotations, STOP_ANNOTATION_KEY) ||
+            mr_tree_get(mr_tree_find(from, "metadata.annotations", false), STOP_ANNOTATION_KEY) ||
+            stop_has_begun(mr_tree_get(stored->tree, "status")) ||
+            mr_streq(stored->source, "api") || override_of(stored->tree, STOP_ANNOTATION_KEY))
+                return false;
+        mr_tree_remove(annotations, STOP_ANNOTATION_KEY);
+        return true;
+}
+
 static void amend(const Registry *registry, Store *store, StoreResource *stored,
                   const MrTree *from) {
         _cleanup_error_ MrError err = {};
+        const bool is_withdrawn = withdraw_stop(stored, from);
 
-        if (!protections_add(registry, stored->tree, from))
+        if (!protections_add(registry, stored->tree, from) && !is_withdrawn)
                 return;
         if (store_amend(store, stored, &err) < 0)
                 log_error(NULL, NULL, "The new protection of %s %s/%s cannot be stored: %s",

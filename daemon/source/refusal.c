@@ -61,6 +61,7 @@ MrTree *refusal_new(const MrTree *resource, const MrTree *stored, const MrError 
         mr_tree_set_bool(refusal, "is_new", !since || mr_tree_get_bool(before, "is_new", false));
         mr_tree_set_int(refusal, "generation",
                         mr_tree_get_int(mr_tree_get(resource, "metadata"), "generation", 0));
+        mr_tree_set(refusal, "written", mr_tree_copy(resource));
         return refusal;
 }
 
@@ -98,13 +99,38 @@ MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_show
         return result;
 }
 
-bool refusal_is_in_force(const MrTree *resource) {
+/* It is not shown as Stalled, because its last valid spec still serves its members and tasks. */
+MrTree *refusal_as_written(const MrTree *refusal, const MrTree *stored) {
+        MrTree *written = mr_tree_copy(mr_tree_get(refusal, "written"));
+
+        mr_tree_set(written, "status",
+                    refusal_status(refusal, mr_tree_get(stored, "status"), false));
+        /* A watch of the daemon's API goes on from this version. */
+        mr_tree_set_string(mr_tree_get(written, "metadata"), "resourceVersion",
+                           mr_tree_get_string(mr_tree_get(stored, "metadata"), "resourceVersion"));
+        return written;
+}
+
+/* Whether the status says that the spec is in force. Rules for new writes do not hold for it: a
+ * cluster that runs would no longer be managed. A store in memory does not know it after a start.
+ */
+static bool is_in_force(const MrTree *resource) {
         const MrTree *status = mr_tree_get(resource, "status"),
                      *ready = mr_tree_element(mr_tree_get(status, "conditions"), "type", "Ready");
 
         return ready && !mr_streq(mr_tree_get_string(ready, "reason"), REFUSAL_REASON) &&
                mr_tree_get_int(status, "observedGeneration", -1) ==
                        mr_tree_get_int(mr_tree_get(resource, "metadata"), "generation", 0);
+}
+
+/* A deletion does not make a spec valid. */
+int refusal_check(const Registry *registry, const MrTree *resource, MrError *err) {
+        _cleanup_(document_freep) Document *document = NULL;
+        MrTree *copy = mr_tree_copy(resource);
+
+        mr_tree_remove(mr_tree_get(copy, "metadata"), "deletionTimestamp");
+        int r = document_read(registry, copy, NULL, &document, err);
+        return r < 0 || is_in_force(resource) ? r : document_admit(registry, document, err);
 }
 
 /* A refusal alone leaves two fields in the status. */

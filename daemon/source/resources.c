@@ -229,21 +229,9 @@ static void accepted(Resources *resources, const MrKind *kind, const char *key,
                      mr_tree_get_string(metadata_of(resource), "name"));
 }
 
-/* A deletion does not make a spec valid. */
-static int check(const Resources *resources, const MrTree *resource, MrError *err) {
-        _cleanup_(document_freep) Document *document = NULL;
-        MrTree *copy = mr_tree_copy(resource);
-
-        mr_tree_remove(mr_tree_get(copy, "metadata"), "deletionTimestamp");
-        int r = document_read(resources->registry, copy, NULL, &document, err);
-        return r < 0 || refusal_is_in_force(resource)
-                       ? r
-                       : document_admit(resources->registry, document, err);
-}
-
 static void put(Resources *resources, const MrKind *kind, const char *key, const MrTree *resource) {
         _cleanup_error_ MrError err = {};
-        int r = check(resources, resource, &err);
+        int r = refusal_check(resources->registry, resource, &err);
 
         if (r < 0) {
                 if (!is_absent(resources, kind, resource))
@@ -269,7 +257,7 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
 static void take_down(Resources *resources, const MrKind *kind, const MrTree *resource) {
         const char *ns = namespace_of(resource),
                    *name = mr_tree_get_string(metadata_of(resource), "name");
-        bool is_refused = check(resources, resource, NULL) < 0;
+        bool is_refused = refusal_check(resources->registry, resource, NULL) < 0;
 
         /* After a gap in the watch, a protection arrives together with the deletion. */
         protect_copy(resources->registry, resources->store, resource);
@@ -470,6 +458,16 @@ void resources_activate(Resources *resources) {
 
 size_t resources_refused(const Resources *resources) {
         return mr_tree_size(resources->refusals);
+}
+
+MrTree *resources_get_refused(const Resources *resources, const char *key) {
+        const MrTree *refusal = mr_tree_get(resources->refusals, key);
+        _cleanup_resource_ StoreResource stored = {};
+
+        if (!refusal || (store_get_key(resources->store, key, &stored, NULL) >= 0 &&
+                         (stored.is_deleting || !mr_streq(stored.source, STORE_SOURCE_PLATFORM))))
+                return NULL;
+        return refusal_as_written(refusal, stored.tree);
 }
 
 bool resources_lack_member(const Resources *resources, const char *owner) {

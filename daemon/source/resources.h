@@ -20,6 +20,9 @@ void resources_attach(Resources *resources, const MrPlatformOps *ops, MrPlatform
 void resources_activate(Resources *resources);
 /* How many resources of the platform are refused now. */
 size_t resources_refused(const Resources *resources);
+/* A refused resource as its user wrote it, with the refusal in its status. NULL: it is not refused.
+ * The caller frees it. */
+MrTree *resources_get_refused(const Resources *resources, const char *key);
 /* Whether a member of the resource with this key has run, is refused, and is not in the store. */
 bool resources_lack_member(const Resources *resources, const char *owner);
 /* Whether this kind and those of its tenants are listed, and all their resources are in the store.

@@ -5,6 +5,7 @@
 
 #include "api/call/call.h"
 #include "api/formats/formats.h"
+#include "model/refused.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -140,11 +141,23 @@ int call_body(Call *call, MrTree **ret) {
         return 0;
 }
 
+MrTree *api_refused(const Api *api, const MrKind *kind, const char *ns, const char *name) {
+        if (!api->ops->refused || kind->is_data || !ns || !name)
+                return NULL;
+        _cleanup_free_ char *key = mr_resource_key(kind->name, ns, name);
+        return api->ops->refused(api->userdata, key);
+}
+
 int call_get_stored(Call *call, StoreResource *ret) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         int r = store_get(call->api->store, call->kind->name, call->ns, call->name, ret, &err);
-        if (r < 0)
+        _cleanup_(mr_tree_freep) MrTree *refused =
+                r == -ENOENT ? api_refused(call->api, call->kind, call->ns, call->name) : NULL;
+        if (refused)
+                call_fail(call, 404, "the daemon has no valid spec of the %s %s: %s",
+                          call->kind->name, call->name, refusal_message(refused));
+        else if (r < 0)
                 call_fail_error(call, r, &err);
         return r;
 }

@@ -80,6 +80,8 @@ void call_refuse_method(Call *call);
 int call_body(Call *call, MrTree **ret);
 /* Reads the object that the path names, and fails in the same way. */
 int call_get_stored(Call *call, StoreResource *ret);
+/* What the user wrote, if it is refused and so not in the store; else NULL. The caller frees it. */
+MrTree *api_refused(const Api *api, const MrKind *kind, const char *ns, const char *name);
 
 /* "GROUP/VERSION", or "VERSION" for the core group, whose name is empty. The caller frees it. */
 char *api_version_text(const char *group, const char *version);

@@ -31,9 +31,18 @@ void presenter_done(Presenter *presenter) {
         free(TAKE(presenter->api_version));
 }
 
+/* Commands decide by what they read, so they get what the user wrote. */
+static MrTree *as_written(const Presenter *presenter, MrTree *take_object) {
+        _cleanup_(mr_tree_freep) MrTree *object = take_object;
+
+        return api_refused(presenter->api, presenter->kind, api_metadata(object, "namespace"),
+                           api_metadata(object, "name"))
+                       ?: TAKE(object);
+}
+
 /* All versions of a kind have the same fields, so an object gets the version that was asked for. */
 static MrTree *prepare(const Presenter *presenter, MrTree *take_object) {
-        _cleanup_(mr_tree_freep) MrTree *object = take_object;
+        _cleanup_(mr_tree_freep) MrTree *object = as_written(presenter, take_object);
 
         mr_tree_set_string(object, "apiVersion", presenter->api_version);
         api_hide_values(object);

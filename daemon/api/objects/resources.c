@@ -63,8 +63,11 @@ void call_create(Call *call, const MrTree *object) {
 void call_update(Call *call, const MrTree *object) {
         _cleanup_resource_ StoreResource resource = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_(mr_tree_freep) MrTree *refused =
+                api_refused(call->api, call->kind, call->ns, call->name);
 
-        if (call_admit(call, object) < 0)
+        /* The copy of a refused resource says nothing about a change. The store advises kubectl. */
+        if (!refused && call_admit(call, object) < 0)
                 return;
         int r = store_update(call->api->store, object, &resource, &err);
         if (r < 0)

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/message-ids.h"
+#include "model/refused.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "store/recovery.h"
@@ -281,6 +282,20 @@ static ApiView view_named(const ApiOps *ops, const char *name) {
         return mr_streq(name, "describe") ? ops->describe : ops->events;
 }
 
+/* The engine knows only the last valid spec. */
+static void add_refusal(const Call *call, MrTree *view) {
+        _cleanup_(mr_tree_freep) MrTree *refused =
+                api_refused(call->api, call->kind, call->ns, call->name);
+
+        if (refused && mr_streq(call->sub, "describe"))
+                mr_tree_set(view, "status", mr_tree_copy(mr_tree_get(refused, "status")));
+        if (!refused || !mr_streq(call->sub, "plan"))
+                return;
+        _cleanup_free_ char *text =
+                mr_strf("the newest spec is refused: %s", refusal_message(refused));
+        mr_tree_append(mr_tree_need_list(view, "waits"), mr_tree_new_string(text));
+}
+
 void api_handle_view(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *tree = NULL;
         _cleanup_resource_ StoreResource resource = {};
@@ -292,11 +307,12 @@ void api_handle_view(Call *call) {
                 return call_fail(call, 404, "there is no resource kind %s", call->plural);
         if (!view)
                 return call_fail(call, 501, "%s is not available here", call->sub);
-        int r = store_get(api->store, call->kind->name, call->ns, call->name, &resource, &err);
-        if (r == 0)
-                r = view(api->engine, call->kind->name, call->ns, call->name, &tree, &err);
+        if (call_get_stored(call, &resource) < 0)
+                return;
+        int r = view(api->engine, call->kind->name, call->ns, call->name, &tree, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
+        add_refusal(call, tree);
         http_response_json(call->response, 200, tree);
 }
 

@@ -15,6 +15,7 @@
 #include "ctl/verbs/approvals.h"
 #include "ctl/verdicts.h"
 #include "model/conditions.h"
+#include "model/refused.h"
 #include "reconcile/report/worst.h"
 #include "sdk/alloc.h"
 #include "sdk/spelling.h"
@@ -318,7 +319,7 @@ static MrTree *get_owner(const Wait *wait, const MrTree *object) {
 }
 
 static const char *why_never_ready(const Wait *wait, const MrTree *object, const MrTree *cluster) {
-        const char *why = obstacle_of_status(object) ?: obstacle_of_status(cluster),
+        const char *why = refusal_message(object) ?: obstacle_of_status(object) ?: obstacle_of_status(cluster),
                    *verdict = mr_tree_string(mr_tree_find(cluster, MR_VERDICT_PATH, false));
 
         if (!why && wait->name->kind->is_task)
@@ -391,6 +392,9 @@ static int look(Wait *wait) {
         }
         approvals_report(wait->ctl, wait->title, object, wait->shown);
         show_nodes(wait);
+        _cleanup_free_ char *service = verdicts_for_clients(mr_tree_get(object, "status"));
+        if (service)
+                show(wait, "clients", service);
         return check_obstacle(wait, object);
 }
 

@@ -25,6 +25,7 @@ typedef enum StopPhase {
 typedef struct ClusterStop {
         StopPhase phase;
         const char *message; /* while it stops, is stopped or starts */
+        bool may_run_again;  /* nodes that cannot be seen may complete a start by hand */
         MrStrings needs;     /* see mr_parts_rely_on() */
 } ClusterStop;
 

@@ -9,6 +9,7 @@
 #include "facts-private.h"
 #include "facts-unready.h"
 #include "lost-log.h"
+#include "node-began.h"
 #include "node-fact.h"
 #include "node-notes.h"
 #include "node-version.h"
@@ -203,6 +204,16 @@ const char *facts_node_stop_refusal(const MrFacts *facts, const char *node) {
                        ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
                                             MR_STOP_REFUSAL_KEY)
                        : NULL;
+}
+
+const char *facts_node_process(MrArena *arena, const MrFacts *facts, const char *node) {
+        const MrObservedNode *seen = observed_node(facts, node);
+        const MrTree *map = facts->nodes[place_of(facts, node)].observed;
+
+        if (seen->run)
+                return mr_arena_strf(arena, "%s/%lld", seen->run, (long long) seen->fact.restarts);
+        return mr_arena_strf(arena, "%lld/%lld", (long long) seen->fact.pid,
+                             (long long) mr_tree_get_int(map, MR_BEGAN_KEY, 0));
 }
 
 int64_t facts_node_killed(const MrFacts *facts, const char *node) {

@@ -209,6 +209,10 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         planner_record_approvals(tracked, pass->desire, pass->plan, pass->facts,
                                  pass->desire->status);
         status_report(&engine->reporter, tracked, pass->desire, pass->plan, pass->facts);
+        /* A power cut may follow a stop at any moment. But a full disk must not prevent the stop.
+         */
+        if (stop_is_in_force(pass->desire->parts) && may_end_anything(pass))
+                (void) store_sync(engine->args.store, NULL);
         monitor_note_fresh(&engine->monitor, tracked, pass->desire, pass->facts);
         tracked_set_settled(tracked, is_settled(pass));
         tracked->is_in_force = tracked->is_in_force || tracked->is_settled;

@@ -3,7 +3,9 @@
  * plan issues certificates first, and then starts all stopped nodes together.
  *
  * A request stops a cluster once. If its quorum runs again, someone has started it without the
- * daemon, or the daemon has an old state. Clients may then rely on it. */
+ * daemon, or the daemon has an old state. Clients may then rely on it. So until all nodes are down,
+ * the status names the processes that the stop is for. Times would not do, because clocks are often
+ * wrong after a power cut. */
 
 #include "cluster-stop.h"
 
@@ -23,7 +25,7 @@ typedef struct Node {
         const MrNodeFact *fact;
         const char *name, *ns; /* they outlast the facts, as a step does */
         int rank;              /* the highest stops first */
-        bool is_up, is_unseen, needs_step;
+        bool votes, is_up, is_unseen, needs_step;
 } Node;
 
 /* The nodes that exist, also those that have left the spec. */
@@ -70,6 +72,7 @@ static Nodes nodes_of(const PlanInput *input, MrArena *arena) {
                 const bool votes = !part || part->workload.votes;
                 Node node = node_of(input, fact);
                 node.name = mr_arena_strdup(arena, name);
+                node.votes = votes;
                 node.rank = 2 * (part ? part->workload.order : fact->order) + !votes;
                 nodes.n_voters += votes;
                 nodes.n_voters_up += votes && node.is_up && fact->state != MR_NODE_STOPPING;
@@ -89,7 +92,7 @@ static const char *step_waits(const PlanInput *input, Plan *plan, const Nodes *n
                               const Node *node) {
         if (input->holds && mr_pairs_get(input->holds, node->name))
                 return gates_held(input, plan, node->name);
-        if (stop_of_parts(input->parts)->phase == STOP_STOPPED && may_have_quorum(nodes))
+        if (stop_of_parts(input->parts)->may_run_again)
                 return "the cluster may have been started by hand, on hosts that do not answer";
         for (const Node *other = nodes->items; node->is_up && other < nodes->end; other++)
                 if (other->is_up && other->rank > node->rank)
@@ -121,7 +124,52 @@ typedef struct Decision {
         Desire *desire;
         Nodes nodes;
         MrTree *left, *unseen; /* maps: the names of nodes */
+        const MrTree *last;    /* the status */
 } Decision;
+
+static const char *recorded_process(const Decision *d, const Node *node) {
+        return mr_tree_get_string(mr_tree_get(d->last, STOP_PROCESSES_KEY), node->name);
+}
+
+/* A node in the middle of a start or restart may still get another process, so it comes later. */
+static void record_processes(const Decision *d) {
+        for (const Node *node = d->nodes.items; node < d->nodes.end; node++) {
+                const char *process = recorded_process(d, node);
+                if (!process && node->is_up && node->fact->state == MR_NODE_RUNNING)
+                        process = facts_node_process(d->desire->arena, d->facts, node->name);
+                else if (!process && !node->is_up && !node->is_unseen && !node->needs_step)
+                        process = "none";
+                if (process)
+                        mr_tree_set_string(mr_tree_need_map(d->desire->status, STOP_PROCESSES_KEY),
+                                           node->name, process);
+        }
+}
+
+/* Whether its process began after the stop did. One that keeps exiting serves nobody. */
+static bool is_started_anew(const Decision *d, const Node *node) {
+        const MrNodeFact *fact = node->fact;
+        const char *process = recorded_process(d, node);
+
+        if (!node->is_up || fact->state == MR_NODE_STOPPING)
+                return false;
+        if (stop_phase_of(d->last) == STOP_STOPPED)
+                return true;
+        return process && (fact->state == MR_NODE_RUNNING || fact->restarts == 0) &&
+               !mr_streq(process, facts_node_process(d->desire->arena, d->facts, node->name));
+}
+
+/* Whether a quorum would rest on new processes. Voters stop last, so an old quorum counts too if
+ * half of the other nodes are back. A single node that returns by itself does not end the stop. */
+static bool has_new_start(const Decision *d) {
+        const Nodes *nodes = &d->nodes;
+        const size_t n_others = (size_t) (nodes->end - nodes->items) - nodes->n_voters;
+        size_t n_new_voters = 0, n_new_others = 0;
+
+        for (const Node *node = nodes->items; node < nodes->end; node++)
+                *(node->votes ? &n_new_voters : &n_new_others) += is_started_anew(d, node);
+        return (n_new_voters > 0 && nodes->n_voters_up - n_new_voters <= nodes->n_voters / 2) ||
+               (n_new_others > 0 && 2 * n_new_others >= n_others);
+}
 
 /* A stop that is blocked midway leaves an outage, so every step is checked before the first. */
 static const char *node_obstacle(const Decision *d) {
@@ -178,8 +226,10 @@ static StopPhase next_phase(const Decision *d, StopPhase last) {
 
         if (last == STOP_STARTED_BY_HAND)
                 return is_asked ? last : STOP_NONE;
+        if (is_asked && d->nodes.n_voters_up > d->nodes.n_voters / 2 && has_new_start(d))
+                return STOP_STARTED_BY_HAND;
         if (is_asked && last == STOP_STOPPED)
-                return d->nodes.n_voters_up > d->nodes.n_voters / 2 ? STOP_STARTED_BY_HAND : last;
+                return last;
         if (is_asked && (last == STOP_STOPPING || is_down_already(d) || may_begin(d)))
                 return mr_tree_size(d->left) > 0 || may_have_quorum(&d->nodes) ? STOP_STOPPING
                                                                                : STOP_STOPPED;
@@ -218,6 +268,10 @@ static void report(const Decision *d, StopPhase phase) {
 
         stop_of_parts(parts)->phase = phase;
         mr_tree_set_string(d->desire->status, STOP_KEY, stop_phase_name(phase));
+        stop_of_parts(parts)->may_run_again =
+                may_have_quorum(&d->nodes) && (phase == STOP_STOPPED || has_new_start(d));
+        if (phase == STOP_STOPPING)
+                record_processes(d);
         if (phase == STOP_STARTED_BY_HAND)
                 mr_parts_warn(parts, "StartedByHand",
                               "the cluster was started after its stop, and keeps running; %s "
@@ -234,7 +288,8 @@ void stop_decide(const MrResource *resource, const MrFacts *facts, Desire *desir
             !mr_field_find(resource->kind->status, STOP_KEY))
                 return;
         const char *value = mr_pairs_get(&resource->annotations, STOP_ANNOTATION_KEY);
-        const StopPhase last = stop_phase_of(mr_facts_status(facts, resource));
+        const MrTree *status = mr_facts_status(facts, resource);
+        const StopPhase last = stop_phase_of(status);
         if (value && !stop_is_asked(resource))
                 mr_parts_warn(desire->parts, "StopIgnored",
                               "the annotation " STOP_ANNOTATION_KEY " does not name this cluster; "
@@ -247,7 +302,8 @@ void stop_decide(const MrResource *resource, const MrFacts *facts, Desire *desir
                                  .health = &desire->health,
                                  .parts = desire->parts};
         _cleanup_(mr_tree_freep) MrTree *left = mr_tree_new_map(), *unseen = mr_tree_new_map();
-        Decision d = {resource, facts, desire, nodes_of(&input, desire->arena), left, unseen};
+        Decision d = {resource, facts,  desire, nodes_of(&input, desire->arena),
+                      left,     unseen, status};
         for (const Node *node = d.nodes.items; node < d.nodes.end; node++)
                 if (node->is_unseen || node->is_up || node->needs_step)
                         mr_tree_set(node->is_unseen ? unseen : left, node->name, NULL);

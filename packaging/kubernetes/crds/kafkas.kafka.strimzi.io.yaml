@@ -6631,6 +6631,10 @@ spec:
               stopPhase:
                 description: Stopping, Stopped, Starting or StartedByHand, after a request to stop the whole cluster.
                 type: string
+              stopProcesses:
+                description: 'While the cluster is stopping: the process that the stop has found on each node.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:
@@ -13268,6 +13272,10 @@ spec:
               stopPhase:
                 description: Stopping, Stopped, Starting or StartedByHand, after a request to stop the whole cluster.
                 type: string
+              stopProcesses:
+                description: 'While the cluster is stopping: the process that the stop has found on each node.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:

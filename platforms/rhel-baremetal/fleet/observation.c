@@ -7,6 +7,7 @@
 #include "aside.h"
 #include "claim-fact.h"
 #include "environment.h"
+#include "node-began.h"
 #include "node-fact.h"
 #include "node-version.h"
 #include "owner.h"
@@ -168,8 +169,11 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObse
 
 MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
         const MrTree *instance = mr_tree_at(mr_tree_get(observed, "instances"), i);
-        int64_t killed = mr_tree_get_int(instance, "killed", 0);
+        int64_t killed = mr_tree_get_int(instance, "killed", 0),
+                began = mr_tree_get_int(instance, "started_usec", 0);
 
+        if (began > 0)
+                mr_tree_set_int(node, MR_BEGAN_KEY, began);
         if (killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, killed);
         if (mr_tree_get_int(observed, "version", 0) < PROTOCOL_FINAL_STOP)

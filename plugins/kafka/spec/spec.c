@@ -358,6 +358,9 @@ static const MrField kafka_status_fields[] = {
         MR_STRING("stopPhase", MrUnread, text,
                   .doc = "Stopping, Stopped, Starting or StartedByHand, after a request to stop "
                          "the whole cluster."),
+        MR_MAP("stopProcesses", MrUnread, pairs,
+               .doc = "While the cluster is stopping: the process that the stop has found on each "
+                      "node."),
         MR_MAP("droppedClaims", MrUnread, pairs,
                .doc = "Claims that version 0.2 kept (Kept), and the one that the annotation "
                       "discard-claim no longer releases (Spent)."),

@@ -81,6 +81,8 @@ static Write write_new(const Store *store, const MrTree *object, const ObjectKey
 static int fail_exists(const StoreResource *stored, MrError *err) {
         const MrTree *approval =
                 mr_tree_find(stored->tree, "status." MR_APPROVALS_KEY "[0]", false);
+        const char *why = mr_tree_string(
+                mr_tree_find(stored->tree, "status.conditions[Ready].message", false));
 
         if (stored->is_deleting && approval && approval_is_awaited(approval)) {
                 _cleanup_free_ char *message = approval_message(approval);
@@ -91,8 +93,9 @@ static int fail_exists(const StoreResource *stored, MrError *err) {
         if (stored->is_deleting)
                 return store_fail(err, EEXIST, MR_CONFLICT,
                                   "%s %s/%s is being deleted; wait until it is gone and try again, "
-                                  "or use 'millctl edit' if its spec holds that up",
-                                  stored->kind, stored->ns, stored->name);
+                                  "or use 'millctl edit' if its spec holds that up%s%s",
+                                  stored->kind, stored->ns, stored->name,
+                                  why ? ". Its status: " : "", why ?: "");
         return store_fail(err, EEXIST, MR_CONFLICT, "%s %s/%s exists already", stored->kind,
                           stored->ns, stored->name);
 }

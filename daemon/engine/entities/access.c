@@ -10,11 +10,9 @@
 #include "sdk/environment.h"
 #include "sdk/relocation.h"
 
-static char *not_running(const Tracked *cluster) {
-        const MrResource *resource = &cluster->document->resource;
-
-        return mr_strf("the cluster %s %s", resource->name,
-                       stop_is_asked(resource) ? "was asked to stop" : "does not answer yet");
+static char *not_running(const Tracked *cluster, const MrTree *status) {
+        return mr_strf("the cluster %s %s", cluster->name,
+                       stop_has_begun(status) ? "was asked to stop" : "does not answer yet");
 }
 
 /* The warning about strays stands until the first sweep, so a start does not rewrite the status. */
@@ -24,7 +22,7 @@ static System *need_system(Tenants *tenants, Tracked *cluster, const MrTenantOps
         const MrTree *conditions =
                 mr_tree_find(cluster->document->tree, "status.conditions", false);
         System *system = cluster->system = system_new(tenants, cluster, ops);
-        system->down = not_running(cluster);
+        system->down = not_running(cluster, mr_tree_get(cluster->document->tree, "status"));
         system->strays = mr_strdup(mr_tree_get_string(
                 mr_tree_element(conditions, "reason", REASON_STRAYS), "message"));
         return system;
@@ -176,7 +174,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         MrTree *access = view && !mr_tree_get(view, "error") && !resource->is_deleted
                                  ? access_of_probe(probe, desire->wanted, facts, NULL)
                                  : NULL;
-        _cleanup_free_ char *down = access ? NULL : not_running(cluster);
+        _cleanup_free_ char *down = access ? NULL : not_running(cluster, desire->status);
         set_custody(system, custody_of(desire, facts),
                     mr_parts_relocation(desire->parts)->tenants_wait);
         meter_note_transfer(cluster, system->custody == CUSTODY_MOVING);

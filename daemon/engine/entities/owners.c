@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "model/annotation-table.h"
 #include "model/annotations.h"
 #include "model/facts.h"
 #include "private.h"
@@ -108,6 +109,20 @@ static const Tenant *manager_of(const Entry *entry) {
         return best;
 }
 
+/* A cluster can be down for long, and until then no resource of this name can be created. */
+static MrTree *why_deletion_waits(const System *system, const Tracked *tracked) {
+        const MrAnnotation *row =
+                registry_annotation(system->tenants->args->registry, "strimzi.io/managed");
+        _cleanup_free_ char *text = mr_strf(
+                "%s, so the deletion waits; to delete only the resource, run 'millctl annotate -n "
+                "%s %s %s %s=false'",
+                system->down, tracked->ns, tracked->kind->plural, tracked->name,
+                row && registry_annotation_is_for(row, tracked->kind) ? row->key
+                                                                      : ANNOTATION_CONFIRM);
+
+        return mr_tree_new_string(text);
+}
+
 static MrTree *view_of_entry(const System *system, const Entry *entry, const Tenant *tenant) {
         _cleanup_(mr_tree_freep) MrTree *body = entry_body(entry);
         const char *error = mr_tree_get_string(body, "error");
@@ -121,6 +136,8 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
                                    system->left_alone
                                            ?: "it is left alone until millrace has adopted all "
                                               "nodes of its cluster");
+        else if (system->down && tenant && tenant->is_deleted)
+                mr_tree_set(view, "unknown", why_deletion_waits(system, tenant->tracked));
         else if (system_trouble(system) || error)
                 mr_tree_set_string(view, "unknown",
                                    system_trouble(system) ? system_trouble(system) : error);

@@ -244,6 +244,20 @@ static const char *start_command(const Decision *d) {
                              d->resource->name, d->resource->ns);
 }
 
+/* Only the operand knows what a node does that has outlived its quorum. */
+static void explain_last_node(const Decision *d, MrBuf *text) {
+        const MrNodeHealth *health = NULL;
+        size_t n_voters = d->nodes.n_voters_unseen;
+
+        for (const Node *node = d->nodes.items; node < d->nodes.end; node++) {
+                n_voters += node->votes && node->is_up;
+                if (!health && node->is_up && node->fact->state == MR_NODE_STOPPING)
+                        health = desire_health_of(d->desire, node->name);
+        }
+        if (health && health->waits && n_voters <= d->nodes.n_voters / 2)
+                mr_buf_printf(text, "; %s %s", health->node, health->waits);
+}
+
 static const char *message_of(const Decision *d, StopPhase phase) {
         MrArena *arena = d->desire->arena;
         _cleanup_buf_ MrBuf text = {};
@@ -257,6 +271,7 @@ static const char *message_of(const Decision *d, StopPhase phase) {
                 mr_buf_puts(&text, "the cluster is stopping");
         if (mr_tree_size(d->left) > 0)
                 mr_buf_printf(&text, "; still to stop: %s", mr_names_text(arena, d->left));
+        explain_last_node(d, &text);
         if (mr_tree_size(d->unseen) > 0)
                 mr_buf_printf(&text, "; out of reach, and not known to be down: %s",
                               mr_names_text(arena, d->unseen));
@@ -274,7 +289,7 @@ static void report(const Decision *d, StopPhase phase) {
                 record_processes(d);
         if (phase == STOP_STARTED_BY_HAND)
                 mr_parts_warn(parts, "StartedByHand",
-                              "the cluster was started after its stop, and keeps running; %s "
+                              "the cluster was started after its stop, and is managed as usual; %s "
                               "removes the used request",
                               start_command(d));
         else if (phase != STOP_NONE)

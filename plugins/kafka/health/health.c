@@ -103,11 +103,30 @@ static const char *way_to_log(const KafkaCluster *cluster, const KafkaNode *node
                              node->name);
 }
 
+/* A broker asks the quorum for leave to shut down. Kafka's timeout for that is no option, and no
+ * request or signal ends the wait cleanly. */
+static bool stops_without_quorum(const KafkaCluster *cluster, const KafkaNode *node) {
+        size_t n = 0, n_down = 0;
+
+        if (!node->is_broker || !cluster->is_kraft)
+                return false;
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                n += cluster->nodes[i].is_controller;
+                n_down += cluster->nodes[i].is_controller && fact &&
+                          (fact->state == MR_NODE_STOPPED || fact->state == MR_NODE_FAILED);
+        }
+        return n > 0 && 2 * n_down >= n;
+}
+
 static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
                             MrNodeHealth *health) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
-        if (!fact || fact->state != MR_NODE_RUNNING)
+        if (fact && fact->state == MR_NODE_STOPPING && stops_without_quorum(cluster, node))
+                health->waits = "may wait up to 5 minutes for the quorum, which has ended, and "
+                                "then shuts down cleanly; do not kill it";
+        else if (!fact || fact->state != MR_NODE_RUNNING)
                 health->waits =
                         mr_arena_strf(cluster->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));

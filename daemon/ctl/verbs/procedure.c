@@ -10,6 +10,7 @@
 #include "ctl/verbs/approvals.h"
 #include "ctl/verbs/migrate.h"
 #include "model/kubectl-options.h"
+#include "model/refused.h"
 #include "sdk/procedure.h"
 
 #define CONFIRM_MSEC 5000
@@ -235,6 +236,10 @@ int verb_procedure(Ctl *ctl) {
         int r = describe(&command, &err);
         if (r >= 0)
                 r = follower_read(&command.cluster, &err);
+        if (refusal_message(command.cluster.tree))
+                fprintf(ctl->errors,
+                        "warning: until the spec is corrected, only a new pause takes effect: %s\n",
+                        refusal_message(command.cluster.tree));
         if (r >= 0 && shows)
                 print_status(&command);
         else if (r >= 0)

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "io/command-name.h"
 #include "model/failed.h"
+#include "model/managed.h"
 #include "model/protections.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -79,6 +80,10 @@ static MrTree *condition_of(const MrTree *refusal, const char *type, const char 
 
 MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_shown) {
         static const char *const replaced[] = {"Ready", CONDITION_NOT_READY, CONDITION_STALLED};
+
+        /* A new daemon stores no spec that it cannot decode, but must keep this record. */
+        if (!status && mr_tree_find(refusal, "written.status." STATUS_MANAGES, false))
+                status = mr_tree_find(refusal, "written.status", false);
         MrTree *result = status ? mr_tree_copy(status) : mr_tree_new_map();
         const MrTree *before = mr_tree_get(status, "conditions");
         MrTree *conditions = mr_tree_new_list();

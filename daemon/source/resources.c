@@ -72,7 +72,7 @@ static void write_status(Resources *resources, const MrKind *kind, const char *n
         if (refusal)
                 status = refused = refusal_status(
                         refusal, status, registry_shows_failure(resources->registry, kind));
-        status_reword(status, command_for_cluster);
+        status_export(status);
         if (status)
                 resources->ops->write_status(resources->platform, kind->name, ns, name, status);
 }
@@ -307,8 +307,10 @@ static void on_left(void *userdata, const MrKind *kind, const char *ns, const ch
         (void) store_remove(resources->store, kind->name, ns, name, NULL);
 }
 
-static void on_seen(void *userdata, const MrKind *kind, const MrTree *resource) {
+static void on_seen(void *userdata, const MrKind *kind, const MrTree *found) {
         Resources *resources = userdata;
+        _cleanup_(mr_tree_freep) MrTree *imported = status_import(found);
+        const MrTree *resource = imported ?: found;
         _cleanup_free_ char *key = key_of(kind, resource);
         MrTree *seen = mr_tree_get(resources->seen, kind->name);
 

@@ -284,6 +284,24 @@ static void one_change_among_many_users_costs_a_few_passes_and_requests(void **s
         assert_in_range(finalizer()->n_asked, 1, 3);
 }
 
+static bool lacks_status(const MrPlatform *platform _unused_, const char *kind _unused_,
+                         const char *ns _unused_, const char *name _unused_) {
+        return false;
+}
+
+static void a_right_is_granted_only_when_the_platform_has_its_record(void **state) {
+        Sim *sim = *state;
+
+        sim->ops.has_status = lacks_status;
+        put(sim, USER, "ann", SCRAM MAY("Read"));
+        sim_run(sim, 3 * SIM_SEC);
+        assert_int_equal(count_entities(sim), 0);
+        assert_string_equal(stored(sim, USER, "ann", "status.manages.acls"), "User:ann");
+        sim->ops.has_status = NULL;
+        sim_run(sim, 30 * SIM_SEC);
+        assert_int_equal(count_entities(sim), 2);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(a_user_gets_all_it_asks_for_and_loses_it),
@@ -300,6 +318,7 @@ int main(void) {
                 TENANT_TEST(a_user_says_what_its_cluster_lacks),
                 TENANT_TEST(a_custom_authorizer_takes_acls_if_it_supports_the_admin_api),
                 TENANT_TEST(one_change_among_many_users_costs_a_few_passes_and_requests),
+                TENANT_TEST(a_right_is_granted_only_when_the_platform_has_its_record),
         };
 
         return cmocka_run_group_tests_name("users", tests, NULL, NULL);

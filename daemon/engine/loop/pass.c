@@ -9,6 +9,7 @@
 #include "base/message-ids.h"
 #include "engine/secrets/hand-over.h"
 #include "model/cluster-stop.h"
+#include "model/managed.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
@@ -277,11 +278,14 @@ static int follow_tenant(Engine *engine _unused_, Pass *pass, MrError *err _unus
 }
 
 /* The status records which changes are ours. If a new daemon lacked that record, it would take them
- * for changes by another client. A creation is recognized without it. */
-static bool waits_for_status(const Engine *engine, const Tracked *tracked, const Plan *plan) {
-        return plan_has_ready(plan, STEP_BIT(MR_VERB_UPDATE),
-                              STEP_BIT(MR_CARRIER_SYSTEM) | STEP_BIT(MR_CARRIER_RESOURCE)) &&
-               !observer_has_status(engine->observer, &tracked->document->resource);
+ * for changes by another client. A creation needs it only for STATUS_MANAGES. */
+static bool needs_status(const Engine *engine, const Pass *pass) {
+        bool grants = engine->args.platform->platform->has_status &&
+                      mr_tree_get(pass->desire->status, STATUS_MANAGES);
+
+        return plan_has_ready(pass->plan,
+                              STEP_BIT(MR_VERB_UPDATE) | (grants ? STEP_BIT(MR_VERB_CREATE) : 0),
+                              STEP_BIT(MR_CARRIER_SYSTEM) | STEP_BIT(MR_CARRIER_RESOURCE));
 }
 
 static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
@@ -293,19 +297,20 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
                 !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);
 
         tenant_set_finalizer(tracked->tenant, plan);
+        bool is_needed = needs_status(engine, pass);
         if (plan_ready(plan) == 0)
                 engine_clear_failure(tracked);
         planner_record_approvals(tracked, pass->desire, plan, pass->facts, pass->desire->status);
-        if (!tenant_keeps_status(tracked->tenant, pass->facts) && !is_too_early)
+        if (!tenant_keeps_status(tracked->tenant, pass->facts) && (is_needed || !is_too_early))
                 status_report_tenant(&engine->reporter, tracked, pass->desire, plan, pass->facts,
                                      reason);
         /* Requests to the system leave after the commit that ends the time slice. Other steps begin
          * at once, and a change must know whether the platform has its status. */
-        if (plan_has_ready(plan, ~STEP_BIT(MR_VERB_CREATE), STEP_ANY) ||
+        if (is_needed || plan_has_ready(plan, ~STEP_BIT(MR_VERB_CREATE), STEP_ANY) ||
             plan_has_ready(plan, STEP_ANY, ~STEP_BIT(MR_CARRIER_SYSTEM)))
                 status_commit(engine->writer);
         tracked_set_settled(tracked, plan_size(plan) == 0 && pass->desire->recheck_sec == 0);
-        if (!waits_for_status(engine, tracked, plan))
+        if (!is_needed || observer_has_status(engine->observer, &tracked->document->resource))
                 return PASS_GOES_ON;
         workqueue_retry_after(tracked, STATUS_RETRY_USEC);
         workqueue_log_wait(tracked, "the platform to store its status");

@@ -522,6 +522,39 @@ static void a_removed_protection_outlasts_the_store(void **state) {
         assert_true(is_paused(fixture));
 }
 
+/* A new daemon sees the last status, of which another operator's CRD has kept the conditions. */
+static void see_conditions_after_restart(void **state, const char *color) {
+        _cleanup_(mr_tree_freep) MrTree *fish = mr_json_parse(
+                "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Fish\", \"metadata\": "
+                "{\"name\": \"nemo\", \"namespace\": \"sea\", \"uid\": \"u-1\"}}");
+        const MrTree *conditions = mr_tree_get(((Fixture *) *state)->platform.status, "conditions");
+
+        assert_non_null(conditions);
+        mr_tree_set(mr_tree_need_map(fish, "status"), "conditions", mr_tree_copy(conditions));
+        mr_tree_set_string(mr_tree_need_map(fish, "spec"), "color", color);
+        assert_int_equal(tear_down(state), 0);
+        assert_int_equal(set_up(state), 0);
+        const MrFollowing *following = resources_following(((Fixture *) *state)->resources);
+        following->seen(following->userdata, &fish_kind, fish);
+}
+
+static void what_it_manages_outlasts_pruning_and_a_refusal(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *status =
+                mr_json_parse("{\"manages\": {\"acls\": \"User:a\"}}");
+        _cleanup_resource_ StoreResource stored = {};
+
+        see(*state, "u-1", 1, "red", "");
+        assert_int_equal(store_update_status(((Fixture *) *state)->store, "Fish", "sea", "nemo",
+                                             status, 0, NULL),
+                         1);
+        see_conditions_after_restart(state, "NO COLOR");
+        see_conditions_after_restart(state, "blue");
+        assert_true(is_stored(*state, &stored));
+        assert_true(mr_tree_equal(mr_tree_find(stored.tree, "status.manages", false),
+                                  mr_tree_get(status, "manages")));
+        assert_null(mr_tree_find(stored.tree, "status.conditions[Manages]", false));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(it_is_what_it_is_there, set_up, tear_down),
@@ -560,6 +593,8 @@ int main(void) {
                                                 set_up, tear_down),
                 cmocka_unit_test_setup_teardown(a_removed_protection_outlasts_the_store, set_up,
                                                 tear_down),
+                cmocka_unit_test_setup_teardown(what_it_manages_outlasts_pruning_and_a_refusal,
+                                                set_up, tear_down),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -220,6 +220,8 @@ int file_copy(const char *from, const char *path, Failure *failure) _must_check_
  * log that an earlier check saw. */
 int self_check_ready(const char *node_directory, const char *run_directory, pid_t pid,
                      Failure *failure) _must_check_;
+/* The description may change for the next pod, so the check goes by the ports that are noted. */
+void self_note_ports(const char *run_directory, const Launch *launch);
 void self_forget_metadata_log(const char *run_directory);
 /* The liveness check of process 1. `settings` are for liveness_parse(). */
 int self_check_alive(const char *settings, pid_t pid, Failure *failure) _must_check_;

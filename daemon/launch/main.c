@@ -92,6 +92,7 @@ static void prepare_container(const char *run_directory, const Launch *launch) {
 
         if (full)
                 tell_container(full);
+        self_note_ports(run_directory, launch);
         self_forget_metadata_log(run_directory);
         if (getenv("MILLRACE_ALIASES"))
                 volumes_mark_aliases(launch);

@@ -13,6 +13,7 @@
 #include "launch.h"
 
 #define SELF "/proc/self/exe"
+#define PORTS_NOTE "ready-ports"
 #define METADATA_LINK "metadata-directory"
 
 static int send_all(int to, int from) {
@@ -97,12 +98,39 @@ void self_forget_metadata_log(const char *run_directory) {
         (void) unlink(note);
 }
 
+void self_note_ports(const char *run_directory, const Launch *launch) {
+        _cleanup_(text_free) char *path = text_format("%s/" PORTS_NOTE, run_directory);
+        FILE *file = file_create(path);
+
+        if (!file)
+                return;
+        for (size_t i = 0; i < launch->ready.n; i++)
+                fprintf(file, "%s\n", launch->ready.items[i]);
+        (void) fclose(file);
+}
+
+/* The note is empty while it is being written, and on a full disk. */
+static void take_noted_ports(const char *run_directory, Launch *launch) {
+        _cleanup_(text_free) char *path = text_format("%s/" PORTS_NOTE, run_directory);
+        char *text = NULL;
+        size_t size;
+
+        if (!file_read(path, &text, &size))
+                return;
+        words_add(&launch->made, text);
+        if (size > 0)
+                launch->ready.n = 0;
+        for (const char *port; (port = strsep(&text, "\n")) && *port;)
+                words_add(&launch->ready, port);
+}
+
 int self_check_ready(const char *node_directory, const char *run_directory, pid_t pid,
                      Failure *failure) {
         _cleanup_(launch_done) Launch launch = {};
 
         if (launch_read(node_directory, &launch, failure) < 0)
                 return -1;
+        take_noted_ports(run_directory, &launch);
         const char *port = ports_waiting(&launch, pid);
         if (!port)
                 return check_metadata_log(&launch, run_directory, failure);

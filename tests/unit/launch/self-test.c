@@ -120,6 +120,27 @@ static void a_node_need_not_be_the_first_process_of_its_container(void **state) 
         assert_int_equal(self_check_ready(p->directory, p->directory, pid, &failure), 0);
 }
 
+static void the_check_has_the_ports_that_the_process_started_with(void **state) {
+        const Place *p = *state;
+        _cleanup_(failure_done) Failure failure = {};
+        _cleanup_(launch_done) Launch launch = {};
+        _cleanup_(text_free) char *note = text_format("%s/ready-ports", p->directory);
+        struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+        socklen_t size = sizeof(address);
+        _cleanup_(fd_close) int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+        assert_int_equal(bind(fd, (struct sockaddr *) &address, size), 0);
+        assert_int_equal(listen(fd, 1), 0);
+        assert_int_equal(getsockname(fd, (struct sockaddr *) &address, &size), 0);
+        describe(p, ntohs(address.sin_port));
+        assert_int_equal(launch_read(p->directory, &launch, &failure), 0);
+        self_note_ports(p->directory, &launch);
+        describe(p, ntohs(address.sin_port) - 1);
+        assert_int_equal(self_check_ready(p->directory, p->directory, getpid(), &failure), 0);
+        assert_int_equal(unlink(note), 0);
+        assert_int_equal(self_check_ready(p->directory, p->directory, getpid(), &failure), -1);
+}
+
 static void a_node_that_loses_its_metadata_log_is_not_ready(void **state) {
         const Place *p = *state;
         _cleanup_(failure_done) Failure failure = {};
@@ -181,6 +202,8 @@ int main(void) {
                                                 teardown),
                 cmocka_unit_test_setup_teardown(without_a_description_nothing_is_ready, setup,
                                                 teardown),
+                cmocka_unit_test_setup_teardown(
+                        the_check_has_the_ports_that_the_process_started_with, setup, teardown),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,6 +6,7 @@
 
 #include "claim-fact.h"
 #include "entities.h"
+#include "inputs.h"
 #include "model/facts-unready.h"
 #include "model/logins.h"
 #include "model/manifests.h"
@@ -250,6 +251,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         if (r < 0)
                 return r;
         desire_record_procedure(desire);
+        inputs_await(&loading, desire->wanted);
         entities_lower(&loading, desire->wanted, desire->found);
         settle_health(&loading, &desire->health);
         work_limit_pause(&loading);

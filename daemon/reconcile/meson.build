@@ -5,6 +5,7 @@ core_sources += files(
   'grace.c',
   'identity.c',
   'ignored.c',
+  'inputs.c',
   'loaded.c',
   'name-checks.c',
   'offline.c',

@@ -12,6 +12,9 @@
 #include "sdk/str.h"
 #include "sim/world/sim.h"
 
+#include "base/clock.h"
+#include "unit/crypto/pki.h"
+
 #define SPEC(controllers, more)                                                                    \
         "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"                                   \
         "metadata: {name: a, labels: {strimzi.io/cluster: c}}\n"                                   \
@@ -150,12 +153,40 @@ static void a_missing_secret_of_a_mount_neither_blocks_nor_restarts(void **state
         assert_mounted(sim, "", true);
 }
 
+static bool has_option(const Sim *sim, const char *line) {
+        return strstr(mr_tree_get_string(sim->contents, "c-a-0/server.properties"), line);
+}
+
+static void a_deleted_certificate_holds_back_only_what_needs_a_restart(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(7);
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const Pki pki = {arena, now_realtime_sec()};
+        const Pem pair = pki_make(&pki, (PkiOrder){"own", NULL, PKI_LEAF});
+
+        sim_start(sim);
+        sim_apply(sim, SPEC("1", ""));
+        sim_apply(sim, pki_secret(&pki, "s", "c", pair.crt, "k", pair.key));
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: own, port: 9093, type: internal, tls: true, "
+                  "configuration: {brokerCertChainAndKey: {secretName: s, certificate: c, key: "
+                  "k}}}]}}");
+        assert_true(sim_settle(sim, 600));
+        sim_delete(sim, "Secret", "s");
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: {message.max.bytes: 5000}}}");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_true(has_option(sim, "message.max.bytes=5000"));
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: {queued.max.requests: 400}}}");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_false(has_option(sim, "queued.max.requests=400"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_refused_setting_holds_back_nothing_else),
                 cmocka_unit_test(what_passes_by_itself_is_no_failure),
                 cmocka_unit_test(a_static_and_a_dynamic_option_together_do_not_fail),
                 cmocka_unit_test(a_missing_secret_of_a_mount_neither_blocks_nor_restarts),
+                cmocka_unit_test(a_deleted_certificate_holds_back_only_what_needs_a_restart),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -34,9 +34,10 @@ static char *what_nodes_miss(const Desire *desire, const MrFacts *facts, bool br
         return NULL;
 }
 
-/* Waiting restarts and removals do not affect readiness. */
+/* Waiting restarts and removals do not affect readiness, unless the node could not start. */
 static bool is_kept_waiting(const Step *step) {
-        return step->waits && step->verb != MR_VERB_REMOVE && step->verb != MR_VERB_RESTART;
+        return step->waits && step->verb != MR_VERB_REMOVE &&
+               (step->verb != MR_VERB_RESTART || step_wait(step, "Pending"));
 }
 
 static bool is_first_to_wait_so(const Plan *plan, size_t at) {

@@ -98,10 +98,19 @@ const char *status_activity(const MrTree *old, const Desire *desire, const Plan 
                        : REPAIRING;
 }
 
+/* The first restart of a node that could not start, or NULL. */
+static const Step *pending_restart(const Plan *plan) {
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (plan_at(plan, i)->verb == MR_VERB_RESTART &&
+                    step_wait(plan_at(plan, i), "Pending"))
+                        return plan_at(plan, i);
+        return NULL;
+}
+
 /* A hold stops the clock of a change, but a node that stays down is no longer restarting. */
-static bool is_in_time(const Tracked *tracked, const Desire *desire) {
+static bool is_in_time(const Tracked *tracked, const Desire *desire, const Plan *plan) {
         if (progress_is_stalled(tracked))
-                return desire_all_ready(desire) && !tracked->error;
+                return desire_all_ready(desire) && !tracked->error && !pending_restart(plan);
         return desire_all_ready(desire) || progress_is_healthy(tracked) ||
                monitor_unchanged_usec(tracked) < PROGRESS_PATIENCE_USEC;
 }
@@ -115,7 +124,7 @@ bool status_is_served(const Tracked *tracked, const MrTree *old, const Desire *d
         if (mr_streq(mr_tree_get_string(ready, "reason"), NOT_READY))
                 return false;
         return mr_streq(status_activity(old, desire, plan), UPDATING) &&
-               !is_stuck(desire, plan, facts) && is_in_time(tracked, desire) &&
+               !is_stuck(desire, plan, facts) && is_in_time(tracked, desire, plan) &&
                are_nodes_serving(desire, facts);
 }
 
@@ -129,7 +138,8 @@ static bool has_step(const Plan *plan, const char *node) {
 /* What a change waits for, or NULL. A quick roll is spared a status for each state of each node. */
 static char *cause_of_wait(const Tracked *tracked, const Desire *desire, const Plan *plan,
                            const MrFacts *facts) {
-        const Step *restart = plan_waiting_restart(plan);
+        const Step *pending = pending_restart(plan),
+                   *restart = pending ?: plan_waiting_restart(plan);
 
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const char *node = mr_manifests_node_at(desire->wanted, i)->node;
@@ -139,7 +149,7 @@ static char *cause_of_wait(const Tracked *tracked, const Desire *desire, const P
                      (fact->since > 0 && mr_facts_now(facts) - fact->since >= QUICK_SEC)))
                         return status_missing(desire, plan, facts);
         }
-        if (restart && progress_is_stalled(tracked))
+        if (pending || (restart && progress_is_stalled(tracked)))
                 return mr_strf("restart %s waits: %s", restart->subject, restart->waits);
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (step_wait(plan_at(plan, i), "Window") ||

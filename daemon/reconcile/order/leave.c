@@ -7,6 +7,7 @@
 #include "claim.h"
 #include "empty.h"
 #include "gates.h"
+#include "incomplete.h"
 #include "naming.h"
 #include "records.h"
 #include "str.h"
@@ -132,6 +133,9 @@ static const char *machine_waits(Order *order, const MrNodeWanted *wanted) {
 static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
         if (order->leaving)
                 return gates_after(order->plan, order->leaving, "comes");
+        const char *lack = incomplete_input(order, wanted);
+        if (lack && gates_is_up(gates_state(order->input, wanted->node)))
+                return lack;
         const char *name = wanted->leaves || discards ? naming_leave_waits(order, wanted) : NULL;
         if (name)
                 return name;

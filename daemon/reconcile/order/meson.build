@@ -4,6 +4,7 @@ core_sources += files(
   'drain.c',
   'empty.c',
   'gates.c',
+  'incomplete.c',
   'leave.c',
   'machine-stop.c',
   'naming.c',

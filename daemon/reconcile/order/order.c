@@ -11,7 +11,7 @@
  *    for them only as long as a start takes.
  * 6. A node's objects change with its restart, except its claims. Its ways (services, routes) are
  *    created before and removed after. Shared ways and policies serve old and new nodes during the
- *    whole roll.
+ *    whole roll. A node whose new files are incomplete keeps all that; see incomplete.h.
  * 7. A discard, a move or a rest comes before the roll; see leave.c.
  * 8. Removals come last. Data is removed only if the spec says so.
  * 9. A node on a machine that cannot be observed gets no step.
@@ -24,6 +24,7 @@
 #include "drain.h"
 #include "empty.h"
 #include "gates.h"
+#include "incomplete.h"
 #include "naming.h"
 #include "pace.h"
 #include "sdk/adoption.h"
@@ -144,8 +145,11 @@ static void add_changes(Order *order, const char *node, const char *turn, const 
                 if (!mr_streq(change->node, node) || change->verb == MR_VERB_REMOVE ||
                     order_is_new_way(change) || (is_in_roll && updates_claim(order, change)))
                         continue;
-                order_make_room(order, change, turn, is_in_roll);
-                order_add_change(order, change, change->wanted->is_way ? turn : waits, is_in_roll);
+                const char *own = change->wanted->is_way ? turn : waits;
+                if (!own && !is_in_roll)
+                        own = incomplete_change_waits(order, change);
+                order_make_room(order, change, own, is_in_roll);
+                order_add_change(order, change, own, is_in_roll);
         }
 }
 
@@ -237,8 +241,9 @@ static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted,
 
 static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
         bool is_for_config = restarts_for_config(order, wanted);
-        const char *name = naming_restart_waits(order->input, order->plan, wanted->node);
-        Delay window = name ? (Delay){name}
+        const char *lack = incomplete_input(order, wanted)
+                                   ?: naming_restart_waits(order->input, order->plan, wanted->node);
+        Delay window = lack ? (Delay){lack}
                             : pace_window(order->input, order->plan, wanted->node, is_for_config),
               turn = window.waits ? window : turn_of(order, roll, wanted, weight);
         const char *waits = turn.waits ? turn.waits : order_object_wait(order, wanted->pending);
@@ -311,6 +316,7 @@ static void plan_nodes(Order *order) {
         for (size_t i = 0; order->input->health && i < order->input->health->n; i++)
                 order_start_retained(order, &order->input->health->items[i]);
         plan_roll(order);
+        incomplete_mend_checks(order);
 }
 
 /* --- shared objects */

@@ -4,6 +4,7 @@
 #include "claim-fact.h"
 #include "empty.h"
 #include "gates.h"
+#include "incomplete.h"
 #include "order.h"
 #include "str.h"
 
@@ -62,8 +63,9 @@ static bool is_needed(Order *order, const Change *change) {
                 return false;
         return change->found->is_in_use ||
                (!mr_claim_fact(order->input->facts, change->found->name).is_seen &&
-                gates_is_up(gates_state(order->input, wanted->node)) &&
-                order_restart_reason(order, wanted));
+                (incomplete_waits(order, wanted) ||
+                 (gates_is_up(gates_state(order->input, wanted->node)) &&
+                  order_restart_reason(order, wanted))));
 }
 
 /* For a shared route, returns the first node that still needs it. Returns none if a new

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "gates.h"
+#include "incomplete.h"
 #include "naming.h"
 #include "reconcile/loaded.h"
 #include "str.h"
@@ -51,7 +52,7 @@ static bool is_due_in_turn(Order *order, const Change *way) {
                 way->node ? mr_manifests_find_node(order->input->wanted, way->node) : NULL;
 
         if (!wanted || !gates_is_up(gates_state(order->input, wanted->node)) ||
-            !order_restart_reason(order, wanted))
+            !(order_restart_reason(order, wanted) || incomplete_waits(order, wanted)))
                 return false;
         for (size_t i = 0; i < diff_size(order->diff); i++)
                 if (is_in_the_way(order, diff_at(order->diff, i), way))
@@ -114,6 +115,12 @@ static const char *who_has_old_certificate(const Order *order) {
 Laggard order_laggard(Order *order, const MrManifest *shared) {
         const char *node = order_runs_as_before(order);
 
+        for (size_t i = 0; !node && i < mr_manifests_nodes(order->input->wanted); i++) {
+                const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, i);
+                if (gates_is_up(gates_state(order->input, wanted->node)) &&
+                    incomplete_waits(order, wanted))
+                        node = wanted->node;
+        }
         if (node || !shared->is_way)
                 return (Laggard){node, "restarts"};
         return (Laggard){who_has_old_certificate(order), "loads its new certificate"};

@@ -2,6 +2,7 @@
  * Existing entries come first and keep their order, which makes the merge idempotent. */
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "routing.h"
 
@@ -123,6 +124,24 @@ static MrTree *join_routes(const MrManifest *wanted, const MrManifest *found) {
                        : NULL;
 }
 
+/* The files that a node has, with only the first port in its readiness check. That one is for its
+ * peers, so the old and the new process both have it. */
+static MrTree *join_files(const MrManifest *found) {
+        const char *line = mr_tree_string(mr_tree_find(found->body, "data.launch", false));
+        _cleanup_buf_ MrBuf text = {};
+
+        if (!line)
+                return NULL;
+        for (size_t n, n_ports = 0; *line; line += n + (line[n] == '\n')) {
+                n = strcspn(line, "\n");
+                if (!mr_starts_with(line, "ready ") || n_ports++ == 0)
+                        mr_buf_printf(&text, "%.*s\n", (int) n, line);
+        }
+        MrTree *body = mr_tree_copy(found->body);
+        mr_tree_set_string(mr_tree_get(body, "data"), "launch", mr_buf_text(&text));
+        return body;
+}
+
 /* The exclusive host name or address. Routers and clouds give it to the first claimant. */
 static const char *sole_of(const MrManifest *way) {
         const MrTree *spec = mr_tree_get(way->body, "spec");
@@ -150,6 +169,8 @@ bool kubernetes_is_in_the_way(const MrManifest *found, const MrManifest *wanted)
 }
 
 MrTree *kubernetes_join(const MrManifest *wanted, const MrManifest *found) {
+        if (mr_streq(wanted->kind, "ConfigMap") && wanted->node)
+                return join_files(found);
         if (mr_streq(wanted->kind, "Service"))
                 return join_services(wanted, found);
         if (mr_streq(wanted->kind, "Route") || mr_streq(wanted->kind, "TLSRoute"))

@@ -203,6 +203,15 @@ static void warn_of_missing_alias(const Lowering *lowering, const MrWorkload *wo
         }
 }
 
+/* The fingerprint of a pending node counts only if the node runs with it. Then no change needs a
+ * restart, unless an image is on its way. */
+static bool is_unchanged(Lowering *lowering, const MrWorkload *workload, const char *fingerprint) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+
+        return fact && mr_streq(fact->fingerprint, fingerprint) &&
+               !lower_built(lowering, workload).pending && !stream_awaited(lowering, workload);
+}
+
 static int check_name(const MrWorkload *workload, MrError *err) {
         if (strlen(workload->node) <= NAME_MAX_OF_SET)
                 return 0;
@@ -255,7 +264,10 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                              .group = workload->group,
                              .role = workload->role,
                              .order = workload->order,
-                             .fingerprint = files.pending ? NULL : fingerprint,
+                             .fingerprint =
+                                     files.pending && !is_unchanged(lowering, workload, fingerprint)
+                                             ? NULL
+                                             : fingerprint,
                              .pending = terminating ? terminating : files.pending,
                              .is_moving = files.pending && !is_reached};
         note_move(lowering, &node);
@@ -264,7 +276,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 node.restart_sec = lower_disk_warning_delay(lowering, workload->node);
         if (lower_built(lowering, workload).recheck_sec > 0)
                 node.restart_sec = lower_built(lowering, workload).recheck_sec;
-        if (node.fingerprint)
+        if (!files.pending)
                 node.fingerprint = lower_running(lowering, workload, pod, fingerprint);
         mr_manifests_add_node(lowering->out, node);
         return 0;

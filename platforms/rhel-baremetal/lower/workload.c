@@ -310,7 +310,17 @@ static void set_owner(const Lowering *lowering, const MrWorkload *workload, MrTr
                                    mr_owner_of_tags(lowering->arena, &workload->tags));
 }
 
-static void add_node(Lowering *lowering, const MrWorkload *workload, const MrManifest *unit) {
+/* The fingerprint of a node with a pending file counts only if the node runs with it. Then no
+ * change needs a restart. */
+static bool is_unchanged(const Lowering *lowering, const char *node, const char *fingerprint) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        return fact && mr_streq(fact->fingerprint, fingerprint) &&
+               !lower_home(lowering, node).waits;
+}
+
+static void add_node(Lowering *lowering, const MrWorkload *workload, const MrManifest *unit,
+                     const char *fingerprint) {
         const MrTree *properties = mr_tree_get(unit->body, "properties");
         Home home = lower_home(lowering, workload->node);
 
@@ -322,9 +332,7 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
                         .group = workload->group,
                         .role = workload->role,
                         .order = workload->order,
-                        .fingerprint = unit->pending
-                                               ? NULL
-                                               : mr_tree_get_string(properties, "fingerprint"),
+                        .fingerprint = fingerprint,
                         .pending = unit->pending ?: lower_java_problem(lowering, workload),
                         .settings = mr_tree_get(properties, "settings"),
                         .machine = home.machine,
@@ -338,16 +346,14 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
         MrTree *properties = mr_tree_need_map(body, "properties");
-        char fingerprint[MR_DIGEST_MAX] = "pending";
+        char fingerprint[MR_DIGEST_MAX];
 
         int r = set_running(lowering, workload, properties, err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", workload->node);
-        const char *pending = files_pending(lowering, workload->node);
-        if (!pending) {
-                fingerprint_of(lowering, workload->node, properties, fingerprint);
-                pending = distribution_pending(lowering, workload);
-        }
+        fingerprint_of(lowering, workload->node, properties, fingerprint);
+        const char *file = files_pending(lowering, workload->node),
+                   *pending = file ?: distribution_pending(lowering, workload);
         if (!pending)
                 pending = options_pending(lowering, workload);
         if (!pending)
@@ -356,7 +362,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                    *mask = lower_mask(lowering, workload->node);
         if (problem || mask)
                 pending = problem ? problem : mask;
-        mr_tree_set_string(properties, "fingerprint", fingerprint);
+        mr_tree_set_string(properties, "fingerprint", file ? "pending" : fingerprint);
         mr_tree_set(properties, "jvm_options", mr_tree_new_list());
         r = set_texts(lowering, workload->node, properties, "jvm_options", &workload->jvm_options,
                       err);
@@ -381,6 +387,8 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                                                        .pending = pending,
                                                        .body = TAKE(body),
                                                });
-        add_node(lowering, workload, unit);
+        bool is_known = !unit->pending ||
+                        (pending == file && is_unchanged(lowering, workload->node, fingerprint));
+        add_node(lowering, workload, unit, is_known ? fingerprint : NULL);
         return 0;
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "environment.h"
 #include "mounts.h"
 #include "plugins/common/java/providers.h"
 #include "plugins/common/java/variables.h"
@@ -31,12 +32,37 @@ static bool add(const KafkaCluster *cluster, MrPair provider, Workspace *space,
         return true;
 }
 
+/* Kafka resolves placeholders when it starts. A file with the missing value keeps the node as it
+ * is. Other namespaces and patterns of keys are left to the provider. */
+static void await_secrets(const Workspace *space, const KafkaNode *node, const MrPairs *options) {
+        MrStrings used = provider_placeholders(space->arena, SECRETS_ALIAS, options, NULL);
+
+        if (mr_pairs_get(options, provider_key(space->arena, SECRETS_ALIAS)) ||
+            !(workspace_is_observed(space) || mr_environment(space->facts)->stores_secrets))
+                return;
+        for (size_t i = 0; i < used.n; i++) {
+                char *key =
+                        mr_arena_strdup(space->arena, mr_below(used.items[i], space->resource->ns)
+                                                              ?: used.items[i]);
+                if (!mr_matches(key, "[a-z0-9][a-z0-9.-]*:[A-Za-z0-9._-]+"))
+                        continue;
+                const char *name = strsep(&key, ":");
+                MrStrings keys = mr_facts_secret_keys(space->facts, name, space->arena);
+                if (!mr_strings_has(&keys, key))
+                        return kafka_add_file(
+                                node, "placeholder",
+                                mr_arena_strf(space->arena, "@{secret:%s/%s}", name, key),
+                                MR_EFFECT_RESTART, space->parts);
+        }
+}
+
 int providers_add(const KafkaCluster *cluster, const KafkaNode *node, ServerProperties *properties,
                   MrError *err) {
         Workspace space = workspace_of(cluster->resource, cluster->facts, cluster->parts);
         const MrTree *container = kafka_template(cluster, node, "kafkaContainer");
         bool reads_variables = false;
 
+        await_secrets(&space, node, &properties->all);
         providers_warn_of_aliases(cluster->parts, &properties->all, NULL);
         for (const MrPair *provider = strimzi_providers; provider->key; provider++)
                 if (add(cluster, *provider, &space, properties))

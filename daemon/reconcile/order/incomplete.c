@@ -1,0 +1,93 @@
+#include "incomplete.h"
+
+#include "gates.h"
+#include "lost-log.h"
+#include "reconcile/inputs.h"
+#include "str.h"
+
+const char *incomplete_input(const Order *order, const MrNodeWanted *wanted) {
+        const PlanInput *input = order->input;
+        const Loading loading = {.ns = wanted->ns,
+                                 .facts = input->facts,
+                                 .wanted = input->wanted,
+                                 .observed = input->found,
+                                 .arena = plan_arena(order->plan)};
+
+        return wanted->pending && inputs_missing(&loading, input->parts, wanted)
+                       ? order_object_wait(order, wanted->pending)
+                       : NULL;
+}
+
+/* With a fingerprint, a running node either needs no restart or has its place in the roll. */
+const char *incomplete_waits(const Order *order, const MrNodeWanted *wanted) {
+        const MrNodeState state = gates_state(order->input, wanted->node);
+
+        if (!wanted->fingerprint && state != MR_NODE_ABSENT)
+                return order_object_wait(order, wanted->pending);
+        return gates_is_up(state) ? NULL : incomplete_input(order, wanted);
+}
+
+/* Claims and software may be what the node waits for. */
+static bool is_read_at_start(const MrManifest *object) {
+        return object->carrier == MR_CARRIER_PLATFORM && !object->is_way &&
+               (object->is_file || object->is_secret || mr_streq(object->name, object->node));
+}
+
+const char *incomplete_change_waits(const Order *order, const Change *change) {
+        const MrNodeWanted *wanted = mr_manifests_find_node(order->input->wanted, change->node);
+        const bool is_up = gates_is_up(gates_state(order->input, change->node));
+        const MrManifest *object = change->wanted;
+
+        if (object->is_way)
+                return is_up ? incomplete_waits(order, wanted) : NULL;
+        if (!is_read_at_start(object))
+                return NULL;
+        if (object->pending)
+                return incomplete_input(order, wanted);
+        /* These files do not depend on the others, and a certificate must not expire. */
+        if (object->reloads || (object->expires && !(is_up && object->restarts)))
+                return NULL;
+        return incomplete_waits(order, wanted);
+}
+
+static bool waits_to_restart(const Order *order, const MrNodeWanted *wanted) {
+        for (size_t i = 0; i < plan_size(order->plan); i++) {
+                const Step *step = plan_at(order->plan, i);
+                if (step->verb == MR_VERB_RESTART && mr_streq(step->node, wanted->node))
+                        return step->waits;
+        }
+        return incomplete_waits(order, wanted);
+}
+
+/* Releases up to 0.5 wrote new ports into the files of running nodes, whose readiness check read
+ * them. Such nodes serve no new client, and their roll would wait for them. */
+void incomplete_mend_checks(Order *order) {
+        const PlanInput *input = order->input;
+        const MrManifest *object;
+
+        if (!input->platform || !input->platform->join)
+                return;
+        for (size_t i = 0; (object = mr_manifests_at(input->wanted, i)); i++) {
+                if (!object->node || !is_read_at_start(object) ||
+                    !mr_node_fails_check(input->facts, object->node))
+                        continue;
+                const MrNodeWanted *node = mr_manifests_find_node(input->wanted, object->node);
+                const MrManifest *found =
+                        mr_manifests_find(input->found, object->kind, object->ns, object->name);
+                if (!found || !waits_to_restart(order, node) ||
+                    mr_streq(node->fingerprint,
+                             mr_facts_node(input->facts, node->node)->fingerprint))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *body = input->platform->join(object, found);
+                if (body && !mr_tree_equal(body, found->body))
+                        order_add_change(
+                                order,
+                                &(Change){.verb = MR_VERB_UPDATE,
+                                          .wanted = plan_manifest(order->plan, object, TAKE(body)),
+                                          .node = object->node,
+                                          .subject = diff_subject(plan_arena(order->plan), object),
+                                          .reason = "its readiness check may name ports of its "
+                                                    "next process"},
+                                NULL, false);
+        }
+}

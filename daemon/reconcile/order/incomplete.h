@@ -1,0 +1,15 @@
+#pragma once
+
+/* A node's files are incomplete while something is pending: a Secret, an address, software. The
+ * node may start again at any time, so it keeps the files that it has, and the ways to it. */
+
+#include "order.h"
+
+/* The wait for an input that the node needs to start, or NULL; see reconcile/inputs.h. */
+const char *incomplete_input(const Order *order, const MrNodeWanted *wanted);
+/* Why the node keeps what it has although no restart is planned, or NULL. */
+const char *incomplete_waits(const Order *order, const MrNodeWanted *wanted);
+/* The same for one change. */
+const char *incomplete_change_waits(const Order *order, const Change *change);
+/* Adds the repair for nodes that got the files of their next process too early. */
+void incomplete_mend_checks(Order *order);

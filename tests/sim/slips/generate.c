@@ -207,6 +207,7 @@ void slips_generate(const Registry *registry, const SlipCluster *cluster, SlipLi
                 return;
         add_fields(&g, registry);
         add_resources(&g);
+        slips_of_inputs(cluster, lists);
         add_verbs(&g, cluster->brokers);
         if (cluster->voters[0])
                 add_verbs(&g, cluster->voters);

@@ -6,6 +6,7 @@ sim_sources += files(
   'faults.c',
   'fields.c',
   'generate.c',
+  'inputs.c',
   'issuers.c',
   'names.c',
   'patience.c',

@@ -115,3 +115,17 @@ void slip_expect_applied(Slip *slip, const char *first _unused_, char *rest _unu
                 sim_run(sim, SIM_SEC);
         }
 }
+
+void slip_expect_recovery(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        Sim *sim = slip->sim;
+
+        for (int waited = 0; !sim->violation; waited += LOOK_SEC) {
+                _cleanup_free_ char *text = read_state(slip);
+                if (!text)
+                        return;
+                if (waited >= slip_patience_sec(sim))
+                        sim_violated(sim, "Progress: the cause is gone, but the user reads: %s",
+                                     text);
+                sim_run(sim, LOOK_SEC * SIM_SEC);
+        }
+}

@@ -49,8 +49,8 @@ typedef struct SlipStep {
 } SlipStep;
 
 /* Each ends with a step without a name. */
-extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_issuers[], slip_names[],
-        slip_sizes[];
+extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_inputs[], slip_issuers[],
+        slip_names[], slip_sizes[];
 extern const SlipStep slip_ports[];
 
 /* clusters.c. The caller frees the documents. */
@@ -91,6 +91,8 @@ bool slip_calm(Sim *sim, bool is_last); /* after a step; false: the world is sti
 bool slip_is_ready(const MrTree *status); /* as `millctl wait` reads it */
 /* A step: topics and dynamic options arrive, whatever else is stuck. */
 void slip_expect_applied(Slip *slip, const char *first, char *rest);
+/* A step: the cause of a fault is gone, and the cluster settles without the user's help. */
+void slip_expect_recovery(Slip *slip, const char *first, char *rest);
 void slip_check_progress(Slip *slip); /* call it when all faults have ended */
 
 /* generate.c, fields.c and stories.c append slips to the lists `core`, which always runs, and
@@ -101,6 +103,7 @@ typedef struct SlipLists {
 
 void slips_generate(const Registry *registry, const SlipCluster *cluster, SlipLists lists);
 char *slip_deletion(const MrTree *documents); /* the steps that delete the cluster */
+void slips_of_inputs(const SlipCluster *cluster, SlipLists lists);
 void slips_of_stories(const SlipCluster *cluster, SlipLists lists);
 /* Appends the steps that change one field each. Those are `near` whose parent the documents have.
  */

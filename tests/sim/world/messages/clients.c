@@ -123,3 +123,28 @@ char *sim_clients_obstacle(const Sim *sim, const MrTree *status) {
         }
         return NULL;
 }
+
+static bool is_behind_bootstrap(const SimKafka *kafka, const SimProcess *process) {
+        const MrTree *service = mr_tree_get(objects_of(kafka, "Service"), "c-kafka-bootstrap");
+        const char *own = strstr(mr_tree_get_string(process->file, "listeners"), "PLAIN-");
+
+        TREE_EACH (port, mr_tree_find(service, "spec.ports", false))
+                if (mr_tree_get_int(port, "port", 0) == atoi(own + strlen("PLAIN-")))
+                        return is_endpoint(service, pod_of(kafka, process->name));
+        return false;
+}
+
+char *clients_outage(Sim *sim) {
+        const SimKafka *kafka = sim->kafka;
+
+        SIM_EACH (former, kafka->processes) {
+                const SimProcess *process = process_find(kafka, former->name);
+                if (!process)
+                        return mr_strf("%s does not run", former->name);
+                if (kafka->kubernetes && process->is_broker && !is_behind_bootstrap(kafka, process))
+                        return mr_strf("%s is no ready endpoint for new clients", process->name);
+        }
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        mr_tree_remove(status, "listeners");
+        return sim_clients_obstacle(sim, status);
+}

@@ -1,8 +1,8 @@
 /* Runs the units of the simulated hosts as processes of the model. A claim has the number of its
  * disk under the key "disk", so the disk follows wherever the host puts the claim. */
 
+#include "objects.h"
 #include "origins.h"
-#include "private.h"
 
 static SimDisk *disk_of(SimKafka *kafka, const char *name, MrTree *claim) {
         if (!mr_tree_get(claim, "disk")) {
@@ -75,6 +75,8 @@ static SimProcess *launch(Sim *sim, const SimNode *node) {
         };
 
         sim_hosts_review(sim->kafka);
+        if (!files_suffice_on_host(sim, node, launch.properties))
+                return NULL;
         TREE_EACH_IN (volume, node->running, "volumes") {
                 const char *name = mr_tree_get_string(volume, "claim");
                 MrTree *claim = mr_tree_get(sim->claims, name);

@@ -7,6 +7,7 @@ sim_sources += files(
   'election.c',
   'evictions.c',
   'faults.c',
+  'files.c',
   'hosts.c',
   'job.c',
   'kafka.c',

@@ -37,6 +37,17 @@ void set_time(MrTree *map, const char *key);
 bool evictions_refuse_restart(const SimKafka *kafka, const MrTree *pod);
 void evictions_review(SimKafka *kafka);
 
+/* clients.c: a node that does not run, or why a new client fails at the first listener that the
+ * brokers have now. NULL: all is well. The caller frees the text. */
+char *clients_outage(Sim *sim);
+
+/* files.c */
+bool files_block_pod(const SimKafka *kafka, const MrTree *spec); /* the kubelet lacks an object */
+/* Whether the node has all that its properties name. */
+bool files_suffice_in_pod(const SimKafka *kafka, const MrTree *pod, const char *properties);
+bool files_suffice_on_host(const Sim *sim, const SimNode *node, const char *properties);
+bool files_pass_probe(const SimKafka *kafka, const SimProcess *process);
+
 /* routers.c */
 void routers_generate_host(MrTree *route); /* as the API server does at a write */
 void routers_review(SimKafka *kafka);

@@ -191,6 +191,22 @@ static void report(SimKafka *kafka, MrTree *pod, bool is_ready, int exit_code) {
         set_status(kafka, pod, status);
 }
 
+/* The container has passed its probes before. */
+static void report_failed_probe(SimKafka *kafka, MrTree *pod) {
+        MrTree *status = mr_tree_new_map(), *container = add_container(pod, status);
+
+        mr_tree_set_string(status, "phase", "Running");
+        mr_tree_set_string(status, "podIP", "192.0.2.1");
+        mr_tree_set_string(tree_add_named(status, "conditions", "type", "Ready"), "status",
+                           "False");
+        mr_tree_set_string(tree_add_named(status, "conditions", "type", "ContainersReady"),
+                           "status", "False");
+        mr_tree_set_bool(container, "started", true);
+        tree_carry(mr_tree_need_map(mr_tree_need_map(container, "state"), "running"), "startedAt",
+                   mr_tree_get(pod, "metadata"), "creationTimestamp");
+        set_status(kafka, pod, status);
+}
+
 static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *claim, bool is_there) {
         MrTree *status = mr_tree_new_map(),
                *condition = tree_add_named(status, "conditions", "type", "PodScheduled");
@@ -239,6 +255,16 @@ static MrTree *arguments_of(const char *launch) {
         return arguments;
 }
 
+/* Properties with a secret value are in the node's own Secret. */
+static const char *secret_properties(const SimKafka *kafka, const MrTree *pod, MrBuf *text) {
+        _cleanup_free_ char *name = mr_strf("%s-files", node_of(pod));
+        const char *value = mr_tree_get_string(
+                find(mr_tree_get(objects_of(kafka, MR_SECRET_COPY), name), "data"),
+                "server.properties");
+
+        return value && mr_unbase64(value, strlen(value), text) >= 0 ? mr_buf_text(text) : NULL;
+}
+
 /* Returns the launcher's exit code, or 0 if the process runs. */
 static int launch(SimKafka *kafka, const MrTree *pod) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
@@ -246,17 +272,20 @@ static int launch(SimKafka *kafka, const MrTree *pod) {
                 find(mr_tree_get(objects_of(kafka, "ConfigMap"), node_of(pod)), "data");
         _cleanup_(mr_tree_freep) MrTree *arguments =
                 arguments_of(mr_tree_get_string(files, "launch"));
+        _cleanup_buf_ MrBuf secret = {};
         SimLaunch launch = {
                 .name = node_of(pod),
                 .version =
                         mr_tree_string(find(pod, "metadata.annotations[\"millrace.io/version\"]")),
                 .is_zookeeper = mr_tree_get(files, "zoo.cfg"),
                 .properties = mr_tree_get_string(files, "zoo.cfg")
-                                      ?: mr_tree_get_string(files, "server.properties"),
+                                      ?: mr_tree_get_string(files, "server.properties") ?: secret_properties(kafka, pod, &secret),
                 .arguments = arguments,
         };
 
-        if (!files || mr_tree_get(kafka->kubernetes->broken, launch.name))
+        if (!files || mr_tree_get(kafka->kubernetes->broken, launch.name) ||
+            files_block_pod(kafka, mr_tree_get(pod, "spec")) ||
+            !files_suffice_in_pod(kafka, pod, launch.properties))
                 return 1;
         TREE_EACH (mount, find(pod, "spec.containers[0].volumeMounts")) {
                 const char *path = mr_tree_get_string(mount, "mountPath");
@@ -279,7 +308,9 @@ static void run_node(SimKafka *kafka, MrTree *pod) {
         if (process && process->failure) {
                 process_end(kafka, process, false);
                 report(kafka, pod, false, 1);
-        } else if (process)
+        } else if (process && process->is_ready && !files_pass_probe(kafka, process))
+                report_failed_probe(kafka, pod);
+        else if (process)
                 report(kafka, pod, process->is_ready, 0);
         else if ((int64_t) kafka->sim->now >= mr_tree_get_int(hidden(pod), "retry", 0))
                 report(kafka, pod, false, launch(kafka, pod));

@@ -1,0 +1,208 @@
+/* Secrets and ConfigMaps that the spec names. They are missing, late, changed or deleted. */
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "sim/world/messages/objects.h"
+#include "slips.h"
+#include "unit/crypto/pki.h"
+
+#define OLD_API "apiVersion=\"kafka.strimzi.io/v1beta2\" "
+#define LISTENER(field)                                                                            \
+        "spec.kafka.listeners[1].name=\"own\" spec.kafka.listeners[1].port=9098 "                  \
+        "spec.kafka.listeners[1].type=\"internal\" spec.kafka.listeners[1].tls=true "              \
+        "spec.kafka.listeners[1]." field
+#define LOGIN(type, more) OLD_API LISTENER("authentication={\"type\":\"" type "\"," more "}")
+#define OAUTH(more)                                                                                \
+        LOGIN("oauth", "\"validIssuerUri\":\"https://example.com\",\"clientId\":\"k\"," more)
+#define KEY "{\"secretName\":\"input\",\"key\":\"text\"}"
+#define TRUSTED "\"tlsTrustedCertificates\":[{\"secretName\":\"input\",\"certificate\":\"ca.crt\"}]"
+#define FROM(reference, key)                                                                       \
+        "\"valueFrom\":{\"" reference "\":{\"name\":\"input\",\"key\":\"" key "\"}}"
+#define LOGGING(of) "spec." of ".logging={\"type\":\"external\"," FROM("configMapKeyRef", "log") "}"
+#define METRICS(of)                                                                                \
+        "spec." of                                                                                 \
+        ".metricsConfig={\"type\":\"jmxPrometheusExporter\"," FROM("configMapKeyRef", "text") "}"
+#define MOUNT(of, list, source)                                                                    \
+        "spec." of ".template.pod." list "=[{\"name\":\"v\"," source "}] spec." of ".template." of \
+        "Container.volumeMounts=[{\"name\":\"v\",\"mountPath\":\"/mnt/input/\"}]"
+#define SECRET(name) "\"secret\":{\"secretName\":\"" name "\"}"
+#define CONFIG_MAP "\"configMap\":{\"name\":\"input\"}"
+#define VARIABLE(of, container, reference)                                                         \
+        "spec." of ".template." container                                                          \
+        "Container.env=[{\"name\":\"V\"," FROM(reference, "text") "}]"
+#define OPTION(value) "spec.kafka.config.own=\"" value "\""
+#define READS_FILE " " OPTION("/mnt/input/text")
+#define READS_VARIABLE " " OPTION("${strimzienv:V}")
+
+/* The simulated hosts have no jars for OAuth. issuers.c has the Secrets of a CA. */
+static const struct {
+        const char *name, *edits;
+        enum { ANYWHERE, IN_PODS, WITH_KRAFT, WITH_ZOOKEEPER } where;
+} uses[] = {
+        {"certificate", LISTENER("configuration.brokerCertChainAndKey={\"secretName\":\"input\","
+                                 "\"certificate\":\"tls.crt\",\"key\":\"tls.key\"}")},
+        {"custom", LOGIN("custom", "\"secrets\":[" KEY "]")},
+        {"oauth-client",
+         OAUTH("\"introspectionEndpointUri\":\"https://example.com\",\"clientSecret\":" KEY),
+         IN_PODS},
+        {"oauth-trust", OAUTH("\"jwksEndpointUri\":\"https://example.com\"," TRUSTED), IN_PODS},
+        {"authorizer-trust",
+         OAUTH("\"jwksEndpointUri\":\"https://example.com\"") " spec.kafka.authorization={\"type\":"
+                                                              "\"keycloak\",\"clientId\":\"k\","
+                                                              "\"tokenEndpointUri\":\"https://"
+                                                              "example.com\"," TRUSTED "}",
+         IN_PODS},
+        {"logging", LOGGING("kafka")},
+        {"metrics", METRICS("kafka")},
+        {"secret-volume", MOUNT("kafka", "volumes", SECRET("input")) READS_FILE},
+        {"map-volume", MOUNT("kafka", "volumes", CONFIG_MAP) READS_FILE},
+        {"node-volume", MOUNT("kafka", "templatedVolumes", SECRET("input-{nodeId}")) READS_FILE,
+         WITH_KRAFT},
+        {"secret-variable", VARIABLE("kafka", "kafka", "secretKeyRef") READS_VARIABLE},
+        {"map-variable", VARIABLE("kafka", "kafka", "configMapKeyRef") READS_VARIABLE},
+        {"init-variable", VARIABLE("kafka", "init", "secretKeyRef"), IN_PODS},
+        {"placeholder", OPTION("${strimzisecrets:input:text}")},
+        {"zookeeper-logging", LOGGING("zookeeper"), WITH_ZOOKEEPER},
+        {"zookeeper-metrics", METRICS("zookeeper"), WITH_ZOOKEEPER},
+        {"zookeeper-volume", MOUNT("zookeeper", "volumes", SECRET("input")), WITH_ZOOKEEPER},
+        {"zookeeper-variable", VARIABLE("zookeeper", "zookeeper", "secretKeyRef"), WITH_ZOOKEEPER},
+};
+
+/* --- steps */
+
+static void use(Slip *slip, const char *name, char *rest _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *before =
+                mr_tree_copy(mr_tree_get(slip->documents, "Kafka/c"));
+
+        for (size_t i = 0; i < MR_ELEMENTS(uses); i++) {
+                _cleanup_free_ char *step = mr_strf("set Kafka/c %s", uses[i].edits);
+                if (mr_streq(uses[i].name, name))
+                        slip_step(slip, step);
+        }
+        if (mr_tree_equal(before, mr_tree_get(slip->documents, "Kafka/c")))
+                sim_violated(slip->sim, "the spec does not take the input \"%s\"", name);
+}
+
+static const char *const secrets[] = {"input",   "input-0", "input-1", "input-2",
+                                      "input-3", "input-4", "input-5"};
+
+static void write_inputs(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const Pki pki = {arena, now_realtime_sec()};
+        const Pem root = pki_ca(&pki, "root", NULL),
+                  leaf = pki_make(&pki,
+                                  (PkiOrder){"kafka", &root,
+                                             PKI_LEAF
+                                             " subjectAltName=DNS:*.example.com,DNS:localhost"});
+        const char *text = mr_arena_strf(arena, "time: %" PRIu64, slip->sim->now);
+
+        for (size_t i = 0; i < MR_ELEMENTS(secrets); i++)
+                sim_apply(slip->sim, pki_secret(&pki, secrets[i], "ca.crt", root.crt, "tls.crt",
+                                                leaf.crt, "tls.key", leaf.key, "text", text));
+        sim_apply(slip->sim,
+                  mr_arena_strf(arena,
+                                "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: input}\n"
+                                "data: {text: '%s', log: '%s'}",
+                                text, text));
+}
+
+static void delete_inputs(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        for (size_t i = 0; i < MR_ELEMENTS(secrets); i++)
+                sim_delete(slip->sim, "Secret", secrets[i]);
+        sim_delete(slip->sim, "ConfigMap", "input");
+}
+
+static void add_probed_port(Slip *slip, const char *port, char *rest _unused_) {
+        TREE_EACH (files, objects_of(slip->sim->kafka, "ConfigMap")) {
+                MrTree *data = mr_tree_get(files, "data");
+                _cleanup_free_ char *text =
+                        mr_strf("%sready %s\n", mr_tree_get_string(data, "launch"), port);
+                mr_tree_set_string(data, "launch", text);
+                object_changed(slip->sim->kafka, "ConfigMap", files, NULL);
+        }
+}
+
+/* A roll may be under way, so the clients get some time. */
+static void expect_served(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        for (int waited = 0; !slip->sim->violation; waited++) {
+                _cleanup_free_ char *why = clients_outage(slip->sim);
+                if (!why)
+                        return;
+                if (waited == slip_patience_sec(slip->sim))
+                        sim_violated(slip->sim, "Service: %s", why);
+                sim_run(slip->sim, SIM_SEC);
+        }
+}
+
+/* Argo CD goes by this condition. */
+static void expect_degraded(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        sim_run(slip->sim, 320 * SIM_SEC);
+
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, "Kafka", "c");
+        if (!strstr(mr_tree_string(mr_tree_find(status, "conditions[NotReady].message", false))
+                            ?: "",
+                    " input"))
+                sim_violated(slip->sim, "Truth: no condition NotReady names what is missing");
+}
+
+const SlipStep slip_inputs[] = {
+        {"use", use},             /* NAME: a row of `uses` */
+        {"inputs", write_inputs}, /* all are created, or get new content */
+        {"no-inputs", delete_inputs},
+        {"probe-port", add_probed_port},  /* PORT: all pods must have it, as 0.5 could leave them */
+        {"expect-served", expect_served}, /* all nodes run, and new clients reach them */
+        {"expect-degraded", expect_degraded}, /* after five minutes */
+        {"expect-recovery", slip_expect_recovery},
+        {},
+};
+
+/* --- the generator */
+
+static void add(MrTree *list, const SlipCluster *cluster, const char *cause, const char *cure) {
+        _cleanup_free_ char *text = mr_strf("%s; %s; expect-served; %s; expect-recovery; revert",
+                                            cluster->name, cause, cure);
+
+        mr_tree_append(list, mr_tree_new_string(text));
+}
+
+static void add_stories(const SlipCluster *cluster, const char *name, const char *second,
+                        SlipLists lists) {
+        _cleanup_free_ char *missing = mr_strf("use %s%s", name, second),
+                            *changed = mr_strf("inputs & use %s; expect-recovery; inputs%s", name,
+                                               second),
+                            *deleted = mr_strf("inputs & use %s; expect-recovery; no-inputs%s",
+                                               name, second);
+
+        add(lists.core, cluster, missing, "inputs");
+        add(lists.rest, cluster, missing, "revert");
+        add(lists.rest, cluster, changed, "daemon");
+        /* A container cannot start again without its inputs, whatever the daemon does. */
+        if (cluster->platform == SIM_HOSTS || !strstr(second, "crash"))
+                add(lists.rest, cluster, deleted, "inputs");
+}
+
+void slips_of_inputs(const SlipCluster *cluster, SlipLists lists) {
+        _cleanup_free_ char *crash = mr_strf("; crash %s", cluster->brokers[0]),
+                            *restart = mr_strf("; restart %s", cluster->brokers[0]),
+                            *discard = mr_strf("; discard %s", cluster->brokers[1]);
+        const char *const seconds[] = {
+                "",
+                " & set Kafka/c spec.kafka.listeners[0].port=9094",
+                " & set Kafka/c spec.kafka.config[\"auto.create.topics.enable\"]=false",
+                " & set Kafka/c spec.kafka.config[\"log.retention.ms\"]=5184000000 & daemon",
+                crash,
+                restart,
+                discard,
+        };
+        const bool has_zookeeper = strstr(cluster->yaml, "zookeeper:"),
+                   fits[] = {[ANYWHERE] = true,
+                             [IN_PODS] = cluster->platform != SIM_HOSTS,
+                             [WITH_KRAFT] = !has_zookeeper,
+                             [WITH_ZOOKEEPER] = has_zookeeper};
+
+        for (size_t i = 0; cluster->n_adopted == 0 && i < MR_ELEMENTS(uses); i++)
+                for (size_t k = 0; fits[uses[i].where] && k < MR_ELEMENTS(seconds); k++)
+                        add_stories(cluster, uses[i].name, seconds[k],
+                                    k < 2 ? lists : (SlipLists){lists.rest, lists.rest});
+}

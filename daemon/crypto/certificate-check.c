@@ -15,7 +15,7 @@ typedef struct Check {
         const CertificateTerms *terms;
         SecretLookup lookup;
         void *userdata;
-        int64_t now, day_sec;
+        int64_t now, spread_sec, day_sec;
         MrArena *arena;
         const char *certificate, *key; /* the stored values */
         const char *certificate_key;   /* its key in the secret, for messages: "user.crt" */
@@ -23,7 +23,7 @@ typedef struct Check {
         const char *issuers;  /* the accepted issuers */
         PemCache *read;       /* certificates parsed earlier; may be NULL */
         CertificateNeed need; /* the result if the current stage finds a problem */
-        bool lacks_name;
+        bool lacks_name, is_early;
         X509 *x509; /* the certificate, read once for all stages */
         CertificateFacts facts;
 } Check;
@@ -260,8 +260,10 @@ static char *check_end(Check *check) {
         long long days = (long long) (left / certificate_days_sec(1, check->day_sec));
 
         /* Not all issuers backdate. */
-        if (check->facts.not_before >
-            check->now + (check->terms->is_from_issuer ? CERTIFICATE_SKEW_SEC : 0))
+        check->is_early = check->facts.not_before >
+                          check->now + check->spread_sec +
+                                  (check->terms->is_from_issuer ? CERTIFICATE_SKEW_SEC : 0);
+        if (check->is_early)
                 return mr_strdup("it is not valid yet; the clock of this host may have been wrong");
         if (left > 0)
                 return NULL;
@@ -323,6 +325,7 @@ static CertificateVerdict check_stored(Check *check) {
                 verdict.reason = stages[i](check);
         verdict.need = verdict.reason ? check->need : CERTIFICATE_SERVES;
         verdict.lacks_name = check->lacks_name;
+        verdict.is_early = check->is_early;
         verdict.until = check->facts.not_after - window_sec(check);
         certificate_facts_done(&check->facts);
         X509_free(check->x509);
@@ -338,6 +341,7 @@ CertificateVerdict certificate_check(const CertificateQuestion *question) {
                 .lookup = question->lookup,
                 .userdata = question->userdata,
                 .now = question->now,
+                .spread_sec = question->spread_sec,
                 .day_sec = question->day_sec,
                 .read = question->read,
                 .arena = arena,

@@ -50,6 +50,7 @@ typedef struct CertificateQuestion {
         SecretLookup lookup;
         void *userdata;
         int64_t now;
+        int64_t spread_sec;    /* how far a second clock is ahead; see sdk/latest-time.h */
         int64_t day_sec;       /* length of a day; 0: a real day */
         struct PemCache *read; /* certificates parsed by earlier checks; may be NULL */
 } CertificateQuestion;
@@ -68,6 +69,7 @@ typedef struct CertificateVerdict {
          * certificate", "my-user.crt is damaged". NULL if nothing is needed. */
         char *reason;
         bool lacks_name; /* that is the reason */
+        bool is_early;   /* the reason is that it is not valid yet */
         int64_t until;   /* if nothing is needed: when the verdict for the same input changes */
 } CertificateVerdict;
 

@@ -125,7 +125,7 @@ void certificate_memo_rest(CertificateMemo *memo) {
 CertificateVerdict certificate_memo_check(CertificateMemo *memo,
                                           const CertificateQuestion *question) {
         const MrCertificate *wanted = question->wanted;
-        int64_t now = question->now;
+        int64_t now = question->now, latest = now + question->spread_sec;
         char digest[MR_DIGEST_MAX];
 
         if (!memo)
@@ -133,15 +133,15 @@ CertificateVerdict certificate_memo_check(CertificateMemo *memo,
         _cleanup_free_ char *name = mr_strf("%s/%s", wanted->name, wanted->key_prefix);
         Entry *entry = entry_need(memo, name);
         digest_of(question, digest);
-        if (mr_streq(entry->digest, digest) && now >= entry->since && now < entry->until)
+        if (mr_streq(entry->digest, digest) && latest >= entry->since && now < entry->until)
                 return (CertificateVerdict){.until = entry->until};
 
         CertificateQuestion asked = *question;
         asked.read = &memo->read;
         CertificateVerdict verdict = certificate_check(&asked);
         memcpy(entry->digest, digest, sizeof(digest));
-        entry->since = now;
-        entry->until = verdict.reason ? now : verdict.until;
+        entry->since = latest;
+        entry->until = verdict.reason ? INT64_MIN : verdict.until;
         return verdict;
 }
 

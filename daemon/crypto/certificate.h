@@ -26,6 +26,7 @@ typedef struct CertificateRequest {
         int64_t day_sec;          /* length of a day; 0: a real day */
         bool is_authority;        /* a CA that signs leaf certificates only */
         const char *profile;      /* only for a request to an issuer; may be NULL */
+        int64_t spread_sec;       /* it is also valid by a clock that is so far ahead of `now` */
 } CertificateRequest;
 
 /* Issues a certificate for `key`. If `authority_certificate` is NULL, it is self-signed. Otherwise

@@ -19,7 +19,7 @@ struct Issue {
         MrArena *arena; /* holds the copy of what is wanted; nothing secret */
         MrCertificate wanted;
         CertificateTerms terms;
-        int64_t now, day_sec;
+        int64_t now, spread_sec, day_sec;
         /* The stored values; NULL if missing. */
         char *authority_certificate; /* of the signing CA, or this CA's previous one */
         char *authority_key;
@@ -117,6 +117,7 @@ Issue *issue_new(const CertificateQuestion *question) {
 
         *issue = (Issue){.arena = mr_arena_new(),
                          .now = question->now,
+                         .spread_sec = question->spread_sec,
                          .day_sec = question->day_sec,
                          .result = -EINPROGRESS};
         if (question->terms)
@@ -188,6 +189,7 @@ static CertificateRequest issue_request(const Issue *issue) {
                 .organization = wanted->organization,
                 .names = wanted->names,
                 .now = issue->now,
+                .spread_sec = issue->spread_sec,
                 .validity_days = wanted->validity_days,
                 .day_sec = issue->day_sec,
                 .is_authority = !wanted->authority,

@@ -14,6 +14,8 @@ DEFINE_CLEANUP(Engine *, engine_free);
 void engine_kick(Engine *engine);
 /* The platform that the engine opened. */
 MrPlatform *engine_platform(const Engine *engine);
+/* Its clocks; see io/clocks.h. They last as long as the engine. */
+const struct Clocks *engine_clocks(const Engine *engine);
 /* New settings after a reload of the configuration. */
 void engine_configure(Engine *engine, int64_t grace_sec, int64_t resync_sec, int64_t day_sec);
 

@@ -1,5 +1,6 @@
 core_sources += files(
   'backup-files.c',
+  'clocks.c',
   'columns.c',
   'command-name.c',
   'directory-watch.c',

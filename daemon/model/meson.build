@@ -19,6 +19,7 @@ library_sources += files(
   'facts-environment.c',
   'facts-nodes.c',
   'facts-stored.c',
+  'facts-time.c',
   'facts-tree.c',
   'facts.c',
   'failed.c',

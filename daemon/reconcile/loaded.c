@@ -6,6 +6,7 @@
 
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
+#include "latest-time.h"
 #include "model/facts.h"
 #include "references.h"
 #include "sdk/adoption.h"
@@ -272,19 +273,24 @@ static bool shows_worse(const Loading *loading, const MrFile *file) {
 
         for (size_t i = 0; i < file->shown_at.n; i++) {
                 const MrTree *entry = mr_tree_get(node, file->shown_at.items[i]);
-                int64_t end = mr_tree_get_int(entry, "not_after", 0);
-                if ((end > 0 && end <= mr_facts_now(loading->facts)) ||
+                if (mr_facts_is_out_of_date(loading->facts, entry) ||
                     has_name(loading, file, mr_tree_get_string(entry, "lacks")))
                         return true;
         }
         return false;
 }
 
+static bool is_valid_now(const Loading *loading, const MrFile *file) {
+        CertificateBrief brief = brief_of(loading, file);
+
+        return brief.not_after > mr_facts_now(loading->facts) &&
+               !mr_facts_is_future(loading->facts, brief.not_before);
+}
+
 bool loaded_outlives(const Loading *loading, const char *node) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
                 if (mr_streq(part->file.node, node) && part->file.shows == MR_SHOWS_CERTIFICATE &&
-                    shows_worse(loading, &part->file) &&
-                    brief_of(loading, &part->file).not_after > mr_facts_now(loading->facts))
+                    shows_worse(loading, &part->file) && is_valid_now(loading, &part->file))
                         return true;
         return false;
 }

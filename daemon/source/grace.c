@@ -9,6 +9,7 @@
 
 /* The wall clock may be set while a timer runs. */
 #define RECHECK_MAX_SEC 3600
+#define RECHECK_CLOCKS_SEC 2
 
 static int recheck_sec(int64_t left_sec) {
         return left_sec < RECHECK_MAX_SEC ? (int) left_sec : RECHECK_MAX_SEC;
@@ -48,6 +49,8 @@ int source_grace_drop(const SourceGrace *grace, const char *key, const char *pat
         int64_t left_sec = has_begun ? timegm(&tm) - grace->now_sec : 0;
         if (left_sec > 0)
                 return recheck_sec(left_sec);
+        if (has_begun && !clocks_agree(grace->clocks))
+                return RECHECK_CLOCKS_SEC;
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s %s/%s is no longer in %s and is %s.",
                    stored.kind, stored.ns, stored.name, path,
                    kind && kind->about_kind

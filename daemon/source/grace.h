@@ -3,12 +3,14 @@
 /* An absent file is not a wish to destroy. This is the only way from a removed file, or a removed
  * document, to a deletion. See model/file-grace.h. */
 
+#include "io/clocks.h"
 #include "model/registry.h"
 #include "store/store.h"
 
 typedef struct SourceGrace {
         const Registry *registry; /* borrowed, like the store */
         Store *store;
+        const Clocks *clocks; /* borrowed; may be NULL */
         int64_t grace_sec;
         /* One time for a burst of changes, so that a cluster and its pools go together. */
         int64_t now_sec;

@@ -89,6 +89,10 @@ void source_set_grace(Source *source, int64_t grace_sec) {
         source->grace.grace_sec = grace_sec;
 }
 
+void source_set_clocks(Source *source, const Clocks *clocks) {
+        source->grace.clocks = clocks;
+}
+
 static void report_error(Source *source, const char *path, int r, const MrError *err) {
         _cleanup_free_ char *cause = mr_error_text(err);
         _cleanup_free_ char *advice =
@@ -331,7 +335,7 @@ static int on_drop(sd_event_source *event_source, void *userdata) {
 
         (void) event_source;
         source->changed = mr_tree_new_map();
-        source->grace.now_sec = now_realtime_sec();
+        source->grace.now_sec = clocks_read(source->grace.clocks).late;
         source_index_forget(source->index, NULL);
         /* A resource that has left its file may be in a refused one. */
         for (size_t i = 0; mr_tree_size(changed) > 0 && i < mr_tree_size(source->errors); i++)
@@ -425,7 +429,7 @@ static int drop_vanished(Source *source, MrError *err) {
                 if (mr_starts_with(path, prefix) && access(path, F_OK) < 0 && errno == ENOENT)
                         mr_tree_set(gone, path, NULL);
         }
-        source->grace.now_sec = now_realtime_sec();
+        source->grace.now_sec = clocks_read(source->grace.clocks).late;
         source_index_forget(source->index, NULL);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(gone); i++)
                 r = drop_missing(source, mr_tree_key(gone, i), err);

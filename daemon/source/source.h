@@ -6,6 +6,7 @@
 
 #include <systemd/sd-event.h>
 
+#include "io/clocks.h"
 #include "model/registry.h"
 #include "store/store.h"
 
@@ -17,6 +18,8 @@ Source *source_free(Source *source);
 DEFINE_CLEANUP(Source *, source_free);
 /* Sets the length of grace times that begin from now on. It is 0 until then. */
 void source_set_grace(Source *source, int64_t grace_sec);
+/* No grace time ends while these clocks differ. They are borrowed. */
+void source_set_clocks(Source *source, const Clocks *clocks);
 /* Reads everything; `again`: also files that did not change. */
 int source_scan(Source *source, bool again, MrError *err) _must_check_;
 /* How many files hold an error now. */

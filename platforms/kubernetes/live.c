@@ -92,6 +92,8 @@ static int on_look(sd_event_source *source, void *userdata) {
                 mr_tree_set_bool(observation.host, KUBE_KEY(reads_slices),
                                  !watches_are_without(platform->watches, platform->n_watches,
                                                       "EndpointSlice"));
+                mr_tree_set_int(observation.host, MR_MACHINE_KEY(clock_sec),
+                                client_clock_sec(platform->client));
                 note_unreadable(platform, observation.host);
                 if (platform->follow)
                         shown_observe(platform, &observation);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ca-keys.h"
+#include "latest-time.h"
 #include "pkcs8.h"
 #include "str.h"
 
@@ -68,8 +69,14 @@ MrPairVerdict key_pair_check(MrArena *arena, const MrFacts *facts, const KeyPair
             mr_is_ca_key(facts, pair->secret, pair->certificate))
                 return (MrPairVerdict){.faults = "they hold the key of a CA, which needs a new key "
                                                  "if a node ever had this one"};
-        return texts.chain && texts.key ? mr_key_pair_check(arena, texts, mr_facts_now(facts))
-                                        : (MrPairVerdict){};
+        if (!texts.chain || !texts.key)
+                return (MrPairVerdict){};
+        MrPairVerdict verdict = mr_key_pair_check(arena, texts, mr_facts_now(facts));
+        /* Of two clocks, one alone refuses no certificate. */
+        if (verdict.faults && mr_facts_latest(facts) > mr_facts_now(facts) &&
+            !mr_key_pair_check(arena, texts, mr_facts_latest(facts)).faults)
+                verdict.faults = NULL;
+        return verdict;
 }
 
 const char *key_pair_refuse(MrParts *parts, const char *where, const KeyPairSecret *pair,

@@ -4,6 +4,7 @@
 
 #include "claim.h"
 #include "former.h"
+#include "latest-time.h"
 #include "plugins/common/nodes/cluster.h"
 #include "sdk/adoption.h"
 
@@ -18,9 +19,8 @@ MemberState ensemble_state(const Ensemble *ensemble, const char *node) {
 /* Members take another certificate only with a restart. */
 static bool has_ended(const Ensemble *ensemble, const char *node) {
         const MrTree *shown = mr_tree_get(mr_facts_view(ensemble->facts, "tls"), node);
-        int64_t end = mr_tree_get_int(mr_tree_get(shown, ZOOKEEPER_CLIENTS), "not_after", 0);
 
-        return end > 0 && end <= mr_facts_now(ensemble->facts);
+        return mr_facts_is_out_of_date(ensemble->facts, mr_tree_get(shown, ZOOKEEPER_CLIENTS));
 }
 
 static const char *former_of(const Ensemble *ensemble, int64_t i) {

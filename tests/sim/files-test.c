@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "sim/world/clocks.h"
 #include "sim/world/debug-log.h"
 #include "source/source.h"
 #include "tenant-cluster.h"
@@ -134,6 +135,7 @@ static void restart(World *w) {
         assert_int_equal(
                 source_new(sim->event, w->folder, sim->registry, sim->store, &w->source, NULL), 0);
         source_set_grace(w->source, GRACE_SEC);
+        source_set_clocks(w->source, engine_clocks(sim->engine));
         assert_true(source_scan(w->source, false, NULL) >= 0);
 }
 
@@ -224,6 +226,20 @@ static void a_restart_does_not_prolong_the_grace_time(void **state) {
         run(w, 30);
         assert_false(sim_is_stored(w->sim, "Kafka", "c"));
         assert_int_equal(w->sim->n_data_removed, 1);
+}
+
+static void no_grace_time_ends_while_the_clocks_differ(void **state) {
+        World *w = *state;
+
+        take_out(w, OF_TOPIC);
+        run(w, 2);
+        sim_clocks.daemon = 86400;
+        restart(w);
+        run(w, GRACE_SEC + 30);
+        sim_clocks.daemon = 0;
+        assert_int_equal(w->n_losses, 0);
+        run(w, 30);
+        assert_int_equal(w->n_losses, 1);
 }
 
 static void a_file_that_returns_broken_or_empty_holds_the_deletion(void **state) {
@@ -409,6 +425,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 FILES_TEST(each_file_may_be_away_across_a_restart),
                 FILES_TEST(a_user_loses_access_at_once_and_its_keys_later),
+                FILES_TEST(no_grace_time_ends_while_the_clocks_differ),
                 FILES_TEST(a_restart_does_not_prolong_the_grace_time),
                 FILES_TEST(a_file_that_returns_broken_or_empty_holds_the_deletion),
                 FILES_TEST(an_older_version_of_a_file_gets_the_grace_time_too),

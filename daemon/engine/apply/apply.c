@@ -6,6 +6,7 @@
 
 #include "engine/limiter/limiter.h"
 #include "engine/monitor/monitor.h"
+#include "latest-time.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "reconcile/readiness.h"
@@ -363,6 +364,7 @@ static Batch *batch_new(Applier *applier, const Tracked *tracked, Desire **desir
                 .key = batch->key, .is_of_tenant = tracked->tenant, .cancel = batch_cancel};
         workqueue_begin_job(applier->queue, &batch->job);
         batch->now_sec = mr_facts_now(facts);
+        batch->spread_sec = mr_facts_latest(facts) - batch->now_sec;
         batch->day_sec = facts_day(facts);
         return batch;
 }

@@ -258,6 +258,7 @@ int batch_issue_next(Batch *batch, MrError *err) {
                         .lookup = lookup,
                         .userdata = &scope,
                         .now = batch->now_sec,
+                        .spread_sec = batch->spread_sec,
                         .day_sec = batch->day_sec,
                 });
                 int r = worker_run(batch->applier->args->worker,

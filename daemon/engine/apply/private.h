@@ -29,7 +29,7 @@ typedef struct Batch {
         const MrFacts *facts; /* only while the batch begins */
         MrAction *actions;
         Link *link;
-        int64_t now_sec, day_sec;
+        int64_t now_sec, spread_sec, day_sec;
 } Batch;
 
 void batch_cancel(WorkJob *job);

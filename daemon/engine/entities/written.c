@@ -10,7 +10,8 @@ void system_note_written(System *system, const char *kind, const char *name) {
         if (!system || !system->cluster)
                 return;
         system->written = system->written ?: mr_tree_new_map();
-        mr_tree_set_int(mr_tree_need_map(system->written, kind), name, now_realtime_sec());
+        mr_tree_set_int(mr_tree_need_map(system->written, kind), name,
+                        clocks_read(observer_clocks(system->tenants->observer)).early);
 }
 
 void system_add_written(System *system, MrFacts *facts) {
@@ -21,7 +22,7 @@ void system_add_written(System *system, MrFacts *facts) {
         for (size_t i = 0; i < mr_tree_size(system->written); i++) {
                 MrTree *times = mr_tree_at(system->written, i);
                 for (size_t k = mr_tree_size(times); k-- > 0;)
-                        if (mr_tree_int(mr_tree_at(times, k), 0) < now_realtime_sec() - MEMORY_SEC)
+                        if (mr_tree_int(mr_tree_at(times, k), 0) < mr_facts_now(facts) - MEMORY_SEC)
                                 mr_tree_remove_at(times, k);
         }
         _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(system->written);

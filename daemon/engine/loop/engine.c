@@ -215,7 +215,7 @@ static void make_modules(Engine *engine) {
         WorkQueue *queue = engine->queue = workqueue_new(args, cache, observer, engine->run);
         Emitter *emitter = engine->emitter = emitter_new(args, observer);
 
-        engine->tls = tls_memo_new();
+        engine->tls = tls_memo_new(observer_clocks(observer));
         engine->secrets =
                 (SecretSync){.args = args, .cache = cache, .observer = observer, .queue = queue};
         engine->records = (NodeRecords){.args = args,
@@ -283,6 +283,10 @@ void engine_configure(Engine *engine, int64_t grace_sec, int64_t resync_sec, int
 
 MrPlatform *engine_platform(const Engine *engine) {
         return observer_platform(engine->observer);
+}
+
+const Clocks *engine_clocks(const Engine *engine) {
+        return observer_clocks(engine->observer);
 }
 
 Engine *engine_free(Engine *engine) {

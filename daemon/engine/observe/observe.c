@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/message-ids.h"
 #include "engine/cache/cache.h"
+#include "latest-time.h"
 #include "observe.h"
 #include "owner.h"
 
@@ -30,6 +31,9 @@ struct Observer {
         char *waits_for;
         bool takes_over; /* all namespaces are still to be recovered */
         MrTree *awaited; /* map: those that could not be observed since; may be NULL */
+        Clocks clocks;
+        bool doubts_clock;
+        MrTree *redated; /* "NS/NODE" → {reported, since}; see date_nodes(). May be NULL */
 };
 
 Observer *observer_new(const EngineArgs *args, Observed observed) {
@@ -58,6 +62,8 @@ void observer_free(Observer *observer) {
         assert(!observer->platform);
         mr_observation_done(&observer->observation);
         mr_tree_free(observer->awaited);
+        mr_tree_free(observer->redated);
+        clocks_done(&observer->clocks);
         free(observer->platform_error);
         free(observer->logged_error);
         free(observer->waits_for);
@@ -127,6 +133,45 @@ static void note_unseen(const Observer *observer, const MrObservation *observati
                                    mr_tree_key(before, i), platform);
 }
 
+/* Several machines date their nodes by the daemon's clock, which may not be the one that counts.
+ * And after a clock was set back, a state seems to begin in the future, so no wait for it would
+ * end. It then counts from when that was first seen. */
+static void date_nodes(Observer *observer, ClockReading now) {
+        _cleanup_(mr_tree_freep) MrTree *before = TAKE(observer->redated);
+        const int64_t shift = observer->environment.machines ? now.early - now.own : 0;
+        MrTree *nodes = observer->observation.nodes;
+
+        observer->redated = mr_tree_new_map();
+        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
+                const int64_t reported = mr_tree_get_int(mr_tree_at(nodes, i), "since", 0);
+                const MrTree *known = mr_tree_get(before, mr_tree_key(nodes, i));
+                const bool is_known = mr_tree_get_int(known, "reported", -1) == reported;
+                int64_t since = reported + shift;
+
+                if (is_known || since > now.late + MR_CLOCK_TOLERANCE_SEC) {
+                        MrTree *entry = mr_tree_need_map(observer->redated, mr_tree_key(nodes, i));
+                        since = is_known ? mr_tree_get_int(known, "since", 0) : now.late;
+                        mr_tree_set_int(entry, "reported", reported);
+                        mr_tree_set_int(entry, "since", since);
+                }
+                if (reported > 0 && since != reported)
+                        mr_tree_set_int(mr_tree_at(nodes, i), "since", since);
+        }
+}
+
+static void note_clocks(Observer *observer) {
+        clocks_compare(&observer->clocks, &observer->environment);
+
+        const ClockReading now = clocks_read(&observer->clocks);
+        _cleanup_free_ char *warning = clocks_warning(now, &observer->environment);
+        if (warning && !observer->doubts_clock)
+                log_warning(NULL, NULL, "The clocks differ: %s.", warning);
+        if (!warning && observer->doubts_clock)
+                log_notice(NULL, NULL, "The clocks agree again.");
+        observer->doubts_clock = warning;
+        date_nodes(observer, now);
+}
+
 static void on_observed(void *userdata, int r, const MrError *err, MrObservation *observation) {
         Observer *observer = userdata;
         bool is_first = observer->seen == 0;
@@ -147,6 +192,7 @@ static void on_observed(void *userdata, int r, const MrError *err, MrObservation
         mr_observation_done(&observer->observation);
         observer->observation = *observation;
         observer->environment = mr_environment_read(observation->host);
+        note_clocks(observer);
         observer->seen = observer->begun;
         observer->observed_usec = observer->begun_usec;
         observer->observed(observer->userdata, is_first);
@@ -221,6 +267,10 @@ const MrObservation *observer_last(const Observer *observer) {
 
 const MrEnvironment *observer_environment(const Observer *observer) {
         return &observer->environment;
+}
+
+const Clocks *observer_clocks(const Observer *observer) {
+        return &observer->clocks;
 }
 
 MrMachine observer_machine(const Observer *observer, const char *name) {

@@ -9,6 +9,7 @@
 #include "claim-fact.h"
 #include "engine/args.h"
 #include "environment.h"
+#include "io/clocks.h"
 #include "node-fact.h"
 
 typedef struct Observer Observer;
@@ -48,6 +49,8 @@ MrPlatform *observer_platform(const Observer *observer);
 const MrObservation *observer_last(const Observer *observer);
 /* Never NULL. It is decoded once for each observation. */
 const MrEnvironment *observer_environment(const Observer *observer);
+/* The platform's clocks. The pointer stays valid as long as the observer. */
+const Clocks *observer_clocks(const Observer *observer);
 MrMachine observer_machine(const Observer *observer, const char *name);
 /* Map: name → facts of the machine. NULL on a platform without Hosts. */
 MrTree *observer_machines(const Observer *observer);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "latest-time.h"
 #include "model/facts-bound.h"
 #include "model/facts-stored.h"
 #include "private.h"
@@ -263,9 +264,21 @@ static void add_resources(Planner *planner, const Tracked *whose, MrFacts *facts
                         facts_add_resource(facts, &whose->instead->items[i]->resource);
 }
 
+static MrFacts *facts_with_time(const Planner *planner) {
+        const ClockReading now = clocks_read(observer_clocks(planner->observer));
+        _cleanup_free_ char *warning = clocks_warning(now, observer_environment(planner->observer));
+        MrFacts *facts = facts_new(now.early, planner->args->platform->name);
+
+        if (warning) {
+                _cleanup_free_ char *spread = mr_strf("%lld", (long long) (now.late - now.early));
+                facts_remember(facts, MR_CLOCK_WARNING_FACT, warning);
+                facts_remember(facts, MR_CLOCK_SPREAD_FACT, spread);
+        }
+        return facts;
+}
+
 MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
-        _cleanup_(facts_freep) MrFacts *facts =
-                facts_new(now_realtime_sec(), planner->args->platform->name);
+        _cleanup_(facts_freep) MrFacts *facts = facts_with_time(planner);
         const char *ns = tracked->document->resource.ns;
 
         facts_set_day(facts, planner->args->day_sec);

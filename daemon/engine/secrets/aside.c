@@ -206,7 +206,8 @@ static void tidy_one(SecretSync *secrets, const char *id, MrTree *record, bool i
             (tracked && (!tracked->document || tracked->document->resource.is_deleted)) ||
             observer_environment(secrets->observer)->is_aside_partial)
                 return;
-        if (is_purged || now_realtime_sec() + SLACK_SEC >= until)
+        if (is_purged || (clocks_agree(observer_clocks(secrets->observer)) &&
+                          now_realtime_sec() + SLACK_SEC >= until))
                 drop(secrets, id, record);
 }
 

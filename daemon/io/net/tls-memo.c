@@ -18,10 +18,14 @@ typedef struct Entry {
 struct TlsMemo {
         Entry items[CLIENTS_MAX];
         size_t next;
+        const struct Clocks *clocks;
 };
 
-TlsMemo *tls_memo_new(void) {
-        return mr_new(TlsMemo, 1);
+TlsMemo *tls_memo_new(const struct Clocks *clocks) {
+        TlsMemo *memo = mr_new(TlsMemo, 1);
+
+        memo->clocks = clocks;
+        return memo;
 }
 
 TlsMemo *tls_memo_free(TlsMemo *memo) {
@@ -55,7 +59,9 @@ int tls_memo_client(TlsMemo *memo, const TlsClientArgs *args, TlsClient **ret, M
                         *ret = tls_client_ref(memo->items[i].client);
                         return 0;
                 }
-        int r = tls_client_new(args, ret, err);
+        TlsClientArgs timed = *args;
+        timed.clocks = memo->clocks;
+        int r = tls_client_new(&timed, ret, err);
         if (r < 0)
                 return r;
         Entry *entry = &memo->items[memo->next];

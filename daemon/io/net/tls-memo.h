@@ -7,7 +7,8 @@
 
 typedef struct TlsMemo TlsMemo;
 
-TlsMemo *tls_memo_new(void);
+/* Its clients go by these clocks, which are borrowed and may be NULL. */
+TlsMemo *tls_memo_new(const struct Clocks *clocks);
 TlsMemo *tls_memo_free(TlsMemo *memo); /* takes and returns NULL */
 DEFINE_CLEANUP(TlsMemo *, tls_memo_free);
 

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 
 #include "crypto/pem.h"
+#include "io/clocks.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -19,6 +20,7 @@ struct TlsClient {
         SSL_CTX *context;
         BIO_METHOD *method;
         bool accepts_any_name;
+        const Clocks *clocks;
 };
 
 struct TlsSession {
@@ -113,6 +115,20 @@ static int stop_looking(SSL *ssl, void *userdata) {
         return -1;
 }
 
+/* OpenSSL knows one time. Of two clocks, the later one says whether a certificate has begun. */
+static int verify_start(int is_ok, X509_STORE_CTX *store) {
+        if (is_ok || X509_STORE_CTX_get_error(store) != X509_V_ERR_CERT_NOT_YET_VALID)
+                return is_ok;
+        const SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
+        const TlsClient *client = SSL_get_app_data(ssl);
+        time_t late = (time_t) clocks_read(client->clocks).late;
+
+        if (X509_cmp_time(X509_get0_notBefore(X509_STORE_CTX_get_current_cert(store)), &late) >= 0)
+                return 0;
+        X509_STORE_CTX_set_error(store, X509_V_OK);
+        return 1;
+}
+
 static int client_setup(TlsClient *client, const TlsClientArgs *args, MrError *err) {
         if (!client->context || !client->method)
                 return mr_fail(err, MR_BUG, NULL, "cannot make a TLS context");
@@ -122,10 +138,11 @@ static int client_setup(TlsClient *client, const TlsClientArgs *args, MrError *e
         SSL_CTX_set_mode(client->context, SSL_MODE_ENABLE_PARTIAL_WRITE |
                                                   SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                                                   SSL_MODE_RELEASE_BUFFERS);
-        SSL_CTX_set_verify(client->context, SSL_VERIFY_PEER, NULL);
+        SSL_CTX_set_verify(client->context, SSL_VERIFY_PEER, verify_start);
         SSL_CTX_set_session_cache_mode(client->context, SSL_SESS_CACHE_OFF);
 
         client->accepts_any_name = args->accepts_any_name;
+        client->clocks = args->clocks;
         if (args->only_looks) {
                 SSL_CTX_set_verify(client->context, SSL_VERIFY_NONE, NULL);
                 SSL_CTX_set_cert_cb(client->context, stop_looking, NULL);
@@ -208,6 +225,9 @@ int tls_session_new(TlsClient *client, int fd, const char *server_name, TlsSessi
         BIO_set_data(bio, (void *) (intptr_t) fd);
         BIO_set_init(bio, 1);
         SSL_set_bio(session->ssl, bio, bio);
+        (void) SSL_set_app_data(session->ssl, client);
+        X509_VERIFY_PARAM_set_time(SSL_get0_param(session->ssl),
+                                   (time_t) clocks_read(client->clocks).early);
         SSL_set_connect_state(session->ssl);
         *ret = session;
         return 0;
@@ -289,9 +309,11 @@ static void add_authorities(const TlsSession *session, MrTree *list) {
         }
 }
 
-static void add_end(const X509 *certificate, MrTree *map) {
+static void add_dates(const X509 *certificate, MrTree *map) {
         struct tm tm = {};
 
+        if (ASN1_TIME_to_tm(X509_get0_notBefore(certificate), &tm) == 1)
+                mr_tree_set_int(map, "not_before", (int64_t) timegm(&tm));
         if (ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &tm) == 1)
                 mr_tree_set_int(map, "not_after", (int64_t) timegm(&tm));
 }
@@ -311,7 +333,7 @@ MrTree *tls_session_shown(const TlsSession *session, const char *name) {
                 char digest[MR_DIGEST_MAX];
                 mr_digest(der, (size_t) size, digest);
                 mr_tree_set_string(map, "certificate", digest);
-                add_end(certificate, map);
+                add_dates(certificate, map);
                 if (!has_name(certificate, name))
                         mr_tree_set_string(map, "lacks", name);
         }

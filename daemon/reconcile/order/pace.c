@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "gates.h"
+#include "latest-time.h"
 #include "reconcile/work.h"
 #include "roll.h"
 #include "str.h"
@@ -52,7 +53,7 @@ Delay pace_pause(const PlanInput *input, Plan *plan, const char *node) {
                         mr_facts_node(input->facts, mr_manifests_node_at(input->wanted, i)->node);
                 if (!fact || fact->state != MR_NODE_RUNNING || fact->since <= 0)
                         continue;
-                int64_t age = mr_facts_now(input->facts) - fact->since;
+                int64_t age = mr_facts_age(input->facts, fact->since);
                 /* The node's clock may be ahead. Tolerate only a bounded skew. */
                 if (age > -pause && pause - age > longest)
                         longest = pause - age;

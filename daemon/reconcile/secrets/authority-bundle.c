@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "crypto/certificate.h"
+#include "latest-time.h"
 #include "model/facts.h"
 #include "str.h"
 
@@ -60,7 +61,8 @@ static void add_former(Bundle *bundle, const ListedCertificate *one) {
 }
 
 /* A renewed certificate keeps its key and name, so a node that trusts one trusts both. The older
- * one stays until it is about to expire, which avoids a reload. */
+ * one stays until it is about to expire, which avoids a reload. One that a wrong clock has
+ * dated ahead does not stay. */
 static const ListedCertificate *find_older(const Bundle *bundle) {
         const Loading *loading = bundle->loading;
         int64_t soon = mr_facts_now(loading->facts) +
@@ -69,7 +71,8 @@ static const ListedCertificate *find_older(const Bundle *bundle) {
 
         for (size_t i = 0; i < bundle->stored.n; i++) {
                 const ListedCertificate *one = &bundle->stored.items[i];
-                if (is_renewal(bundle->authority, one->brief) && one->brief->not_after > soon)
+                if (is_renewal(bundle->authority, one->brief) && one->brief->not_after > soon &&
+                    !mr_facts_is_future(loading->facts, one->brief->not_before))
                         return one;
         }
         return NULL;

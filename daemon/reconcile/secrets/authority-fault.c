@@ -7,8 +7,8 @@
 #include "authority-private.h"
 #include "chain.h"
 #include "crypto/certificate.h"
+#include "latest-time.h"
 #include "model/facts.h"
-#include "paper-time.h"
 #include "str.h"
 
 static void add_leaves(Lowering *lowering, const char *authority, MrSigner *signer) {
@@ -64,12 +64,11 @@ static bool serves_clients_already(const Lowering *lowering, const Authority *au
 
 static const char *time_fault(const Lowering *lowering, const char *certificate) {
         const CertificateBrief *brief = authority_brief(&lowering->loading, certificate);
-        int64_t now = mr_facts_now(lowering->facts);
 
         if (authority_has_ended(&lowering->loading, brief))
                 return mr_arena_strf(lowering->arena, "the certificate expired at %s",
                                      grace_time(lowering->arena, brief->not_after));
-        if (brief->not_before > now + CERTIFICATE_SKEW_SEC && now != MR_PAPER_TIME)
+        if (mr_facts_is_future(lowering->facts, brief->not_before))
                 return mr_arena_strf(lowering->arena, "the certificate is not valid before %s",
                                      grace_time(lowering->arena, brief->not_before));
         return NULL;

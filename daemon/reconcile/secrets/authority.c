@@ -6,6 +6,7 @@
 
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
+#include "latest-time.h"
 #include "model/core-work.h"
 #include "model/facts-bound.h"
 #include "model/facts.h"
@@ -150,10 +151,13 @@ static void read_grace(const Loading *loading, const char *former, const Signing
         sec = grace_sec(loading, authority);
         if (sec == 0)
                 return;
+        /* The correction of a clock must neither end the period nor prolong it by the error. */
+        bool has_begun = mr_streq(known->next, authority->key) &&
+                         !mr_facts_is_future(loading->facts, known->since);
         authority->signing = (Signing){
                 .key = known->key,
                 .next = authority->key,
-                .since = mr_streq(known->next, authority->key) ? known->since : now,
+                .since = has_begun ? known->since : mr_facts_latest(loading->facts),
         };
         int64_t end = grace_end(authority->signing.since, sec, brief->not_after);
         authority->grace_ends = end > now ? end : 0;

@@ -7,6 +7,7 @@
 #include "authority-private.h"
 #include "crypto/certificate-memo.h"
 #include "crypto/secret.h"
+#include "latest-time.h"
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/references.h"
@@ -124,13 +125,16 @@ int certificate_add(Lowering *lowering, const MrCertificate *certificate,
 
 CertificateVerdict certificate_judge(Lowering *lowering, const MrCertificate *certificate,
                                      const CertificateTerms *terms) {
+        const int64_t now = mr_facts_now(lowering->facts);
+
         return certificate_memo_check(facts_certificate_memo(lowering->facts),
                                       &(CertificateQuestion){
                                               .wanted = certificate,
                                               .terms = terms,
                                               .lookup = lookup_fact,
                                               .userdata = lowering,
-                                              .now = mr_facts_now(lowering->facts),
+                                              .now = now,
+                                              .spread_sec = mr_facts_latest(lowering->facts) - now,
                                               .day_sec = facts_day(lowering->facts),
                                       });
 }
@@ -230,8 +234,9 @@ static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificat
         bool is_urgent = verdict.need == CERTIFICATE_MAKE;
         _cleanup_free_ char *reason = verdict.reason;
 
+        /* A wrong clock is no reason for a new key. */
         terms->has_new_key = authority->key && (!has_usable_key(lowering, certificate->name) ||
-                                                certificate->replaces_key);
+                                                (certificate->replaces_key && !verdict.is_early));
         if (!authority->key) {
                 /* A request that predates the authority does not apply to it. */
                 terms->done = requested->replacement;

@@ -6,6 +6,7 @@
 #include "crypto/answer.h"
 #include "crypto/certificate.h"
 #include "issuer-profile.h"
+#include "latest-time.h"
 #include "model/facts.h"
 #include "str.h"
 
@@ -107,15 +108,20 @@ static const char *chain_of(const Lowering *lowering, const Leaf *leaf, const ch
 
 static const char *find_fault(const Lowering *lowering, const Leaf *leaf, const char *name,
                               const char *answer) {
-        const char *fault = answer_fault(
-                lowering->arena,
-                &(AnswerQuestion){
-                        .answer = answer,
-                        .key = mr_facts_secret(lowering->facts, name, REQUEST_PREFIX ".key") ?: "",
-                        .anchors = leaf->authority->issuers,
-                        .names = leaf->wanted.names,
-                        .now = mr_facts_now(lowering->facts),
-                });
+        AnswerQuestion question = {
+                .answer = answer,
+                .key = mr_facts_secret(lowering->facts, name, REQUEST_PREFIX ".key") ?: "",
+                .anchors = leaf->authority->issuers,
+                .names = leaf->wanted.names,
+                .now = mr_facts_now(lowering->facts),
+        };
+        const char *fault = answer_fault(lowering->arena, &question);
+
+        /* The issuer may go by the later of two clocks. */
+        if (fault && mr_facts_latest(lowering->facts) > question.now) {
+                question.now = mr_facts_latest(lowering->facts);
+                fault = answer_fault(lowering->arena, &question) ? fault : NULL;
+        }
         const CertificateBrief *brief =
                 fault ? NULL : leaf_brief(lowering, chain_of(lowering, leaf, answer));
 

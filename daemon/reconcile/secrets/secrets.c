@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "binding.h"
+#include "latest-time.h"
 #include "model/facts.h"
 #include "reconcile/references.h"
 #include "str.h"
@@ -201,6 +202,15 @@ static int lower_part(Lowering *lowering, size_t i, MrError *err) {
         return 0;
 }
 
+/* A wrong clock matters most to certificates. Topics and users leave the warning to their cluster.
+ */
+static void warn_of_clock(const Lowering *lowering) {
+        const char *warning = mr_facts_remembered(lowering->facts, MR_CLOCK_WARNING_FACT);
+
+        if (warning && mr_manifests_nodes(lowering->wanted) > 0)
+                mr_manifests_warn(lowering->wanted, "ClockSkew", "%s", warning);
+}
+
 int secrets_lower(const Loading *loading, MrManifests *wanted, MrManifests *found, MrError *err) {
         Lowering lowering = {
                 .ns = loading->ns,
@@ -222,5 +232,6 @@ int secrets_lower(const Loading *loading, MrManifests *wanted, MrManifests *foun
                 if (mr_parts_at(loading->parts, i)->kind == MR_PART_TRUST)
                         r = lower_trust(&lowering, i, shown);
         request_warn(&lowering);
+        warn_of_clock(&lowering);
         return loading->is_deleted ? 0 : r;
 }

@@ -56,6 +56,8 @@ void client_request_at_once(Client *client, const RequestArgs *args);
 uint64_t client_later(const Client *client);
 /* Whether so many requests are under way that another one would delay them. */
 bool client_is_busy(const Client *client);
+/* How far the server's clock is ahead of ours. 0 while that is unknown. */
+int64_t client_clock_sec(const Client *client);
 /* How long the server has had the request; 0 while it is queued. */
 uint64_t client_waited_usec(const Request *request);
 void client_cancel(Client *client, Request *request);

@@ -24,8 +24,10 @@ struct Client {
         List requests; /* all, oldest first */
         List cancelled;
         Queue queue;
-        size_t n_refused; /* throttled requests so far */
-        bool is_inside;   /* a libcurl callback is running */
+        size_t n_refused;    /* throttled requests so far */
+        bool is_inside;      /* a libcurl callback is running */
+        int64_t date_sec;    /* the header Date of the last response; 0: none yet */
+        uint64_t dated_usec; /* when that came */
 };
 
 /* account.c: reloads changed credential files. Called before each request. */

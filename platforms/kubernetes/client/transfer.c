@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "alloc.h"
+#include "pace.h"
 #include "private.h"
 #include "str.h"
 
@@ -100,11 +101,34 @@ static size_t on_data(char *data, size_t one, size_t n, void *userdata) {
         return r < 0 ? 0 : one * n;
 }
 
+static void note_date(Client *client, const char *header, size_t size) {
+        const size_t n = strlen("Date:");
+
+        if (size <= n || strncasecmp(header, "Date:", n) != 0)
+                return;
+        _cleanup_free_ char *text = mr_strndup(header + n, size - n);
+        const time_t date = curl_getdate(text, NULL);
+        if (date > 0) {
+                client->date_sec = date;
+                client->dated_usec = pace_now(client->event, CLOCK_BOOTTIME);
+        }
+}
+
+int64_t client_clock_sec(const Client *client) {
+        const uint64_t age = pace_now(client->event, CLOCK_BOOTTIME) - client->dated_usec;
+
+        if (client->date_sec == 0)
+                return 0;
+        return client->date_sec + (int64_t) (age / SEC) -
+               (int64_t) (pace_now(client->event, CLOCK_REALTIME) / SEC);
+}
+
 /* A stream has begun at the empty line after the headers. */
 static size_t on_header(char *data, size_t one, size_t n, void *userdata) {
         Request *request = userdata;
         long status = 0;
 
+        note_date(request->client, data, one * n);
         if (one * n > 2 || *data != '\r' || !request->begun || request->cancelled.in)
                 return one * n;
         (void) curl_easy_getinfo(request->easy, CURLINFO_RESPONSE_CODE, &status);

@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "batch.h"
+#include "environment.h"
 #include "private.h"
 
 /* The first call includes the login. */
@@ -44,11 +45,12 @@ int fleet_set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
 
 /* --- one member */
 
-/* The host read its clock at some time during the call. */
-static int64_t clock_offset_sec(const Member *member) {
-        int64_t received = (int64_t) (usec_of(CLOCK_REALTIME) / 1000),
+/* The host read its clock at some time during the call. The daemon's may have jumped since. */
+static int64_t clock_offset_sec(const Member *member, const MrTree *host) {
+        int64_t age = (int64_t) (fleet_now_usec() - member->answered_usec),
+                received = ((int64_t) usec_of(CLOCK_REALTIME) - age) / 1000,
                 latency = (int64_t) (member->latency_usec / 1000),
-                theirs = mr_tree_get_int(mr_tree_get(member->answer, "host"), "time", -1);
+                theirs = mr_tree_get_int(host, "time", -1);
 
         if (theirs < 0 || (theirs > received - latency - CLOCK_TOLERANCE_MS &&
                            theirs < received + CLOCK_TOLERANCE_MS))
@@ -62,7 +64,7 @@ static void note_answer(Member *member, MrTree *take_answer) {
         mr_tree_free(member->answer);
         member->answer = take_answer;
         member->latency_usec = fleet_now_usec() - member->asked_usec;
-        member->clock_sec = clock_offset_sec(member);
+        member->answered_usec = fleet_now_usec();
         member->failures = 0;
         member->is_changed = member->is_applying;
         free(TAKE(member->offline));
@@ -171,6 +173,7 @@ static void finish(Fleet *fleet) {
                         member_set_offline(member, "it does not answer");
                 member->is_late |= member->is_awaited;
                 member->is_awaited = false;
+                member->clock_sec = clock_offset_sec(member, mr_tree_get(member->answer, "host"));
                 machines[i] = (Machine){
                         .name = member->name,
                         .document = member->document,
@@ -292,6 +295,10 @@ static void on_single_answer(void *userdata, int r, const MrError *failure, MrTr
                 r = observation_of_host(take_answer, &observation, &err);
                 failure = &err;
         }
+        if (r >= 0 && observation.host)
+                mr_tree_set_int(observation.host, MR_MACHINE_KEY(clock_sec),
+                                clock_offset_sec(&(Member){.answered_usec = fleet_now_usec()},
+                                                 observation.host));
         done(fleet->observed_userdata, r, failure, r < 0 ? NULL : &observation);
 }
 

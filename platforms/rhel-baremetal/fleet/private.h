@@ -16,6 +16,7 @@ typedef struct Member {
         MrTree *answer; /* these four as in Machine */
         char *offline;
         int64_t offline_since, clock_sec;
+        uint64_t answered_usec;
         char *outranked;  /* its refusal, if it last followed a newer term; may be NULL */
         bool is_asked;    /* a call is under way */
         bool is_awaited;  /* the current observation waits for that call */

@@ -8,6 +8,7 @@
 #include "claim-fact.h"
 #include "holders.h"
 #include "inherited-ensemble.h"
+#include "latest-time.h"
 #include "owner.h"
 #include "plugins/common/cron.h"
 #include "pools.h"
@@ -198,7 +199,8 @@ const char *cluster_renewal_postponed(const MrResource *resource, const MrFacts 
         for (size_t i = 0; i < mr_tree_size(windows); i++) {
                 const char *text = mr_tree_string(mr_tree_at(windows, i));
                 if (text && cron_parse(text, &cron, NULL) >= 0 &&
-                    cron_is_open(&cron, mr_facts_now(facts)))
+                    cron_is_open(&cron, mr_facts_now(facts)) &&
+                    cron_is_open(&cron, mr_facts_latest(facts)))
                         return NULL;
         }
         return mr_tree_size(windows) > 0

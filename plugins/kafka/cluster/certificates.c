@@ -2,6 +2,7 @@
 
 #include "certificates.h"
 #include "issuers.h"
+#include "latest-time.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/ciphers.h"
 #include "plugins/kafka/config/entity.h"
@@ -382,11 +383,8 @@ bool certificates_are_refused(const KafkaCluster *cluster, const KafkaNode *node
         const MrTree *shown = mr_tree_get(mr_facts_view(cluster->facts, "tls"), node->name);
         MrStrings endpoints = own_endpoints(cluster, node);
 
-        for (size_t i = 0; i < endpoints.n; i++) {
-                const MrTree *entry = mr_tree_get(shown, endpoints.items[i]);
-                int64_t end = mr_tree_get_int(entry, "not_after", 0);
-                if (end > 0 && end <= mr_facts_now(cluster->facts))
+        for (size_t i = 0; i < endpoints.n; i++)
+                if (mr_facts_is_out_of_date(cluster->facts, mr_tree_get(shown, endpoints.items[i])))
                         return true;
-        }
         return certificates_lacked_name(cluster, node);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cron.h"
+#include "latest-time.h"
 #include "look.h"
 #include "quantity.h"
 
@@ -148,9 +149,9 @@ static MrPace read_pace(const KafkaCluster *cluster, MrRollCause cause) {
         if (pause && mr_parse_duration(pause, MR_DAY_SEC, &pause_sec) >= 0)
                 pace.pause_sec = pause_sec;
         if (windows.value && !mr_streq(windows.value, "always")) {
-                pace.closed_sec =
-                        closed_sec(windows_of(cluster->resource, windows.value, cluster->arena),
-                                   mr_facts_now(cluster->facts));
+                MrStrings all = windows_of(cluster->resource, windows.value, cluster->arena);
+                pace.closed_sec = closed_sec(all, mr_facts_now(cluster->facts))
+                                          ?: closed_sec(all, mr_facts_latest(cluster->facts));
                 pace.closed = mr_arena_strf(cluster->arena, "no window of %s is open", windows.key);
         }
         return pace;

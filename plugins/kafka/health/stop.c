@@ -6,6 +6,7 @@
 
 #include "alias.h"
 #include "faults.h"
+#include "latest-time.h"
 #include "plugins/kafka/cluster/certificates.h"
 #include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/listeners/listener.h"
@@ -161,7 +162,7 @@ static bool is_reached_directly(const KafkaCluster *cluster, const KafkaNode *no
  * the client would wait ten seconds for a connection timeout. */
 int64_t stop_cached_address_sec(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        int64_t age = fact ? mr_facts_now(cluster->facts) - fact->moved : INT64_MAX;
+        int64_t age = fact ? mr_facts_age(cluster->facts, fact->moved) : INT64_MAX;
 
         /* The node's clock may be ahead. Tolerate only a bounded skew. */
         if (!node->is_broker || age < -CLIENT_MEMORY_SEC || age > CLIENT_MEMORY_SEC ||

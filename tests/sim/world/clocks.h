@@ -10,7 +10,7 @@ typedef struct SimClocks {
         int64_t world; /* of hosts, the API server, nodes and clients */
 } SimClocks;
 
-/* A slip has a process to itself, so these need no place in its Sim. */
+/* A slip has a process to itself. Any other test must set them back. */
 extern SimClocks sim_clocks;
 
 int64_t sim_true_sec(void);

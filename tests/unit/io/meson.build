@@ -1,4 +1,5 @@
 unit_tests += [
+  'io/clocks',
   'io/directory-watch',
   'io/documents',
   'io/net/four-letter',

@@ -21,7 +21,7 @@ static int setup(void **state) {
         f.authority = test_identity_new("authority", NULL, NULL);
         f.other = test_identity_new("other", NULL, NULL);
         f.node = test_identity_new("node", "DNS:node", &f.authority);
-        f.memo = tls_memo_new();
+        f.memo = tls_memo_new(NULL);
         *state = &f;
         return 0;
 }
@@ -68,7 +68,7 @@ static void the_same_texts_give_the_same_client(void **state) {
 /* Who holds one goes on with it when the memo has long forgotten it. */
 static void what_is_forgotten_lives_as_long_as_it_is_held(void **state) {
         const Fixture *f = *state;
-        TlsMemo *memo = tls_memo_new();
+        TlsMemo *memo = tls_memo_new(NULL);
         TlsClient *held = client_of(memo, &f->node, f->authority.certificate);
         const TestIdentity *const others[] = {&f->authority, &f->other};
 

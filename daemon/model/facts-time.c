@@ -1,0 +1,29 @@
+#include "latest-time.h"
+
+#include <stdlib.h>
+
+#include "paper-time.h"
+
+int64_t mr_facts_latest(const MrFacts *facts) {
+        const char *spread = mr_facts_remembered(facts, MR_CLOCK_SPREAD_FACT);
+
+        return mr_facts_now(facts) + (spread ? strtoll(spread, NULL, 10) : 0);
+}
+
+bool mr_facts_is_future(const MrFacts *facts, int64_t sec) {
+        return mr_facts_now(facts) != MR_PAPER_TIME &&
+               sec > mr_facts_latest(facts) + MR_CLOCK_TOLERANCE_SEC;
+}
+
+int64_t mr_facts_age(const MrFacts *facts, int64_t sec) {
+        int64_t age = mr_facts_now(facts) - sec;
+
+        return age >= -MR_CLOCK_TOLERANCE_SEC ? age : mr_facts_latest(facts) - sec;
+}
+
+bool mr_facts_is_out_of_date(const MrFacts *facts, const MrTree *shown) {
+        int64_t end = mr_tree_get_int(shown, "not_after", 0);
+
+        return (end > 0 && end <= mr_facts_now(facts)) ||
+               mr_facts_is_future(facts, mr_tree_get_int(shown, "not_before", 0));
+}

@@ -3,8 +3,10 @@
 
 #include "played.h"
 #include "sim/world/large.h"
+#include "sim/world/messages/objects.h"
+#include "sim/world/millctl.h"
 
-#define N_QUICK 9
+#define N_QUICK 11
 #define DAY_USEC (86400 * SIM_SEC)
 #define ANNOTATE(key, value) "set Kafka/c metadata.annotations[\"" key "\"]" value
 #define NEW_TOPIC "set KafkaTopic/single metadata.name=\"new\""
@@ -146,6 +148,59 @@ static void a_lost_status_starts_no_node(void **state) {
         mr_tree_remove(status, "stopPhase");
         sim_write_status(sim, "Kafka/default/c", status);
         check_stopped(go(state, "daemon; wait 400"));
+}
+
+static bool prints(Sim *sim, const char *line, int code, const char *words) {
+        _cleanup_buf_ MrBuf out = {};
+
+        return sim_millctl(sim, NULL, line, &out) == code && strstr(mr_buf_text(&out), words);
+}
+
+static void a_refused_stop_leaves_no_request_and_a_timeout_keeps_it(void **state) {
+        Sim *sim = go(state, "wait 1");
+
+        CHECK(sim, prints(sim, "pause kafka c", 0, "paused"));
+        CHECK(sim, prints(sim, "stop kafka c", 1, "has no request to stop"));
+        CHECK(sim, prints(sim, "resume kafka c", 0, "resumed"));
+        CHECK(sim, count_running(go(state, "wait 1; hold A")) == 3);
+        CHECK(sim, prints(sim, "stop kafka c --timeout 2s", 3, "The request to stop stands"));
+        check_stopped(go(state, "release A"));
+}
+
+static void a_deleted_topic_names_its_way_back(void **state) {
+        static const char advice[] =
+                "annotate -n default kafkatopics single strimzi.io/managed=false";
+        Sim *sim = go(state, "stop-cluster; delete KafkaTopic/single");
+        const MrTree *topic = mr_tree_get(((Case *) *state)->slip.original, "KafkaTopic/single");
+        _cleanup_error_ MrError err = {};
+
+        CHECK(sim, store_apply(sim->store, topic, NULL, &err) < 0 && strstr(err.message, advice));
+        CHECK(sim, prints(sim, advice, 0, "annotated"));
+        CHECK(sim, !sim_is_stored(go(state, "wait 1"), "KafkaTopic", "single"));
+        const SimPartition *before = sim_kafka_partition(sim, "single", 0);
+        check_serves(go(state, "revert"));
+        CHECK(sim, before && !before->topic->is_deleted);
+}
+
+static void the_last_combined_node_says_what_it_waits_for(void **state) {
+        Sim *sim = go(state, "large");
+
+        CHECK(sim, prints(sim, "stop kafka c", 0, "up to 5 minutes for the quorum"));
+}
+
+static void an_outage_after_a_start_by_hand_is_no_stop(void **state) {
+        Sim *sim = go(state, "stop-cluster; start-by-hand 0; kill A & kill B & kill C; " NEW_TOPIC);
+
+        CHECK(sim, prints(sim, "describe kafka c", 0, "Offline"));
+        CHECK(sim, prints(sim, "describe kafkatopic new", 0, "does not answer"));
+}
+
+static void a_start_without_one_host_says_that_clients_are_served(void **state) {
+        Sim *sim = go(state, "delete KafkaTopic/single & delete KafkaTopic/pairs; stop-cluster");
+
+        sim_machine_power(sim, other_host(sim), false);
+        CHECK(sim,
+              prints(go(state, "wait 60"), "start kafka c --timeout 1m", 3, "they are served"));
 }
 
 static void it_pages_nobody(void **state) {
@@ -317,6 +372,8 @@ int main(void) {
                 ON(a_copied_or_blocked_request_stops_no_node, "hosts-dual"),
                 ON(ephemeral_data_keeps_it_running, "pods-dual"),
                 ON(it_pages_nobody, "pods-dual"),
+                ON(a_refused_stop_leaves_no_request_and_a_timeout_keeps_it, "hosts-dual"),
+                ON(a_deleted_topic_names_its_way_back, "hosts-dual"),
                 ON(only_its_own_connectors_are_excused, "pods-dual"),
                 ON(a_start_without_the_control_host_lasts, "machines-dual"),
                 ON(a_host_that_missed_the_stop_follows, "machines-dual"),
@@ -327,6 +384,9 @@ int main(void) {
                 ON(slow_stops_keep_their_order_and_page_nobody, "machines-split"),
                 ON(slow_stops_keep_their_order_and_page_nobody, "pods-zookeeper"),
                 ON(a_start_without_one_host_shows_the_fault, "machines-dual"),
+                ON(a_start_without_one_host_says_that_clients_are_served, "machines-dual"),
+                ON(an_outage_after_a_start_by_hand_is_no_stop, "hosts-dual"),
+                ON(the_last_combined_node_says_what_it_waits_for, "hosts-dual"),
                 ON(an_old_backup_neither_stops_nor_starts_it, "hosts-dual"),
                 ON(ephemeral_data_counts_after_its_pool_is_deleted, "pods-dual"),
                 ON(ephemeral_data_counts_after_an_edit, "pods-dual"),

@@ -144,6 +144,18 @@ static const Case cases[] = {
          "pods-dual; use certificate; probe-port 9098 & inputs & no-daemon 5; expect-recovery"},
         {"a broker outside an own listener certificate gets a warning",
          "machines-dual; own-certificate; move c-dual-1; elect"},
+        {"a stop that a refused spec makes fail leaves no request",
+         "pods-dual; refused stop kafka c, describe kafka c, plan kafka c, wait kafka/c"},
+        {"a stop takes a start back while the spec is refused",
+         "pods-dual; stop-cluster; refused start kafka c, stop kafka c"},
+        {"a start withdraws a waiting stop while the spec is refused",
+         "pods-dual; hold c-dual-2; stop-cluster; refused start kafka c, release c-dual-2"},
+        {"a resume does not succeed while the spec is refused",
+         "pods-dual; refused pause kafka c, resume kafka c, procedure status kafka c"},
+        {"a start by hand lasts after a power cut during the stop",
+         "machines-dual; stop-cluster & start-by-hand 1"},
+        {"brokers that are started by hand keep their old ZooKeeper",
+         "pods-zookeeper; stop-cluster & start-by-hand 1"},
 };
 
 typedef struct Result {

@@ -14,5 +14,6 @@ sim_sources += files(
   'progress.c',
   'run.c',
   'steps.c',
+  'stops.c',
   'stories.c',
 )

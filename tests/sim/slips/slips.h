@@ -50,7 +50,7 @@ typedef struct SlipStep {
 
 /* Each ends with a step without a name. */
 extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_inputs[], slip_issuers[],
-        slip_names[], slip_sizes[];
+        slip_names[], slip_sizes[], slip_stops[];
 extern const SlipStep slip_ports[];
 
 /* clusters.c. The caller frees the documents. */

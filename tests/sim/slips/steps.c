@@ -227,9 +227,9 @@ static void run_step(Slip *slip, const SlipStep *row, bool is_request, const cha
 }
 
 void slip_step(Slip *slip, char *step) {
-        static const SlipStep *const tables[] = {own_steps,     slip_clocks, slip_faults,
-                                                 slip_commands, slip_inputs, slip_issuers,
-                                                 slip_names,    slip_ports,  slip_sizes};
+        static const SlipStep *const tables[] = {
+                own_steps,    slip_clocks, slip_faults, slip_commands, slip_inputs,
+                slip_issuers, slip_names,  slip_ports,  slip_sizes,    slip_stops};
 
         sim_note(slip->sim, "=== %s", step);
 

@@ -30,6 +30,8 @@ enum {
 #define SAFE SLIP_SAFE_DRAIN "; "
 #define EVICT_ALL "evict $A & evict $B & evict $C"
 #define APPROVE "approve Kafka/c"
+#define STOP "stop kafka c --timeout 1h"
+#define START "start kafka c"
 #define NO_ISSUER(steps)                                                                           \
         "use-issuer; follow-advice; issuer down; " steps "; issuer well; follow-advice"
 #define BY_HOST(steps) "issuer names-hosts; use-issuer; " steps "; follow-advice"
@@ -73,6 +75,28 @@ static const struct {
         {0, "kill $A; stop-cluster"},
         {0, "stop-cluster; $R; start-cluster"},
         {0, "$R & wait 0.5 & stop-cluster"},
+        {OWN | ONCE, "stop-cluster & start-by-hand 1"},
+        {OWN | ONCE, "stop-cluster & start-by-hand 4"},
+        {OWN | ONCE, "stop-cluster; start-by-hand 0"},
+        {OWN, "restart $A & wait 0.5 & stop-cluster; expect-stopped"},
+        {OWN, "stop-cluster & wait 0.1 & crash $A; expect-stopped"},
+        {OWN | ONCE, "stop-cluster; start-cluster & wait 1 & stop-cluster; expect-stopped"},
+        /* Each verb meets a refused spec. */
+        {OWN | ONCE, "refused " STOP},
+        {OWN | ONCE, "refused " STOP " --no-wait"},
+        {OWN | ONCE, "refused " STOP ", " START},
+        {OWN | ONCE, "refused annotate kafka c millrace.io/stop=default/c, " START},
+        {OWN | ONCE, "stop-cluster; refused " START " --no-wait"},
+        {OWN | ONCE, "stop-cluster; refused " START ", " STOP},
+        {OWN | ONCE, "hold $A; stop-cluster; refused " START ", release $A"},
+        {OWN | ONCE, "refused pause kafka c, resume kafka c"},
+        {OWN | ONCE, "refused get kafka c -o yaml, describe kafka c, plan kafka c, wait kafka/c"},
+        {OWN | ONCE,
+         "refused procedure pause kafka c --no-wait, procedure resume kafka c --no-wait, "
+         "procedure finish kafka c --no-wait, procedure undo kafka c --no-wait"},
+        {OWN | ONCE, "refused scale kafka c --replicas 3, migrate kafka c --dry-run"},
+        {OWN | ONCE, "refused hold $A, restart $A, withdraw $A, release $A, restart kafka c"},
+        {OWN | ONCE, "refused delete-data $B --yes, start-empty $B --yes, approve kafka c"},
         /* Approvals and holds */
         {0, "discard $A; " APPROVE},
         {0, "down $A; discard $A; " APPROVE},

@@ -13,6 +13,7 @@ sim_sources += files(
   'look.c',
   'machine.c',
   'migration.c',
+  'millctl.c',
   'node.c',
   'observation.c',
   'ports.c',

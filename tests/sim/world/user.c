@@ -3,9 +3,17 @@
 
 #include "machines.h"
 
+#include <unistd.h>
+
 #include "sdk/str.h"
 
 #define PATIENCE_USEC (20 * SIM_SEC)
+
+/* The world goes on while the real millctl sleeps. */
+int usleep(useconds_t useconds) {
+        sim_run(sim_now, useconds);
+        return 0;
+}
 
 /* NULL: no fresh answer came. */
 static MrTree *ask(Sim *sim, typeof(engine_fresh) *question, const char *kind, const char *name) {

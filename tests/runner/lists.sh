@@ -2,22 +2,25 @@
 
 short=(lint runner unit golden/{programs,abi,annotations,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,selinux} {sim,fuzz}/programs journeys/tenants)
 
+# CI has about 35 minutes on two processors. A new job with real servers belongs in the gate.
 ci=(
         short
-        sanitized/{unit,golden,sim,fuzz} sim/long fuzz/seeded golden/{options,fips}
+        sanitized/{unit,golden,sim-core,fuzz} sim/long fuzz/seeded golden/{options,fips}
         analysis api
-        # Seeded slips, three hosts, an adoption, real pods, real Connect workers and the upgrade.
-        hosts/{slips,several,adopt} cluster/pods journeys/workers-in-pods hosts/upgrade-0.5
-        hosts/{hostd,hostd-adopt,isolation,hardened,backup,hostile-users,files,plugin} journeys/issuers-on-a-host
-        # The API server suite
-        cluster/{running,resources,restore,beside-strimzi,adoption,crds,first-pass,manifests,openshift,outward}
-        cluster/{replicas,lists,place,refusals,late-watches}
+        # Slips, three hosts, real pods, real Connect workers and the upgrade
+        hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.5
+        hosts/{hostd,isolation,hardened,backup,hostile-users,plugin}
+        # An API server without nodes
+        cluster/{running,resources,first-pass,lists,place,refusals}
 )
 
 release=(
-        ci hosts/production-size
+        ci sim/longest sanitized/sim hosts/production-size
+        cluster/{restore,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches}
         # Losses of data, of a node and of the control host
-        journeys/{losing-a-disk,storage-slips,needed-nodes} hosts/{crash,standby,old-backup}
-        # The stop of a whole cluster, the upgrade in pods, and the RPM
-        journeys/{stop-on-a-host,stop-in-pods} cluster/pods-upgrade-0.5 hosts/rpm-signed
+        journeys/{losing-a-disk,storage-slips,needed-nodes} hosts/{slips-long,files,crash,standby,old-backup}
+        # Adoptions, the migration from ZooKeeper, and relocations from a host into pods and back
+        hosts/{adopt,hostd-adopt} cluster/adoption journeys/migration-in-pods cluster/pods-relocation
+        # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM
+        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.5 hosts/rpm-signed
 )

@@ -4,14 +4,16 @@
 
 #include <string.h>
 
+#include "core-kinds.h"
 #include "facts-private.h"
 #include "sdk/relocation.h"
 #include "str.h"
 
 #define CURRENT_KEY "ca.key"
+#define PEM_BEGIN "-----BEGIN "
 
 /* The name counts even without its resource, which may come later. */
-static bool is_named_as_authority(const MrFacts *facts, const char *secret) {
+bool facts_names_authority(const MrFacts *facts, const char *secret) {
         return mr_ends_with(secret, "-cluster-ca") || mr_ends_with(secret, "-clients-ca") ||
                mr_ends_with(secret, "-rest-ca") ||
                (facts && mr_streq(secret, mr_facts_remembered(facts, MR_STANDALONE_CA_FACT)));
@@ -21,23 +23,60 @@ static bool is_generated_authority(const MrFacts *facts, const char *secret) {
         return facts && mr_facts_secret(facts, secret, CURRENT_KEY) && facts_is_made(facts, secret);
 }
 
+/* One SEQUENCE fills the value. It begins with another, whose first field is X.509's version. */
+static bool is_der_certificate(const unsigned char *der, size_t size) {
+        return size > 16 && memcmp(der, "\x30\x82", 2) == 0 &&
+               size == 4U + der[2] * 256U + der[3] && der[4] == 0x30 &&
+               memcmp(der + 6 + (der[5] & 3), "\xa0\x03\x02\x01", 4) == 0;
+}
+
+bool document_is_certificate(const MrBuf *value) {
+        const char *text = mr_buf_text(value);
+
+        if (strlen(text) != value->size || !strstr(text, PEM_BEGIN))
+                return is_der_certificate((const unsigned char *) text, value->size);
+        for (const char *at = text; (at = strstr(at, PEM_BEGIN)); at++)
+                if (!mr_starts_with(at, PEM_BEGIN "CERTIFICATE-----"))
+                        return false;
+        return true;
+}
+
+static bool is_named_as_key(const char *key) {
+        return mr_streq(key, CURRENT_KEY) ||
+               (mr_starts_with(key, "ca-") && mr_ends_with(key, ".key"));
+}
+
+bool facts_show_key(const MrFacts *facts, const char *secret, const char *key) {
+        _cleanup_free_ char *plain = mr_strndup(key, strcspn(key, "#"));
+
+        return is_named_as_key(plain) ||
+               strstr(mr_facts_secret(facts, secret, plain) ?: "", MR_PRIVATE_KEY_MARK);
+}
+
+/* A user's Secret may have the key a second time, in any form: tls.key, key.der, ca.p12. */
+static bool may_repeat_key(const MrFacts *facts, const char *secret, const char *key) {
+        const MrResource *written = mr_facts_resource(facts, "Secret", secret);
+        _cleanup_(mr_buf_wipe) MrBuf value = {};
+
+        if (!written || document_secret_value(written, key, &value) <= 0)
+                mr_buf_puts(&value, mr_facts_secret(facts, secret, key) ?: "");
+        return value.size > 0 && !document_is_certificate(&value);
+}
+
 bool mr_is_ca_key(const MrFacts *facts, const char *secret, const char *key) {
         if (!secret || !key)
                 return false;
         _cleanup_free_ char *plain = mr_strndup(key, strcspn(key, "#"));
-        if (mr_streq(plain, CURRENT_KEY) ||
-            (mr_starts_with(plain, "ca-") && mr_ends_with(plain, ".key")))
-                return is_named_as_authority(facts, secret) ||
+        if (is_named_as_key(plain))
+                return facts_names_authority(facts, secret) ||
                        is_generated_authority(facts, secret);
-        /* A user's Secret may have the key a second time, such as in tls.key. */
-        return facts && is_named_as_authority(facts, secret) &&
-               mr_facts_secret(facts, secret, CURRENT_KEY) &&
-               strstr(mr_facts_secret(facts, secret, plain) ?: "", MR_PRIVATE_KEY_MARK);
+        return facts && facts_names_authority(facts, secret) &&
+               mr_facts_secret(facts, secret, CURRENT_KEY) && may_repeat_key(facts, secret, plain);
 }
 
 /* Other secrets are not looked up, because a platform would then watch each mounted one. */
 bool facts_may_have_ca_key(const MrFacts *facts, const char *secret) {
-        if (!is_named_as_authority(facts, secret))
+        if (!facts_names_authority(facts, secret))
                 return (facts_is_made(facts, secret) || mr_ends_with(secret, MR_JOIN_KEY_SECRET)) &&
                        is_generated_authority(facts, secret);
         MrStrings keys = mr_facts_secret_keys(facts, secret, facts->arena);
@@ -49,11 +88,12 @@ bool facts_may_have_ca_key(const MrFacts *facts, const char *secret) {
 }
 
 void mr_parts_warn_of_ca_key(MrParts *parts, const char *secret) {
-        _cleanup_free_ char *text = mr_strf(
-                "the spec refers to the key of a CA in the Secret %s, which is withheld; name "
-                "another Secret. If a millrace before 0.5 ran this spec, the key was copied, so "
-                "give the CA a new key",
-                secret);
+        _cleanup_free_ char *text =
+                mr_strf("the spec refers to the Secret %s, which has the key of a CA, so all but "
+                        "its certificates is withheld; name another Secret. A running node may "
+                        "keep its copy until its next restart. If a millrace before 0.6 copied the "
+                        "key, give the CA a new key",
+                        secret);
 
         for (size_t i = 0; i < mr_parts_warnings(parts); i++) {
                 const char *reason, *message;

@@ -358,7 +358,7 @@ static const char *encoded(const MrFacts *facts, const char *name, const char *k
 }
 
 const char *mr_facts_secret(const MrFacts *facts, const char *name, const char *key) {
-        if (mr_streq(key, WITHHELD_KEY))
+        if (mr_starts_with(key, WITHHELD_KEY))
                 return "";
         if (mr_ends_with(key, MR_AS_BASE64))
                 return encoded(facts, name, key);

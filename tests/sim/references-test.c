@@ -237,6 +237,36 @@ static void an_own_certificate_is_trusted_by_its_ca(void **state _unused_) {
         assert_false(says(sim, "KafkaAccess", "a", "UnknownAuthority"));
 }
 
+/* The nodes have the values before ca.key joins them, as they have at an upgrade from 0.5. */
+static void only_certificates_stay_mounted_after_the_next_restart(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(CLUSTER OWN(
+                "d-cluster-ca", "", "key.jwk: canary, ca.crt: '-----BEGIN CERTIFICATE-----shown'"));
+
+        sim_patch(sim, "KafkaNodePool", "p",
+                  "spec: {template: {pod: {volumes: [{name: v, secret: {secretName: d-cluster-ca, "
+                  "items: [{key: key.jwk, path: k}, {key: ca.crt, path: c}]}}]}, "
+                  "kafkaContainer: {volumeMounts: [{name: v, mountPath: /mnt/v}]}}}");
+        settle(sim);
+        sim_patch(sim, "Secret", "d-cluster-ca", "stringData: {ca.key: k}");
+        sim_run(sim, 200 * SIM_SEC);
+        assert_true(hosts_have(sim, "canary"));
+        assert_true(says(sim, "Kafka", "c", "next restart"));
+        assert_true(engine_restart(sim->engine, "default", "c", NULL, NULL, NULL) >= 0);
+        sim_run(sim, 200 * SIM_SEC);
+        assert_well(sim);
+        assert_false(hosts_have(sim, "canary"));
+        assert_true(hosts_have(sim, "-----shown"));
+}
+
+static void a_password_that_is_the_key_store_of_a_ca_is_replaced(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim =
+                begin(SHOP OWN("d-cluster-ca", "", "ca.key: k, ca.p12: store"));
+
+        upgrade(sim, FROM("d-cluster-ca", "ca.p12"), "c3RvcmU=");
+        _cleanup_free_ char *password = value_of(sim, "s", "password");
+        assert_string_not_equal(password, "c3RvcmU=");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_copied_ca_key_goes_and_its_warning_lasts_until_a_new_key),
@@ -251,6 +281,8 @@ int main(void) {
                 cmocka_unit_test(an_old_copy_follows_a_password_that_changed_during_the_upgrade),
                 cmocka_unit_test(a_secret_with_the_users_name_consents_and_gives_a_jaas_line),
                 cmocka_unit_test(an_own_certificate_is_trusted_by_its_ca),
+                cmocka_unit_test(only_certificates_stay_mounted_after_the_next_restart),
+                cmocka_unit_test(a_password_that_is_the_key_store_of_a_ca_is_replaced),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

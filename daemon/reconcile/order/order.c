@@ -27,6 +27,7 @@
 #include "incomplete.h"
 #include "naming.h"
 #include "pace.h"
+#include "reconcile/secrets/withhold.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "str.h"
@@ -104,6 +105,9 @@ void order_add_change(Order *order, const Change *change, const char *waits, boo
         bool is_running =
                 change->node && !is_in_roll && gates_is_up(gates_state(order->input, change->node));
 
+        if (is_running && change->found &&
+            withhold_waits_for_restart(order->input->parts, change->wanted))
+                return;
         plan_add(order->plan,
                  (Step){
                          .verb = change->verb,

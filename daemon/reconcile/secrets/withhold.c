@@ -37,7 +37,10 @@ static void guard_text(const Guard *guard, const char **text) {
                         continue;
                 mr_parts_warn_of_ca_key(guard->parts, secret);
                 int kept = (int) (slash - *text);
-                *text = mr_arena_strf(guard->arena, "%.*s/" WITHHELD_KEY "%s", kept, *text, end);
+                *text = mr_arena_strf(guard->arena, "%.*s/%s%s", kept, *text,
+                                      facts_show_key(guard->facts, secret, key) ? WITHHELD_KEY
+                                                                                : WITHHELD_OTHER,
+                                      end);
                 at = *text + kept;
         }
 }
@@ -193,6 +196,18 @@ void withhold_ca_keys(MrParts *parts, const MrFacts *facts) {
                 else if (part->kind == MR_PART_ARTIFACTS && part->artifacts.image)
                         guard_build(&guard, &part->artifacts);
         }
+}
+
+/* A file with further content must follow the changes of that. */
+bool withhold_waits_for_restart(const MrParts *parts, const MrManifest *manifest) {
+        if (!manifest->is_file || !manifest->node)
+                return false;
+        PART_EACH (part, parts, MR_PART_FILE)
+                if (mr_streq(part->file.node, manifest->node) &&
+                    mr_streq(part->file.name, mr_below(manifest->name, manifest->node)))
+                        return mr_matches(part->file.content,
+                                          "@[{]secret:[^/]+/" WITHHELD_OTHER "[}]");
+        return false;
 }
 
 /* The note is stored when the key is overwritten. After that only the platform's copy may have it.

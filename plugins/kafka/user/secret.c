@@ -242,6 +242,17 @@ static const char *find_password(User *user) {
         return user->password ? NULL : why_not_generated(user);
 }
 
+/* A PKCS#12 file became a password as base64. */
+static bool is_key(const User *user, const char *password) {
+        const MrTree *given = mr_tree_find(user->resource->tree, PASSWORD_REFERENCE, false);
+        const char *name = mr_tree_get_string(given, "name"),
+                   *key = mr_tree_get_string(given, "key");
+
+        return strstr(password, MR_PRIVATE_KEY_MARK) ||
+               (name && key && mr_ends_with(key, ".p12") &&
+                mr_streq(password, mr_facts_secret(user->facts, name, key)));
+}
+
 /* A random password replaces a copied key, and so reaches all who copy this Secret in turn. The
  * Secret stays wanted afterwards, because a platform updates its own copy in a later pass. */
 static void overwrite_key(User *user) {
@@ -250,7 +261,7 @@ static void overwrite_key(User *user) {
         if (!stored || is_written(user))
                 return;
         keep_source(user);
-        add_password(user, strstr(stored, MR_PRIVATE_KEY_MARK) ? NULL : stored);
+        add_password(user, is_key(user, stored) ? NULL : stored);
 }
 
 static void desire_password(User *user) {

@@ -245,6 +245,29 @@ static void what_belongs_to_no_namespace(void **state) {
                          400);
 }
 
+#define OWN_CA(values) "{apiVersion: v1, kind: Secret, metadata: {name: d-cluster-ca}, " values "}"
+
+static void the_secret_of_a_ca_shows_only_certificates_and_keeps_the_rest(void **state) {
+        _cleanup_resource_ StoreResource stored = {};
+        ApiFixture *fixture = *state;
+
+        serve_data(fixture);
+        assert_int_equal(
+                ask(fixture, "POST", SECRETS,
+                    OWN_CA("data: {key.der: MAAB, ca.p12: MAAC}, "
+                           "stringData: {ca.key: k, ca.crt: '-----BEGIN CERTIFICATE-----'}")),
+                201);
+        assert_int_equal(mr_tree_size(mr_tree_get(fixture->answer, "data")), 1);
+        assert_string_not_equal(value_of(fixture, "ca.crt"), "(none)");
+        assert_int_equal(
+                ask(fixture, "PUT", SECRETS "/d-cluster-ca", OWN_CA("data: {ca.p12: MAAD}")), 200);
+        assert_int_equal(
+                store_get(fixture->store, "Secret", "default", "d-cluster-ca", &stored, NULL), 0);
+        assert_non_null(mr_tree_get(mr_tree_get(stored.tree, "stringData"), "ca.key"));
+        assert_non_null(mr_tree_get(mr_tree_get(stored.tree, "data"), "key.der"));
+        assert_string_equal(mr_tree_get_string(mr_tree_get(stored.tree, "data"), "ca.p12"), "MAAD");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 API_TEST(secrets_are_shown_but_never_the_key_of_an_authority),
@@ -255,6 +278,7 @@ int main(void) {
                 API_TEST(the_credentials_of_a_user_can_be_deleted),
                 API_TEST(no_key_of_an_authority_somebody_wrote_is_shown),
                 API_TEST(what_belongs_to_no_namespace),
+                API_TEST(the_secret_of_a_ca_shows_only_certificates_and_keeps_the_rest),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,6 +4,7 @@
 
 #include "annotations.h"
 #include "records.h"
+#include "short-names.h"
 #include "str.h"
 
 /* A new cluster has another id, so it does not wait for what an earlier one of its name has left.
@@ -78,8 +79,8 @@ const char *mr_claim_problem(const MrFacts *facts, const char *ns, const MrVolum
 
 const char *mr_claim_problem_annotated(const MrFacts *facts, const char *ns, const MrVolume *volume,
                                        const char *kind, MrArena *arena) {
-        _cleanup_free_ char *how =
-                mr_strf("annotate the %s %s with " ANNOTATION_DISCARD "=true", kind, volume->node);
+        _cleanup_free_ char *how = mr_strf("annotate the %s %s with " ANNOTATION_DISCARD "=true",
+                                           kind, mr_set_name(volume->node).text);
 
         return problem_of(facts, ns, volume, how, arena);
 }

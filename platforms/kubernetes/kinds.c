@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "kubernetes/lower/lower.h"
+#include "short-names.h"
 
 #define CORE "/api/v1"
 #define NETWORKING "/apis/networking.k8s.io/v1"
@@ -88,6 +89,12 @@ const char *api_next_version(const ApiKind *kind, const char *group) {
 }
 
 char *api_path(const ApiKind *kind, const char *ns, const char *name) {
+        MrShortName set;
+
+        if (name && mr_streq(kind->kind, "StatefulSet")) {
+                set = mr_set_name(name);
+                name = set.text;
+        }
         ns = kind->is_global ? NULL : ns;
         return mr_strf("%s%s%s/%s%s%s", kind->group, ns ? "/namespaces/" : "", ns ? ns : "",
                        kind->plural, name ? "/" : "", name ? name : "");

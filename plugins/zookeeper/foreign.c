@@ -6,6 +6,7 @@
 
 #include "sdk/adoption.h"
 #include "sdk/alias.h"
+#include "short-names.h"
 #include "spelling.h"
 #include "str.h"
 
@@ -77,8 +78,11 @@ void ensemble_add_reverse_names(const Ensemble *ensemble, const char *node, MrSt
 
         for (size_t i = 0; needs_reverse_names(ensemble, node) && i < MR_ELEMENTS(services); i++)
                 mr_strings_add(ensemble->arena, names,
-                               mr_arena_strf(ensemble->arena, "*.%s%s.%s.svc.%s", services[i].key,
-                                             services[i].value, ensemble->resource->ns,
+                               mr_arena_strf(ensemble->arena, "*.%s.%s.svc.%s",
+                                             mr_short_name(services[i].key, services[i].value,
+                                                           MR_LABEL_MAX)
+                                                     .text,
+                                             ensemble->resource->ns,
                                              mr_facts_domain(ensemble->facts)));
 }
 

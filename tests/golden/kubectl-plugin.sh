@@ -14,7 +14,7 @@ case " $* " in
         [[ $* =~ --namespace=([a-z]+) ]]
         printf '%s\n' ${daemons:-ops/a} | grep "^${BASH_REMATCH[1]}" || true
         ;;
-*" get pod "*) [[ " $* " == *" c-zone-1-0-0 "* ]] ;;
+*" get pod "*) [[ $3 == c-zone-1-0-0 || $4 == *=long ]] && echo c-zone-1-0-0 ;;
 *" get leases "*) printf 'other b' ;;
 *" patch "*) [ -z "$denied" ] ;;
 *" exec "*)
@@ -49,7 +49,7 @@ verdict "a daemon in the user's namespace is found" "$(daemons='shop/a dev/b' sh
 verdict "a command whose pod ends fails with advice" "$(killed=yes shows 'repeat the command' wait kafka c; grep 'status 137' "$scratch/said")"
 verdict "millctl in the pod does not advise systemctl" \
         "$(KUBERNETES_SERVICE_HOST=api.invalid MILLRACE_LAUNCHER_IMAGE=i shows 'its pod is starting' get kafkas; grep systemctl "$scratch/said")"
-verdict "logs takes the name of a node or of its pod" "$(for name in c-zone-1-0{,-0}; do
+verdict "logs takes the name of a node or of its pod" "$(for name in c-zone-1-0{,-0} long; do
         shows 'status 0' logs "$name" -n a
         grep -qx 'logs --namespace=a c-zone-1-0-0' "$calls" || cat "$calls"
 done)"

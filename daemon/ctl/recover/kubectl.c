@@ -5,6 +5,7 @@
 #include "ctl/ctl-api.h"
 #include "io/filter.h"
 #include "kafka/trees.h"
+#include "sdk/short-names.h"
 
 #define WORDS_MAX 16U
 
@@ -90,8 +91,8 @@ static int objects_add(const Recovery *recovery, const char *const *words, MrTre
 
 int kubectl_get_node(const Recovery *recovery, const RecoveryNode *node, PodObjects *ret,
                      MrError *err) {
-        _cleanup_free_ char *set = mr_strf("statefulset/%s", node->name),
-                            *pod = mr_strf("pod/%s-0", node->name),
+        _cleanup_free_ char *set = mr_strf("statefulset/%s", mr_set_name(node->name).text),
+                            *pod = mr_strf("pod/%s", mr_pod_name(node->name).text),
                             *files = mr_strf("configmap/%s", node->name);
         MrTree *all = mr_tree_new_map();
 

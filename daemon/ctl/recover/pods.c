@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "ctl/recover/kubectl.h"
+#include "sdk/short-names.h"
 #include "sdk/str.h"
 
 #define EXIT_REPORT_SEC 5
@@ -25,7 +26,8 @@ typedef struct Visit {
 
 static int set_patch(const Visit *visit, const char *type, const char *patch, MrError *err) {
         return kubectl_run(visit->recovery, NULL,
-                           KUBECTL_WORDS("patch", "statefulset", visit->node->name, "--type", type,
+                           KUBECTL_WORDS("patch", "statefulset",
+                                         mr_set_name(visit->node->name).text, "--type", type,
                                          "--patch", patch),
                            NULL, err);
 }
@@ -203,7 +205,7 @@ static int attempt_despite_exit(Visit *visit, MrError *err) {
 
 static int run(Recovery *recovery, RecoveryNode *node, RecoveryCommand command, MrError *err) {
         _cleanup_(recovery_wait_done) RecoveryWait wait = {};
-        _cleanup_free_ char *pod = mr_strf("%s-0", node->name);
+        _cleanup_free_ char *pod = mr_strdup(mr_pod_name(node->name).text);
         Visit visit = {recovery, node, command, .pod = pod};
 
         int r = attempt_despite_exit(&visit, err);

@@ -8,6 +8,7 @@
 #include "ctl/host/hosts.h"
 #include "ctl/nodes.h"
 #include "sdk/alloc.h"
+#include "sdk/short-names.h"
 #include "sdk/str.h"
 
 typedef struct Known {
@@ -65,8 +66,8 @@ static int journal_show(Ctl *ctl, const char *ns, const char *node) {
         if (errno == ENOENT)
                 return ctl_fail_text(ctl,
                                      "there is no journalctl here; for a node in a pod, run "
-                                     "'kubectl logs %s-0 -n %s'",
-                                     node, ns);
+                                     "'kubectl logs %s -n %s'",
+                                     mr_pod_name(node).text, ns);
         return ctl_fail_text(ctl, "cannot run journalctl: %s", strerror(errno));
 }
 

@@ -1,6 +1,7 @@
 #include "advice.h"
 
 #include "model/annotations.h"
+#include "sdk/short-names.h"
 
 static bool has_annotations(const MrPlatformOps *platform) {
         return platform && platform->answer;
@@ -25,7 +26,7 @@ const char *advice_to_force(MrArena *arena, const MrPlatformOps *platform, const
         const char *command =
                 has_annotations(platform)
                         ? mr_arena_strf(arena, "'kubectl scale -n %s --replicas=0 statefulset %s'",
-                                        ns, node->node)
+                                        ns, mr_set_name(node->node).text)
                         : mr_arena_strf(arena, "'systemctl stop %s' on its host",
                                         node->where ?: node->node);
 

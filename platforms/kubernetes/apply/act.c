@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "kubernetes/observe/owned.h"
+#include "short-names.h"
 
 #define TIMEOUT_SEC 30
 /* An apply always refuses unknown fields. Validation would only add a search for duplicate keys,
@@ -307,9 +308,7 @@ static int remove_object(Act *act) {
 }
 
 static int remove_pod(Act *act) {
-        _cleanup_free_ char *name = mr_strf("%s-0", action_of(act)->node);
-
-        set_target(act, "Pod", name);
+        set_target(act, "Pod", mr_pod_name(action_of(act)->node).text);
         return act_remove(act);
 }
 

@@ -4,6 +4,7 @@
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
 #include "kubernetes/observe/observe.h"
+#include "short-names.h"
 
 #define TIMEOUT_SEC 30
 /* The minimum delay before a failed patch is retried. */
@@ -137,7 +138,5 @@ void kubernetes_answer(MrPlatform *platform, const char *kind, const char *ns, c
 
 void kubernetes_count_as(MrPlatform *platform, const char *ns, const char *node,
                          const char *fingerprint) {
-        _cleanup_free_ char *pod = mr_strf("%s-0", node);
-
-        annotate(platform, "Pod", ns, pod, FINGERPRINT_ANNOTATION, fingerprint);
+        annotate(platform, "Pod", ns, mr_pod_name(node).text, FINGERPRINT_ANNOTATION, fingerprint);
 }

@@ -8,6 +8,7 @@
 #include "kubernetes/live.h"
 #include "kubernetes/observe/owned.h"
 #include "queue.h"
+#include "short-names.h"
 #include "timer.h"
 
 #define GROUP "/apis/events.k8s.io/v1"
@@ -155,7 +156,11 @@ static MrTree *reference_of_resource(const MrPlatform *platform, const MrEvent *
 
 static MrTree *reference_of_object(const Object *object) {
         return object ? api_event_reference(api_version(object->kind), object->kind->kind,
-                                            object->ns, object->name, object->uid)
+                                            object->ns,
+                                            mr_streq(object->kind->kind, "StatefulSet")
+                                                    ? mr_set_name(object->name).text
+                                                    : object->name,
+                                            object->uid)
                       : NULL;
 }
 

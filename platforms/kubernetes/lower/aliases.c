@@ -7,6 +7,7 @@
 #include "kubernetes/observe/reader.h"
 #include "reserved.h"
 #include "sdk/adoption.h"
+#include "short-names.h"
 
 #define SLICE "EndpointSlice"
 #define NO_RIGHT                                                                                   \
@@ -145,7 +146,7 @@ static MrTree *service_body(const Lowering *lowering, const MrWorkload *workload
         if (mr_parts_alias_is_deferred(lowering->parts, workload->node))
                 mr_tree_set_string(mr_tree_need_map(spec, "selector"),
                                    "statefulset.kubernetes.io/pod-name",
-                                   mr_arena_strf(lowering->arena, "%s-0", workload->node));
+                                   mr_pod_name(workload->node).text);
         add_ports(lowering, workload->node, spec);
         PART_EACH (part, lowering->parts, MR_PART_SERVICE)
                 if (mr_streq(part->service.name, workload->service))
@@ -212,7 +213,8 @@ static void list_removal(const Lowering *lowering, const char *kind, const char 
 /* Returns whether all its objects exist. The Services of listeners end in a number or in
  * "-bootstrap", so the name is free. */
 static bool add_alias(Lowering *lowering, const MrWorkload *workload) {
-        const char *service = mr_arena_strf(lowering->arena, "%s" MR_ALIAS_SUFFIX, workload->node);
+        const char *service = mr_arena_strdup(
+                lowering->arena, mr_short_name(workload->node, MR_ALIAS_SUFFIX, MR_LABEL_MAX).text);
         const MrTree *addresses = lower_seen_service(lowering, service).addresses;
         bool exists =
                 add_object(lowering, workload->node, service_body(lowering, workload, service));

@@ -14,6 +14,7 @@
 #include "lower.h"
 #include "owner.h"
 #include "sdk/drain.h"
+#include "short-names.h"
 
 #define POD_NAME_LABEL "statefulset.kubernetes.io/pod-name"
 
@@ -44,7 +45,7 @@ static MrStrings nodes_of(const Lowering *lowering, const MrGuard *guard) {
 }
 
 static const char *pod_name(const Lowering *lowering, const char *node) {
-        return mr_arena_strf(lowering->arena, "%s-0", node);
+        return mr_arena_strdup(lowering->arena, mr_pod_name(node).text);
 }
 
 /* The step belongs to no node, so that it waits for no hold and no restart. It replaces any other

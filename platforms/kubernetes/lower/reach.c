@@ -3,6 +3,7 @@
 
 #include "aliases.h"
 #include "routing.h"
+#include "short-names.h"
 
 #define TLS_PORT 443 /* of routers that use SNI */
 
@@ -12,8 +13,8 @@ int64_t inner_port(const MrEndpoint *endpoint) {
 
 const char *lower_pod_address(const Lowering *lowering, const MrWorkload *workload) {
         /* The pod of a set of one has the set's name and the number 0. */
-        return mr_arena_strf(lowering->arena, "%s-0.%s.%s.svc", workload->node, workload->service,
-                             lowering->ns);
+        return mr_arena_strf(lowering->arena, "%s.%s.%s.svc", mr_pod_name(workload->node).text,
+                             workload->service, lowering->ns);
 }
 
 const char *lower_node_address(const Lowering *lowering, const MrWorkload *workload) {

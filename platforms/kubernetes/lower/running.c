@@ -2,6 +2,7 @@
  * the StatefulSet controller find the pod by its labels. */
 
 #include "lower.h"
+#include "short-names.h"
 
 /* Keeps keys that others added, and annotation values that an admission webhook changed. */
 static void add_tags(const MrTree *template, MrTree *pod) {
@@ -31,8 +32,7 @@ static void add_sizes(const char *fingerprint, MrTree *pod) {
 static void want_pod(Lowering *lowering, const MrWorkload *workload, MrTree *take_body) {
         mr_manifests_add(lowering->out, (MrManifest){.kind = "Pod",
                                                      .ns = lowering->ns,
-                                                     .name = mr_arena_strf(lowering->arena, "%s-0",
-                                                                           workload->node),
+                                                     .name = mr_pod_name(workload->node).text,
                                                      .node = workload->node,
                                                      .rank = RANK_POD,
                                                      .keep = true,

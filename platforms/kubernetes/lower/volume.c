@@ -7,6 +7,7 @@
 #include "claim.h"
 #include "kubernetes/observe/reader.h"
 #include "relocation.h"
+#include "short-names.h"
 #include "tracking.h"
 
 /* How long a claim may stay unbound before a warning. */
@@ -166,8 +167,9 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
                                 "not restarted; to save the data, set "
                                 "persistentVolumeReclaimPolicy of the volume %s to Retain now, and "
                                 "see 'A claim is being deleted' in kubernetes.md; to give it up, "
-                                "delete the pod %s-0",
-                                claim, node, mr_tree_get_string(entry, "volume"), node);
+                                "delete the pod %s",
+                                claim, node, mr_tree_get_string(entry, "volume"),
+                                mr_pod_name(node).text);
         }
         return NULL;
 }

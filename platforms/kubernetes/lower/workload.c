@@ -7,10 +7,8 @@
 
 #include "aliases.h"
 #include "reserved.h"
+#include "short-names.h"
 #include "tracking.h"
-
-/* A pod label holds the set's name plus an 11-character suffix, within 63 characters. */
-#define NAME_MAX_OF_SET 52
 
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node) {
         const MrTree *sets = lowering->kube.sets;
@@ -21,8 +19,8 @@ const MrTree *lower_seen_set(const Lowering *lowering, const char *node) {
 }
 
 static MrTree *set_body(Lowering *lowering, const MrWorkload *workload, MrTree *take_pod) {
-        MrTree *body =
-                object_new(lowering, "apps/v1", "StatefulSet", workload->node, &workload->tags);
+        MrTree *body = object_new(lowering, "apps/v1", "StatefulSet",
+                                  mr_set_name(workload->node).text, &workload->tags);
         MrTree *spec = mr_tree_need_map(body, "spec");
         MrTree *annotations = mr_tree_need_map(mr_tree_get(body, "metadata"), "annotations");
 
@@ -196,10 +194,10 @@ static void warn_of_missing_alias(const Lowering *lowering, const MrWorkload *wo
                 if (found)
                         return mr_manifests_warn(
                                 lowering->out, "AdvertisedAddress",
-                                "%.*s does not resolve, because the pod is called %s-0; write that "
+                                "%.*s does not resolve, because the pod is called %s; write that "
                                 "name, or {nodePodName}-0 in a template",
                                 (int) strspn(found + 2, "abcdefghijklmnopqrstuvwxyz0123456789.-"),
-                                found + 2, workload->node);
+                                found + 2, mr_pod_name(workload->node).text);
         }
 }
 
@@ -212,19 +210,36 @@ static bool is_unchanged(Lowering *lowering, const MrWorkload *workload, const c
                !lower_built(lowering, workload).pending && !stream_awaited(lowering, workload);
 }
 
-static int check_name(const MrWorkload *workload, MrError *err) {
-        if (strlen(workload->node) <= NAME_MAX_OF_SET)
+static int check_length(const char *what, const char *name, size_t most, MrError *err) {
+        if (strlen(name) <= most)
                 return 0;
         return mr_fail(err, MR_INVALID, "metadata.name",
-                       "the node %s would have a name of more than %d characters; use a shorter "
+                       "the %s %s would have a name of more than %zu characters; use a shorter "
                        "name for the resource",
-                       workload->node, NAME_MAX_OF_SET);
+                       what, name, most);
+}
+
+/* The cache finds the node of a set with a shortened name in its selector. */
+static int check_name(const Lowering *lowering, const MrWorkload *workload, MrError *err) {
+        bool is_selected = false;
+
+        if (strlen(workload->node) <= MR_SET_NAME_MAX ||
+            mr_facts_node(lowering->facts, workload->node))
+                return 0;
+        for (size_t i = 0; i < workload->selector.n; i++)
+                is_selected |= mr_streq(workload->selector.items[i].value, workload->node);
+        int r = check_length("node", workload->node, is_selected ? MR_LABEL_MAX : MR_SET_NAME_MAX,
+                             err);
+        PART_EACH (part, lowering->parts, MR_PART_SERVICE)
+                if (r >= 0)
+                        r = check_length("Service", part->service.name, MR_LABEL_MAX, err);
+        return r;
 }
 
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         NodeFiles files = {};
 
-        int r = check_name(workload, err);
+        int r = check_name(lowering, workload, err);
         if (r >= 0)
                 r = check_image(lowering, workload, err);
         if (r >= 0)

@@ -6,6 +6,7 @@
 #include "foreign.h"
 #include "kubernetes/lower/lower.h"
 #include "owned.h"
+#include "short-names.h"
 #include "state.h"
 #include "str.h"
 
@@ -76,9 +77,7 @@ const Object *cache_set(const Cache *cache, const char *ns, const char *node) {
 }
 
 const Object *cache_pod(const Cache *cache, const char *ns, const char *node) {
-        _cleanup_free_ char *name = mr_strf("%s-0", node);
-
-        return cache_find(cache, api_kind_of_manifest("Pod"), ns, name);
+        return cache_find(cache, api_kind_of_manifest("Pod"), ns, mr_pod_name(node).text);
 }
 
 static bool is_of(const Object *object, const ApiKind *kind, const char *ns) {
@@ -94,6 +93,38 @@ CacheRange cache_range(const Cache *cache, const ApiKind *kind, const char *ns,
                mr_starts_with(cache->items[end]->name, prefix))
                 end++;
         return (CacheRange){end > first ? cache->items + first : NULL, end - first};
+}
+
+const char *cache_node_of_set(const Cache *cache, const char *ns, const char *set) {
+        if (strlen(set) != MR_SET_NAME_MAX)
+                return set;
+        _cleanup_free_ char *head = mr_strndup(set, MR_NAME_HEAD_MIN);
+        CacheRange sets = cache_range(cache, api_kind_of_manifest("StatefulSet"), ns, head);
+        for (size_t i = 0; i < sets.n; i++)
+                if (mr_streq(mr_set_name(sets.items[i]->name).text, set))
+                        return sets.items[i]->name;
+        return set;
+}
+
+/* The value of a label that `set` is short for, or NULL. */
+static const char *node_among(const MrTree *labels, const char *set) {
+        for (size_t i = 0; i < mr_tree_size(labels); i++) {
+                const char *value = mr_tree_string(mr_tree_at(labels, i));
+                if (value && strlen(value) > MR_SET_NAME_MAX &&
+                    mr_streq(mr_set_name(value).text, set))
+                        return value;
+        }
+        return NULL;
+}
+
+/* A set is known by its node's name, which api_path() shortens again. The selector has that name,
+ * and cannot be edited. */
+static const char *cached_name(const ApiKind *kind, const MrTree *object) {
+        const char *name = mr_tree_get_string(mr_tree_get(object, "metadata"), "name");
+
+        if (!mr_streq(kind->kind, "StatefulSet"))
+                return name;
+        return node_among(mr_tree_find(object, "spec.selector.matchLabels", false), name) ?: name;
 }
 
 /* Objects may come and go for long without an observation, so the record is bounded. */
@@ -224,10 +255,15 @@ static bool replace(MrTree **tree, MrTree *take_new) {
 /* A pod usually has the settings of its set, which are a large part of both states. */
 static MrTree *state_for(const Cache *cache, const Object *object, const MrTree *tree) {
         MrTree *state = state_of(object->kind, tree);
-        const char *name = mr_tree_get_string(state, "set");
+        const char *named = mr_tree_get_string(state, "set"),
+                   *name = named ? node_among(mr_tree_find(tree, "metadata.labels", false), named)
+                                           ?: cache_node_of_set(cache, object->ns, named)
+                                 : NULL;
         const Object *set = name ? cache_set(cache, object->ns, name) : NULL;
         MrTree *settings = set ? mr_tree_get(set->state, "settings") : NULL;
 
+        if (name != named)
+                mr_tree_set_string(state, "set", name);
         if (settings && mr_tree_equal(settings, mr_tree_get(state, "settings")))
                 mr_tree_set(state, "settings", mr_tree_share(settings));
         return state;
@@ -289,8 +325,7 @@ static void report_progress(Cache *cache, const Object *set) {
 }
 
 void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object) {
-        const MrTree *metadata = mr_tree_get(object, "metadata");
-        const char *ns = namespace_of(kind, object), *name = mr_tree_get_string(metadata, "name");
+        const char *ns = namespace_of(kind, object), *name = cached_name(kind, object);
         bool is_there;
 
         if (!ns || !name || state_is_irrelevant(kind, object))
@@ -316,8 +351,7 @@ void cache_drop(Cache *cache, const ApiKind *kind, const char *ns, const char *n
 }
 
 void cache_remove(Cache *cache, const ApiKind *kind, const MrTree *object) {
-        const MrTree *metadata = mr_tree_get(object, "metadata");
-        const char *ns = namespace_of(kind, object), *name = mr_tree_get_string(metadata, "name");
+        const char *ns = namespace_of(kind, object), *name = cached_name(kind, object);
         const Object *known = ns && name ? cache_find(cache, kind, ns, name) : NULL;
 
         /* A new object of this name may exist already. */
@@ -355,8 +389,7 @@ void cache_refused(Cache *cache, Object *object, const MrTree *body) {
 }
 
 void cache_written(Cache *cache, const ApiKind *kind, const MrTree *answer, const MrTree *sent) {
-        const MrTree *metadata = mr_tree_get(answer, "metadata");
-        const char *ns = namespace_of(kind, answer), *name = mr_tree_get_string(metadata, "name");
+        const char *ns = namespace_of(kind, answer), *name = cached_name(kind, answer);
         _cleanup_(mr_tree_freep) MrTree *became = NULL;
 
         cache_put(cache, kind, answer);

@@ -66,6 +66,8 @@ Object *cache_find(const Cache *cache, const ApiKind *kind, const char *ns, cons
 /* The pod and the set of a node, or NULL. */
 const Object *cache_pod(const Cache *cache, const char *ns, const char *node);
 const Object *cache_set(const Cache *cache, const char *ns, const char *node);
+/* The node of the known set with this name on the API server; otherwise `set`. */
+const char *cache_node_of_set(const Cache *cache, const char *ns, const char *set);
 /* The objects whose names have this prefix. Valid until the cache changes. */
 typedef struct CacheRange {
         Object *const *items;

@@ -7,6 +7,7 @@
 #include "observe.h"
 #include "reader.h"
 #include "retained.h"
+#include "short-names.h"
 
 #define CHANGES_PER_OBJECT 4
 
@@ -35,7 +36,9 @@ static const char *concerned_node(const Seen *seen, Change change, const char *s
 
         if (mr_streq(kind, "StatefulSet") || mr_streq(kind, "ConfigMap"))
                 return change.name;
-        return mr_streq(kind, "Pod") ? seen_node_of_pod(seen, change.name) : set;
+        if (!mr_streq(kind, "Pod") || (set && mr_streq(mr_pod_name(set).text, change.name)))
+                return set;
+        return cache_node_of_set(seen->cache, change.ns, seen_node_of_pod(seen, change.name));
 }
 
 /* Claims depend on the set, the pod and the files of their node. Secrets depend on its files. */

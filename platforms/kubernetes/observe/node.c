@@ -7,6 +7,7 @@
 #include "node-version.h"
 #include "observe.h"
 #include "restart.h"
+#include "short-names.h"
 #include "state.h"
 #include "unready.h"
 
@@ -71,7 +72,8 @@ static const char *refusal_of(const Seen *seen, const char *ns, const char *set)
 
         for (size_t i = 0; i < events.n; i++) {
                 const MrTree *state = events.items[i]->state;
-                if (mr_streq(mr_tree_get_string(state, "set"), set) &&
+                if (mr_streq(mr_set_name(mr_tree_get_string(state, "set") ?: "").text,
+                             mr_set_name(set).text) &&
                     mr_tree_get(state, "message"))
                         message = mr_tree_get_string(state, "message");
         }
@@ -146,7 +148,7 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         fact.owner = seen_owner_of(seen, any, name);
         fact.role = mr_tree_get_string(any->state, "role");
         fact.order = (int) mr_tree_get_int(any->state, "order", 0);
-        fact.where = mr_arena_strf(seen->arena, "pod %s-0", name);
+        fact.where = mr_arena_strf(seen->arena, "pod %s", mr_pod_name(name).text);
         fact.applied = set ? mr_tree_get(set->state, "settings") : NULL;
         MrTree *node = mr_node_write(
                 &(MrObservedNode){.fact = fact,
@@ -205,13 +207,13 @@ const char *seen_node_of_pod(const Seen *seen, const char *pod) {
 void observe_node(Seen *seen, const char *ns, const char *node) {
         const Object *set = cache_set(seen->cache, ns, node);
         CacheRange pods = cache_range(seen->cache, api_kind_of_manifest("Pod"), ns,
-                                      mr_arena_strf(seen->arena, "%s-", node));
+                                      mr_arena_strf(seen->arena, "%s-", mr_set_name(node).text));
 
         mr_tree_remove(seen->out->nodes, seen_key(seen, ns, node));
         note_set(seen, ns, node, set);
         for (size_t i = 0; i < pods.n; i++) {
                 const Object *pod = pods.items[i];
-                if (!mr_streq(seen_node_of_pod(seen, pod->name), node) ||
+                if (!mr_streq(seen_node_of_pod(seen, pod->name), mr_set_name(node).text) ||
                     mr_tree_get(pod->state, "build") || mr_tree_get(pod->state, "reads"))
                         continue;
                 mr_manifests_remove(seen->out->found, "Pod", ns, pod->name);

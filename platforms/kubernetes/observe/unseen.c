@@ -9,6 +9,7 @@
 
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
+#include "short-names.h"
 #include "timer.h"
 
 #define PAUSE_USEC (5 * SEC)
@@ -38,7 +39,7 @@ static char *missed(const Cache *cache, const Object *object) {
             mr_tree_get_int(object->state, "replicas", 0) == 0 ||
             cache_pod(cache, object->ns, object->name))
                 return NULL;
-        return mr_strf("%s-0", object->name);
+        return mr_strdup(mr_pod_name(object->name).text);
 }
 
 static void check_next(Unseen *unseen);

@@ -4,6 +4,7 @@
 #include "plugins/kafka/cluster/objects.h"
 #include "relocation.h"
 #include "sdk/stored.h"
+#include "short-names.h"
 
 static const char *const kinds[] = {
         [OUTER_ROUTABLE] = "routable",
@@ -62,7 +63,9 @@ static const char *service_of(const KafkaCluster *cluster, const KafkaNode *node
         if (outer_kind(cluster) < OUTER_ROUTE ||
             !(is_control ? node->is_controller : node->is_broker))
                 return NULL;
-        return mr_arena_strf(cluster->arena, "%s-%s", node->name, is_control ? "ctrl" : "repl");
+        return mr_arena_strdup(
+                cluster->arena,
+                mr_short_name(node->name, is_control ? "-ctrl" : "-repl", MR_LABEL_MAX).text);
 }
 
 const char *outer_address(const KafkaCluster *cluster, const KafkaNode *node,

@@ -6,20 +6,16 @@
 #include <string.h>
 
 #include "plugins/kafka/cluster/objects.h"
+#include "short-names.h"
 
-/* A StatefulSet labels its pod with its name plus a ten-character hash, and a label holds at most
- * 63 characters. */
-#define NODE_NAME_MAX 52
-#define SERVICE_NAME_MAX 63
-
-static int check_name(const char *what, const char *name, size_t most, MrError *err) {
+static int check_name(const char *what, const char *name, MrError *err) {
         size_t n = strlen(name);
 
-        if (n > most)
+        if (n > MR_LABEL_MAX)
                 return mr_fail(err, MR_INVALID, "metadata.name",
                                "%s would be called %s, which has %zu characters, and the limit is "
-                               "%zu; use shorter names for the cluster, its pools and listeners",
-                               what, name, n, most);
+                               "%u; use shorter names for the cluster, its pools and listeners",
+                               what, name, n, MR_LABEL_MAX);
         if (strchr(name, '.'))
                 return mr_fail(err, MR_INVALID, "metadata.name",
                                "%s would be called %s, and that name may not contain dots; use "
@@ -45,15 +41,14 @@ int kafka_names_check(const KafkaCluster *cluster, const MrParts *parts, MrError
             is_there(cluster))
                 return 0;
         for (size_t i = 0; r >= 0 && i < cluster->n_nodes; i++)
-                r = check_name("a node", cluster->nodes[i].name, NODE_NAME_MAX, err);
+                r = check_name("a node", cluster->nodes[i].name, err);
         if (r >= 0 && !cluster->is_kraft)
-                r = check_name(
-                        "a node",
-                        mr_arena_strf(cluster->arena, "%s-zookeeper-0", cluster->resource->name),
-                        NODE_NAME_MAX, err);
+                r = check_name("a service",
+                               mr_arena_strf(cluster->arena, "%s-zookeeper-client",
+                                             cluster->resource->name),
+                               err);
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
                 if (mr_parts_at(parts, i)->kind == MR_PART_SERVICE)
-                        r = check_name("a service", mr_parts_at(parts, i)->service.name,
-                                       SERVICE_NAME_MAX, err);
+                        r = check_name("a service", mr_parts_at(parts, i)->service.name, err);
         return r;
 }

@@ -220,8 +220,8 @@ static void what_a_pool_hides_is_told(void **state _unused_) {
 
 /* --- names of what is made */
 
-/* Its node has a name of 53 characters. */
-#define LONG "a-pool-that-has-a-name-of-just-forty-nine-letters"
+/* Its node has a name of 64 characters. */
+#define LONG "a-pool-that-has-a-name-of-no-fewer-than-sixty-letters-in-all"
 
 static void names_have_less_room_in_containers(void **state _unused_) {
 #define CLUSTER(pool) KRAFT_CLUSTER("version: 4.3.1, ") POOL(pool, "1", "controller, broker", "")
@@ -232,7 +232,7 @@ static void names_have_less_room_in_containers(void **state _unused_) {
 
         mr_parts_free(parts_of(host));
         world_see_host(container, CONTAINERS);
-        assert_refused(container, "metadata.name", "characters, and the limit is 52");
+        assert_refused(container, "metadata.name", "characters, and the limit is 63");
         world_see_host(running, CONTAINERS);
         world_see_nodes(running, "{\"c-" LONG "-0\": " TOLD("4.3.1", BOTH) "}");
         mr_parts_free(parts_of(running));

@@ -74,17 +74,21 @@ static void what_is_missing_is_waited_for(void **state _unused_) {
 }
 
 static void a_name_too_long_for_its_pod_is_refused(void **state _unused_) {
-        static const char name[] = "a123456789b123456789c123456789d123456789e123456789f12";
+        static const char name[] =
+                "a123456789b123456789c123456789d123456789e123456789f123456789g1-7";
         _cleanup_world_ w = kube_world("kubernetes");
         _cleanup_error_ MrError err = {};
 
-        assert_int_equal(strlen(name), 53);
+        assert_int_equal(strlen(name), 64);
         kube_add_node(&w, name);
         assert_true(kube_lower(&w, &err) < 0);
-        assert_non_null(strstr(err.message, "52 characters"));
+        assert_non_null(strstr(err.message, "63 characters"));
         _cleanup_world_ shorter = kube_world("kubernetes");
         kube_add_node(&shorter, name + 1);
         kube_must_lower(&shorter);
+        /* The digits are the start of what sha256sum prints. */
+        assert_string_equal(kube_text_at(&shorter, "StatefulSet", name + 1, "metadata.name"),
+                            "123456789b123456789c123456789d123456789e1-cf1c3c7e-7");
 }
 
 static void only_openshift_has_routes_and_assigns_users(void **state _unused_) {

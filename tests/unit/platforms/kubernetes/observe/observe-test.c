@@ -506,6 +506,32 @@ static void a_kill_after_the_grace_period_outlasts_its_pod(void **state _unused_
         assert_int_equal(killed_after(&cache, "3", 143, "03:04:04"), 0);
 }
 
+#define LONG "settlement-reports-of-the-north-region-brokers-zone-a-12"
+#define SHORT "settlement-reports-of-the-north-region-b-855c266d-12"
+
+static void a_set_with_a_shortened_name_is_its_node(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        assert_true(put(&cache, "Pod", "1",
+                        "\"name\": \"" SHORT "-0\", \"labels\": {\"n\": \"" LONG "\"}, "
+                        "\"ownerReferences\": [{\"kind\": \"StatefulSet\", \"name\": \"" SHORT
+                        "\", \"controller\": true}]",
+                        ""));
+        observation_update(&cache, NULL, &seen);
+        assert_string_equal(mr_tree_key(seen.nodes, 0), "d/" LONG);
+        assert_true(put(&cache, "StatefulSet", "2", "\"name\": \"" SHORT "\"",
+                        "\"spec\": {\"selector\": {\"matchLabels\": {\"n\": \"" LONG "\"}}}"));
+        assert_true(put(&cache, "Pod", "3", "\"name\": \"" SHORT "-0\"",
+                        "\"status\": {\"podIP\": \"10.0.0.9\"}"));
+        observation_update(&cache, NULL, &seen);
+        assert_int_equal(mr_tree_size(seen.nodes), 1);
+        assert_non_null(mr_manifests_find(seen.found, "StatefulSet", "d", LONG));
+        cache_drop(&cache, api_kind_of_manifest("Pod"), "d", SHORT "-0");
+        observation_update(&cache, NULL, &seen);
+        assert_null(mr_tree_get(mr_tree_get(seen.nodes, "d/" LONG), "address"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_starting_pod_says_how_many_logs_its_process_has_loaded),
@@ -530,6 +556,7 @@ int main(void) {
                 cmocka_unit_test(a_pod_without_its_fingerprint_is_as_its_set_or_restarts),
                 cmocka_unit_test(a_pod_says_why_it_has_other_sizes),
                 cmocka_unit_test(annotations_ask),
+                cmocka_unit_test(a_set_with_a_shortened_name_is_its_node),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -287,8 +287,10 @@ static int open_source(Site *site, MrError *err) {
         site->is_in_memory = mr_streq(args->site->state, STORE_IN_MEMORY);
         int r = source_new(args->event, args->site->resources, args->registry, site->store,
                            &site->source, err);
-        if (r >= 0)
-                source_set_grace(site->source, args->config->file_grace_seconds);
+        if (r < 0)
+                return r;
+        source_set_grace(site->source, args->config->file_grace_seconds);
+        source_set_clocks(site->source, engine_clocks(site->engine));
         return r;
 }
 

@@ -52,6 +52,14 @@ static const Case cases[] = {
          "hosts-zookeeper; set Kafka/c spec.zookeeper" EPHEMERAL "; delete Kafka/c"},
         {"the same retention in another unit deletes nothing",
          "hosts-dual; set Kafka/c spec.kafka.config={\"log.retention.minutes\":43200}"},
+        {"a clock that is ahead of the hosts restarts no node beside one that is down",
+         "machines-dual; clock 400 & down c-dual-2 & expect-no-stop c-dual-1 40; "
+         "expect-clock-warning yes; clock 0"},
+        {"a certificate is valid by the API server's clock while the daemon's is behind",
+         "pods-dual; clock -400 & reissue c-dual-1; restart c-dual-1 & expect-start c-dual-1; "
+         "clock 0"},
+        {"a single host recovers from a wrong clock with the same CA keys",
+         "hosts-dual; all-clocks 400"},
         {"Argo CD finds no claims to prune", "pods-zookeeper; " ARGO "; prune; delete Kafka/c"},
         {"a pod whose claim is being deleted is not restarted",
          "pods-dual; terminate c-dual-2; restart c-dual-2"},

@@ -34,6 +34,9 @@ enum {
 #define START "start kafka c"
 #define NO_ISSUER(steps)                                                                           \
         "use-issuer; follow-advice; issuer down; " steps "; issuer well; follow-advice"
+#define CLOCK(days, steps)                                                                         \
+        "clock " days " & " steps "; expect-clock-warning yes; clock 0; expect-clock-warning no"
+#define UNMOVED "expect-no-stop $A 90"
 #define BY_HOST(steps) "issuer names-hosts; use-issuer; " steps "; follow-advice"
 
 /* $A is the node, and $B and $C are its peers. $R is a request that stops $A. $S sets the number of
@@ -176,6 +179,21 @@ static const struct {
         {MACHINES, "misname $A $C; reissue $A"},
         {MACHINES | BROKERS, "misname $A $C & misname $B $C; " ROLL},
         {NATIVE | ONCE, "stuck $A & wait 1 & restart $A"},
+        /* Wrong clocks. Certificates last 365 days, and are renewed after 335. */
+        {OWN | ONCE, CLOCK("400", UNMOVED)},
+        {OWN | ONCE, CLOCK("340", UNMOVED)},
+        {OWN | ONCE, CLOCK("-400", UNMOVED)},
+        {OWN | ONCE, CLOCK("0.01", UNMOVED)},
+        {OWN | ONCE, CLOCK("400", "daemon & " UNMOVED)},
+        {OWN | ONCE, CLOCK("400", "down $A & expect-no-stop $B 90; heal $A")},
+        {OWN | ONCE, CLOCK("400", "$R")},
+        {OWN | ONCE, CLOCK("-400", "$R")},
+        {NATIVE | ONCE, CLOCK("400", "reissue $B; restart $B & expect-start $B")},
+        {NATIVE | ONCE, CLOCK("-400", "reissue $B; restart $B & expect-start $B")},
+        {NATIVE | ONCE, "use-issuer; " CLOCK("-400", "reissue $B")},
+        {NATIVE | HOSTS | ONCE, "all-clocks 400"},
+        {NATIVE | HOSTS | ONCE, "all-clocks 340"},
+        {NATIVE | HOSTS | ONCE, "all-clocks -400"},
         /* Slow brokers */
         {OWN | ONCE, CLOSED " & " ROLL "; lag $B 60 & expect-no-stop $B 90"},
         {MACHINES | ONCE, "drain $B & wait 20 & kill $A & expect-outage"},

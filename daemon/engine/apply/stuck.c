@@ -22,6 +22,41 @@ static bool is_stuck(const Step *step, const MrTree *stuck) {
                 (step->is_gated || step->verb == MR_VERB_REMOVE));
 }
 
+static bool makes_node(const Batch *batch, const Step *step) {
+        if (!step->node || step->verb != MR_VERB_CREATE || step->manifest->is_way)
+                return false;
+        const MrNodeFact *fact = mr_facts_node(batch->facts, step->node);
+        return !fact || !mr_node_told(fact);
+}
+
+static bool is_claim_of_founder(const MrParts *parts, const Step *step) {
+        const MrPart *node = mr_parts_find_workload(parts, step->node);
+
+        if (!node || !node->workload.is_founder)
+                return false;
+        PART_EACH (part, parts, MR_PART_VOLUME)
+                if (mr_streq(part->volume.claim, step->manifest->name))
+                        return true;
+        return false;
+}
+
+/* The claims record who founds a quorum. A batch can end anywhere, so they all come before the
+ * first node, also those of a stuck one. */
+static void put_founders_first(Batch *batch) {
+        size_t first = 0;
+
+        while (first < batch->n && !makes_node(batch, batch->steps[first]))
+                first++;
+        for (size_t i = first; i < batch->n; i++) {
+                const Step *step = batch->steps[i];
+                if (!makes_node(batch, step) || !is_claim_of_founder(batch->desire->parts, step))
+                        continue;
+                for (size_t k = i; k > first; k--)
+                        batch->steps[k] = batch->steps[k - 1];
+                batch->steps[first++] = step;
+        }
+}
+
 /* A batch ends at its first failure. A node or a shared object whose step has failed comes last, so
  * that it does not block the starts and repairs of others. */
 void batch_put_stuck_last(Batch *batch, const MrTree *stuck) {
@@ -37,6 +72,7 @@ void batch_put_stuck_last(Batch *batch, const MrTree *stuck) {
         }
         for (size_t i = 0; i < n_last; i++)
                 batch->steps[n + i] = last[i];
+        put_founders_first(batch);
 }
 
 const MrTree *applier_stuck(const Tracked *tracked) {

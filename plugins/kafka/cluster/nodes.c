@@ -6,10 +6,14 @@
 #include <string.h>
 #include <strings.h>
 
+#include "claim-fact.h"
+#include "claim.h"
+#include "owner.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
+#include "sdk/stored.h"
 #include "strays.h"
 
 #define RESIZING_ANNOTATION "strimzi.io/in-place-resizing"
@@ -171,18 +175,64 @@ static void note_annotations(KafkaCluster *cluster) {
         }
 }
 
+/* Whether a node exists, and the quorum has never been seen. */
+static bool is_founding(const KafkaCluster *cluster) {
+        size_t cursor = 0;
+
+        return !cluster->resource->is_deleted && cluster->quorum->voters.n == 0 &&
+               !mr_facts_stored(cluster->facts, MR_QUORUM_KEY) &&
+               mr_facts_next_node_of(cluster->facts, cluster->resource, &cursor);
+}
+
+static bool has_id(const KafkaCluster *cluster, int64_t id) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].id == id)
+                        return true;
+        return false;
+}
+
+/* The other founders count on one that has only its claim so far, even if its pool has shrunk. */
+static void add_founder(KafkaCluster *cluster, MrPair of_node) {
+        const MrClaimFact claim = mr_claim_fact(cluster->facts, of_node.key);
+        const IdHolder holder = {of_node.value, id_of(of_node.value)};
+
+        if (!claim.identity.directory_id || claim.held_data.yes ||
+            !mr_streq(claim.identity.quorum, "kraft-dynamic") ||
+            !mr_streq(claim.identity.cluster,
+                      mr_owner_short(cluster_key(cluster->arena, cluster->resource))) ||
+            has_id(cluster, holder.id))
+                return;
+        const MrResource *pool =
+                mr_facts_resource(cluster->facts, POOL_KIND,
+                                  holder_pool(&holder, cluster->resource->name, cluster->arena));
+        if (!pool || !mr_streq(mr_pairs_get(&pool->labels, CLUSTER_LABEL), cluster->resource->name))
+                return;
+        KafkaNode node = node_of_pool(
+                cluster, &(PoolNode){.pool = pool,
+                                     .id = holder.id,
+                                     .name = mr_arena_strdup(cluster->arena, holder.node)});
+        node.kept_because = "the first quorum needs it, and has not formed yet";
+        if (node.is_controller)
+                cluster->nodes[cluster->n_nodes++] = node;
+}
+
 static void make_pools(KafkaCluster *cluster) {
         const char *name = cluster->resource->name;
         PoolNodes wanted = pool_nodes(name, cluster->facts, cluster->arena);
         PoolNodes surplus = pool_surplus(name, cluster->facts, cluster->arena);
+        MrPairs claims = is_founding(cluster) ? storage_claims(cluster->arena, cluster->facts, name)
+                                              : (MrPairs){};
 
         note_annotations(cluster);
         kafka_note_hidden(cluster);
-        cluster->nodes = mr_arena_new_array(cluster->arena, KafkaNode, wanted.n + surplus.n + 1);
+        cluster->nodes =
+                mr_arena_new_array(cluster->arena, KafkaNode, wanted.n + surplus.n + claims.n + 1);
         for (size_t i = 0; i < wanted.n; i++)
                 cluster->nodes[cluster->n_nodes++] = node_of_pool(cluster, &wanted.items[i]);
         for (size_t i = 0; i < surplus.n; i++)
                 add_surplus(cluster, node_of_pool(cluster, &surplus.items[i]));
+        for (size_t i = 0; i < claims.n; i++)
+                add_founder(cluster, claims.items[i]);
 }
 
 const char *kafka_stray_pool(const KafkaCluster *cluster) {

@@ -186,9 +186,10 @@ static bool may_get_partitions(const KafkaCluster *cluster, const KafkaNode *nod
 
 /* For a broker that stays although the spec has dropped it. */
 static bool is_stopped_unchecked(const KafkaCluster *cluster, const KafkaNode *node) {
-        return node->is_broker && !cluster->migration.is_active &&
-               mr_facts_node(cluster->facts, node->name)->state == MR_NODE_STOPPED &&
-               kafka_hosted(cluster, node->id) < 0;
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return node->is_broker && !cluster->migration.is_active && fact &&
+               fact->state == MR_NODE_STOPPED && kafka_hosted(cluster, node->id) < 0;
 }
 
 /* A node that left the spec may be removed once it has no partitions and no vote. Until then it

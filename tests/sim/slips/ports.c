@@ -72,23 +72,34 @@ static void expect_named(Slip *slip, const char *first _unused_, char *rest _unu
         store_unsubscribe(subscription);
 }
 
+static void check_founders(Sim *sim) {
+        SIM_EACH (one, sim->kafka->disks)
+                SIM_EACH (other, sim->kafka->disks)
+                        if (one->founders && other->founders &&
+                            mr_streq(one->cluster_id, other->cluster_id) &&
+                            !mr_tree_equal(one->founders, other->founders))
+                                sim_violated(sim, "%s and %s have different lists of founders",
+                                             one->name, other->name);
+}
+
 static void free_ports(Slip *slip, const char *first _unused_, char *rest _unused_) {
         sim_ports_free(slip->sim);
         if (!await_status(slip->sim, slip_is_ready, slip_patience_sec(slip->sim)))
                 sim_violated(slip->sim,
                              "Progress: the ports are free, but the cluster is not ready");
+        check_founders(slip->sim);
 }
 
-static void expect_spread(Slip *slip, const char *topic, char *rest _unused_) {
+static void expect_leaders(Slip *slip, const char *topic, char *number) {
+        const SimKafka *kafka = slip->sim->kafka;
         const SimPartition *partition;
         SimIds leaders = {};
-        int n = 0;
 
-        for (; (partition = sim_kafka_partition(slip->sim, topic, n)); n++)
-                sim_ids_add(&leaders, partition->assignment.replicas.items[0]);
-        if (leaders.n != (size_t) n)
-                sim_violated(slip->sim, "%zu brokers lead the %d partitions of %s", leaders.n, n,
-                             topic);
+        for (int i = 0; (partition = sim_kafka_partition(slip->sim, topic, i)); i++)
+                if (partition->topic->cluster == kafka->clusters.items[kafka->clusters.n - 1])
+                        sim_ids_add(&leaders, partition->assignment.replicas.items[0]);
+        if (leaders.n != (size_t) atoi(number))
+                sim_violated(slip->sim, "%zu brokers lead %s, not %s", leaders.n, topic, number);
 }
 
 const SlipStep slip_ports[] = {
@@ -97,6 +108,6 @@ const SlipStep slip_ports[] = {
         {"take-port", take}, /* [NODE]: its port on that listener, or else the bootstrap port */
         {"expect-port-named", expect_named}, /* in each status, from the first one that names it */
         {"free-ports", free_ports},          /* the cluster must then get ready by itself */
-        {"expect-spread", expect_spread},    /* TOPIC: each partition prefers another leader */
+        {"expect-leaders", expect_leaders}, /* TOPIC N: so many brokers are its preferred leaders */
         {},
 };

@@ -110,7 +110,7 @@ static const Step *pending_restart(const Plan *plan) {
 /* A hold stops the clock of a change, but a node that stays down is no longer restarting. */
 static bool is_in_time(const Tracked *tracked, const Desire *desire, const Plan *plan) {
         if (progress_is_stalled(tracked))
-                return desire_all_ready(desire) && !tracked->error && !pending_restart(plan);
+                return desire_all_ready(desire) && !pending_restart(plan);
         return desire_all_ready(desire) || progress_is_healthy(tracked) ||
                monitor_unchanged_usec(tracked) < PROGRESS_PATIENCE_USEC;
 }

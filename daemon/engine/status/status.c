@@ -385,7 +385,10 @@ static void report_take_over(Reporter *reporter, Tracked *tracked, Standing stan
 
 void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, const Plan *plan,
                    const MrFacts *facts) {
-        _cleanup_free_ char *missing = status_missing(desire, plan, facts), *progress = NULL;
+        /* A failure stands until its retry succeeds. */
+        _cleanup_free_ char *missing = mr_strdup(tracked->error)
+                                               ?: status_missing(desire, plan, facts),
+                            *progress = NULL;
         _cleanup_(mr_tree_freep) MrTree *old = old_status(reporter, tracked);
 
         progress_note(tracked, desire, plan, facts, status_was_ready(old));
@@ -400,8 +403,6 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
         /* A view from before the last steps may show a restarted node as still ready. */
         if (!missing && is_reconciling(old) && monitor_is_unseen(tracked, desire))
                 missing = mr_strdup("the cluster is being checked after the last change");
-        if (!missing && tracked->error)
-                missing = mr_strdup(tracked->error);
         if (missing || status_is_changing(plan) || desire_progress(desire))
                 progress = status_progress(tracked, desire, plan, facts);
         Standing standing = {.missing = missing,
@@ -411,7 +412,8 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
                              .failure = failed_cluster(tracked, desire),
                              .activity = status_activity(old, desire, plan),
                              .progress = progress,
-                             .is_served = status_is_served(tracked, old, desire, plan, facts),
+                             .is_served = !tracked->error &&
+                                          status_is_served(tracked, old, desire, plan, facts),
                              .has_nodes = mr_manifests_nodes(desire->wanted) > 0,
                              .desire = desire,
                              .plan = plan,

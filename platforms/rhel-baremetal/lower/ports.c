@@ -3,8 +3,10 @@
  * spec fixes for a node never moves.
  *
  * If another program listens on an internal port of a new node, all its internal ports are diverted
- * to a higher range. Ports for clients stay, and the launcher reports a conflict there. */
+ * to a higher range. Ports for clients stay. A conflict there delays a restart, and the launcher
+ * reports it at a start. */
 
+#include <ctype.h>
 #include <string.h>
 
 #include "lower.h"
@@ -283,4 +285,52 @@ int lower_ports(Lowering *lowering, MrError *err) {
         }
         int r = give_rest(lowering, false, err);
         return r < 0 ? r : give_rest(lowering, true, err);
+}
+
+/* --- conflicts */
+
+/* Whether a value is the port, or has it as ":PORT". */
+static bool names_port(const MrTree *settings, const char *port) {
+        for (size_t i = 0; i < mr_tree_size(settings); i++) {
+                const char *value = mr_tree_string(mr_tree_at(settings, i)) ?: "";
+                for (const char *at = value; (at = strstr(at, port)); at++)
+                        if ((at == value || at[-1] == ':') &&
+                            !isdigit((unsigned char) at[strlen(port)]))
+                                return true;
+        }
+        return false;
+}
+
+/* A host does not say whose socket it is. A node that takes over a port from another one must not
+ * wait for it, because the two may swap. */
+static bool may_be_ours(const Lowering *lowering, const char *machine, const char *port) {
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
+                const MrNodeFact *fact = mr_facts_node(lowering->facts, part->workload.node);
+                if (fact && fact->pid > 0 && mr_streq(fact->host, machine) &&
+                    (!fact->settings || names_port(fact->settings, port)))
+                        return true;
+        }
+        return false;
+}
+
+const char *lower_port_problem(Lowering *lowering, const char *node, const MrTree *settings) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        if (!fact || fact->state != MR_NODE_RUNNING || mr_tree_equal(fact->settings, settings))
+                return NULL;
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                if (!is_of_node(part, node) || !part->endpoint.is_external ||
+                    !part->endpoint.is_ready_check)
+                        continue;
+                const char *port =
+                        mr_pairs_get(&lowering->ports, name_of(lowering, &part->endpoint));
+                if (!port || !mr_tree_get(lower_host(lowering, node)->listening, port) ||
+                    !names_port(settings, port) || may_be_ours(lowering, fact->host, port))
+                        continue;
+                return mr_arena_strf(lowering->arena,
+                                     "port %s is taken by another process on %s; stop that "
+                                     "process, or give the listener another port",
+                                     port, fact->host ?: "the host");
+        }
+        return NULL;
 }

@@ -323,24 +323,26 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
                      const char *fingerprint) {
         const MrTree *properties = mr_tree_get(unit->body, "properties");
         Home home = lower_home(lowering, workload->node);
+        const char *problem = lower_java_problem(lowering, workload)
+                                      ?: lower_port_problem(lowering, workload->node,
+                                                            mr_tree_get(properties, "settings"));
 
-        mr_manifests_add_node(
-                lowering->out,
-                (MrNodeWanted){
-                        .node = workload->node,
-                        .ns = lowering->ns,
-                        .group = workload->group,
-                        .role = workload->role,
-                        .order = workload->order,
-                        .fingerprint = fingerprint,
-                        .pending = unit->pending ?: lower_java_problem(lowering, workload),
-                        .settings = mr_tree_get(properties, "settings"),
-                        .machine = home.machine,
-                        .placed = home.placed,
-                        .leaves = home.leaves,
-                        .rests = home.rests,
-                        .replaces_lost = home.replaces_lost || home.is_emptied,
-                });
+        mr_manifests_add_node(lowering->out,
+                              (MrNodeWanted){
+                                      .node = workload->node,
+                                      .ns = lowering->ns,
+                                      .group = workload->group,
+                                      .role = workload->role,
+                                      .order = workload->order,
+                                      .fingerprint = fingerprint,
+                                      .pending = unit->pending ?: problem,
+                                      .settings = mr_tree_get(properties, "settings"),
+                                      .machine = home.machine,
+                                      .placed = home.placed,
+                                      .leaves = home.leaves,
+                                      .rests = home.rests,
+                                      .replaces_lost = home.replaces_lost || home.is_emptied,
+                              });
 }
 
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {

@@ -3,9 +3,11 @@
 #include <string.h>
 
 #include "engine/metrics/metrics.h"
+#include "engine/monitor/progress.h"
 #include "model/cluster-stop.h"
 #include "private.h"
 #include "protocols/access.h"
+#include "reconcile/readiness.h"
 #include "sdk/adoption.h"
 #include "sdk/environment.h"
 #include "sdk/relocation.h"
@@ -23,6 +25,8 @@ static System *need_system(Tenants *tenants, Tracked *cluster, const MrTenantOps
                 mr_tree_find(cluster->document->tree, "status.conditions", false);
         System *system = cluster->system = system_new(tenants, cluster, ops);
         system->down = not_running(cluster, mr_tree_get(cluster->document->tree, "status"));
+        system->is_new = ops->data_entity &&
+                         !mr_tree_find(cluster->document->tree, "status." LAST_VERSION, false);
         system->strays = mr_strdup(mr_tree_get_string(
                 mr_tree_element(conditions, "reason", REASON_STRAYS), "message"));
         return system;
@@ -160,6 +164,16 @@ static void set_custody(System *system, Custody custody, const char *reason) {
         workqueue_wake(system->tenants->queue);
 }
 
+static void follow_creation(System *system, const Desire *desire) {
+        if (!system->is_new || system->down)
+                return;
+        system->answered_usec = system->answered_usec ?: now_usec();
+        system->is_new = !desire_all_ready(desire) &&
+                         now_usec() - system->answered_usec < PROGRESS_PATIENCE_USEC;
+        if (!system->is_new)
+                system_wake_unsettled(system);
+}
+
 void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *desire,
                            const MrFacts *facts) {
         const MrResource *resource = &cluster->document->resource;
@@ -180,6 +194,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         meter_note_transfer(cluster, system->custody == CUSTODY_MOVING);
         system->sweep_ms = desire->sweep_ms;
         system_connect(system, access, down);
+        follow_creation(system, desire);
         system_retry_own(system);
         if (desire->recheck_sec > 0)
                 workqueue_add_after(cluster, (uint64_t) desire->recheck_sec * SEC);

@@ -60,6 +60,8 @@ struct System {
         MrTree *access; /* see access.h */
         Link *link;
         bool is_link_outdated;
+        bool is_new;            /* its cluster is being created; see tenant_await_nodes() */
+        uint64_t answered_usec; /* when that new cluster first answered; 0: not yet */
         Custody custody;
         char *left_alone; /* why a relocation keeps the tenants waiting, or NULL */
         char *down;       /* why it cannot be asked; NULL: it can */

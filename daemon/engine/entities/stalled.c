@@ -13,6 +13,22 @@ bool tenant_awaits_cluster(const Tenant *tenant) {
         return false;
 }
 
+void tenant_await_nodes(const Tenant *tenant, Plan *plan) {
+        const System *system = tenant->system;
+
+        for (size_t i = 0; system && system->is_new && i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (!step->waits && step->verb == MR_VERB_CREATE && step->manifest &&
+                    mr_streq(step->manifest->kind, system->ops->data_entity))
+                        plan_hold_step(plan, i,
+                                       plan_waitf(plan, (Wait){WAIT_HEALTH, "NodeNotReady"},
+                                                  "all nodes of the new cluster %s get ready "
+                                                  "first, for up to %d minutes",
+                                                  system->cluster->name,
+                                                  PROGRESS_PATIENCE_SEC / 60));
+        }
+}
+
 bool tenant_is_stalled(Tenant *tenant, bool is_stuck) {
         const uint64_t now = now_usec();
 

@@ -7,6 +7,7 @@
 #include "attempts.h"
 #include "base/clock.h"
 #include "base/message-ids.h"
+#include "engine/entities/stalled.h"
 #include "engine/secrets/hand-over.h"
 #include "model/cluster-stop.h"
 #include "model/managed.h"
@@ -174,7 +175,8 @@ static bool allocates_from_old_facts(const Engine *engine, const Pass *pass) {
                 return false;
         for (size_t i = 0; i < records->n; i++)
                 if (mr_below(records->items[i].key, mr_record_type_name(MR_RECORD_PORT)) &&
-                    !mr_facts_remembered(pass->facts, records->items[i].key))
+                    !mr_streq(mr_facts_remembered(pass->facts, records->items[i].key),
+                              records->items[i].value))
                         return reports_sockets(engine->observer);
         return false;
 }
@@ -297,6 +299,7 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
                 !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);
 
         tenant_set_finalizer(tracked->tenant, plan);
+        tenant_await_nodes(tracked->tenant, plan);
         bool is_needed = needs_status(engine, pass);
         if (plan_ready(plan) == 0)
                 engine_clear_failure(tracked);

@@ -6,7 +6,7 @@
 #include "sim/world/messages/objects.h"
 #include "sim/world/millctl.h"
 
-#define N_QUICK 11
+#define N_QUICK 12
 #define DAY_USEC (86400 * SIM_SEC)
 #define ANNOTATE(key, value) "set Kafka/c metadata.annotations[\"" key "\"]" value
 #define NEW_TOPIC "set KafkaTopic/single metadata.name=\"new\""
@@ -150,6 +150,22 @@ static void a_lost_status_starts_no_node(void **state) {
         check_stopped(go(state, "daemon; wait 400"));
 }
 
+/* The sum over all budgets. OpenShift pages if a budget has fewer healthy pods. */
+static int64_t count_needed_pods(Sim *sim) {
+        int64_t n = 0;
+
+        TREE_EACH (budget, objects_of(sim->kafka, "PodDisruptionBudget"))
+                n += mr_tree_int(mr_tree_find(budget, "spec.minAvailable", false), 0);
+        return n;
+}
+
+static void its_budget_needs_no_pod_until_the_start(void **state) {
+        Sim *sim = go(state, "stop-cluster");
+
+        CHECK(sim, count_needed_pods(sim) == 0);
+        CHECK(sim, count_needed_pods(go(state, "start-cluster")) == 2);
+}
+
 static bool prints(Sim *sim, const char *line, int code, const char *words) {
         _cleanup_buf_ MrBuf out = {};
 
@@ -208,7 +224,7 @@ static void it_pages_nobody(void **state) {
 
         sim_alerts_begin(sim);
         check_stopped(go(state, "stop-cluster; " NEW_TOPIC "; wait 2000"));
-        CHECK(sim, !says(sim, "conditions", "NotReady"));
+        CHECK(sim, !says(sim, "conditions", "NotReady") && count_needed_pods(sim) == 0);
         check_serves(go(state, "start-cluster; expect-applied"));
         check_alerts(sim, NULL);
 }
@@ -372,6 +388,7 @@ int main(void) {
                 ON(a_copied_or_blocked_request_stops_no_node, "hosts-dual"),
                 ON(ephemeral_data_keeps_it_running, "pods-dual"),
                 ON(it_pages_nobody, "pods-dual"),
+                ON(its_budget_needs_no_pod_until_the_start, "pods-dual"),
                 ON(a_refused_stop_leaves_no_request_and_a_timeout_keeps_it, "hosts-dual"),
                 ON(a_deleted_topic_names_its_way_back, "hosts-dual"),
                 ON(only_its_own_connectors_are_excused, "pods-dual"),

@@ -25,6 +25,7 @@
 #include "empty.h"
 #include "gates.h"
 #include "incomplete.h"
+#include "model/drains.h"
 #include "naming.h"
 #include "pace.h"
 #include "reconcile/secrets/withhold.h"
@@ -409,7 +410,8 @@ static void plan_all(Order *order) {
 }
 
 /* Changes wait for the start, because most checks need a running system. But the claims must be
- * right for a deletion, and a new daemon may need the copies of the secrets. */
+ * right for a deletion, and a new daemon may need the copies of the secrets. A guard against
+ * drains must not miss the stopped nodes. */
 static void plan_stopped(Order *order) {
         stop_add_steps(order->input, order->plan);
         for (size_t i = 0; i < diff_size(order->diff); i++) {
@@ -417,6 +419,8 @@ static void plan_stopped(Order *order) {
                 if (change->pending || (change->node && gates_unseen(order->input, change->node)))
                         continue;
                 if ((updates_claim(order, change) && change->wanted->keep != change->found->keep) ||
+                    (change->verb != MR_VERB_REMOVE &&
+                     drains_wait_at(order->input->wanted, change->wanted)) ||
                     (change->verb == MR_VERB_CREATE &&
                      mr_streq(change->wanted->kind, MR_SECRET_COPY)))
                         order_add_change(order, change, NULL, false);

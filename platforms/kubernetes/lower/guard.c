@@ -3,6 +3,8 @@
  * It uses minAvailable. For maxUnavailable, the disruption controller counts only sets that have a
  * pod. It would miss a node whose pod cannot be created, and allow a second eviction.
  *
+ * A stopped cluster has no pods, so it uses maxUnavailable; see need_none().
+ *
  * To follow the restart rules (sdk/drain.h), a group has two budgets that share no pod:
  *
  * - The first selects the pods with CAUGHT_UP_LABEL, which no template has. So the successor of an
@@ -14,6 +16,8 @@
 #include "lower.h"
 #include "owner.h"
 #include "sdk/drain.h"
+#include "sdk/restart.h"
+#include "sdk/work.h"
 #include "short-names.h"
 
 #define POD_NAME_LABEL "statefulset.kubernetes.io/pod-name"
@@ -123,12 +127,16 @@ static void close_budget(const Lowering *lowering, const MrDrain *drain, const M
 /* Stock alerts fire on a budget that lacks healthy pods, so one without pods must not need any. It
  * still keeps each new pod. This change also makes the disruption controller count again, which it
  * does not do when a pod leaves a selector. */
+static void need_none(MrTree *body, int64_t max_unavailable) {
+        mr_tree_remove(mr_tree_get(body, "spec"), "minAvailable");
+        mr_tree_set_int(mr_tree_get(body, "spec"), "maxUnavailable", max_unavailable);
+}
+
 static void need_none_if_empty(const Lowering *lowering, const MrStrings *nodes, MrTree *second) {
         for (size_t i = 0; i < nodes->n; i++)
                 if (!is_labelled(mr_facts_node(lowering->facts, nodes->items[i])))
                         return;
-        mr_tree_remove(mr_tree_get(second, "spec"), "minAvailable");
-        mr_tree_set_int(mr_tree_get(second, "spec"), "maxUnavailable", 0);
+        need_none(second, 0);
 }
 
 static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const char *name) {
@@ -137,6 +145,12 @@ static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const 
         object_set_labels(mr_tree_need_map(mr_tree_need_map(body, "spec"), "selector"),
                           "matchLabels", &guard->selector);
         return body;
+}
+
+static bool is_stopped(const Lowering *lowering, const MrGuard *guard) {
+        const MrResource *cluster = guard->tags.whole ?: guard->tags.owner;
+
+        return cluster && mr_stop_stage(lowering->facts, cluster) != MR_STAGE_END;
 }
 
 static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int rank) {
@@ -164,6 +178,10 @@ static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drai
                 close_budget(lowering, drain, nodes, take_first);
         close_budget(lowering, drain, nodes, second);
         need_none_if_empty(lowering, nodes, second);
+        if (is_stopped(lowering, guard)) {
+                need_none(take_first, 0);
+                need_none(second, 0);
+        }
         leave_out(second, CAUGHT_UP_LABEL, &(MrStrings){(const char *[]){"true"}, 1});
         mr_manifests_gate_drains(lowering->out, add_budget(lowering, second, RANK_SHARED - 1),
                                  waits);
@@ -200,11 +218,16 @@ void lower_guard(Lowering *lowering, const MrGuard *guard) {
 
         /* Drain tools and apply/evict.c recognize maxUnavailable 0 as "never evict". */
         if (guard->max_unavailable <= 0)
-                mr_tree_set_int(spec, "maxUnavailable", 0);
+                need_none(body, 0);
+        else if (is_stopped(lowering, guard))
+                need_none(body, guard->max_unavailable);
         else
                 mr_tree_set_int(spec, "minAvailable", least > 0 ? least : 0);
         if (drain)
                 follow(lowering, guard, drain, &nodes, body);
+        else if (is_stopped(lowering, guard))
+                mr_manifests_gate_drains(lowering->out, add_budget(lowering, body, RANK_SHARED),
+                                         NULL);
         else
                 (void) add_budget(lowering, body, RANK_SHARED);
 }

@@ -8,8 +8,8 @@
 #define MR_CERTIFICATE_NAMES "ListenerCertificateNames"
 
 typedef struct MrNameCheck {
-        const char *where; /* begins the message */
-        const char *secret, *key;
+        const char *where;             /* begins the message */
+        const char *secret, *key;      /* a key that ends with MR_AS_BASE64 has a keytab */
         MrPairs hosts;                 /* who advertises it → a host, or a reference to one */
         const struct MrResource *task; /* gets the warning; NULL: the resource of the parts */
         /* The core sets these: */

@@ -86,9 +86,29 @@ static void a_host_that_the_certificate_lacks_is_named_and_blocks_nothing(void *
         assert_string_equal(warning(sim, "Kafka", "c", NAMES), "");
 }
 
+/* The keytab has only its version and the hosts h1 to h3.example.com. */
+static void a_host_that_the_keytab_lacks_is_named(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = start_with("{}");
+
+        sim->has_cause_to_restart = true;
+        sim_machine_enrol(sim, sim_machine_add(sim));
+        sim_apply(sim, "apiVersion: v1\nkind: Secret\nmetadata: {name: k}\ndata: {keytab: "
+                       "BQIADmgxLmV4YW1wbGUuY29tAA5oMi5leGFtcGxlLmNvbQAOaDMuZXhhbXBsZS5jb20=}");
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: k, port: 9097, type: internal, tls: false, "
+                  "authentication: {type: custom, sasl: true, listenerConfig: "
+                  "{gssapi.sasl.jaas.config: 'Module required keyTab=\"/mnt/k/keytab\";'}}}], "
+                  "template: {pod: {volumes: [{name: k, secret: {secretName: k}}]}, "
+                  "kafkaContainer: {volumeMounts: [{name: k, mountPath: /mnt/k}]}}}}");
+        settle(sim);
+        assert_string_equal(warning(sim, "Kafka", "c", "KerberosNames"), "");
+        assert_non_null(strstr(previewed(sim, MORE_BROKERS, "KerberosNames"), "h4.example.com"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_host_that_the_certificate_lacks_is_named_and_blocks_nothing),
+                cmocka_unit_test(a_host_that_the_keytab_lacks_is_named),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -143,8 +143,26 @@ static void an_old_host_gets_the_same_settings_and_a_warning(void **state _unuse
         assert_true(is_warned(parts, "MountUnavailable", "millctl host upgrade h2"));
 }
 
+static void kerberos_in_pods_needs_the_dns_domain(void **state _unused_) {
+        for (int has_domain = 0; has_domain < 2; has_domain++) {
+                _cleanup_free_ char *yaml = mr_strf(
+                        "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\nspec: "
+                        "{kafka: {listeners: [{name: k, port: 9097, type: internal, tls: false, "
+                        "configuration: {useServiceDnsDomain: %s}, authentication: {type: custom, "
+                        "sasl: true, listenerConfig: {gssapi.sasl.jaas.config: "
+                        "'keyTab=\"/k\"'}}}]}}\n%s",
+                        has_domain ? "true" : "false", POOL("a", "1", "broker, controller", ""));
+                _cleanup_(world_freep) World *world = world_of(yaml);
+                world_see_host(world, "{\"services\": {}}");
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                assert_int_equal(is_warned(parts, "KerberosNames", "useServiceDnsDomain"),
+                                 !has_domain);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(kerberos_in_pods_needs_the_dns_domain),
                 cmocka_unit_test(a_node_gets_only_the_providers_that_its_options_use),
                 cmocka_unit_test(a_dynamic_option_with_a_placeholder_is_set_by_a_restart),
                 cmocka_unit_test(a_provider_that_the_spec_declares_gets_its_variables),

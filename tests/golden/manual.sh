@@ -84,7 +84,8 @@ stands_somewhere() { # FRAGMENT
                 [[ $(<"$spec") != *"$(<"$1")"* ]] || return 0
         done
         if [[ $(<"$1") == "    "* ]]; then
-                ! plans_everywhere "$1" | grep .
+                # Hosts ignore this field, which Kerberos needs in pods.
+                ! plans_everywhere "$1" | grep -v 'useServiceDnsDomain.*nodes of a host' | grep .
         elif [[ $(<"$1") == apiVersion:* ]]; then
                 MILLRACE_PLUGINS=$build "$build/millctl" plan --platform kubernetes -f "$1"
         else

@@ -8,7 +8,7 @@
 #include "sdk/str.h"
 
 static int64_t boot_sec(int64_t own) {
-        return own - (int64_t) (now_usec() / 2000000);
+        return own - (int64_t) (now_usec() / 1000000);
 }
 
 void clocks_compare(Clocks *clocks, const MrEnvironment *environment) {

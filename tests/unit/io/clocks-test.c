@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -64,6 +65,14 @@ static void a_jump_shows_before_the_next_comparison(void **state _unused_) {
         assert_in_range(now.own - now.late, 8999, 9001);
 }
 
+static void time_that_passes_is_no_jump(void **state _unused_) {
+        _cleanup_(clocks_done) Clocks clocks = compared("[0, 9000, 9000]");
+
+        sleep(4);
+        const ClockReading now = clocks_read(&clocks);
+        assert_int_equal(now.late - now.own, 9000);
+}
+
 static void clocks_do_not_agree_before_a_comparison(void **state _unused_) {
         assert_false(clocks_agree(&(Clocks){}));
 }
@@ -75,6 +84,7 @@ int main(void) {
                 cmocka_unit_test(both_sides_of_a_tie_count),
                 cmocka_unit_test(an_offline_host_has_no_vote),
                 cmocka_unit_test(a_jump_shows_before_the_next_comparison),
+                cmocka_unit_test(time_that_passes_is_no_jump),
                 cmocka_unit_test(clocks_do_not_agree_before_a_comparison),
         };
 

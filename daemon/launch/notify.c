@@ -21,9 +21,10 @@
 
 #define POLL_MIN_MSEC 20
 #define POLL_MAX_MSEC 200
-#define EXTEND_EVERY_MSEC 5000
-/* A recovery can saturate the disk, and the watcher waits for it too when it counts the logs. */
-#define EXTEND_BY_USEC "3600000000"
+#define REPORT_EVERY_MSEC 5000
+/* 30 days, in case a drop-in limits the start. It is sent only once: the watcher cannot tell when a
+ * stop begins, and would extend the timeout of that too. */
+#define EXTENSION "\nEXTEND_TIMEOUT_USEC=2592000000000"
 #define BARRIER_MSEC 5000
 #define REREAD_MSEC 10000
 
@@ -134,9 +135,9 @@ static bool watch_start(const Launch *launch, pid_t pid, int pidfd) {
                         notify_barrier();
                         return true;
                 }
-                if (port != last || now - told >= EXTEND_EVERY_MSEC) {
+                if (port != last || now - told >= REPORT_EVERY_MSEC) {
                         _cleanup_(text_free) char *text = loading_text(launch, pid, port);
-                        notify_send("STATUS=%s\nEXTEND_TIMEOUT_USEC=" EXTEND_BY_USEC, text);
+                        notify_send("STATUS=%s%s", text, last ? "" : EXTENSION);
                         last = port;
                         told = now;
                 }

@@ -5,9 +5,9 @@
 . "$(dirname "$0")/hostd-lib.sh"
 
 verb() { echo "{\"op\":\"$1\",\"instance\":\"a-$2\",\"class\":\"kafka\"${3:-}}"; } # OP N [MEMBERS]
-unit() { # N SECONDS
+unit() { # N SECONDS [READY-PORT]
         verb unit.write "$1" ",\"properties\":$(jq -nc "{software: \"kafka\", version: \"3.9.1\", main_class: \"kafka.Kafka\",
-                fingerprint: \"f\", arguments: [\"910$1\"], ready_ports: [910$1], stop_timeout_sec: $2}")"
+                fingerprint: \"f\", arguments: [\"910$1\"], ready_ports: [${3:-910$1}], stop_timeout_sec: $2}")"
 }
 is() { observes ".instances[\"a-$1\"].state" "$2"; }
 becomes() { comes_to ".instances[\"a-$1\"].state" "$2" "${3:-60}"; }
@@ -34,6 +34,9 @@ check "their removal is then done" eval 'protocol=5 apply "$(verb unit.remove 0)
 check "a node that never stopped reports no kill" was_killed 3 "running false"
 check "a restart that timed out reports the kill" eval 'apply "$(verb restart 3)" && was_killed 3 "running true"'
 check "an older daemon's stop returns when the node is down" eval 'apply "$(verb stop 3)" && is 3 failed && was_killed 3 "failed true"'
+must "a node starts, and never becomes ready" eval 'apply "$(unit 4 7 9199)" "$(verb start 4)" &&
+        comes_to ".instances[\"a-4\"].message" "waiting for port 9199" 60 && wait_for 60 "its process" says :9104 h1 ss -ltn'
+check "the timeout of its stop is not extended" eval 'h1 systemctl stop --no-block kafka@a-4 && becomes 4 failed 30'
 rm "$slow"
 check "a clean stop ends that report" eval 'runs 3 60 && apply "$(verb restart 3)" && was_killed 3 "running false"'
 

@@ -138,7 +138,7 @@ static void ready_follows_the_port(void **state _unused_) {
         int go;
         pid_t child = node_start(&port, &go);
         _cleanup_(text_free) char *expected =
-                text_format("STATUS=waiting for port %u\nEXTEND_TIMEOUT_USEC=3600000000", port);
+                text_format("STATUS=waiting for port %u\nEXTEND_TIMEOUT_USEC=2592000000000", port);
 
         next(text, sizeof(text));
         assert_string_equal(text, expected);

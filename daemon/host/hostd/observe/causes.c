@@ -93,7 +93,7 @@ static sd_journal *last_entry(const char *unit, const char *first, const char *s
         return TAKE(journal);
 }
 
-/* The launcher extends the timeout of a start, so this one was that of a stop. */
+/* A start has no timeout, so this one was that of a stop. */
 static int64_t kill_read(const char *unit) {
         _cleanup_(journal_close) sd_journal *journal =
                 last_entry(unit, "MESSAGE_ID=" SUCCESS_ID, "MESSAGE_ID=" FAILURE_ID);

@@ -37,7 +37,9 @@ void batch_end(Batch *take_batch, Failure failure) {
         if (tracked) {
                 workqueue_add(tracked, take_batch->job.is_of_platform ? WORK_OBSERVE : 0,
                               "its steps have ended");
-                applier->ended(applier->userdata, tracked, failure.r < 0 ? &failure : NULL);
+                /* The success of another carrier does not end a failure of the platform. */
+                if (failure.r < 0 || !mr_tree_get(applier_stuck(tracked), STUCK_PLATFORM))
+                        applier->ended(applier->userdata, tracked, failure.r < 0 ? &failure : NULL);
         }
         batch_free(take_batch);
         workqueue_wake(applier->queue);

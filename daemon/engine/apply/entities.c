@@ -116,8 +116,8 @@ static void on_written(void *userdata, MrTree *take_results) {
                 err.kind == MR_TRANSIENT && !mr_tree_get(applier_stuck(tracked), STUCK_ENTITIES);
         if (r < 0)
                 applier_add_stuck(tracked, STUCK_ENTITIES);
-        else if (tracked->applying)
-                tracked->applying->stuck = mr_tree_free(tracked->applying->stuck);
+        else if (applier_stuck(tracked))
+                mr_tree_remove(tracked->applying->stuck, STUCK_ENTITIES);
         batch_end(batch, (Failure){.r = may_pass ? 0 : r, .err = &err});
 }
 

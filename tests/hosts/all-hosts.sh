@@ -12,7 +12,7 @@ archive() { # VERSION
 }
 install_all() { h1 env -C /root millctl install "$1" --all-hosts --from "my $1.tgz" "${@:2}"; } # VERSION OPTION...
 has() { on "$1" find /var/lib/millrace-dist -name "kafka-clients-$2.jar" | contains "kafka-$2"; } # HOST VERSION
-set_up "the archives" eval 'archive 4.1.0 && archive 4.2.0'
+set_up "the archives" eval 'archive 4.0.0 && archive 4.1.0 && archive 4.2.0'
 must "h2 is added" ctl host add root@h2 --zones a
 
 # --- install
@@ -38,6 +38,18 @@ must "a node runs on h2" eval 'apply cluster && runs_on h2'
 
 must "a later host is told how to get the archive" says "--all-hosts" ctl host add root@h3 --zones b
 check "the same command gives it the archive" eval 'install_all 4.1.0 && has h3 4.1.0'
+
+fetch=/usr/libexec/millrace/millrace-fetch
+must "the installer of h2 waits, and then fails" on h2 sh -c "printf '#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.2; done; echo no room >&2; exit 1\n' >/root/slow &&
+        chmod +x /root/slow && mount --bind /root/slow $fetch"
+install_all 4.0.0 >"$scratch/slow" 2>&1 &
+installer=$!
+check "a slow host does not hold up the next one" wait_for 60 "the release on h3" has h3 4.0.0
+on h2 touch /run/go
+wait "$installer"
+check "install shows a host's error under its name" says "no room" grep -A1 "On h2:" "$scratch/slow"
+check "install names only the host that has failed" says "it failed on h2 for" cat "$scratch/slow"
+must "h2 has its installer again" on h2 umount "$fetch"
 
 # --- bundle
 

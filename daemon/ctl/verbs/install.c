@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -61,24 +62,86 @@ static int archive_send(Login *login, const Release *release, MrError *err) {
         return r < 0 ? r : login_run(login, words, fd, NULL, err);
 }
 
-/* `host` NULL is this machine. It prints why it fails. */
-static bool install_on(Ctl *ctl, const MrTree *host, const Release *release) {
-        _cleanup_(login_done) Login login = {.is_here = !host};
-        _cleanup_(mr_tree_freep) MrTree *facts = NULL;
+/* The installation on another host, in a process of its own. */
+typedef struct Job {
+        const char *name;
+        Login login;
+        FILE *output; /* keeps the lines of hosts apart; NULL if the login has failed */
+        pid_t pid;
+} Job;
+
+/* It prints why it fails. */
+static bool install_on(Ctl *ctl, Login *login, const Release *release) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         struct stat st;
 
-        fprintf(ctl->out, "On %s:\n", host_text(host, "metadata.name") ?: "this host");
-        int r = host ? host_log_in(ctl, host, "run 'millctl install' there", &login, &facts, &err)
-                     : 0;
-        login.output = STDOUT_FILENO;
-        if (r >= 0)
-                r = host && stat(release->from, &st) == 0 && S_ISREG(st.st_mode)
-                            ? archive_send(&login, release, &err)
-                            : fetch_start(&login, release, &err);
+        login->output = STDOUT_FILENO;
+        int r = !login->is_here && stat(release->from, &st) == 0 && S_ISREG(st.st_mode)
+                        ? archive_send(login, release, &err)
+                        : fetch_start(login, release, &err);
         if (r < 0)
                 (void) ctl_fail(ctl, &err);
         return r == 0;
+}
+
+/* The login comes before the fork, so that ssh asks for one password at a time. */
+static int job_begin(Ctl *ctl, const MrTree *host, const Release *release, Job *job, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *facts = NULL;
+
+        fprintf(ctl->out, "Starting on %s.\n", job->name);
+        int r = host_log_in(ctl, host, "run 'millctl install' there", &job->login, &facts, err);
+        if (r < 0)
+                return r;
+        (void) fflush(NULL);
+        job->output = tmpfile();
+        job->pid = job->output ? fork() : -1;
+        if (job->pid < 0)
+                return mr_fail_errno(err, errno, NULL, "cannot start a process for %s", job->name);
+        if (job->pid > 0)
+                return 0;
+        const bool is_installed = dup2(fileno(job->output), STDOUT_FILENO) >= 0 &&
+                                  dup2(STDOUT_FILENO, STDERR_FILENO) >= 0 &&
+                                  install_on(ctl, &job->login, release);
+        (void) fflush(NULL);
+        _exit(is_installed ? CTL_OK : CTL_FAILED);
+}
+
+/* Waits for the job, prints its output and releases it. Returns whether it has succeeded. */
+static bool job_end(Ctl *ctl, Job *job) {
+        int status = -1;
+
+        if (job->pid > 0) {
+                fprintf(ctl->out, "On %s:\n", job->name);
+                (void) fflush(ctl->out);
+                (void) waitpid(job->pid, &status, 0);
+                (void) fseek(job->output, 0, SEEK_SET);
+                for (int c; (c = getc(job->output)) != EOF;)
+                        fputc(c, status == 0 ? ctl->out : ctl->errors);
+        }
+        if (job->output)
+                (void) fclose(job->output);
+        login_done(&job->login);
+        return status == 0;
+}
+
+/* Installs on all other hosts at once, and lists those that fail. */
+static void install_on_others(Ctl *ctl, const MrTree *hosts, const Release *release,
+                              MrBuf *failed) {
+        _cleanup_free_ Job *jobs = mr_new(Job, mr_tree_size(hosts));
+        size_t n = 0;
+
+        for (size_t i = 0; i < mr_tree_size(hosts); i++) {
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
+                const MrTree *host = mr_tree_at(hosts, i);
+                if (host_is_local(host) || mr_streq(host_state(host), HOST_REPLACED))
+                        continue;
+                jobs[n].name = mr_tree_key(hosts, i);
+                if (job_begin(ctl, host, release, &jobs[n++], &err) < 0)
+                        (void) ctl_fail(ctl, &err);
+        }
+        for (size_t i = 0; i < n; i++)
+                if (!job_end(ctl, &jobs[i]))
+                        mr_buf_printf(failed, "%s%s", failed->size > 0 ? ", " : "", jobs[i].name);
 }
 
 /* This host comes first, even without nodes: a bad source ends there, and hosts that are added
@@ -92,15 +155,10 @@ static int install_everywhere(Ctl *ctl, const Release *release) {
                 return ctl_fail_text(ctl,
                                      "%s\nRun this on the control host, or leave out --all-hosts.",
                                      err.message);
-        if (!install_on(ctl, NULL, release))
+        fprintf(ctl->out, "On this host:\n");
+        if (!install_on(ctl, &(Login){.is_here = true}, release))
                 return ctl_fail_text(ctl, "it failed on this host, so no other host was changed");
-        for (size_t i = 0; i < mr_tree_size(hosts); i++) {
-                const MrTree *host = mr_tree_at(hosts, i);
-                if (!host_is_local(host) && !mr_streq(host_state(host), HOST_REPLACED) &&
-                    !install_on(ctl, host, release))
-                        mr_buf_printf(&failed, "%s%s", failed.size > 0 ? ", " : "",
-                                      mr_tree_key(hosts, i));
-        }
+        install_on_others(ctl, hosts, release, &failed);
         if (failed.size > 0)
                 return ctl_fail_text(ctl,
                                      "it failed on %s for the reasons above; correct them and run "

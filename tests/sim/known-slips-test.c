@@ -18,6 +18,10 @@
 #define KEEP_AND_DELETE                                                                            \
         "set KafkaNodePool/dual spec.storage.deleteClaim=false; delete KafkaNodePool/dual; "       \
         "delete Kafka/c"
+#define CREATE_AFTER(steps)                                                                        \
+        "delete KafkaNodePool/dual; delete Kafka/c; " steps "; create-with-ports; "
+#define ONE_PORT_TAKEN CREATE_AFTER("take-port c-dual-2")
+#define TWO_PORTS_TAKEN CREATE_AFTER("take-port c-dual-0 & take-port c-dual-1")
 
 typedef struct Case {
         const char *name, *slip;
@@ -150,6 +154,22 @@ static const Case cases[] = {
          "pods-dual; use certificate; probe-port 9098 & daemon; expect-served"},
         {"pods that 0.5 left unready restart once the Secret exists",
          "pods-dual; use certificate; probe-port 9098 & inputs & no-daemon 5; expect-recovery"},
+        {"founders whose node ports are taken stay founders",
+         "pods-dual; " TWO_PORTS_TAKEN "expect-port-named; free-ports"},
+        {"a pool that shrinks keeps its founders until the quorum has formed",
+         "pods-dual; " TWO_PORTS_TAKEN
+         "wait 20; set KafkaNodePool/dual spec.replicas=1; wait 30; free-ports"},
+        {"the status names a taken node port between retries too",
+         "pods-dual; take-port c-dual-1; node-ports; expect-port-named; free-ports"},
+        {"a taken node port stays in the status while other steps succeed",
+         "routes-dual; " ONE_PORT_TAKEN "expect-port-named; free-ports"},
+        {"a broker is not restarted for a port that another program has",
+         "hosts-dual; take-port c-dual-1; node-ports; expect-port-named; expect-running c-dual-1; "
+         "free-ports"},
+        {"the topics of a new cluster wait for its last broker",
+         "hosts-dual; " ONE_PORT_TAKEN "wait 30; free-ports; expect-leaders pairs 3"},
+        {"the topics of a new cluster do not wait for ever",
+         "pods-dual; " ONE_PORT_TAKEN "wait 360; expect-leaders pairs 2; free-ports"},
         {"a broker outside an own listener certificate gets a warning",
          "machines-dual; own-certificate; move c-dual-1; elect"},
         {"a stop that a refused spec makes fail leaves no request",

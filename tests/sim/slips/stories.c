@@ -16,6 +16,8 @@ enum {
         ROUTES = 1 << 7,
         NATIVE = 1 << 8,   /* it was never adopted, so it uses the certificates of millrace */
         MACHINES = 1 << 9, /* the same, on several hosts */
+        USUAL = 1
+                << 10, /* a special cluster may keep only some disks, and cannot be created again */
 };
 
 #define CONFIG(key, value) "set Kafka/c spec.kafka.config[\"" key "\"]=" value
@@ -29,6 +31,7 @@ enum {
         "roll-windows\"]=\"*\\u0020*\\u00203\\u00201\\u00201\\u0020?\""
 #define SAFE SLIP_SAFE_DRAIN "; "
 #define EVICT_ALL "evict $A & evict $B & evict $C"
+#define FREE_PORTS "; expect-port-named; free-ports"
 #define APPROVE "approve Kafka/c"
 #define STOP "stop kafka c --timeout 1h"
 #define START "start kafka c"
@@ -194,6 +197,16 @@ static const struct {
         {NATIVE | HOSTS | ONCE, "all-clocks 400"},
         {NATIVE | HOSTS | ONCE, "all-clocks 340"},
         {NATIVE | HOSTS | ONCE, "all-clocks -400"},
+        /* Another program or Service has a port. */
+        {NATIVE | USUAL | BROKERS, "$D; take-port $A; create-with-ports; " APPROVE FREE_PORTS},
+        {NATIVE | USUAL | BROKERS,
+         "$D; take-port $B & take-port $C; create-with-ports; " APPROVE FREE_PORTS},
+        {NATIVE | BROKERS,
+         "take-port $B; node-ports; expect-port-named; expect-running $B; free-ports"},
+        {NATIVE | BROKERS, "take-port $B; node-ports; crash $C; daemon; free-ports"},
+        {NATIVE | BROKERS, "node-ports; follow-advice; take-port $B; restart $B" FREE_PORTS},
+        {PODS | ONCE, "$D; take-port; create-with-ports; " APPROVE FREE_PORTS},
+        {PODS | ONCE, "take-port; node-ports" FREE_PORTS},
         /* Slow brokers */
         {OWN | ONCE, CLOSED " & " ROLL "; lag $B 60 & expect-no-stop $B 90"},
         {MACHINES | ONCE, "drain $B & wait 20 & kill $A & expect-outage"},
@@ -255,7 +268,8 @@ static unsigned traits_of(const Cast *cast) {
                (cluster->n_adopted > 0 && cluster->n_machines == 0 ? ADOPTING : OWN) |
                (are_brokers ? BROKERS : 0) | (are_brokers && cast->node == 0 ? ONCE : 0) |
                (cluster->n_adopted > 0 ? 0 : NATIVE | (cluster->n_machines > 0 ? MACHINES : 0)) |
-               (cluster->platform == SIM_OPENSHIFT ? ROUTES : 0);
+               (cluster->platform == SIM_OPENSHIFT ? ROUTES : 0) |
+               (cluster->is_special ? 0 : USUAL);
 }
 
 static void add_story(Cast cast, const char *steps, SlipLists lists) {

@@ -16,8 +16,7 @@ enum {
         ROUTES = 1 << 7,
         NATIVE = 1 << 8,   /* it was never adopted, so it uses the certificates of millrace */
         MACHINES = 1 << 9, /* the same, on several hosts */
-        USUAL = 1
-                << 10, /* a special cluster may keep only some disks, and cannot be created again */
+        USUAL = 1 << 10,   /* it is not special, so it can be deleted and created again */
 };
 
 #define CONFIG(key, value) "set Kafka/c spec.kafka.config[\"" key "\"]=" value

@@ -4,6 +4,8 @@
 ctl() { PATH=$scratch/bin:$PATH "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" --daemon-namespace millrace "$@"; }
 faults_prepare() {
         rm -rf "$scratch"/{down,unplugged} && mkdir -p "$scratch"/{bin,down,unplugged} || return
+        # A step that failed on the last cluster may have left the clock wrong.
+        [ ! -L "$scratch/skew" ] || daemon_clock 0 || return
         install /dev/stdin "$scratch/bin/kubectl" <<-SH
 		#!/bin/bash
 		case "\$*" in
@@ -78,7 +80,7 @@ plug_in() {
 
 report_nodes() {
         local pod
-        section "the objects" 40 kubectl get pods,pvc,endpointslices
+        section "the objects" 40 kubectl get pods,pvc,pdb
         section "the warnings of Kubernetes" 20 kubectl get events --field-selector type=Warning --sort-by .lastTimestamp
         for pod in $(kubectl get pods -o name); do
                 section "$pod" 12 kubectl logs --tail 12 "$pod"

@@ -25,13 +25,13 @@ slip_refused() { # port|version
         esac && sleep 3
 }
 
-# The user gives the opposite verb after the spec is corrected, unless "undo" has succeeded before.
+# The user gives the opposite verb after the spec is corrected, unless "undo" has succeeded before. A restart has none.
 slip_verb() { # stop|pause|hold|restart
         case $1 in
         stop) opposite=(ctl start kafka my-cluster --no-wait) && allow_gap && try ctl stop kafka my-cluster --timeout 30s ;;
         pause) opposite=(ctl resume kafka my-cluster) && try ctl pause kafka my-cluster ;;
         hold) opposite=(try ctl release "${running[0]}") && try ctl hold "${running[0]}" ;;
-        restart) opposite=(try ctl withdraw kafka my-cluster) && try ctl restart kafka my-cluster ;;
+        restart) try ctl restart kafka my-cluster ;;
         esac
 }
 slip_undo() {

@@ -58,8 +58,11 @@ slip_wait() { sleep "$1"; } # SECONDS
 slip_kill_daemon() { kill_daemon; }
 slip_crash() { crash "${running[$1 % ${#running[@]}]}"; } # NUMBER: counts through the nodes that ran before the step
 
-# An action says how its cause is removed. Nothing else is done, because any command could wake a daemon that is stuck.
+# An action says how its cause is removed. No other verb follows, because it could wake a daemon that is stuck.
 remedy() { remedies+=("${*@Q}"); } # CMD...
+
+# The daemon may have no copy of a spec that it refuses.
+as_stored() { res get kafka my-cluster -o json | jq -cr "$1"; } # FILTER
 
 play() { # STEP
         local actions action words running remedies=() opposite=()
@@ -72,7 +75,7 @@ play() { # STEP
         done
         [[ $1 != resize* ]] || { is_resized; return; }
         linger
-        echo "status: $(status 'conditions[] | select(.type == "Ready") | [.status, .reason, .message | values] | join(" ")')"
+        as_stored '.status.conditions[] | select(.type == "Ready") | ["status:", .status, .reason, .message | values] | join(" ")'
         echo "$(date +%T) the causes are removed"
         for action in "${remedies[@]}"; do
                 eval "$action" || return
@@ -115,7 +118,7 @@ report() {
                 section "the step" 40 cat "$scratch/played"
                 section "new clients" 20 uniq -c -f 1 -w 7 "$scratch/newcomers"
                 section "the cluster" 80 millctl describe kafka my-cluster
-                section "its annotations" 1 eval "res get kafka my-cluster -o json | jq -c '.metadata.annotations | del(.[\"kubectl.kubernetes.io/last-applied-configuration\"])'"
+                section "its annotations" 1 as_stored '.metadata.annotations | del(.["kubectl.kubernetes.io/last-applied-configuration"])'
                 section "the plan" 30 millctl plan
                 section "the partitions" 20 kcat -L -m 5
                 section "the daemon" 80 eval 'daemon_log | tail -n "+$((log_start + 1))" | uniq'

@@ -176,15 +176,11 @@ static char *check_subject(Check *check) {
         return NULL;
 }
 
-/* A name with a last dot is issued without it too. That form is allowed but not demanded, because a
- * new certificate may restart its node. */
 static bool is_wanted_name(const MrStrings *names, const char *normal) {
-        _cleanup_free_ char *dotted = mr_strf("%s.", normal);
-
         for (size_t i = 0; i < names->n; i++) {
                 _cleanup_free_ char *name = certificate_name_normal(names->items[i]);
 
-                if (mr_streq(name, normal) || mr_streq(name, dotted))
+                if (mr_streq(name, normal))
                         return true;
         }
         return false;

@@ -159,15 +159,6 @@ static bool was_named_before(const MrStrings *names, size_t i, const char *norma
         return false;
 }
 
-static int add_name(GENERAL_NAMES *list, const char *normal, MrError *err) {
-        GENERAL_NAME *name = general_name_new(normal);
-
-        if (name && sk_GENERAL_NAME_push(list, name) > 0)
-                return 0;
-        GENERAL_NAME_free(name);
-        return openssl_fail(err, "add an alternative name");
-}
-
 static int add_names(X509 *certificate, const MrStrings *names, MrError *err) {
         _cleanup_(general_names_freep) GENERAL_NAMES *list = GENERAL_NAMES_new();
 
@@ -182,14 +173,11 @@ static int add_names(X509 *certificate, const MrStrings *names, MrError *err) {
                 if (was_named_before(names, i, normal))
                         continue;
 
-                /* Java checks a name without its last dot, and OpenSSL with it. */
-                _cleanup_free_ char *bare =
-                        mr_strndup(normal, strlen(normal) - mr_ends_with(normal, "."));
-                int r = add_name(list, normal, err);
-                if (r >= 0 && *bare && !was_named_before(names, names->n, bare))
-                        r = add_name(list, bare, err);
-                if (r < 0)
-                        return r;
+                GENERAL_NAME *name = general_name_new(normal);
+                if (!name || sk_GENERAL_NAME_push(list, name) <= 0) {
+                        GENERAL_NAME_free(name);
+                        return openssl_fail(err, "add an alternative name");
+                }
         }
         if (sk_GENERAL_NAME_num(list) > 0 &&
             X509_add1_ext_i2d(certificate, NID_subject_alt_name, list, 0, X509V3_ADD_DEFAULT) != 1)

@@ -10,7 +10,6 @@
 #include <openssl/rsa.h>
 #include <cmocka.h>
 
-#include "crypto/certificate.h"
 #include "crypto/fips.h"
 #include "crypto/pem.h"
 #include "crypto/pkcs12.h"
@@ -302,21 +301,6 @@ static void errors_name_the_certificate(void **state) {
         assert_string_equal(err.path, "certificate c-kafka-0");
 }
 
-static void a_name_with_a_last_dot_is_issued_in_both_forms(void **state) {
-        _cleanup_certificate_facts_ CertificateFacts facts = {};
-        const char *names[] = {"b0.example.org."};
-        MrCertificate wanted = node;
-
-        wanted.names = (MrStrings){names, 1};
-        issue_into(*state, &wanted, NOW);
-        assert_int_equal(certificate_facts_read(vault_lookup("c-kafka-0", "c-kafka-0.crt", *state),
-                                                &facts, NULL),
-                         0);
-        assert_int_equal(facts.n_names, 2);
-        assert_true(certificate_facts_has_name(&facts, "b0.example.org"));
-        expect(*state, &wanted, NOW, NULL);
-}
-
 /* The alias of the key is not encrypted, and is written as UTF-16. */
 static void the_alias_in_a_users_store_is_its_name(void **state) {
         static const char alias[] = "\0m\0y\0-\0u\0s\0e\0r";
@@ -353,8 +337,6 @@ int main(void) {
                                                 fill_vault, free_vault),
                 cmocka_unit_test_setup_teardown(errors_name_the_certificate, fill_vault,
                                                 free_vault),
-                cmocka_unit_test_setup_teardown(a_name_with_a_last_dot_is_issued_in_both_forms,
-                                                fill_vault, free_vault),
                 cmocka_unit_test_setup_teardown(the_alias_in_a_users_store_is_its_name, fill_vault,
                                                 free_vault),
         };

@@ -255,6 +255,8 @@ int disk_bring(const Disk *disk, MrError *err) {
         /* The disk is not blank, so leave it unchanged. */
         if (why.size > 0)
                 return 0;
+        if (disk->formats)
+                disk->formats(disk->claim);
         r = format(disk, device, err);
         return r < 0 ? r : 1;
 }

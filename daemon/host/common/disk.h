@@ -16,6 +16,7 @@ typedef struct Disk {
         /* Runs a program and waits for it; what it prints is added to `out`. Returns its exit code,
          * or -errno. NULL: disk_run(). */
         int (*run)(const char *const arguments[], MrBuf *out);
+        void (*formats)(const char *claim); /* called before mkfs; may be NULL */
 } Disk;
 
 /* "/srv/a b/c" → "srv-a\x20b-c.mount". The caller frees. */

@@ -25,6 +25,11 @@ static void leave_message(const char *claim, const char *text) {
                 (void) !host_file_remove(&directory, claim, NULL);
 }
 
+static void on_format(const char *claim) {
+        leave_message(claim, "its disk is still being formatted; if that does not end, see "
+                             "'journalctl -t millrace-disk'");
+}
+
 static int bring(const char *class_name, const char *claim, MrError *err) {
         _cleanup_(host_config_freep) HostConfig *config = NULL;
 
@@ -36,7 +41,7 @@ static int bring(const char *class_name, const char *claim, MrError *err) {
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is not a storage class with devices; add it to %s", class_name,
                                HOST_CONFIG_PATH);
-        const Disk disk = {.root = "", .class = class, .claim = claim};
+        const Disk disk = {.root = "", .class = class, .claim = claim, .formats = on_format};
         const HostStep step = {.base = class->path, .claim = claim};
         return host_claim_find_mounted("", &step) ? disk_grow(&disk, err) : disk_bring(&disk, err);
 }

@@ -13,6 +13,9 @@
 #include "job-private.h"
 #include "sdk/str.h"
 
+/* No other cluster acts during a batch, so the purger finishes a deletion that takes longer. */
+#define SWEEP_SEC 2U
+
 static int child_ended(sd_event_source *source, const siginfo_t *info, void *userdata) {
         HostJob *job = userdata;
         const HostStep *step = &job->batch->steps[job->at];
@@ -21,7 +24,9 @@ static int child_ended(sd_event_source *source, const siginfo_t *info, void *use
 
         (void) source;
         job->child = sd_event_source_disable_unref(job->child);
-        if (info->si_code != CLD_EXITED || info->si_status != 0)
+        if (info->si_code == CLD_KILLED && info->si_status == SIGALRM && !job->mounted)
+                job->has_left_data = true;
+        else if (info->si_code != CLD_EXITED || info->si_status != 0)
                 r = mr_fail(&err, MR_TRANSIENT, NULL,
                             "%s was removed, but not all of its data could be deleted; see the "
                             "journal of millrace-hostd",
@@ -38,8 +43,10 @@ static int sweep_start(HostJob *job, const HostDir *base, MrError *err) {
                 return mr_fail_errno(err, errno, NULL, "cannot start the deletion");
         if (pid == 0) {
                 _cleanup_error_ MrError own = MR_ERROR_INIT;
-                int r = host_claims_sweep(base, &own);
 
+                /* A disk of its own is unmounted next, and is then out of the purger's reach. */
+                (void) alarm(job->mounted ? 0 : SWEEP_SEC);
+                int r = host_claims_sweep(base, &own);
                 if (r < 0)
                         log_error(NULL, NULL, "%s", own.message);
                 _exit(r < 0 ? 1 : 0);
@@ -59,6 +66,21 @@ static int disk_check(const HostJob *job, const char *claim, MrError *err) {
         return r <= 0 ? r : mr_fail(err, MR_TRANSIENT, "claim", "%s", mr_buf_text(&text));
 }
 
+/* mkfs can take minutes. Once millrace-disk says that it has begun, the step fails with that
+ * message, and the daemon repeats it. Until then it waits, so that no two claims choose at once. */
+static void disk_awaited(void *userdata, int r, const MrError *err) {
+        HostJob *job = userdata;
+        _cleanup_error_ MrError own = MR_ERROR_INIT;
+
+        if (r <= 0)
+                return job_part_done(job, r, err);
+        r = disk_check(job, job->batch->steps[job->at].claim, &own);
+        if (r < 0)
+                job_part_done(job, r, &own);
+        else
+                job_continue(job);
+}
+
 /* Runs millrace-disk, mounts the disk, then creates the claim on it. */
 static int disk_turn(HostJob *job, const HostStep *step, MrError *err) {
         _cleanup_free_ char *where = disk_mount_point(step->storage, step->claim),
@@ -68,7 +90,8 @@ static int disk_turn(HostJob *job, const HostStep *step, MrError *err) {
         switch (job->phase) {
         case 0:
                 disk = mr_strf("millrace-disk@%s:%s.service", step->storage_class, step->claim);
-                r = host_units_bring_up(job->args.units, disk, job_part_done, job, err);
+                r = host_units_bring_up(job->args.units, disk, disk_awaited, job, err);
+                host_units_limit_wait(job->args.units, job);
                 break;
         case 1:
                 r = disk_check(job, step->claim, err);
@@ -162,6 +185,10 @@ int job_run_claim_purge(HostJob *job, const HostStep *step, MrError *err) {
                 return r;
         r = host_aside_purge(&aside, err);
         return r < 0 ? r : sweep_start(job, &base, err);
+}
+
+bool host_job_has_left_data(const HostJob *job) {
+        return job->has_left_data;
 }
 
 /* --- restore */

@@ -23,6 +23,7 @@ struct HostJob {
         bool has_new_ports; /* a ports file was written or removed */
         bool has_new_peers; /* a peers file was written or removed */
         bool has_released;  /* the removal of unused artifacts was started */
+        bool has_left_data; /* a deletion was too slow to wait for */
         bool is_stopping;   /* a unit still stops, so no further step runs */
         bool is_ending;     /* all steps are over, or one failed: only the reload is left */
         MrError error;
@@ -30,6 +31,8 @@ struct HostJob {
         sd_event_source *child;
 };
 
+/* Runs the current part of the step in the next turn of the loop. */
+void job_continue(HostJob *job);
 /* The callback for an asynchronous part of a step. */
 void job_part_done(void *userdata, int r, const MrError *err);
 /* The same for a stop. A slow one ends a brief batch, because later steps may rely on it. */

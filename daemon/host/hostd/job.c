@@ -12,8 +12,6 @@
 #include "host/common/slices.h"
 #include "sdk/str.h"
 
-static void job_continue(HostJob *job);
-
 static int job_fail(HostJob *job, int r, MrError *err) {
         r = mr_error_within(err, r, "steps[%zu]", job->at);
         mr_error_move(&job->error, err);
@@ -356,7 +354,7 @@ static int job_turn(sd_event_source *source, void *userdata) {
         return 0;
 }
 
-static void job_continue(HostJob *job) {
+void job_continue(HostJob *job) {
         (void) sd_event_source_set_enabled(job->turn, SD_EVENT_ONESHOT);
 }
 

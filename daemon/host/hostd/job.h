@@ -27,5 +27,7 @@ void host_peers_told(void *userdata, int r, const MrError *err);
 /* Starts in the next turn of the loop. */
 int host_job_new(const HostJobArgs *args, HostBatch *take_batch, HostJob **ret,
                  MrError *err) _must_check_;
+/* Whether removed claims still have files, which host_purger_sweep() must delete. */
+bool host_job_has_left_data(const HostJob *job);
 HostJob *host_job_free(HostJob *job);
 DEFINE_CLEANUP(HostJob *, host_job_free);

@@ -30,6 +30,10 @@ void host_purger_wake(HostPurger *purger) {
         (void) sd_event_source_set_enabled(purger->timer, SD_EVENT_ONESHOT);
 }
 
+void host_purger_sweep(HostPurger *purger) {
+        purger->must_sweep = true;
+}
+
 bool host_purger_is_needed(const HostPurger *purger) {
         return purger->is_needed;
 }

@@ -21,4 +21,6 @@ HostPurger *host_purger_free(HostPurger *purger);
 DEFINE_CLEANUP(HostPurger *, host_purger_free);
 /* Call it when data may have been set aside. */
 void host_purger_wake(HostPurger *purger);
+/* Its next run also deletes what is left of removed claims. */
+void host_purger_sweep(HostPurger *purger);
 bool host_purger_is_needed(const HostPurger *purger);

@@ -50,6 +50,8 @@ static void job_done(void *userdata, size_t n_done, bool is_stopping, const MrEr
         Hostd *hostd = userdata;
 
         job_tell(hostd, n_done, is_stopping, err);
+        if (host_job_has_left_data(hostd->job))
+                host_purger_sweep(hostd->purger);
         host_purger_wake(hostd->purger);
         if (hostd->has_subscribers)
                 host_watch_refresh(hostd->watch, hostd->config);

@@ -1,0 +1,36 @@
+#!/bin/bash
+# A slow deletion or mkfs does not keep a batch open, because no other cluster acts meanwhile. Both still come to their end.
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/hostd-lib.sh"
+
+claim() { # NAME CLASS
+        jq -cn --arg claim "$1" --arg class "$2" --arg id "$id" '{op: "claim.create", $claim, class: "kafka", storage_class: $class,
+                size: 1000000, identity: {cluster: "default/a", cluster_id: $id, role: "kafka", node_id: 0, quorum: "zookeeper"}}'
+}
+
+truncate -s 400M "$scratch/disk" && loop=$(losetup -f --show "$scratch/disk") || bail "there are no loop devices"
+at_exit 'losetup -d "$loop"'
+MILLRACE_DEVICES=$loop fresh
+program "$MILLRACE_BUILD/millrace-disk"
+echo "storage_classes: [{name: directory, path: $data}, {name: disks, path: /var/lib/millrace-disks, devices: [$loop]}]" \
+        >>"$root/etc/millrace/hostd.yaml"
+${CC:-cc} -shared -fPIC -D_GNU_SOURCE -o "$root/usr/lib/slow-unlink.so" "$MILLRACE_REPOSITORY/tests/stack/slow-unlink.c" || bail "slow-unlink.c"
+printf '%s\n' '[Service]' Environment=LD_PRELOAD=/usr/lib/slow-unlink.so |
+        install -D -m 0644 /dev/stdin "$root/etc/systemd/system/millrace-hostd.service.d/slow.conf"
+printf '%s\n' '#!/bin/sh' 'while [ -e /opt/fake/slow ]; do sleep .1; done' 'exec /usr/sbin/mkfs.xfs "$@"' |
+        install -D /dev/stdin "$root/usr/local/sbin/mkfs.xfs"
+h1 systemctl daemon-reload
+listen
+
+must "a claim is created" apply "$(claim data-a-0 directory)"
+h1 touch /opt/fake/slow "$data/data-a-0/data/huge"
+check "a batch ends during a slow deletion" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}"
+check "that deletion is still under way" says huge h1 find "$data"
+h1 rm /opt/fake/slow
+check "the deletion ends without another batch" wait_for 30 "the deletion" prints_nothing h1 ls -A "$data"
+
+h1 touch /opt/fake/slow
+check "a batch ends during a slow mkfs, and says why" apply_fails transient "still being formatted" "$(claim data-a-1 disks)"
+h1 rm /opt/fake/slow
+check "the repeated step creates the claim" wait_for 30 "the claim" apply "$(claim data-a-1 disks)"
+check "the claim has the formatted disk" says xfs h1 findmnt /var/lib/millrace-disks/data-a-1

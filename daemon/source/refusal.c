@@ -5,10 +5,10 @@
 #include "base/clock.h"
 #include "io/command-name.h"
 #include "model/failed.h"
-#include "model/managed.h"
 #include "model/protections.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+#include "sdk/verdict.h"
 
 #define STAYS " stays in force until the spec is valid"
 
@@ -81,10 +81,13 @@ static MrTree *condition_of(const MrTree *refusal, const char *type, const char 
 MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_shown) {
         static const char *const replaced[] = {"Ready", CONDITION_NOT_READY, CONDITION_STALLED};
 
-        /* A new daemon stores no spec that it cannot decode, but must keep this record. */
-        if (!status && mr_tree_find(refusal, "written.status." STATUS_MANAGES, false))
-                status = mr_tree_find(refusal, "written.status", false);
-        MrTree *result = status ? mr_tree_copy(status) : mr_tree_new_map();
+        /* A new daemon stores no spec that it cannot decode. The platform's status has records
+         * that must stay, such as the phase of a stop. Only its verdict would grow stale. */
+        const bool is_stored = status;
+        status = status ?: mr_tree_find(refusal, "written.status", false);
+        MrTree *result = mr_tree_size(status) > 0 ? mr_tree_copy(status) : mr_tree_new_map();
+        if (!is_stored)
+                mr_tree_remove(result, MR_VERDICT_KEY);
         const MrTree *before = mr_tree_get(status, "conditions");
         MrTree *conditions = mr_tree_new_list();
 

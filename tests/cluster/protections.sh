@@ -1,12 +1,13 @@
 #!/bin/bash
 # A protection that is added counts while the spec is refused, and its removal waits. The daemon has no state file, as in a pod.
-# The arguments choose among claims, files, applied and topics. Only topics needs a real broker.
+# The arguments choose among claims, stops, files, applied and topics. Only topics needs a real broker.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
 soon() { wait_for 30 "$*" "$@"; }
 client() { sh -c "$1"; }
+controllers_up() { [ -n "${are_up:-}" ] || { "$kube/kube" manage "$MILLRACE_STACK" && are_up=yes; }; }
 restart() { daemon_down; forget_steps; daemon_up && soon is_logged "The first pass over"; }
 forgetful() { daemon_config "$KUBECONFIG" && sed -i "s/^state: .*/state: ':memory:'/" "$scratch/millraced.yaml"; }
 has_condition() { gets "$1" "any(.status.conditions[]?; .type == \"$2\" or .reason == \"$2\")"; } # OBJECT TYPE-OR-REASON
@@ -30,7 +31,7 @@ refuse() { merge "$1" "$2" && has_condition "$1" "${3:-InvalidResource}"; } # OB
 # Each cluster is named after its case.
 test_claims() {
         local name twice='{"spec": {"roles": ["broker", "broker"]}}' masked='{"spec": {"jvmOptions": {"javaSystemProperties": [{"name": "a", "value": "(masked for the role view)"}]}}}'
-        must "the Kubernetes controllers run" "$kube/kube" manage "$MILLRACE_STACK"
+        must "the Kubernetes controllers run" controllers_up
         must "the daemon starts" eval 'forgetful && restart'
         for name in known pool kafka unplanned plain; do cluster "$name" true; done | kubectl apply -f - >/dev/null
         cluster removed false | kubectl apply -f - >/dev/null
@@ -111,8 +112,39 @@ test_topics() {
         check "the logged command deletes the topic" eval 'millctl annotate -n default kafkatopics t5 millrace.io/confirm-deletion=true && gets_shape t5 ""'
 }
 
+# As the kubectl plugin, for a daemon outside a pod.
+# shellcheck disable=SC2094
+relayed() { # ARGUMENT...
+        local mark plural name json line
+        [ -p "$scratch/answers" ] || mkfifo "$scratch/answers"
+        "$MILLRACE_BUILD/millctl" --relay "kubectl millrace" default mark --socket "$scratch/api.sock" "$@" <"$scratch/answers" 2>&1 |
+                while read -r line; do
+                        read -r mark _ plural name json <<<"$line"
+                        if [ "$mark" = mark ]; then merge "$plural/$name" "$json" && printf y >&7; else echo "$line"; fi
+                done 7>"$scratch/answers"
+        return "${PIPESTATUS[0]}"
+}
+asks_to_stop() { gets kafka/night "(.metadata.annotations[\"millrace.io/stop\"] != null) == $1"; }
+
+test_stops() {
+        local bad='{"spec": {"kafka": {"version": "9.9.9"}}}' good='{"spec": {"kafka": {"version": "4.3.1"}}}'
+        must "the Kubernetes controllers run" controllers_up
+        must "a cluster gets its nodes" eval 'forgetful && restart && cluster night true | sed "s/replicas: 1/replicas: 3/" | kubectl apply -f - &&
+                soon kubectl get pod/night-night-{0,1,2}-0'
+        must "its spec is refused" refuse kafka/night "$bad"
+        check "a stop of a refused cluster leaves no request" eval 'refuses 9.9.9 relayed stop kafka night && asks_to_stop false'
+        check "the corrected cluster stops" eval 'merge kafka/night "$good" && soon lacks 9.9.9 -- millctl get kafka/night -o json &&
+                relayed stop kafka night --timeout 1m'
+        check "its budget needs no pod" gets pdb/night-kafka '.status.observedGeneration == .metadata.generation and .status.desiredHealthy == 0'
+        must "its spec is refused, and a new daemon starts" eval 'refuse kafka/night "$bad" && restart'
+        check "a start removes the request, and names the refusal" eval 'refuses 9.9.9 relayed start kafka night && asks_to_stop false'
+        check "a stop takes that start back" eval 'relayed stop kafka night --no-wait && asks_to_stop true'
+        check "a start restores the budget" eval 'merge kafka/night "$good" && kubectl annotate kafka/night millrace.io/stop- &&
+                gets pdb/night-kafka ".status.desiredHealthy == 2"'
+}
+
 server_up
 at_exit broker_down
 must "the CRDs are established" established "$crds"/*.yaml
-[ $# != 0 ] || set -- claims files applied topics
+[ $# != 0 ] || set -- claims stops files applied topics
 for part; do "test_$part"; done

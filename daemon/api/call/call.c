@@ -154,6 +154,10 @@ int call_get_stored(Call *call, StoreResource *ret) {
         int r = store_get(call->api->store, call->kind->name, call->ns, call->name, ret, &err);
         _cleanup_(mr_tree_freep) MrTree *refused =
                 r == -ENOENT ? api_refused(call->api, call->kind, call->ns, call->name) : NULL;
+        if (refused && !call->sub) {
+                *ret = (StoreResource){.tree = TAKE(refused)};
+                return 0;
+        }
         if (refused)
                 call_fail(call, 404, "the daemon has no valid spec of the %s %s: %s",
                           call->kind->name, call->name, refusal_message(refused));

@@ -78,7 +78,8 @@ void call_fail_error(Call *call, int r, const MrError *err);
 void call_refuse_method(Call *call);
 /* Parses the body as a map. On failure, sends the response and returns a negative errno. */
 int call_body(Call *call, MrTree **ret);
-/* Reads the object that the path names, and fails in the same way. */
+/* Reads the object that the path names, and fails in the same way. For a refused one that the store
+ * lacks, only the tree is set. */
 int call_get_stored(Call *call, StoreResource *ret);
 /* What the user wrote, if it is refused and so not in the store; else NULL. The caller frees it. */
 MrTree *api_refused(const Api *api, const MrKind *kind, const char *ns, const char *name);

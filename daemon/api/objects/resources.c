@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "api/objects/objects.h"
+#include "io/command-name.h"
 #include "sdk/adoption.h"
 #include "sdk/alloc.h"
 #include "sdk/annotation.h"
@@ -66,8 +67,12 @@ void call_update(Call *call, const MrTree *object) {
         _cleanup_(mr_tree_freep) MrTree *refused =
                 api_refused(call->api, call->kind, call->ns, call->name);
 
-        /* The copy of a refused resource says nothing about a change. The store advises kubectl. */
-        if (!refused && call_admit(call, object) < 0)
+        if (refused)
+                return call_fail(call, 403,
+                                 "%s %s/%s has a refused spec in the API server of the "
+                                 "cluster; " COMMAND_USE_KUBECTL,
+                                 call->kind->name, call->ns, call->name);
+        if (call_admit(call, object) < 0)
                 return;
         int r = store_update(call->api->store, object, &resource, &err);
         if (r < 0)

@@ -11,15 +11,6 @@ typedef struct Search {
         const char *missing;
 } Search;
 
-/* Facts lack the objects that millrace has made on a platform. */
-static bool is_ours(const Loading *loading, bool is_secret, const char *name) {
-        const char *kind = is_secret ? MR_SECRET_COPY : "ConfigMap";
-
-        return (is_secret && mr_manifests_find(loading->wanted, "Secret", loading->ns, name)) ||
-               mr_manifests_find(loading->wanted, kind, loading->ns, name) ||
-               mr_manifests_find(loading->observed, kind, loading->ns, name);
-}
-
 /* A NULL `key` asks for the object. */
 static bool has(const Loading *loading, bool is_secret, const char *name, const char *key) {
         const MrResource *object =
@@ -35,12 +26,24 @@ static bool has(const Loading *loading, bool is_secret, const char *name, const 
                    : object || keys.n > 0;
 }
 
+/* Facts lack the objects that millrace has made on a platform. has() still comes before the
+ * observed ones, because it loads another resource's Secret into the facts. The planner needs it
+ * there: it sees only the objects of its own resource. */
+static bool is_available(const Loading *loading, bool is_secret, const char *name,
+                         const char *key) {
+        const char *kind = is_secret ? MR_SECRET_COPY : "ConfigMap";
+
+        return (is_secret && mr_manifests_find(loading->wanted, "Secret", loading->ns, name)) ||
+               mr_manifests_find(loading->wanted, kind, loading->ns, name) ||
+               has(loading, is_secret, name, key) ||
+               mr_manifests_find(loading->observed, kind, loading->ns, name);
+}
+
 static void need(Search *search, bool is_secret, const char *name, const char *key) {
         const Loading *loading = search->loading;
         const char *kind = is_secret ? "secret" : "configMap";
 
-        if (!name || is_ours(loading, is_secret, name) || has(loading, is_secret, name, key) ||
-            search->missing)
+        if (!name || is_available(loading, is_secret, name, key) || search->missing)
                 return;
         search->missing =
                 key && has(loading, is_secret, name, NULL)

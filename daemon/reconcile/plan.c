@@ -143,6 +143,14 @@ Step *plan_add(Plan *plan, Step step) {
         return &plan->steps[plan->n++];
 }
 
+void plan_move(Plan *plan, size_t i, size_t to) {
+        const Step step = plan->steps[i];
+
+        for (; i > to; i--)
+                plan->steps[i] = plan->steps[i - 1];
+        plan->steps[to] = step;
+}
+
 void plan_remove(Plan *plan, size_t i) {
         for (plan->n--; i < plan->n; i++)
                 plan->steps[i] = plan->steps[i + 1];

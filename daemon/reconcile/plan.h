@@ -59,6 +59,7 @@ DEFINE_CLEANUP(Plan *, plan_free);
 MrArena *plan_arena(Plan *plan);
 Step *plan_add(Plan *plan, Step step);
 void plan_remove(Plan *plan, size_t i);
+void plan_move(Plan *plan, size_t i, size_t to); /* to an earlier place */
 /* Another manifest of the same object, for as long as the plan lasts. */
 const MrManifest *plan_manifest(Plan *plan, const MrManifest *like, MrTree *take_body);
 /* Makes a wait of this plan, and returns its message. A step that is added with this message gets

@@ -1,6 +1,6 @@
 # The named lists of tests/run. An entry is a suite, a job or another list.
 
-short=(lint runner unit golden/{programs,abi,annotations,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,selinux} {sim,fuzz}/programs journeys/tenants)
+short=(lint runner unit golden/{programs,abi,annotations,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,secrets,selinux} {sim,fuzz}/programs journeys/tenants)
 
 # CI has about 35 minutes on two processors. A new job with real servers belongs in the gate.
 ci=(
@@ -19,6 +19,8 @@ release=(
         cluster/{restore,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches}
         # Losses of data, of a node and of the control host
         journeys/{losing-a-disk,storage-slips,needed-nodes} hosts/{slips-long,files,crash,standby,old-backup}
+        # A late Secret, a wrong clock, a refused spec, Flux, and revocations
+        journeys/{late-secret-in-pods,clock-on-hosts} cluster/{protections,flux,users}
         # Adoptions, the migration from ZooKeeper, and relocations from a host into pods and back
         hosts/{adopt,hostd-adopt} cluster/adoption journeys/migration-in-pods cluster/pods-relocation
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM

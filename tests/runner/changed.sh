@@ -19,7 +19,8 @@ write tests/seconds.tsv $'cluster/long\t900' $'cluster/short\t9'
 write value.h '#define VALUE 0'
 write roll.c '#include "value.h"' 'int roll(void) { return VALUE; }'
 write plan.c 'int roll(void);' 'int plan(void) { return roll(); }'
-write user.c 'int plan(void);' 'int main(void) { return plan(); }'
+write tests/sim/cases.h '#define CASES 1'
+write user.c '#include "tests/sim/cases.h"' 'int plan(void);' 'int main(void) { return plan(); }'
 write loader.c '#include <dlfcn.h>' 'int main(void) { return !dlopen(0, RTLD_NOW); }'
 write plugin.c 'int mr_plugin = 1;'
 write meson.build "project('p', 'c')" "core = static_library('core', 'roll.c', 'plan.c')" "shared_module('plugin', 'plugin.c')" \
@@ -36,6 +37,8 @@ check "a program that only links the same library is left out" same "user engine
 undo
 check "a named file passes" green "0 failed" tests/run changed roll.c
 check "a simulation that is named like the file is chosen" same "user engine rolls" "$(chosen programs)"
+check "a path counts from the caller's folder" green tests/sim/cases.h env -C tests ./run changed sim
+check "a header of simulations chooses all that include it" same "user engine rolls votes" "$(chosen programs)"
 check "a plugin affects the programs that load plugins" eval 'green "0 failed" tests/run changed plugin.c && same loader "$(chosen programs)"'
 check "a part of a suite does not count as a pass of that suite" says unit/programs inside tests/run pending
 write roll.c 'no C'

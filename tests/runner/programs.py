@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""programs.py BUILD FILE...: prints the test programs that these sources can affect.
+"""programs.py BUILD: reads the names of files, and prints the test programs that they can affect.
 
 A program is affected if it has an object that was compiled from one of the files, or that refers to such an object through any
-number of others. Nearly every source affects all simulations. So it prints only those that are named like a file or its
-folder, and the suite sim-core.
+number of others. Nearly every source affects all simulations. So it prints only those that are named like a file or its folder,
+those that include a file of tests/sim itself, and the suite sim-core.
 """
 
 import json
@@ -26,6 +26,11 @@ def sources_by_object():
         elif line:
             sources[line.split(":")[0]] = set()
     return {name: paths for name, paths in sources.items() if os.path.exists(name)}
+
+
+def compiled_from(paths, sources):
+    spellings = {path for path in set().union(*sources.values()) if os.path.normpath(path) in paths}
+    return {name for name in sources if sources[name] & spellings}
 
 
 def users_by_object(objects):
@@ -64,21 +69,21 @@ def is_named_like(program, file):
 
 
 def main():
-    build, *files = sys.argv[1:]
+    build, files = sys.argv[1], sys.stdin.read().splitlines()
     paths = {os.path.relpath(file, build) for file in files}
     os.chdir(build)
     sources = sources_by_object()
-    spellings = {path for path in set().union(*sources.values()) if os.path.normpath(path) in paths}
-    changed = {name for name in sources if sources[name] & spellings}
+    changed = compiled_from(paths, sources)
     if not changed:
         return
     affected = programs_of(with_all_users(changed, users_by_object(sources)))
+    edited = programs_of(compiled_from({path for path in paths if os.path.dirname(path).endswith("tests/sim")}, sources))
     with open("meson-info/intro-tests.json") as listing:
         tests = json.load(listing)
     for test in tests:
         suites = [suite.split(":")[1] for suite in test["suite"]]
         is_wanted = "sim-core" in suites or not suites[0].startswith("sim") or any(is_named_like(test["name"], file) for file in files)
-        if is_wanted and os.path.realpath(test["cmd"][0]) in affected:
+        if os.path.realpath(test["cmd"][0]) in (affected if is_wanted else edited):
             print(test["name"])
 
 

@@ -49,13 +49,14 @@ job_using() { # PATH: below tests
 }
 
 changed_files() { # [PATH|COMMIT|RANGE...]
-        local name
+        local name path
         for name in "${@:-HEAD}"; do
-                if [ -e "$name" ]; then
-                        find "$(realpath --relative-to=. -- "$name")" -type f | sed 's,^\./,,'
+                path=$(cd "$caller" && realpath -m --relative-to="$repository" -- "$name")
+                if [ -e "$path" ] || git cat-file -e "HEAD:$path"; then
+                        git ls-files -co --exclude-standard -- "$path" || find "$path" -type f
                 else
                         git diff --no-renames --name-only --end-of-options "$name" -- ||
-                                refuse "'$name' is no commit of this clone, and no path from its top folder"
+                                refuse "'$name' is no commit and no path; without a git clone, name the changed files"
                         [[ $name == *..* ]] || git ls-files -o --exclude-standard
                 fi
         done | sort -u
@@ -64,18 +65,19 @@ changed_files() { # [PATH|COMMIT|RANGE...]
 # Adds to $selected. The objects tell which programs have a file, so this builds first.
 select_changed() {
         local job file files left=()
-        mapfile -t files <<<"$MILLRACE_CHANGED"
+        mapfile -t files <"$logs/changed-files"
+        echo "Building first."
         enqueue prepare/build
         queue_run && [ "${outcome[prepare/build]}" = passed ] || return
         export MILLRACE_CHANGED_PROGRAMS
-        MILLRACE_CHANGED_PROGRAMS=$(tests/runner/programs.py build "${files[@]}") || return
+        MILLRACE_CHANGED_PROGRAMS=$(tests/runner/programs.py build <"$logs/changed-files") || return
         [ -z "$MILLRACE_CHANGED_PROGRAMS" ] || selected+=(changed/programs)
         for job in $(for file in "${files[@]}"; do jobs_for "$file"; done | sort -u); do
                 if [[ $job != analysis/* ]] && [ "${expected[$job]:-0}" -gt $longest_guess ]; then left+=("$job"); else selected+=("$job"); fi
         done
         expected[changed/programs]=120 expected[changed/format]=1
         {
-                echo "Changed files: ${files[*]}"
+                echo "Changed files (${#files[@]}): ${files[*]:0:20}${files[20]:+ ...}"
                 echo "Chosen programs: $(xargs <<<"${MILLRACE_CHANGED_PROGRAMS:-none}")"
                 echo "Chosen jobs: ${selected[*]}"
                 [ ${#left[@]} = 0 ] || echo "Too long for this run: tests/run ${left[*]}"

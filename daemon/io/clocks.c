@@ -13,18 +13,19 @@ static int64_t boot_sec(int64_t own) {
 
 void clocks_compare(Clocks *clocks, const MrEnvironment *environment) {
         const size_t n = mr_tree_size(environment->machines);
+        int64_t *remote = mr_new(int64_t, n + 1);
 
         clocks_done(clocks);
         *clocks = (Clocks){.are_compared = true,
                            .boot_sec = boot_sec(now_realtime_sec()),
                            .nearest = environment->host.clock_sec,
-                           .remote = mr_new(int64_t, n + 1)};
+                           .remote = remote};
         for (size_t i = 0; i < n; i++) {
                 const MrMachine machine = mr_machine_read(mr_tree_at(environment->machines, i));
                 if (machine.is_local)
                         clocks->nearest = machine.clock_sec;
                 else if (machine.clock_sec.is_known)
-                        clocks->remote[clocks->n_remote++] = mr_number_or(machine.clock_sec, 0);
+                        remote[clocks->n_remote++] = mr_number_or(machine.clock_sec, 0);
         }
 }
 

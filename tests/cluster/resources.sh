@@ -105,7 +105,8 @@ check "a node pool without a cluster label is applied" kubectl apply -f - <<-YAM
 	spec: {replicas: 1, roles: [broker], storage: {type: ephemeral}}
 YAML
 check "the status of a node pool without a cluster label says why it is invalid" wait_for 10 "its status" is_ready "InvalidResourcemetadata.labels: a KafkaNodePool belongs to a Kafka" knp lost
-check "the daemon does not store a node pool that was never valid" is_not_stored kafkanodepool lost
+check "the daemon does not store a node pool that was never valid" lacks -F '"lost"' -- millctl get kafkanodepools -o json
+check "millctl shows that pool with its refusal" says InvalidResource millctl get kafkanodepool lost -o json
 kubectl delete knp lost >/dev/null
 
 # --- somebody else writes its status

@@ -50,8 +50,12 @@ foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_t
     program = executable('test_' + suite + '_' + name, suite / path + '-test.c',
       kwargs: suite == 'sim' ? sim_build : test_build,
       override_options: suite == 'golden' ? [] : ['optimization=0'])
-    test(name, program, suite: name in simulates_weeks ? 'sim-long' : suite,
-      kwargs: test_run + (name in ['pairs', 'patience', 'relocation_slips', 'slips'] ? {'timeout': 400} : {}))
+    suites = name in sim_core ? [suite, 'sim-core'] : [suite]
+    if name in sim_long + sim_longest
+      suites = name in sim_long ? ['sim-long'] : ['sim-longest']
+    endif
+    test(name, program, suite: suites,
+      kwargs: test_run + (name in sim_long + sim_longest ? {'timeout': 400} : {}))
   endforeach
 endforeach
 

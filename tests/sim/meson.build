@@ -87,5 +87,13 @@ sim_tests += [
 subdir('slips')
 subdir('world')
 
-# These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['adoption', 'authorities', 'cluster_stop', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'known_slips', 'lag', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation', 'relocation_slips', 'relocation_status', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'stalls', 'stops', 'volumes', 'votes']
+# These short ones reach most of the engine. CI runs them under sanitizers too, and
+# "tests/run changed" takes them for any source.
+sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'existing',
+  'listeners', 'preview_losses', 'topics', 'users']
+# These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
+sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'majority', 'migration',
+  'moves', 'relocation_status', 'renewals', 'rolls', 'scale_down', 'slips', 'stops']
+sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
+  'lag', 'machines', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation',
+  'relocation_slips', 'rotation', 'second_checks', 'shapes', 'stalls', 'volumes', 'votes']

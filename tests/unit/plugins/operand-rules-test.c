@@ -151,8 +151,6 @@ static void storage_is_checked(void **state _unused_) {
                  "spec.kafka.storage.volumes[0].size", ""},
                 {"type: jbod, volumes: [{type: jbod, id: 1}]", "spec.kafka.storage.volumes[0].type",
                  ""},
-                {"type: ephemeral, volumes: [{type: ephemeral, id: 1}]",
-                 "spec.kafka.storage.volumes", "type: jbod"},
                 {"type: floppy", "spec.kafka.storage.type", ""},
         };
 

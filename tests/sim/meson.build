@@ -92,8 +92,9 @@ subdir('world')
 sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'existing',
   'listeners', 'preview_losses', 'topics', 'users']
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
-sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'majority', 'migration',
-  'moves', 'relocation_status', 'renewals', 'rolls', 'scale_down', 'slips', 'stops']
+sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
+  'relocation_status', 'rolls', 'slips', 'stops']
 sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
-  'lag', 'machines', 'outages', 'pairs', 'patience', 'rebalance', 'reboots', 'relocation',
-  'relocation_slips', 'rotation', 'second_checks', 'shapes', 'stalls', 'volumes', 'votes']
+  'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
+  'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',
+  'stalls', 'volumes', 'votes']

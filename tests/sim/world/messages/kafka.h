@@ -110,8 +110,10 @@ struct SimKafkaTopic {
         MrTree *config;
         SIM_ARRAY(SimPartition) partitions;
         bool is_deleted;
-        bool is_passing;   /* its client deletes it within minutes */
-        bool is_given_up;  /* the user has deleted its resource */
+        bool is_passing;  /* its client deletes it within minutes */
+        bool is_given_up; /* the user has deleted its resource */
+        /* The user has allowed unclean elections, and no quorum has run since that ended. */
+        bool stays_unclean;
         int64_t wished_ms; /* the shortest retention that the user has asked for */
 };
 

@@ -49,7 +49,7 @@ static SimOptions wished_options(const SimKafka *kafka, const SimKafkaTopic *top
 }
 
 bool wishes_allow_unclean(const SimKafka *kafka, const SimKafkaTopic *topic) {
-        return options_allow_unclean(wished_options(kafka, topic));
+        return topic->stays_unclean || options_allow_unclean(wished_options(kafka, topic));
 }
 
 bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster) {
@@ -169,7 +169,16 @@ static void review_all(SimKafka *kafka) {
 }
 
 /* New disks and topics appear only with a change. */
+/* Nothing can change a topic's option while the quorum is down. */
+static void review_elections(SimKafka *kafka) {
+        SIM_EACH (cluster, kafka->clusters)
+                SIM_EACH (topic, cluster->topics)
+                        topic->stays_unclean =
+                                !cluster->leader && wishes_allow_unclean(kafka, topic);
+}
+
 void wishes_review(SimKafka *kafka) {
+        review_elections(kafka);
         if (kafka->sim->now - kafka->changed_usec <= SIM_SEC)
                 review_all(kafka);
 }

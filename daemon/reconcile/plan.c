@@ -2,6 +2,7 @@
 
 #include "plan.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "str.h"
@@ -43,7 +44,9 @@ MrArena *plan_arena(Plan *plan) {
 /* --- waits */
 
 /* A plan has each wait once, so steps that wait for the same thing share one object. */
-static const Wait *make_wait(Plan *plan, Wait wait) {
+const Wait *plan_wait(Plan *plan, Wait wait) {
+        if (!wait.message)
+                return NULL;
         for (size_t i = plan->n_made; i-- > 0;) {
                 const Wait *other = plan->waits[i];
                 if (other->kind == wait.kind && mr_streq(other->reason, wait.reason) &&
@@ -60,11 +63,7 @@ static const Wait *make_wait(Plan *plan, Wait wait) {
         return made;
 }
 
-const char *plan_wait(Plan *plan, Wait wait) {
-        return wait.message ? make_wait(plan, wait)->message : NULL;
-}
-
-const char *plan_waitf(Plan *plan, Wait wait, const char *format, ...) {
+const Wait *plan_waitf(Plan *plan, Wait wait, const char *format, ...) {
         va_list args;
 
         va_start(args, format);
@@ -78,7 +77,7 @@ static Wait wait_of_approval(const Asked *asked) {
         return (Wait){WAIT_APPROVAL, asked->reason, asked->subject, asked->message, asked->token};
 }
 
-const char *plan_approval_wait(Plan *plan, const MrFacts *facts, MrApproval approval) {
+const Wait *plan_approval_wait(Plan *plan, const MrFacts *facts, MrApproval approval) {
         return plan_wait(
                 plan, wait_of_approval(approvals_ask(plan->arena, &plan->asked, facts, approval)));
 }
@@ -91,15 +90,15 @@ void plan_know_asked(Plan *plan, const Asked *asked) {
         plan->asked_by_operands = asked;
 }
 
-/* A message is known by its address. */
-static const Wait *wait_of(Plan *plan, const char *message) {
-        for (size_t i = plan->n_made; i-- > 0;)
-                if (plan->waits[i]->message == message)
-                        return plan->waits[i];
+const Wait *plan_operand_wait(Plan *plan, Wait wait) {
         for (const Asked *asked = plan->asked_by_operands; asked; asked = asked->next)
-                if (asked->message == message)
-                        return make_wait(plan, wait_of_approval(asked));
-        return make_wait(plan, (Wait){WAIT_HEALTH, "Unsafe", .message = message});
+                if (asked->message == wait.message)
+                        return plan_wait(plan, wait_of_approval(asked));
+        return plan_wait(plan, wait);
+}
+
+const Wait *plan_objection(Plan *plan, const char *message) {
+        return plan_operand_wait(plan, (Wait){WAIT_HEALTH, "Unsafe", .message = message});
 }
 
 static void add_wait(Plan *plan, Step *step, const Wait *wait) {
@@ -113,16 +112,14 @@ static void add_wait(Plan *plan, Step *step, const Wait *wait) {
                                  : wait->message;
 }
 
-void plan_hold(Plan *plan, const char *message) {
-        const Wait *wait = wait_of(plan, message);
-
+void plan_hold(Plan *plan, const Wait *wait) {
         for (size_t i = 0; i < plan->n; i++)
                 add_wait(plan, &plan->steps[i], wait);
         plan->recheck = 0;
 }
 
-void plan_hold_step(Plan *plan, size_t i, const char *message) {
-        add_wait(plan, &plan->steps[i], wait_of(plan, message));
+void plan_hold_step(Plan *plan, size_t i, const Wait *wait) {
+        add_wait(plan, &plan->steps[i], wait);
 }
 
 const Wait *step_wait(const Step *step, const char *reason) {
@@ -135,10 +132,10 @@ const Wait *step_wait(const Step *step, const char *reason) {
 /* --- steps */
 
 Step *plan_add(Plan *plan, Step step) {
+        assert(!step.waits);
         MR_GROW(plan->steps, plan->n, plan->allocated);
-        step.waits_for = NULL;
-        if (step.waits)
-                add_wait(plan, &step, wait_of(plan, step.waits));
+        if (step.wait)
+                add_wait(plan, &step, step.wait);
         plan->steps[plan->n] = step;
         return &plan->steps[plan->n++];
 }

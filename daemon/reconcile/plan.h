@@ -32,12 +32,12 @@ typedef struct Step {
         const char *subject; /* "file my-cluster-kafka-0/server.properties", "my-cluster-kafka-0" */
         const char *reason;
         const char *change; /* the spec change that caused it, or NULL; set by the engine */
-        /* The messages of all its waits. NULL: it may be carried out now. plan_add() takes one
-         * message, from plan_wait() or from an operand. */
-        const char *waits;
-        const WaitList *waits_for; /* set by the plan */
-        int64_t delay_sec;         /* a restart waits at least this long, for a window or a pause */
-        bool is_repair;            /* repairs drift, as opposed to following a changed spec */
+        const Wait *wait;   /* only for plan_add(): the step's first wait, or NULL */
+        /* The plan sets these two. NULL: the step may be carried out now. */
+        const WaitList *waits_for;
+        const char *waits; /* all their messages */
+        int64_t delay_sec; /* a restart waits at least this long, for a window or a pause */
+        bool is_repair;    /* repairs drift, as opposed to following a changed spec */
         Outcome outcome;
         bool follows_spec; /* a spec change may be its cause; false if it has a cause of its own */
         bool begins_anew;  /* its data was discarded */
@@ -62,19 +62,23 @@ void plan_remove(Plan *plan, size_t i);
 void plan_move(Plan *plan, size_t i, size_t to); /* to an earlier place */
 /* Another manifest of the same object, for as long as the plan lasts. */
 const MrManifest *plan_manifest(Plan *plan, const MrManifest *like, MrTree *take_body);
-/* Makes a wait of this plan, and returns its message. A step that is added with this message gets
- * the wait. Any other message is an operand's objection, of the kind WAIT_HEALTH. */
-const char *plan_wait(Plan *plan, Wait wait);
+/* Makes a wait that lasts as long as the plan. Returns NULL if it has no message. */
+const Wait *plan_wait(Plan *plan, Wait wait);
 /* The same with a formatted message. */
-const char *plan_waitf(Plan *plan, Wait wait, const char *format, ...) _printf_(3, 4);
+const Wait *plan_waitf(Plan *plan, Wait wait, const char *format, ...) _printf_(3, 4);
+/* The SDK gives an operand's wait as text. Returns the approval if mr_approval_wait() made the
+ * message, and otherwise plan_wait(). */
+const Wait *plan_operand_wait(Plan *plan, Wait wait);
+/* The same for an objection to a step, with the reason "Unsafe". */
+const Wait *plan_objection(Plan *plan, const char *message);
 /* The core's mr_approval_wait(). */
-const char *plan_approval_wait(Plan *plan, const MrFacts *facts, MrApproval approval);
+const Wait *plan_approval_wait(Plan *plan, const MrFacts *facts, MrApproval approval);
 const Asked *plan_asked(const Plan *plan);
-/* Lets the plan recognize the messages of the operands' approvals. It borrows the list. */
+/* Gives plan_operand_wait() the operands' approvals. The plan borrows the list. */
 void plan_know_asked(Plan *plan, const Asked *asked);
-/* Adds a wait to every step, or to step `i`, by its message. Earlier waits stay. */
-void plan_hold(Plan *plan, const char *message);
-void plan_hold_step(Plan *plan, size_t i, const char *message);
+/* Adds a wait to every step, or to step `i`. Earlier waits stay. */
+void plan_hold(Plan *plan, const Wait *wait);
+void plan_hold_step(Plan *plan, size_t i, const Wait *wait);
 /* The step's wait with this reason, or NULL. */
 const Wait *step_wait(const Step *step, const char *reason);
 size_t plan_size(const Plan *plan);

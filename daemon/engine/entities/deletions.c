@@ -153,7 +153,7 @@ static void log_held(const Tracked *tracked, const char *loss) {
 
 static const char *hold_for_approval(const Tenant *tenant, const MrFacts *facts, Plan *plan) {
         MrApproval approval = approval_of(tenant, plan);
-        const char *waits = plan_approval_wait(plan, facts, approval);
+        const Wait *waits = plan_approval_wait(plan, facts, approval);
 
         if (!waits)
                 return NULL;

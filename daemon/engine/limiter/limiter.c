@@ -170,7 +170,7 @@ static void slow_undoing(Emitter *emitter, Tracked *tracked, History *history, P
         if (until <= now)
                 return;
         workqueue_add_after(tracked, until - now);
-        const char *why = plan_waitf(plan, (Wait){WAIT_TIME, "Flapping", step->subject}, FLAPPING,
+        const Wait *why = plan_waitf(plan, (Wait){WAIT_TIME, "Flapping", step->subject}, FLAPPING,
                                      step->subject);
         for (size_t i = at; i < plan_size(plan); i++)
                 if (i == at || (step->node && mr_streq(plan_at(plan, i)->node, step->node)))

@@ -69,7 +69,7 @@ static void keep_data_and_keys(const Planner *planner, const MrResource *resourc
                 return;
         const MrTenantOps *ops =
                 registry_operand_of(planner->args->registry, resource->kind)->tenants;
-        const char *waits =
+        const Wait *waits =
                 plan_waitf(plan, (Wait){WAIT_TIME, REASON_FILE_REMOVED}, FILE_GRACE_TEXT, end);
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const MrManifest *manifest = plan_at(plan, i)->manifest;

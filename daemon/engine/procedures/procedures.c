@@ -180,7 +180,7 @@ static bool changes_nodes(const MrTree *record) {
         return mr_tree_get_bool(record, "changesNodes", false);
 }
 
-static const char *wait_for_save(Plan *plan, const char *why) {
+static const Wait *wait_for_save(Plan *plan, const char *why) {
         return plan_wait(plan, (Wait){WAIT_SAVE, "UnsavedProcedure", .message = why});
 }
 

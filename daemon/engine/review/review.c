@@ -256,13 +256,13 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
                         set_mark(review, PLAN_PREFIX, tracked->key, false);
                 return;
         }
-        const char *identity = identity_of(review, tracked, plan_arena(plan)),
-                   *waits = differs ? plan_approval_wait(
-                                              plan, facts,
-                                              (MrApproval){REASON, tracked->document->resource.name,
-                                                           identity,
-                                                           loss_of(desire, facts, plan, unknown)})
-                                    : NULL;
+        const char *identity = identity_of(review, tracked, plan_arena(plan));
+        const Wait *waits =
+                differs ? plan_approval_wait(plan, facts,
+                                             (MrApproval){REASON, tracked->document->resource.name,
+                                                          identity,
+                                                          loss_of(desire, facts, plan, unknown)})
+                        : NULL;
         if (differs && !waits) {
                 if (!tracked->instead)
                         end_review(review, tracked);

@@ -89,12 +89,14 @@ static bool may_have_quorum(const Nodes *nodes) {
 
 /* --- the steps */
 
-static const char *step_waits(const PlanInput *input, Plan *plan, const Nodes *nodes,
+static const Wait *step_waits(const PlanInput *input, Plan *plan, const Nodes *nodes,
                               const Node *node) {
         if (input->holds && mr_pairs_get(input->holds, node->name))
                 return gates_held(input, plan, node->name);
         if (stop_of_parts(input->parts)->may_run_again)
-                return "the cluster may have been started by hand, on hosts that do not answer";
+                return plan_objection(
+                        plan,
+                        "the cluster may have been started by hand, on hosts that do not answer");
         for (const Node *other = nodes->items; node->is_up && other < nodes->end; other++)
                 if (other->is_up && other->rank > node->rank)
                         return gates_after(plan, other->name, "ends");
@@ -113,7 +115,7 @@ void stop_add_steps(const PlanInput *input, Plan *plan) {
                                         .role = mr_arena_strdup(plan_arena(plan), node->fact->role),
                                         .subject = node->name,
                                         .reason = "a stop of the cluster was requested",
-                                        .waits = step_waits(input, plan, &nodes, node),
+                                        .wait = step_waits(input, plan, &nodes, node),
                                         .is_lasting = true});
 }
 

@@ -42,11 +42,11 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         step.role = wanted->role;
         step.is_move = false;
         plan_add(order->plan, step);
-        if (!step.waits)
+        if (!step.wait)
                 order->leaving = wanted->node;
 }
 
-static const char *stop_comes_first(const Order *order, const char *node) {
+static const Wait *stop_comes_first(const Order *order, const char *node) {
         return plan_waitf(order->plan, (Wait){WAIT_STEP, WAIT_SECOND_CHECK, node},
                           "it stops first, and the check is then repeated");
 }
@@ -71,7 +71,7 @@ static int64_t end_of_stop(const Order *order, const MrNodeWanted *wanted) {
         return fact->since > 0 ? fact->since : stops.last + USUAL_STOP_SEC;
 }
 
-static const char *pause_waits(Order *order, Stops stops, bool is_requested) {
+static const Wait *pause_waits(Order *order, Stops stops, bool is_requested) {
         int64_t doublings = stops.n - ATTEMPTS;
 
         if (doublings < 0)
@@ -100,19 +100,19 @@ static bool awaits_check(const Order *order, const MrNodeWanted *wanted) {
         return true;
 }
 
-const char *empty_add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
+const Wait *empty_add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         Stops stops = stops_of(order->input->facts, wanted->ns, wanted->node);
 
         if (can_be_stopped(order, wanted->node)) {
-                step.waits = step.waits ?: pause_waits(order, stops, true);
+                step.wait = step.wait ?: pause_waits(order, stops, true);
                 step.n_stops = stops.n + 1;
                 add_stop(order, wanted, step);
         } else if (!order->leaving && awaits_check(order, wanted)) {
                 /* Otherwise it is not left alone, so it starts with its data. */
                 order->leaving = wanted->node;
         }
-        if (step.waits || has_ended(order, wanted->node))
-                return step.waits;
+        if (step.wait || has_ended(order, wanted->node))
+                return step.wait;
         return stop_comes_first(order, wanted->node);
 }
 
@@ -137,19 +137,19 @@ void empty_add_departure(Order *order, const MrNodeHealth *health) {
                                       .subject = found->node,
                                       .reason = "it is no longer wanted",
                                       .follows_spec = true,
-                                      .waits = pause_waits(order, stops, false),
+                                      .wait = pause_waits(order, stops, false),
                                       .n_stops = stops.n + 1,
                                       .is_gated = true,
                               });
 }
 
-const char *empty_removal_waits(const Order *order, const char *node) {
+const Wait *empty_removal_waits(const Order *order, const char *node) {
         return gates_has_reason(order->input, node, MR_HEALTH_UNCHECKED)
                        ? stop_comes_first(order, node)
                        : NULL;
 }
 
-const char *empty_return_waits(const Order *order, const MrNodeWanted *wanted) {
+const Wait *empty_return_waits(const Order *order, const MrNodeWanted *wanted) {
         if (!gates_has_reason(order->input, wanted->node, MR_HEALTH_UNCHECKED) ||
             !awaits_check(order, wanted))
                 return NULL;
@@ -181,12 +181,14 @@ void empty_add_renewal(Order *order, const MrNodeWanted *wanted) {
             gates_state(order->input, wanted->node) != MR_NODE_RUNNING ||
             (!is_renewed(order, wanted) && order_has_data(order, wanted->node)))
                 return;
+        const Wait *wait = plan_objection(order->plan, wanted->pending)
+                                   ?: naming_waits(order->input, order->plan, wanted->node);
         add_stop(order, wanted,
                  (Step){
                          .ns = wanted->ns,
                          .node = wanted->node,
                          .reason = "it starts again without the disk that it has lost",
-                         .waits = wanted->pending ?: naming_waits(order->input, order->plan, wanted->node) ?: gates_turn(order->input, order->plan, wanted),
+                         .wait = wait ?: gates_turn(order->input, order->plan, wanted),
                          .is_gated = true,
                  });
 }
@@ -204,7 +206,7 @@ static bool leads_to_start(const Step *step, const char *node) {
 
 static void hold_start(Order *order, const MrEmptyStart *start) {
         MrNodeState state = gates_state(order->input, start->node);
-        const char *waits = start->waits;
+        const Wait *waits = plan_objection(order->plan, start->waits);
 
         if (!waits && (state == MR_NODE_RUNNING || state == MR_NODE_STOPPING))
                 waits = stop_comes_first(order, start->node);

@@ -71,17 +71,19 @@ const char *gates_hold(const PlanInput *input, const char *node) {
         return wanted ? wanted->rests : NULL;
 }
 
-const char *gates_held(const PlanInput *input, Plan *plan, const char *node) {
+const Wait *gates_held(const PlanInput *input, Plan *plan, const char *node) {
         const char *hold = gates_hold(input, node);
 
         return hold ? plan_waitf(plan, (Wait){WAIT_HOLD, "Held", node}, "it is held: %s", hold)
                     : NULL;
 }
 
-const char *gates_after(Plan *plan, const char *node, const char *does) {
-        return plan_waitf(
-                plan, (Wait){WAIT_STEP, mr_streq(does, "comes") ? WAIT_TURN : "OtherNode", node},
-                "%s %s first", node, does);
+const Wait *gates_behind(Plan *plan, const char *node) {
+        return plan_waitf(plan, (Wait){WAIT_STEP, WAIT_TURN, node}, "%s comes first", node);
+}
+
+const Wait *gates_after(Plan *plan, const char *node, const char *does) {
+        return plan_waitf(plan, (Wait){WAIT_STEP, "OtherNode", node}, "%s %s first", node, does);
 }
 
 /* A node that is held before it exists is provisioned, but not started. */
@@ -105,7 +107,7 @@ static bool protects_data(const PlanInput *input, const Step *step) {
 }
 
 void gates_keep_paused(const PlanInput *input, Plan *plan) {
-        const char *waits = plan_wait(plan, (Wait){WAIT_HOLD, "Paused", .message = input->paused});
+        const Wait *waits = plan_wait(plan, (Wait){WAIT_HOLD, "Paused", .message = input->paused});
 
         if (!waits)
                 return;
@@ -133,10 +135,10 @@ void gates_keep_held(const PlanInput *input, Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
                 bool expires = step->manifest && step->manifest->expires;
-                const char *hold = step->node && !expires && !input->is_deleted
+                const Wait *hold = step->node && !expires && !input->is_deleted
                                            ? gates_held(input, plan, step->node)
-                                           : NULL,
-                           *unseen = step->node ? gates_unseen(input, step->node) : NULL;
+                                           : NULL;
+                const char *unseen = step->node ? gates_unseen(input, step->node) : NULL;
                 keep_unreadable(input, plan, i);
                 if (unseen)
                         plan_hold_step(plan, i,
@@ -215,7 +217,7 @@ static bool works_unready(const PlanInput *input, const char *node) {
 typedef enum Skip { SKIP_HELD, SKIP_LAGGING, SKIP_LATE } Skip;
 
 /* Describes the first unready node other than `except`. */
-static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const char *except,
+static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const char *except,
                                     Skip skip) {
         const char *node;
 
@@ -256,12 +258,12 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
 }
 
 /* The operand's objection to stopping a running node, or NULL. */
-static const char *stop_waits(Plan *plan, const MrNodeHealth *health) {
+static const Wait *stop_waits(Plan *plan, const MrNodeHealth *health) {
         if (health->may_stop)
                 return NULL;
         if (health->passes_sec > 0)
                 plan_set_recheck(plan, health->passes_sec);
-        return health->in_the_way ? health->in_the_way : "it may not stop now";
+        return plan_objection(plan, health->in_the_way ?: "it may not stop now");
 }
 
 /* Whether another node is on its way back from a restart. */
@@ -292,7 +294,7 @@ static bool is_broken(const PlanInput *input, const MrNodeHealth *health) {
 }
 
 /* A procedure may need the restart of a broken node to go on, so its lock spares that one. */
-static const char *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHealth *health) {
+static const Wait *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHealth *health) {
         const MrTree *record = mr_facts_stored(input->facts, MR_PROCEDURE_KEY);
 
         if (!mr_procedure_locks(record) || !health || health->has_expired ||
@@ -323,17 +325,17 @@ const char *gates_who_stops(const PlanInput *input, const Plan *plan) {
 }
 
 /* The data comes first, because the others may be unready only for the lack of it. */
-const char *gates_discard(const PlanInput *input, Plan *plan, const char *node) {
+const Wait *gates_discard(const PlanInput *input, Plan *plan, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
-        const char *hold = gates_held(input, plan, node);
+        const Wait *hold = gates_held(input, plan, node);
 
         if (hold)
                 return hold;
         if (!health)
-                return "it is not known whether other nodes have its data";
+                return plan_objection(plan, "it is not known whether other nodes have its data");
         if (!health->may_lose_data)
-                return health->only_here ?: "its data is nowhere else";
-        const char *waits =
+                return plan_objection(plan, health->only_here ?: "its data is nowhere else");
+        const Wait *waits =
                 who_is_not_ready(input, plan, node, SKIP_HELD) ?: lock_waits(input, plan, health);
         return waits || gates_state(input, node) != MR_NODE_RUNNING ? waits
                                                                     : stop_waits(plan, health);
@@ -355,7 +357,7 @@ static bool is_asked_to_interrupt(const PlanInput *input, const MrNodeFact *fact
         return asked && !(loads && strstr(asked, RESTART_OF_ALL));
 }
 
-static const char *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {
+static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {
         bool is_asked = is_asked_to_interrupt(input, fact);
         int64_t patience = fact->since + STARTING_PATIENCE_SEC - mr_facts_now(input->facts);
 
@@ -373,23 +375,23 @@ static const char *starting_waits(const PlanInput *input, Plan *plan, const MrNo
                           advice_to_restart(plan_arena(plan), input->platform, fact->node));
 }
 
-const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
+const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(input, wanted->node);
         const MrNodeFact *fact = mr_facts_node(input->facts, wanted->node);
-        const char *hold = gates_held(input, plan, wanted->node);
+        const Wait *hold = gates_held(input, plan, wanted->node);
 
         if (hold)
                 return hold;
         if (fact->state == MR_NODE_STOPPING)
                 return plan_waitf(plan, (Wait){WAIT_HEALTH, "Stopping"}, "%s",
                                   facts_node_unready(input->facts, fact->node) ?: "it is stopping");
-        const char *starting = starting_waits(input, plan, fact);
+        const Wait *starting = starting_waits(input, plan, fact);
         if (starting)
                 return starting;
         Skip skip = gates_is_urgent(input, wanted->node) ? SKIP_LATE : SKIP_LAGGING;
         /* Nodes that do not come up do not wait for each other: all may have the same wrong
          * configuration. */
-        const char *other = fact->state == MR_NODE_STARTING
+        const Wait *other = fact->state == MR_NODE_STARTING
                                     ? NULL
                                     : who_is_not_ready(input, plan, wanted->node, skip);
         other = other ? other : lock_waits(input, plan, health);
@@ -399,7 +401,7 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
         return health && fact->state == MR_NODE_RUNNING ? stop_waits(plan, health) : NULL;
 }
 
-const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
+const Wait *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(input, wanted->node);
         /* On several machines the others may be offline, and not lost with it. */
         bool is_discarded = wanted->machine && input->discards &&
@@ -414,11 +416,12 @@ const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWa
                 mr_arena_strf(plan_arena(plan),
                               "%s; if they are lost too, 'millctl start-empty %s' starts it anyway",
                               health->empty_waits, wanted->node);
-        return wanted->replaces_lost ? waits
-                                     : mr_arena_strf(plan_arena(plan),
-                                                     "%s; if it still has its data, 'millctl "
-                                                     "withdraw %s' starts it with that",
-                                                     waits, wanted->node);
+        if (!wanted->replaces_lost)
+                waits = mr_arena_strf(
+                        plan_arena(plan),
+                        "%s; if it still has its data, 'millctl withdraw %s' starts it with that",
+                        waits, wanted->node);
+        return plan_objection(plan, waits);
 }
 
 /* Whether the step gets a foreign node's replacement ready, and the node does not notice. */

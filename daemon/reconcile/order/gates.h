@@ -1,7 +1,7 @@
 #pragma once
 
-/* Conditions that delay a restart or the discarding of a node's data. Each returns its reason, or
- * NULL if there is none. Texts live in the plan's arena. Pure. */
+/* Conditions that delay a restart or the discarding of a node's data. Each returns its wait, or
+ * NULL if there is none. Waits belong to the plan. Pure. */
 
 #include "reconcile/plan.h"
 
@@ -14,9 +14,11 @@ const char *gates_unseen(const PlanInput *input, const char *node);
 /* The reason why the node is held. A node that rests is held once it is down. */
 const char *gates_hold(const PlanInput *input, const char *node);
 /* The wait of a held node, or NULL. */
-const char *gates_held(const PlanInput *input, Plan *plan, const char *node);
-/* The wait for a step on another node. `does` is "comes", "restarts" or "ends". */
-const char *gates_after(Plan *plan, const char *node, const char *does);
+const Wait *gates_held(const PlanInput *input, Plan *plan, const char *node);
+/* The wait for another node's turn. */
+const Wait *gates_behind(Plan *plan, const char *node);
+/* The wait for a step on another node. `does` is a verb for the message, such as "restarts". */
+const Wait *gates_after(Plan *plan, const char *node, const char *does);
 /* Peers reject a certificate that has expired or lacks the name of its node, so they may not become
  * ready until this node restarts. */
 bool gates_has_expired(const PlanInput *input, const char *node);
@@ -27,7 +29,7 @@ bool gates_is_urgent(const PlanInput *input, const char *node);
 /* Whether the node is unready only because it is slow. */
 bool gates_is_slow(const PlanInput *input, const char *node);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
-const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
+const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* Makes all steps on held or unseen nodes and on unreadable kinds wait, including repairs. Deleting
  * a cluster ignores holds. */
 void gates_keep_held(const PlanInput *input, Plan *plan);
@@ -37,8 +39,8 @@ void gates_spare_foreign(const PlanInput *input, Plan *plan);
 void gates_keep_paused(const PlanInput *input, Plan *plan);
 /* Whether the entry is of a retained node that is not ready; see sdk/retained.h. */
 bool gates_awaits_retained(const PlanInput *input, const MrNodeHealth *health);
-const char *gates_discard(const PlanInput *input, Plan *plan, const char *node);
+const Wait *gates_discard(const PlanInput *input, Plan *plan, const char *node);
 /* Why a node cannot start empty yet, after a discard or in place of a lost node. */
-const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
+const Wait *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* A node that is due to restart or about to stop, or NULL. It has the disruption lock. */
 const char *gates_who_stops(const PlanInput *input, const Plan *plan);

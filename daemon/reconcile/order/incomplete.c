@@ -5,14 +5,14 @@
 #include "model/manifests.h"
 #include "str.h"
 
-const char *incomplete_input(const Order *order, const MrNodeWanted *wanted) {
+const Wait *incomplete_input(const Order *order, const MrNodeWanted *wanted) {
         const char *lack = manifests_lack(order->input->wanted, wanted->node);
 
         return lack ? order_object_wait(order, lack) : NULL;
 }
 
 /* With a fingerprint, a running node either needs no restart or has its place in the roll. */
-const char *incomplete_waits(const Order *order, const MrNodeWanted *wanted) {
+const Wait *incomplete_waits(const Order *order, const MrNodeWanted *wanted) {
         const MrNodeState state = gates_state(order->input, wanted->node);
 
         if (!wanted->fingerprint && state != MR_NODE_ABSENT)
@@ -26,7 +26,7 @@ static bool is_read_at_start(const MrManifest *object) {
                (object->is_file || object->is_secret || mr_streq(object->name, object->node));
 }
 
-const char *incomplete_change_waits(const Order *order, const Change *change) {
+const Wait *incomplete_change_waits(const Order *order, const Change *change) {
         const MrNodeWanted *wanted = mr_manifests_find_node(order->input->wanted, change->node);
         const bool is_up = gates_is_up(gates_state(order->input, change->node));
         const MrManifest *object = change->wanted;

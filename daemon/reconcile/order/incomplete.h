@@ -6,10 +6,10 @@
 #include "order.h"
 
 /* The wait for an input that the node needs to start, or NULL; see reconcile/inputs.h. */
-const char *incomplete_input(const Order *order, const MrNodeWanted *wanted);
+const Wait *incomplete_input(const Order *order, const MrNodeWanted *wanted);
 /* Why the node keeps what it has although no restart is planned, or NULL. */
-const char *incomplete_waits(const Order *order, const MrNodeWanted *wanted);
+const Wait *incomplete_waits(const Order *order, const MrNodeWanted *wanted);
 /* The same for one change. */
-const char *incomplete_change_waits(const Order *order, const Change *change);
+const Wait *incomplete_change_waits(const Order *order, const Change *change);
 /* Where one object holds several files, adds the changes of it that cannot wait. */
 void incomplete_mend_files(Order *order);

@@ -106,7 +106,7 @@ static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bo
 }
 
 /* The other nodes must know the address of the last node that moved, before the next one does. */
-static const char *move_waits(Order *order, const MrNodeWanted *wanted) {
+static const Wait *move_waits(Order *order, const MrNodeWanted *wanted) {
         const PlanInput *input = order->input;
         bool is_up = gates_is_up(gates_state(input, wanted->node));
         const char *first = is_up ? order_runs_as_before(order) : NULL;
@@ -121,7 +121,7 @@ static const char *move_waits(Order *order, const MrNodeWanted *wanted) {
 /* A running node stays if its machine could not start it again. With a fingerprint and no object of
  * its own, that is all that it can be pending for. Any other cause may be a disk, which a discard
  * replaces. */
-static const char *machine_waits(Order *order, const MrNodeWanted *wanted) {
+static const Wait *machine_waits(Order *order, const MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
 
         if (!fact || fact->state != MR_NODE_RUNNING || fact->object || !wanted->fingerprint)
@@ -130,13 +130,13 @@ static const char *machine_waits(Order *order, const MrNodeWanted *wanted) {
                          (Wait){WAIT_DEPENDENCY, "Pending", wanted->pending, wanted->pending});
 }
 
-static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
+static const Wait *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
         if (order->leaving)
-                return gates_after(order->plan, order->leaving, "comes");
-        const char *lack = incomplete_input(order, wanted);
+                return gates_behind(order->plan, order->leaving);
+        const Wait *lack = incomplete_input(order, wanted);
         if (lack && gates_is_up(gates_state(order->input, wanted->node)))
                 return lack;
-        const char *name = wanted->leaves || discards ? naming_leave_waits(order, wanted) : NULL;
+        const Wait *name = wanted->leaves || discards ? naming_leave_waits(order, wanted) : NULL;
         if (name)
                 return name;
         if (wanted->leaves)
@@ -162,12 +162,12 @@ static void plan_one(Order *order, const MrNodeWanted *wanted) {
                           : discards     ? mr_arena_strf(plan_arena(order->plan),
                                                          "its data is discarded: %s", asked)
                                          : wanted->rests,
-                .waits = waits_of(order, wanted, discards),
+                .wait = waits_of(order, wanted, discards),
                 .is_gated = true,
                 .is_move = wanted->leaves && has_run(order, wanted->node),
         };
         if ((wanted->leaves || discards) && order_has_data(order, wanted->node))
-                step.waits = empty_add_stop(order, wanted, step);
+                step.wait = empty_add_stop(order, wanted, step);
         else
                 add_stop(order, wanted, step);
         /* Claims go first: a replaced host's claim without a unit is no longer observed. */
@@ -175,7 +175,7 @@ static void plan_one(Order *order, const MrNodeWanted *wanted) {
                 add_removals(order, wanted, step, true);
         if (wanted->leaves)
                 add_removals(order, wanted, step, false);
-        if (!step.waits && plan_size(order->plan) > before)
+        if (!step.wait && plan_size(order->plan) > before)
                 order->leaving = wanted->node;
 }
 

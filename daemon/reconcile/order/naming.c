@@ -20,7 +20,7 @@ static const MrTree *mark_of(const PlanInput *input, const char *node, const cha
         return secret ? mr_tree_get(secret->body, mark) : NULL;
 }
 
-const char *naming_waits(const PlanInput *input, Plan *plan, const char *node) {
+const Wait *naming_waits(const PlanInput *input, Plan *plan, const char *node) {
         const char *name = mr_tree_string(mark_of(input, node, AWAITS_NAME));
 
         if (!name)
@@ -33,7 +33,7 @@ const char *naming_waits(const PlanInput *input, Plan *plan, const char *node) {
                                   : "");
 }
 
-const char *naming_restart_waits(const PlanInput *input, Plan *plan, const char *node) {
+const Wait *naming_restart_waits(const PlanInput *input, Plan *plan, const char *node) {
         bool is_asked = (input->restarts && mr_pairs_get(input->restarts, node)) ||
                         mr_parts_restart_reason(input->parts, node);
 
@@ -52,7 +52,7 @@ static bool serves_meanwhile(const Order *order, const MrNodeWanted *wanted) {
                 !mark_of(input, wanted->node, AWAITS_PEERS));
 }
 
-const char *naming_leave_waits(const Order *order, const MrNodeWanted *wanted) {
+const Wait *naming_leave_waits(const Order *order, const MrNodeWanted *wanted) {
         const PlanInput *input = order->input;
         const MrManifest *secret = certificate_of(input, wanted->node);
 

@@ -9,11 +9,11 @@
 #define WAIT_NAME "CertificateName"
 
 /* Why the node cannot get its new configuration, or NULL. */
-const char *naming_waits(const PlanInput *input, Plan *plan, const char *node);
+const Wait *naming_waits(const PlanInput *input, Plan *plan, const char *node);
 /* The same for a restart. One that the new configuration is not needed for does not wait. */
-const char *naming_restart_waits(const PlanInput *input, Plan *plan, const char *node);
+const Wait *naming_restart_waits(const PlanInput *input, Plan *plan, const char *node);
 /* Why a node could not start again after it has given up its data, or NULL. */
-const char *naming_leave_waits(const Order *order, const MrNodeWanted *wanted);
+const Wait *naming_leave_waits(const Order *order, const MrNodeWanted *wanted);
 /* Whether other nodes restart although this one is not ready. It may wait for an issuer for long,
  * and the issuer's answer may wait for a roll. */
 bool naming_excuses(const PlanInput *input, const char *node);

@@ -77,7 +77,7 @@ static Outcome outcome_of(const Order *order, const Change *change, bool is_in_r
 }
 
 /* What the resource lacks as a whole, in the words of its operand; NULL: nothing. */
-static const char *what_all_lacks(const Order *order) {
+static const Wait *what_all_lacks(const Order *order) {
         const MrNodeHealth *all = gates_health(order->input, NULL);
 
         if (!all || all->is_ready)
@@ -86,23 +86,20 @@ static const char *what_all_lacks(const Order *order) {
 }
 
 /* `pending` names what must exist first, and may be NULL. An operand may put an approval there. */
-const char *order_object_wait(const Order *order, const char *pending) {
-        for (const Asked *asked = order->input->asked; asked; asked = asked->next)
-                if (asked->message == pending)
-                        return pending;
-        return plan_wait(order->plan, (Wait){WAIT_DEPENDENCY, "Pending", pending, pending});
+const Wait *order_object_wait(const Order *order, const char *pending) {
+        return plan_operand_wait(order->plan, (Wait){WAIT_DEPENDENCY, "Pending", pending, pending});
 }
 
 /* For a pending secret, the resource's missing dependency is the more useful reason. */
-static const char *pending_of(const Order *order, const Change *change) {
-        const char *lacks = what_all_lacks(order);
+static const Wait *pending_of(const Order *order, const Change *change) {
+        const Wait *lacks = what_all_lacks(order);
 
         return change->pending && lacks && mr_streq(change->wanted->kind, "Secret")
                        ? lacks
                        : order_object_wait(order, change->pending);
 }
 
-void order_add_change(Order *order, const Change *change, const char *waits, bool is_in_roll) {
+void order_add_change(Order *order, const Change *change, const Wait *waits, bool is_in_roll) {
         bool is_running =
                 change->node && !is_in_roll && gates_is_up(gates_state(order->input, change->node));
 
@@ -117,7 +114,7 @@ void order_add_change(Order *order, const Change *change, const char *waits, boo
                          .node = change->node,
                          .subject = change->subject,
                          .reason = change->reason,
-                         .waits = waits ? waits : pending_of(order, change),
+                         .wait = waits ? waits : pending_of(order, change),
                          .is_repair = is_running || change->is_repair,
                          .outcome = outcome_of(order, change, is_in_roll),
                          .is_gated = is_in_roll,
@@ -143,14 +140,14 @@ static void add_claim_updates(Order *order, const char *node) {
 
 /* `turn` is why the node cannot restart yet. Its ways wait only for that, because its other objects
  * may need their addresses. */
-static void add_changes(Order *order, const char *node, const char *turn, const char *waits,
+static void add_changes(Order *order, const char *node, const Wait *turn, const Wait *waits,
                         bool is_in_roll) {
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
                 if (!mr_streq(change->node, node) || change->verb == MR_VERB_REMOVE ||
                     order_is_new_way(change) || (is_in_roll && updates_claim(order, change)))
                         continue;
-                const char *own = change->wanted->is_way ? turn : waits;
+                const Wait *own = change->wanted->is_way ? turn : waits;
                 if (!own && !is_in_roll)
                         own = incomplete_change_waits(order, change);
                 order_make_room(order, change, own, is_in_roll);
@@ -159,7 +156,7 @@ static void add_changes(Order *order, const char *node, const char *turn, const 
 }
 
 /* Adds the new ways that had to wait for the node's restart. */
-static void add_ways(Order *order, const char *node, const char *turn) {
+static void add_ways(Order *order, const char *node, const Wait *turn) {
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
                 if (mr_streq(change->node, node) && order_is_new_way(change))
@@ -239,19 +236,19 @@ typedef struct Roll {
 static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
         if (roll->first &&
             (weight != roll->weight || !pace_joins(order->input, &roll->batch, wanted->node)))
-                return (Delay){gates_after(order->plan, roll->first, "comes"), roll->delay_sec};
-        const char *waits = gates_turn(order->input, order->plan, wanted);
+                return (Delay){gates_behind(order->plan, roll->first), roll->delay_sec};
+        const Wait *waits = gates_turn(order->input, order->plan, wanted);
         return waits ? (Delay){waits} : pace_pause(order->input, order->plan, wanted->node);
 }
 
 static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
         bool is_for_config = restarts_for_config(order, wanted);
-        const char *lack = incomplete_input(order, wanted)
+        const Wait *lack = incomplete_input(order, wanted)
                                    ?: naming_restart_waits(order->input, order->plan, wanted->node);
         Delay window = lack ? (Delay){lack}
                             : pace_window(order->input, order->plan, wanted->node, is_for_config),
               turn = window.waits ? window : turn_of(order, roll, wanted, weight);
-        const char *waits = turn.waits ? turn.waits : order_object_wait(order, wanted->pending);
+        const Wait *waits = turn.waits ? turn.waits : order_object_wait(order, wanted->pending);
 
         add_ways(order, wanted->node, turn.waits);
         add_changes(order, wanted->node, turn.waits, waits, true);
@@ -263,7 +260,7 @@ static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, i
                                       .subject = wanted->node,
                                       .reason = roll_reason(order, wanted),
                                       .follows_spec = is_for_config,
-                                      .waits = waits,
+                                      .wait = waits,
                                       .delay_sec = turn.sec,
                                       .outcome = OUTCOME_ROLL,
                                       .is_gated = true,
@@ -354,7 +351,7 @@ static bool add_joined(Order *order, const Change *change) {
         if (!body)
                 return false;
         if (mr_tree_equal(body, change->found->body)) {
-                const char *waits = gates_after(order->plan, who.node, who.does);
+                const Wait *waits = gates_after(order->plan, who.node, who.does);
                 mr_tree_free(body);
                 order_make_room(order, change, waits, false);
                 order_add_change(order, change, waits, false);
@@ -381,7 +378,7 @@ static void plan_shared(Order *order) {
 
 /* Reports a missing dependency even if no step waits for it. */
 static void plan_lack(Order *order) {
-        const char *lacks = what_all_lacks(order);
+        const Wait *lacks = what_all_lacks(order);
 
         for (size_t i = 0; i < plan_size(order->plan); i++)
                 if (step_wait(plan_at(order->plan, i), WAIT_LACK))
@@ -391,7 +388,7 @@ static void plan_lack(Order *order) {
                          .verb = order->input->is_deleted ? MR_VERB_REMOVE : MR_VERB_CREATE,
                          .subject = "the rest of the spec",
                          .reason = "a dependency is missing",
-                         .waits = lacks,
+                         .wait = lacks,
                  });
 }
 

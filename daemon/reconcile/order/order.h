@@ -16,11 +16,11 @@ const char *order_restart_reason(Order *order, const MrNodeWanted *wanted);
 /* The first node that still has to restart, or NULL. */
 const char *order_runs_as_before(Order *order);
 /* Adds a create or update step. `waits` may be NULL. */
-void order_add_change(Order *order, const Change *change, const char *waits, bool is_in_roll);
+void order_add_change(Order *order, const Change *change, const Wait *waits, bool is_in_roll);
 /* Adds a remove step. `waits` may be NULL. */
-void order_add_removal(Order *order, const Change *change, const char *waits, bool is_gated);
+void order_add_removal(Order *order, const Change *change, const Wait *waits, bool is_gated);
 /* The wait for what must exist first, or NULL without `pending`. */
-const char *order_object_wait(const Order *order, const char *pending);
+const Wait *order_object_wait(const Order *order, const char *pending);
 /* starts.c: add the start of a wanted node, and of a retained one that is needed. */
 void order_add_start(Order *order, const MrNodeWanted *wanted);
 void order_start_retained(Order *order, const MrNodeHealth *health);
@@ -28,9 +28,9 @@ void order_start_retained(Order *order, const MrNodeHealth *health);
 bool order_is_new_way(const Change *change);
 /* Adds a new way. One that replaces a way still in use is added with the node's restart
  * (`is_turn`), any other before it. */
-void order_add_way(Order *order, const Change *change, const char *waits, bool is_turn);
+void order_add_way(Order *order, const Change *change, const Wait *waits, bool is_turn);
 /* Adds the removals of ways that hold a name or port which this way needs. */
-void order_make_room(Order *order, const Change *way, const char *waits, bool is_in_roll);
+void order_make_room(Order *order, const Change *way, const Wait *waits, bool is_in_roll);
 /* Whether this removal is planned together with the way that replaces it. */
 bool order_is_replaced(const Order *order, const Change *removal);
 /* Whether a wanted way needs a name or port that this one holds. */

@@ -6,7 +6,7 @@
 
 /* A wait for time, or for the end of a pause. Both members are zero if there is none. */
 typedef struct Delay {
-        const char *waits;
+        const Wait *waits;
         int64_t sec;
 } Delay;
 

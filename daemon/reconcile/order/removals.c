@@ -23,16 +23,17 @@ static int start_order(const Order *order, const char *node) {
 
 /* Why a node that left the spec must stay, or NULL. Without a verdict from its operand it stays,
  * because it may hold the only copy of some data. */
-static const char *leftover_waits(const Order *order, const char *node) {
+static const Wait *leftover_waits(const Order *order, const char *node) {
         const MrNodeHealth *health = gates_health(order->input, node);
-        const char *hold = gates_held(order->input, order->plan, node);
+        const Wait *hold = gates_held(order->input, order->plan, node);
 
         if (hold)
                 return hold;
         if (health)
-                return health->may_stop ? empty_removal_waits(order, node) : health->in_the_way;
-        return mr_arena_strf(
-                plan_arena(order->plan),
+                return health->may_stop ? empty_removal_waits(order, node)
+                                        : plan_objection(order->plan, health->in_the_way);
+        return plan_waitf(
+                order->plan, (Wait){WAIT_HEALTH, "Unsafe"},
                 "the data of %s must be moved to other nodes first; set the replicas back", node);
 }
 
@@ -78,7 +79,7 @@ static Laggard who_needs(Order *order, const Change *change) {
         return order_laggard(order, change->found);
 }
 
-void order_add_removal(Order *order, const Change *change, const char *waits, bool is_gated) {
+void order_add_removal(Order *order, const Change *change, const Wait *waits, bool is_gated) {
         plan_add(order->plan, (Step){
                                       .verb = MR_VERB_REMOVE,
                                       .manifest = change->found,
@@ -87,7 +88,7 @@ void order_add_removal(Order *order, const Change *change, const char *waits, bo
                                       .subject = change->subject,
                                       .reason = change->reason,
                                       .follows_spec = true,
-                                      .waits = waits,
+                                      .wait = waits,
                                       .is_gated = is_gated,
                               });
 }
@@ -134,14 +135,14 @@ static void plan_removal(Order *order, const Change *change, const char *first) 
                 !mr_manifests_find_node(order->input->wanted, change->node) &&
                 !is_file_of_no_node(order, change) &&
                 (!verdict.is_given || gates_state(order->input, change->node) != MR_NODE_ABSENT);
-        const char *waits = is_leftover ? leftover_waits(order, change->node) : NULL;
+        const Wait *waits = is_leftover ? leftover_waits(order, change->node) : NULL;
         Laggard who = who_needs(order, change);
 
         if (!waits && is_needed(order, change))
                 waits = plan_waitf(order->plan, (Wait){WAIT_STEP, "InUse", change->node},
                                    "%s uses it until it restarts", change->node);
         if (!waits)
-                waits = verdict.waits;
+                waits = plan_objection(order->plan, verdict.waits);
         if (!waits && who.node)
                 waits = gates_after(order->plan, who.node, who.does);
         if (!waits && first)
@@ -160,9 +161,10 @@ static void hold_unsafe_removal(Order *order, const MrManifest *found) {
         const MrNodeWanted *wanted = mr_manifests_find_node(order->input->wanted, found->node);
         bool leaves = wanted && !order->input->is_deleted &&
                       (wanted->leaves || order_discard_reason(order, wanted->node));
-        why = plan_waitf(order->plan, (Wait){WAIT_HEALTH, "HostTooOld", found->machine}, "%s%s%s%s",
-                         found->machine ? "host " : "", found->machine ? found->machine : "",
-                         found->machine ? ": " : "", why);
+        const Wait *wait =
+                plan_waitf(order->plan, (Wait){WAIT_HEALTH, "HostTooOld", found->machine},
+                           "%s%s%s%s", found->machine ? "host " : "",
+                           found->machine ? found->machine : "", found->machine ? ": " : "", why);
         for (size_t i = 0; i < plan_size(order->plan); i++) {
                 const Step *step = plan_at(order->plan, i);
                 bool ends = step->verb == MR_VERB_REMOVE || step->verb == MR_VERB_STOP;
@@ -171,7 +173,7 @@ static void hold_unsafe_removal(Order *order, const MrManifest *found) {
                 if (ends && !step_wait(step, "HostTooOld") &&
                     (step->manifest == found || is_secret ||
                      (leaves && mr_streq(step->node, found->node))))
-                        plan_hold_step(order->plan, i, why);
+                        plan_hold_step(order->plan, i, wait);
         }
 }
 

@@ -54,7 +54,7 @@ static const char *start_of_all(const Order *order) {
 
 void order_add_start(Order *order, const MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
-        const char *hold = gates_held(order->input, order->plan, wanted->node),
+        const Wait *hold = gates_held(order->input, order->plan, wanted->node),
                    *waits = gates_empty_start(order->input, order->plan, wanted);
         const char *planned = wanted->placed ?: start_of_all(order);
         bool is_ours = empty_has_stopped(order, wanted) || is_just_taken(order, wanted->node);
@@ -62,7 +62,7 @@ void order_add_start(Order *order, const MrNodeWanted *wanted) {
 
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
         if (health && health->start_waits)
-                waits = health->start_waits;
+                waits = plan_objection(order->plan, health->start_waits);
         waits = waits ?: empty_return_waits(order, wanted);
         waits = waits ? waits : order_object_wait(order, wanted->pending);
         /* gates_keep_held() adds the hold. */
@@ -80,7 +80,7 @@ void order_add_start(Order *order, const MrNodeWanted *wanted) {
                          .subject = wanted->node,
                          .reason = planned ? planned : start_reason(order, fact, is_ours),
                          .follows_spec = !planned && (!fact || fact->state == MR_NODE_ABSENT),
-                         .waits = waits,
+                         .wait = waits,
                          .is_repair = fact && !planned &&
                                       (fact->state == MR_NODE_FAILED || fact->since > 0),
                          .begins_anew = order_begins_anew(order, wanted->node),

@@ -60,7 +60,7 @@ static bool is_due_in_turn(Order *order, const Change *way) {
         return false;
 }
 
-void order_make_room(Order *order, const Change *way, const char *waits, bool is_in_roll) {
+void order_make_room(Order *order, const Change *way, const Wait *waits, bool is_in_roll) {
         for (size_t i = 0; way->wanted->is_way && i < diff_size(order->diff); i++) {
                 const Change *other = diff_at(order->diff, i);
                 if (is_in_the_way(order, other, way) && successor_of(order, other) == way)
@@ -68,7 +68,7 @@ void order_make_room(Order *order, const Change *way, const char *waits, bool is
         }
 }
 
-void order_add_way(Order *order, const Change *change, const char *waits, bool is_turn) {
+void order_add_way(Order *order, const Change *change, const Wait *waits, bool is_turn) {
         if (is_due_in_turn(order, change) != is_turn)
                 return;
         order_make_room(order, change, waits, is_turn);

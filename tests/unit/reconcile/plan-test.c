@@ -41,9 +41,22 @@ static void what_waits_is_not_ready(void **state _unused_) {
                 plan_add(plan, (Step){.verb = MR_VERB_START,
                                       .subject = "n",
                                       .reason = "r",
-                                      .waits = i % 4 ? NULL : "w"});
+                                      .wait = plan_objection(plan, i % 4 ? NULL : "w")});
         assert_int_equal(plan_size(plan), 20);
         assert_int_equal(plan_ready(plan), 15);
+}
+
+static void only_an_approvals_own_message_is_an_approval(void **state _unused_) {
+        _cleanup_(plan_freep) Plan *plan = plan_new();
+        const Asked approved = {.reason = "Loss"},
+                    open = {.reason = "Loss", .token = "t", .message = "w"};
+
+        plan_know_asked(plan, &open);
+        assert_int_equal(plan_objection(plan, open.message)->kind, WAIT_APPROVAL);
+        assert_string_equal(plan_objection(plan, open.message)->token, "t");
+        assert_int_equal(plan_objection(plan, "other")->kind, WAIT_HEALTH);
+        plan_know_asked(plan, &approved);
+        assert_null(plan_objection(plan, NULL));
 }
 
 static void manifests_print_with_their_content(void **state _unused_) {
@@ -87,6 +100,7 @@ static void what_is_secret_is_masked(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_empty_plan),
+                cmocka_unit_test(only_an_approvals_own_message_is_an_approval),
                 cmocka_unit_test(the_earliest_recheck_counts),
                 cmocka_unit_test(what_waits_is_not_ready),
                 cmocka_unit_test(manifests_print_with_their_content),

@@ -29,7 +29,7 @@ static bool ends_way_back(Step step, const char *wanted_version, const char *uid
         plan_add(plan, step);
         take_over_guard(&resource, facts, desire, plan);
         bool ends = mr_strings_has(&desire->answered, "millrace.io/reversible");
-        assert_int_equal(plan_ready(plan), !ends && !step.waits);
+        assert_int_equal(plan_ready(plan), !ends && !step.wait);
         return ends;
 }
 
@@ -43,8 +43,9 @@ static bool change_ends_it(MrVerb verb, MrManifest manifest, const char *json) {
 static void only_a_restart_into_another_version_is_irreversible(void **state _unused_) {
         assert_true(ends_way_back((Step){MR_VERB_RESTART, .node = "a"}, "2", "first"));
         assert_false(ends_way_back((Step){MR_VERB_RESTART, .node = "a"}, "1", "first"));
-        assert_false(
-                ends_way_back((Step){MR_VERB_RESTART, .node = "a", .waits = "no"}, "2", "first"));
+        assert_false(ends_way_back(
+                (Step){MR_VERB_RESTART, .node = "a", .wait = &(Wait){.message = "no"}}, "2",
+                "first"));
 }
 
 static void an_annotation_from_a_backup_has_no_effect(void **state _unused_) {

@@ -120,7 +120,7 @@ static void add_discards(const Adoption *adoption, const PlanInput *input, Plan 
 }
 
 void adoption_freeze(const Adoption *adoption, const PlanInput *input, Plan *plan) {
-        const char *waits = plan_wait(
+        const Wait *waits = plan_wait(
                 plan, (Wait){WAIT_HOLD, "Adoption",
                              .message = adoption->frozen ?: "the adoption must finish first"});
 

@@ -62,7 +62,7 @@ static void add_move(const Adoption *adoption, Plan *plan, MrNodeMove move, Step
         plan_add(plan, step);
 }
 
-static const char *turn_waits(const Adoption *adoption, const PlanInput *input, Plan *plan,
+static const Wait *turn_waits(const Adoption *adoption, const PlanInput *input, Plan *plan,
                               const char *node) {
         const char *first = gates_who_stops(input, plan);
 
@@ -75,7 +75,7 @@ static const char *turn_waits(const Adoption *adoption, const PlanInput *input, 
 }
 
 /* All that can be done while the node runs is done before its stop. */
-static const char *take_waits(const Adoption *adoption, const PlanInput *input, Plan *plan) {
+static const Wait *take_waits(const Adoption *adoption, const PlanInput *input, Plan *plan) {
         const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, adoption->node);
 
         if (adoption->waits)
@@ -102,7 +102,7 @@ static void take(const Adoption *adoption, const PlanInput *input, Plan *plan) {
                 add_move(adoption, plan, MR_NODE_TAKE,
                          (Step){.node = adoption->node,
                                 .reason = "it stops, so that millrace can start the node",
-                                .waits = take_waits(adoption, input, plan),
+                                .wait = take_waits(adoption, input, plan),
                                 .stops_node = true});
 }
 
@@ -130,7 +130,7 @@ static void hand_back(const Adoption *adoption, const PlanInput *input, Plan *pl
             (step.stops_node && adoption->phase == MR_ADOPTION_RETURNING &&
              !mr_streq(node, adoption_next_node(adoption, MR_FOREIGN_TAKEN))))
                 return;
-        step.waits = step.stops_node ? turn_waits(adoption, input, plan, node) : NULL;
+        step.wait = step.stops_node ? turn_waits(adoption, input, plan, node) : NULL;
         add_move(adoption, plan, MR_NODE_WITHDRAW, step);
 }
 
@@ -165,7 +165,7 @@ static void add_platform_steps(const Adoption *adoption, Plan *plan) {
                                 .subject = manifest->kind ? diff_subject(plan_arena(plan), manifest)
                                                           : "the adoption",
                                 .reason = step->reason ?: "the adoption needs it",
-                                .waits = plan_wait(
+                                .wait = plan_wait(
                                         plan, (Wait){WAIT_STEP, "Phase", .message = step->waits}),
                                 .is_memory = step->verb != MR_VERB_REMOVE});
         }

@@ -68,7 +68,7 @@ static const char *who_ends_first(const Transfer *transfer, const MrManifest *fo
 }
 
 static void stop(Transfer *transfer) {
-        const char *waits = transfer_enter(transfer, &hand_back_work, HAND_BACK_STOPPING,
+        const Wait *waits = transfer_enter(transfer, &hand_back_work, HAND_BACK_STOPPING,
                                            GOES_BACK " once its nodes have stopped");
         const MrManifest *found;
 
@@ -89,9 +89,9 @@ static bool return_services(Transfer *transfer) {
         for (size_t i = 0; !transfer->is_foreign && (found = next_own(transfer, &i));) {
                 if (!found->is_way)
                         continue;
-                const char *waits = transfer_enter(transfer, &hand_back_work, HAND_BACK_RETURNING,
+                const Wait *waits = transfer_enter(transfer, &hand_back_work, HAND_BACK_RETURNING,
                                                    "its nodes have stopped, and " GOES_BACK);
-                transfer_add(transfer, (Step){MR_VERB_UPDATE, .reason = GOES_BACK, .waits = waits},
+                transfer_add(transfer, (Step){MR_VERB_UPDATE, .reason = GOES_BACK, .wait = waits},
                              *found, MR_TRANSFER_RETURN);
         }
         return plan_size(transfer->out->plan) > 0;

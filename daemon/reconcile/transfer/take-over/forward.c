@@ -122,8 +122,8 @@ static size_t current_phase(const Transfer *transfer) {
         return needs_annotation(transfer) ? TAKE_OVER_PREPARING : TAKE_OVER_CLAIMING;
 }
 
-static void add_steps(Transfer *transfer, const char *waits) {
-        const char *last_waits =
+static void add_steps(Transfer *transfer, const Wait *waits) {
+        const Wait *last_waits =
                 waits || current_phase(transfer) == TAKE_OVER_CLAIMING
                         ? waits
                         : plan_wait(transfer->out->plan,
@@ -134,7 +134,7 @@ static void add_steps(Transfer *transfer, const char *waits) {
                 transfer_add(transfer,
                              (Step){MR_VERB_UPDATE,
                                     .reason = "it gets the annotation " MR_REVERSIBLE_ANNOTATION,
-                                    .waits = waits},
+                                    .wait = waits},
                              (MrManifest){.kind = transfer->resource->kind->name,
                                           .name = transfer->resource->name},
                              MR_TRANSFER_SET_REVERSIBLE);
@@ -145,7 +145,7 @@ static void add_steps(Transfer *transfer, const char *waits) {
                                 ? (Step){MR_VERB_REMOVE,
                                          .reason = "it names the other operator's role"}
                                 : (Step){MR_VERB_UPDATE, .reason = "it is labelled as millrace's"};
-                step.waits = object->is_last ? last_waits : waits;
+                step.wait = object->is_last ? last_waits : waits;
                 transfer_add(transfer, step,
                              (MrManifest){.kind = object->kind, .name = object->name},
                              MR_TRANSFER_TAKE);

@@ -43,12 +43,12 @@ bool transfer_is_reversible(const MrResource *resource);
 /* take-over.c */
 bool transfer_records(const Transfer *transfer, const char *kind);
 /* Begins or continues a procedure. Returns the wait of its steps, or NULL. */
-const char *transfer_enter(Transfer *transfer, const MrWork *work, size_t phase,
+const Wait *transfer_enter(Transfer *transfer, const MrWork *work, size_t phase,
                            const char *activity);
 /* Adds a step on the object that `target` names. */
 void transfer_add(Transfer *transfer, Step step, MrManifest target, MrTransfer what);
 void transfer_remove(Transfer *transfer, const MrManifest *found, const char *reason,
-                     const char *waits);
+                     const Wait *waits);
 
 /* forward.c */
 void transfer_forward(Transfer *transfer, const Desire *usual, const MrError *failure);

@@ -20,7 +20,7 @@ static const MrTree *record_of_operand(const Transfer *transfer) {
                        : transfer->record;
 }
 
-const char *transfer_enter(Transfer *transfer, const MrWork *work, size_t phase,
+const Wait *transfer_enter(Transfer *transfer, const MrWork *work, size_t phase,
                            const char *activity) {
         const MrResource *resource = transfer->resource;
         Desire *out = transfer->out;
@@ -72,8 +72,8 @@ void transfer_add(Transfer *transfer, Step step, MrManifest target, MrTransfer w
 }
 
 void transfer_remove(Transfer *transfer, const MrManifest *found, const char *reason,
-                     const char *waits) {
-        add_step(transfer, (Step){MR_VERB_REMOVE, .reason = reason, .waits = waits}, *found,
+                     const Wait *waits) {
+        add_step(transfer, (Step){MR_VERB_REMOVE, .reason = reason, .wait = waits}, *found,
                  mr_tree_new_map());
 }
 

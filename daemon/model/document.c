@@ -338,8 +338,10 @@ static void warn_about_others(Document *document, const MrTree *map, const char 
                 _cleanup_buf_ MrBuf path = {};
                 mr_buf_puts(&path, prefix);
                 mr_tree_path_key(&path, key);
-                warning_add(document->warnings, mr_buf_text(&path), value, "UnknownField",
-                            "is not a field of a resource; remove it");
+                MrTree *warning =
+                        warning_add(document->warnings, mr_buf_text(&path), value, "UnknownField",
+                                    "is not a field of a resource; remove it");
+                mr_tree_set_bool(warning, WARNING_UNEXPLAINED, true);
         }
 }
 
@@ -404,6 +406,9 @@ int document_read(const Registry *registry, MrTree *take_tree, const char *sourc
         document->source = mr_strdup(source);
         document->resource.tree = take_tree;
         int r = read_all(registry, document, err);
+        /* The kind's own explanation replaces this one. */
+        if (r >= 0)
+                misplaced_explain(registry, document);
         if (document->resource.kind && document->resource.kind->explain)
                 document->resource.kind->explain(take_tree, document->warnings, r < 0 ? err : NULL);
         if (r < 0) {
@@ -412,7 +417,6 @@ int document_read(const Registry *registry, MrTree *take_tree, const char *sourc
                         mr_error_place(err, take_tree);
                 return mr_error_at(err, r, source, 0, 0);
         }
-        misplaced_explain(registry, document);
         document_check_annotations(registry, document);
         *ret = TAKE(document);
         return 0;

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "schema/warn.h"
 #include "str.h"
 #include "tree/yaml-cause.h"
 
@@ -65,10 +66,11 @@ static char *advice_for(const Registry *registry, const MrKind *kind, const char
 }
 
 void misplaced_explain(const Registry *registry, Document *document) {
-        for (size_t i = 0; i < mr_tree_size(document->warnings) && i < MR_WARNINGS_MAX; i++) {
+        for (size_t i = 0; i < mr_tree_size(document->warnings); i++) {
                 MrTree *warning = mr_tree_at(document->warnings, i);
-                if (!mr_streq(mr_tree_get_string(warning, "reason"), "UnknownField") ||
-                    !mr_ends_with(mr_tree_get_string(warning, "message"), "; remove it"))
+                const bool is_unexplained = mr_tree_get(warning, WARNING_UNEXPLAINED);
+                mr_tree_remove(warning, WARNING_UNEXPLAINED);
+                if (!is_unexplained || i >= MR_WARNINGS_MAX)
                         continue;
                 _cleanup_free_ char *advice = advice_for(registry, document->resource.kind,
                                                          mr_tree_get_string(warning, "path"));

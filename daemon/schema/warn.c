@@ -129,7 +129,9 @@ static void warn_key(Decoder *decoder, const MrField *fields, const MrTree *map,
                 meant ? mr_strf("unknown field, %s; did you mean %s?", fate, meant->name)
                       : mr_strf("unknown field, %s; %s", fate, advice);
 
-        warn(decoder, "UnknownField", map, i, message);
+        MrTree *warning = warn(decoder, "UnknownField", map, i, message);
+        if (!meant && !decoder->is_passed)
+                mr_tree_set_bool(warning, WARNING_UNEXPLAINED, true);
 }
 
 const char *misspelled_key(const MrField *fields, const MrField *field, const MrTree *map,

@@ -32,3 +32,7 @@ size_t name_distance(const char *a, const char *b);
 /* Warns about unknown keys in the map and suggests the closest field. Fails instead if the decoder
  * is strict. */
 int warn_unknown(Decoder *decoder, const MrField *fields, const MrTree *map) _must_check_;
+
+/* A key in the warning about an unknown field, if its only advice is to remove the field.
+ * misplaced_explain() looks for better advice, and removes the key. */
+#define WARNING_UNEXPLAINED "unexplained"

@@ -7,6 +7,7 @@
 #include "model/cluster-stop.h"
 #include "model/failed.h"
 #include "sdk/adoption.h"
+#include "sdk/frozen-text.h"
 #include "sdk/procedure.h"
 #include "sdk/spelling.h"
 #include "sdk/str.h"
@@ -79,7 +80,7 @@ static bool lasts(const MrTree *plan, const MrTree *wait, int64_t left_sec) {
                 return !mr_tree_get(plan, "unready");
         /* Platforms give only words for what a step lacks. Other things, such as a Secret, may
          * still come. */
-        if (strstr(mr_tree_get_string(wait, "message") ?: "", "run 'millctl install "))
+        if (strstr(mr_tree_get_string(wait, "message") ?: "", FROZEN_INSTALL))
                 return true;
         if (mr_streq(reason, "Window"))
                 return mr_tree_get_int(plan, "windowClosedSeconds", 0) > left_sec;

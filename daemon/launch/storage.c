@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "launch.h"
+#include "sdk/frozen-text.h"
 #include "sdk/space.h"
 
 /* Writes and syncs a temporary file for a later rename. Follows no link. */
@@ -233,7 +234,9 @@ char *storage_describe_full(const Launch *launch) {
                 int64_t size = (int64_t) (fs.f_blocks * fs.f_frsize),
                         available = (int64_t) (fs.f_bavail * fs.f_frsize);
                 if (mr_fill(size, available) == MR_FILL_FULL)
-                        return text_format("the volume of %s is full: %lld of %lld bytes are free",
+                        return text_format(FROZEN_FULL_PATH "%s" FROZEN_FULL_FREE
+                                                            "%lld" FROZEN_FULL_SIZE
+                                                            "%lld bytes are free",
                                            launch->directories.items[i], (long long) available,
                                            (long long) size);
         }

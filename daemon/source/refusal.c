@@ -7,10 +7,9 @@
 #include "model/failed.h"
 #include "model/protections.h"
 #include "sdk/alloc.h"
+#include "sdk/frozen-text.h"
 #include "sdk/str.h"
 #include "sdk/verdict.h"
-
-#define STAYS " stays in force until the spec is valid"
 
 /* When this message was first reported, or NULL. */
 static const char *earlier_time(const MrTree *before, const MrTree *status, const char *message) {
@@ -26,7 +25,7 @@ static const char *earlier_time(const MrTree *before, const MrTree *status, cons
 
 static bool is_recorded(const MrTree *resource, const MrPair *protection) {
         const MrTree *ready = mr_tree_find(resource, "status.conditions[Ready]", false);
-        _cleanup_free_ char *text = mr_strf("; %s=%s" STAYS, protection->key, protection->value);
+        _cleanup_free_ char *text = mr_strf(FROZEN_PROTECTION, protection->key, protection->value);
 
         return strstr(mr_tree_get_string(ready, "message") ?: "", text);
 }
@@ -45,7 +44,7 @@ static char *message_of(const MrTree *resource, const MrTree *stored, const MrEr
         for (const MrPair *row = protecting_annotations; row->key; row++)
                 if (!protection_is_set(resource, row) &&
                     (stored ? protection_is_set(stored, row) : is_recorded(resource, row)))
-                        mr_buf_printf(&text, "; %s=%s" STAYS, row->key, row->value);
+                        mr_buf_printf(&text, FROZEN_PROTECTION, row->key, row->value);
         return command_for_cluster(mr_buf_text(&text));
 }
 

@@ -56,11 +56,14 @@ static size_t read_part(const char *name) {
         return (size_t) (at - name);
 }
 
+/* Begins the name of a metadata version that is newer than the table. */
+#define UNKNOWN_LEVEL "level "
+
 const KafkaMetadata *kafka_metadata(const char *name) {
         const KafkaMetadata *found = NULL;
         size_t n = name ? read_part(name) : 0;
 
-        if (name && mr_starts_with(name, "level "))
+        if (name && mr_starts_with(name, UNKNOWN_LEVEL))
                 return &metadata[MR_ELEMENTS(metadata) - 1];
         for (size_t i = 0; n > 0 && i < MR_ELEMENTS(metadata); i++)
                 if (strncmp(metadata[i].name, name, n) == 0 &&
@@ -98,7 +101,7 @@ const char *kafka_metadata_name(MrArena *arena, int64_t level) {
         for (size_t i = 0; i < MR_ELEMENTS(metadata); i++)
                 if (metadata[i].level == level)
                         return metadata[i].name;
-        return mr_arena_strf(arena, "level %lld", (long long) level);
+        return mr_arena_strf(arena, UNKNOWN_LEVEL "%lld", (long long) level);
 }
 
 int kafka_version_compare(const char *a, const char *b) {

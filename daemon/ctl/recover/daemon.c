@@ -7,6 +7,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/recover/kubectl.h"
 #include "kafka/trees.h"
+#include "sdk/frozen-text.h"
 
 #define DAEMON_LABEL "app.kubernetes.io/name=millrace"
 #define USUAL_NAMESPACE "millrace"
@@ -33,7 +34,7 @@ static int renew(Ctl *ctl, const char *node, MrError *err) {
         _cleanup_reply_ ApiReply reply = {};
 
         mr_tree_set_string(body, "node", node);
-        mr_tree_set_string(body, "reason", RECOVERY_REASON);
+        mr_tree_set_string(body, "reason", FROZEN_RECOVERY_HOLD);
         mr_tree_set_bool(body, "loseData", true);
         return api_call(ctl, "POST", target, "application/json", body, &reply, err);
 }
@@ -45,7 +46,7 @@ static int hold(Ctl *ctl, const char *node, bool is_held, MrError *err) {
         _cleanup_error_ MrError why = MR_ERROR_INIT;
         _cleanup_reply_ ApiReply reply = {};
 
-        mr_tree_set_string(body, "reason", RECOVERY_REASON);
+        mr_tree_set_string(body, "reason", FROZEN_RECOVERY_HOLD);
         int r = api_call(ctl, is_held ? "PUT" : "DELETE", target, "application/json",
                          is_held ? body : NULL, &reply, &why);
         if (r >= 0 || (r == -ENOENT && !is_held))

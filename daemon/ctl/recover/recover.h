@@ -6,9 +6,6 @@
 
 #include "ctl/host/hosts.h"
 
-/* Stored holds have this text, so it keeps the former name of the verb. */
-#define RECOVERY_REASON "millctl recover has not finished"
-
 typedef struct Recovery Recovery;
 
 typedef struct RecoveryNode {

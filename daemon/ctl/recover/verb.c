@@ -9,6 +9,7 @@
 
 #include "ctl/recover/recover.h"
 #include "kafka/trees.h"
+#include "sdk/frozen-text.h"
 
 static void recovery_done(Recovery *recovery) {
         for (size_t i = 0; i < recovery->n; i++) {
@@ -42,7 +43,7 @@ static int node_add(Recovery *recovery, const MrTree *described, MrError *err) {
                                .name = name,
                                .id = dash ? dash + 1 : name,
                                .is_controller = mr_tree_get_bool(described, "votes", false),
-                               .is_held = mr_streq(hold, RECOVERY_REASON)};
+                               .is_held = mr_streq(hold, FROZEN_RECOVERY_HOLD)};
         if (!hold || node->is_held)
                 return 0;
         return mr_fail(err, MR_INVALID, NULL,

@@ -3,13 +3,13 @@
 #include <errno.h>
 
 #include "private.h"
-#include "reconcile/order/stops.h"
 #include "sdk/empty.h"
+#include "sdk/frozen-text.h"
 
 static int restart_all(Engine *engine, const Tracked *tracked, const char *reason, MrError *err) {
         const MrTree *nodes = tracked_nodes(tracked);
-        _cleanup_free_ char *text =
-                mr_strf("%s" RESTART_OF_ALL, mr_is_empty(reason) ? "no reason was given" : reason);
+        _cleanup_free_ char *text = mr_strf("%s" FROZEN_RESTART_OF_ALL,
+                                            mr_is_empty(reason) ? "no reason was given" : reason);
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++)

@@ -6,7 +6,7 @@
 
 #include "model/annotations.h"
 #include "private.h"
-#include "reconcile/order/stops.h"
+#include "sdk/frozen-text.h"
 
 /* An annotated resource, and the owner whose nodes it affects. */
 typedef struct Annotated {
@@ -33,9 +33,9 @@ static int restart_nodes(const Annotated *annotated, const char *value _unused_,
         for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++) {
                 const char *node = mr_tree_get_string(mr_tree_at(nodes, i), "name");
                 if (is_meant(annotated, node))
-                        r = requests_store(annotated->requests, MR_RECORD_RESTART,
-                                           annotated->resource->ns, node,
-                                           "the annotation " ANNOTATION_ROLL RESTART_OF_ALL, err);
+                        r = requests_store(
+                                annotated->requests, MR_RECORD_RESTART, annotated->resource->ns,
+                                node, "the annotation " ANNOTATION_ROLL FROZEN_RESTART_OF_ALL, err);
         }
         return r;
 }

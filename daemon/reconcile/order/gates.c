@@ -12,10 +12,10 @@
 #include "reconcile/secrets/withhold.h"
 #include "records.h"
 #include "sdk/adoption.h"
+#include "sdk/frozen-text.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "sdk/unready.h"
-#include "stops.h"
 #include "str.h"
 #include "unreadable.h"
 
@@ -354,7 +354,7 @@ static bool is_asked_to_interrupt(const PlanInput *input, const MrNodeFact *fact
                    *count = strstr(fact->message ?: "", MR_LOADING_TEXT);
         bool loads = count && !mr_starts_with(count, MR_LOADING_TEXT "0 ");
 
-        return asked && !(loads && strstr(asked, RESTART_OF_ALL));
+        return asked && !(loads && strstr(asked, FROZEN_RESTART_OF_ALL));
 }
 
 static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {

@@ -6,6 +6,7 @@
 #include "order.h"
 #include "reconcile/report/advice.h"
 #include "sdk/adoption.h"
+#include "sdk/frozen-text.h"
 #include "str.h"
 
 /* Seconds until a node stopped by hand is started; 0: now. */
@@ -24,7 +25,7 @@ static const char *start_reason(Order *order, const MrNodeFact *fact, bool is_ou
                 return mr_arena_strf(arena, "its data was discarded: %s",
                                      order_discard_reason(order, fact->node));
         if (fact && fact->state == MR_NODE_FAILED && fact->message &&
-            mr_starts_with(fact->message, "it failed"))
+            mr_starts_with(fact->message, FROZEN_FAILED))
                 return mr_arena_strdup(arena, fact->message);
         if (fact && fact->state == MR_NODE_FAILED)
                 return mr_arena_strf(arena, "it failed%s%s", fact->message ? ": " : "",

@@ -6,9 +6,6 @@
 #include "facts.h"
 #include "part.h"
 
-/* It ends the reason of a restart that was requested for a whole cluster or pool. */
-#define RESTART_OF_ALL " (rolling restart)"
-
 typedef struct Stops {
         int64_t n;    /* 0: there is no record */
         int64_t last; /* seconds since the epoch */

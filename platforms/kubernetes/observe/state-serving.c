@@ -6,13 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "frozen-text.h"
 #include "latest-time.h"
 #include "state.h"
 #include "str.h"
 
-/* The launcher's termination message; see storage_describe_full(). */
-#define FULL_START "the volume of "
-#define FULL_MIDDLE " is full: "
 /* With less than the default of set_check(), a busy machine alone may fail the probe. */
 #define AMPLE_TIMEOUT_SEC 5
 
@@ -119,19 +117,19 @@ const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState stat
 }
 
 void state_of_full_volume(MrTree *state, const char *message) {
-        const char *middle = message && mr_starts_with(message, FULL_START)
-                                     ? strstr(message, FULL_MIDDLE)
+        const char *middle = message && mr_starts_with(message, FROZEN_FULL_PATH)
+                                     ? strstr(message, FROZEN_FULL_FREE)
                                      : NULL;
         char *end;
 
         if (!middle || mr_tree_get_bool(state, "serves", false))
                 return;
-        int64_t available = strtoll(middle + strlen(FULL_MIDDLE), &end, 10);
-        if (!mr_starts_with(end, " of "))
+        int64_t available = strtoll(middle + strlen(FROZEN_FULL_FREE), &end, 10);
+        if (!mr_starts_with(end, FROZEN_FULL_SIZE))
                 return;
-        const char *path = message + strlen(FULL_START);
+        const char *path = message + strlen(FROZEN_FULL_PATH);
         MrTree *full = mr_tree_need_map(state, "full");
         mr_tree_set(full, "path", mr_tree_new_string_n(path, (size_t) (middle - path)));
         mr_tree_set_int(full, "free", available);
-        mr_tree_set_int(full, "size", strtoll(end + strlen(" of "), NULL, 10));
+        mr_tree_set_int(full, "size", strtoll(end + strlen(FROZEN_FULL_SIZE), NULL, 10));
 }

@@ -8,6 +8,7 @@
 #include "batch.h"
 #include "claim-fact.h"
 #include "environment.h"
+#include "frozen-text.h"
 #include "node-fact.h"
 #include "node-version.h"
 #include "relocation.h"
@@ -182,14 +183,14 @@ static void set_unknown(MrNodeFact *node, int64_t since, const char *why) {
 /* hostd advises commands for its own machine, and the user is on the daemon's. */
 static void redirect_advice(const Merge *merge, const char *key, MrNodeFact *node) {
         const char *message = node->message, *name = strchr(key, '/') + 1,
-                   *journal = message ? strstr(message, "; see: journalctl -u ") : NULL;
+                   *journal = message ? strstr(message, FROZEN_SEE_JOURNAL) : NULL;
         const int n_ns = mr_starts_with(key, "default/") ? 0 : (int) (name - key - 1);
 
         if (journal)
                 node->message = mr_arena_strf(merge->arena, "%.*s; see: millctl logs %s%s%.*s",
                                               (int) (journal - message), message, name,
                                               n_ns > 0 ? " -n " : "", n_ns, key);
-        else if (message && strstr(message, "; see: "))
+        else if (message && strstr(message, FROZEN_SEE))
                 node->message = mr_arena_strf(merge->arena, "%s, on host %s", message,
                                               merge->machine->name);
 }

@@ -8,6 +8,7 @@
 #include "aside.h"
 #include "claim-fact.h"
 #include "environment.h"
+#include "frozen-text.h"
 #include "node-began.h"
 #include "node-fact.h"
 #include "node-version.h"
@@ -116,13 +117,12 @@ static void add_origin(MrArena *arena, const MrTree *origin, bool has_unit, MrOb
                          : pid > 0 ? MR_NODE_RUNNING
                                    : MR_NODE_STOPPED,
                 .since = mr_tree_get_int(origin, "since", 0),
-                .message =
-                        pid > 0 || stops
-                                ? ""
-                                : mr_arena_strf(
-                                          arena,
-                                          "its old unit does not run it; see: systemctl status %s",
-                                          service),
+                .message = pid > 0 || stops
+                                   ? ""
+                                   : mr_arena_strf(arena,
+                                                   "its old unit does not run it" FROZEN_SEE
+                                                   "systemctl status %s",
+                                                   service),
                 .pid = pid,
                 .version = mr_tree_get_string(origin, "version"),
                 .address = node->fact.address,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "claim.h"
+#include "frozen-text.h"
 #include "lower.h"
 #include "node-notes.h"
 #include "node-version.h"
@@ -221,8 +222,8 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
         if (!entry.is_seen)
                 return mr_arena_strf(
                         lowering->arena,
-                        "a distribution of %s: /etc/millrace/hostd.yaml names none; "
-                        "run 'millctl install %s %s%s --all-hosts', or add it to distributions",
+                        "a distribution of %s: /etc/millrace/hostd.yaml names none; " FROZEN_INSTALL
+                        "%s %s%s --all-hosts', or add it to distributions",
                         name, workload->software, workload->version,
                         mr_install_options(workload->version));
         const char *state = entry.state, *message = entry.message;

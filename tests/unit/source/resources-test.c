@@ -522,6 +522,15 @@ static void a_removed_protection_outlasts_the_store(void **state) {
         assert_true(is_paused(fixture));
 }
 
+static void a_protection_that_0_5_recorded_stays(void **state) {
+        see(*state, "u-1", 2, "pink",
+            "},\"status\":{\"scales\":1,\"observedGeneration\":2,\"conditions\":[{"
+            "\"type\":\"Ready\",\"status\":\"False\",\"reason\":\"InvalidResource\","
+            "\"message\":\"spec.color: is pink; strimzi.io/pause-reconciliation=true "
+            "stays in force until the spec is valid\"}]");
+        assert_true(is_paused(*state));
+}
+
 /* A new daemon sees the last status, of which another operator's CRD has kept the conditions. */
 static void see_conditions_after_restart(void **state, const char *color) {
         _cleanup_(mr_tree_freep) MrTree *fish = mr_json_parse(
@@ -592,6 +601,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_refused_spec_adds_a_protection_and_removes_none,
                                                 set_up, tear_down),
                 cmocka_unit_test_setup_teardown(a_removed_protection_outlasts_the_store, set_up,
+                                                tear_down),
+                cmocka_unit_test_setup_teardown(a_protection_that_0_5_recorded_stays, set_up,
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(what_it_manages_outlasts_pruning_and_a_refusal,
                                                 set_up, tear_down),

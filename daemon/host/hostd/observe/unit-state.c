@@ -6,6 +6,7 @@
 
 #include "launch/out-of-memory.h"
 #include "sdk/alloc.h"
+#include "sdk/frozen-text.h"
 #include "sdk/str.h"
 
 /* Maps systemd's unit states to millrace's. Pure. */
@@ -68,16 +69,16 @@ static const char *status_of(const HostUnitState *state) {
 
 static char *failure_message(const HostUnitState *state, const char *unit, const char *cause) {
         bool was_killed = state->exit_code == CLD_KILLED || state->exit_code == CLD_DUMPED;
-        const char *what = mr_streq(state->active, "failed") ? "it failed" : "it starts again",
+        const char *what = mr_streq(state->active, "failed") ? FROZEN_FAILED : "it starts again",
                    *why = cause ? cause : status_of(state),
                    *lead = !*why   ? ""
                            : cause ? ": "
                                    : ", last words: ";
 
         if (state->exit_code == 0)
-                return mr_strf("%s (%s)%s%s; see: journalctl -u %s", what, state->result,
+                return mr_strf("%s (%s)%s%s" FROZEN_SEE_JOURNAL "%s", what, state->result,
                                cause ? lead : "", cause ? cause : "", unit);
-        return mr_strf("%s (%s, %s %d)%s%s; see: journalctl -u %s", what, state->result,
+        return mr_strf("%s (%s, %s %d)%s%s" FROZEN_SEE_JOURNAL "%s", what, state->result,
                        was_killed ? "signal" : "status", state->exit_status, lead, why, unit);
 }
 
@@ -85,8 +86,8 @@ char *host_unit_state_message(const HostUnitState *state, const char *unit, cons
         const char *status = status_of(state);
 
         if (state->is_queued)
-                return mr_strdup(
-                        "waiting for units that start before it; see: systemctl list-jobs");
+                return mr_strdup("waiting for units that start before it" FROZEN_SEE
+                                 "systemctl list-jobs");
         /* The launcher logs this too, but its line may not be in the journal yet. */
         if (mr_streq(state->result, "oom-kill"))
                 cause = OUT_OF_MEMORY_TEXT;

@@ -136,6 +136,28 @@ static void the_plan_prints_itself(void **state _unused_) {
         assert_string_equal(mr_tree_get_string(mr_tree_at(tree, 1), "waits"), "so");
 }
 
+/* The texts are those of 0.5. */
+static void only_a_request_for_the_node_interrupts_its_recovery(void **state _unused_) {
+        static const char *const cases[][3] = {
+                {"why (rolling restart)", "waiting for port 9091; loading logs: 2 of 9",
+                 "restart a?"},
+                {"why (rolling restart)", "waiting for port 9091; loading logs: 0 of 9",
+                 "restart a"},
+                {"why", "waiting for port 9091; loading logs: 2 of 9", "restart a"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ *w = world_new();
+                MrTree *node = w->trees[w->n_trees++] =
+                        mr_json_parse("{\"state\": \"starting\", \"since\": 1}");
+                mr_tree_set_string(node, "message", cases[i][1]);
+                facts_add_node(w->facts, "a", node);
+                want_node(w, 1, "new", NULL);
+                mr_pairs_set(w->arena, &w->restarts, "a", cases[i][0]);
+                assert_plan(w, cases[i][2]);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(nothing_to_do),
@@ -145,6 +167,7 @@ int main(void) {
                 cmocka_unit_test(each_step_says_what_it_means_for_what_runs),
                 cmocka_unit_test(for_what_does_not_run_nothing_changes),
                 cmocka_unit_test(the_plan_prints_itself),
+                cmocka_unit_test(only_a_request_for_the_node_interrupts_its_recovery),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,34 @@
+#pragma once
+
+/* Code reads these texts, because nothing else crosses their boundary. The writer may be an older
+ * release, so they are formats and never change. Each comment names the reader. The installed SDK
+ * has three more: MR_LOADING_TEXT, MR_RENEW_LOSING and MR_SECRET_MASK. */
+
+/* A protecting annotation and its value, in the message of a refusal. Another operator's CRD keeps
+ * no other field of the status. source/refusal.c */
+#define FROZEN_PROTECTION "; %s=%s stays in force until the spec is valid"
+
+/* Ends the stored reason of a restart of a whole cluster or pool. reconcile/order/gates.c */
+#define FROZEN_RESTART_OF_ALL " (rolling restart)"
+
+/* The stored reason of a hold by `millctl recover-quorum`. ctl/recover/verb.c */
+#define FROZEN_RECOVERY_HOLD "millctl recover has not finished"
+
+/* In a platform's `pending`, if only the user can install what is missing. ctl/obstacles.c */
+#define FROZEN_INSTALL "run 'millctl install "
+
+/* Begins an answer of a daemon up to 0.5, which sends no API_CAUSE_ABSENT. ctl/relocate/step.c */
+#define FROZEN_ABSENT "there is no "
+
+/* In the launcher's termination message, before the path, the free bytes and the size.
+ * kubernetes/observe/state-serving.c */
+#define FROZEN_FULL_PATH "the volume of "
+#define FROZEN_FULL_FREE " is full: "
+#define FROZEN_FULL_SIZE " of "
+
+/* Begins hostd's message about a failed node. reconcile/order/starts.c */
+#define FROZEN_FAILED "it failed"
+
+/* In a node's message, before a command for that node's host. rhel-baremetal/fleet/machines.c */
+#define FROZEN_SEE "; see: "
+#define FROZEN_SEE_JOURNAL FROZEN_SEE "journalctl -u "

@@ -9,6 +9,7 @@
 #include "ctl/relay.h"
 #include "ctl/remote.h"
 #include "io/command-name.h"
+#include "model/api-cause.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "tree/json-read.h"
@@ -51,6 +52,10 @@ char *api_own_target(const char *ns, const char *first, const char *name, const 
         add_segment(&target, name);
         add_segment(&target, sub);
         return mr_buf_take(&target);
+}
+
+bool api_reply_has_cause(const ApiReply *reply, const char *cause) {
+        return mr_streq(mr_tree_get_string(mr_tree_get(reply->body, "details"), "cause"), cause);
 }
 
 void api_reply_done(ApiReply *reply) {
@@ -158,7 +163,7 @@ int api_call(Ctl *ctl, const char *method, const char *target, const char *type,
         if (mr_streq(method, "POST"))
                 return relay_call(ctl, method, target, body, ret, err);
         int r = call_daemon(ctl, method, target, type, body, ret, &why);
-        if (r < 0 && mr_ends_with(why.message, COMMAND_USE_KUBECTL))
+        if (r < 0 && api_reply_has_cause(ret, API_CAUSE_COPY))
                 return relay_call(ctl, method, target, body, ret, err);
         mr_error_move(err, &why);
         return r;

@@ -21,6 +21,8 @@ typedef struct ApiReply {
         MrTree *warnings; /* a list of strings */
 } ApiReply;
 
+/* See model/api-cause.h. */
+bool api_reply_has_cause(const ApiReply *reply, const char *cause);
 void api_reply_done(ApiReply *reply);
 #define _cleanup_reply_ _cleanup_(api_reply_done)
 

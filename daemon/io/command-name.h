@@ -7,8 +7,6 @@
 
 #define COMMAND_MILLCTL "millctl"
 #define COMMAND_PLUGIN "kubectl millrace"
-/* Ends the daemon's refusal to change its copy of a resource. The plugin then does as it says. */
-#define COMMAND_USE_KUBECTL "change it there, with kubectl"
 
 /* Patterns of verbs: those that need the user's kubectl, and all that the plugin takes. */
 #define VERBS_WITH_KUBECTL                                                                         \

@@ -9,7 +9,8 @@
  *   -ENOENT  not found (kind MR_INVALID)
  *   -EEXIST  already exists (kind MR_CONFLICT)
  *   -ESTALE  changed since it was read (kind MR_CONFLICT)
- *   -EPERM   owned by another source, which the message names (kind MR_DENIED)
+ *   -EPERM   owned by a file, which the message names (kind MR_DENIED)
+ *   -EREMOTE owned by the platform (kind MR_DENIED)
  *   -EAGAIN  disk full or I/O error; nothing was changed (kind MR_TRANSIENT) */
 
 #include <stdbool.h>

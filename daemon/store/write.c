@@ -7,7 +7,6 @@
 #include <sys/random.h>
 
 #include "base/clock.h"
-#include "io/command-name.h"
 #include "model/approvals.h"
 #include "model/file-grace.h"
 #include "model/overrides.h"
@@ -190,9 +189,9 @@ static int write_change(const MrTree *object, const Writer *writer, const Object
 
 static int check_not_from_file(const StoreResource *stored, MrError *err) {
         if (mr_streq(stored->source, STORE_SOURCE_PLATFORM))
-                return store_fail(err, EPERM, MR_DENIED,
+                return store_fail(err, EREMOTE, MR_DENIED,
                                   "%s %s/%s is kept by the API server of the cluster and is "
-                                  "read-only here; " COMMAND_USE_KUBECTL,
+                                  "read-only here; change it there, with kubectl",
                                   stored->kind, stored->ns, stored->name);
         if (!mr_starts_with(stored->source, "file:"))
                 return 0;

@@ -42,7 +42,7 @@ class Daemon(BaseHTTPRequestHandler):
             writes.append([self.command, self.path, json.loads(body or "null")])
         words = self.path.split("?")[0].split("/")
         text = json.dumps(ANSWERS.get("/".join(words[-2:]), ANSWERS.get(words[-1], RESOURCE))).encode()
-        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(text), text))
+        self.wfile.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\n\r\n%s" % (json.loads(text).get("code", 200), len(text), text))
 
     do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = answer
 
@@ -226,6 +226,17 @@ def stops():
     assert "could only time out: it is stopped" in millctl("wait kafka/c --timeout 50s").stdout
     ANSWERS["describe"]["status"] = {"stopPhase": "Stopped"}
     assert "the cluster is stopped" in millctl("kafka topics list").stdout
+
+
+def absent():
+    """The second answer is that of 0.5."""
+    for answer, is_absent in [({"message": "no", "details": {"cause": "Absent"}}, True),
+                              ({"message": "there is no Kafka c in namespace default"}, True),
+                              ({"message": "the daemon has no valid spec of the Kafka c"}, False)]:
+        ANSWERS["c"] = answer | {"code": 404}
+        text = subprocess.check_output([f"{build}/millctl", "--socket", socket, "relocation-step"],
+                                       input=b'{"step": "describe", "name": "c"}', env=os.environ | {"MILLRACE_PLUGINS": build})
+        assert json.loads(text) == ({} if is_absent else {"error": answer["message"]}), text
 
 
 def logs():

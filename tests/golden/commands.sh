@@ -14,4 +14,5 @@ verdict "logs names the command of kubectl where there is no journal" "$(run log
 verdict "describe shows the details of a verdict once" "$(run details)"
 verdict "plan fails for a spec that cannot be planned" "$(run plans)"
 verdict "wait fails without its timeout where only the user can help, and nowhere else" "$(run obstacles)"
+verdict "relocate tells an absent cluster from another 404" "$(run absent)"
 verdict "a command that follows long work fails at once while a pause or an undo holds it" "$(run held-requests)"

@@ -81,7 +81,7 @@ class Daemon(http.server.BaseHTTPRequestHandler):
     def answer(self, status, text):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.wfile.write(f"HTTP/1.0 {status} -\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
-    def do_PATCH(self): self.answer(403, """{"message": "change it there, with kubectl"}""")
+    def do_PATCH(self): self.answer(403, """{"message": "no", "details": {"cause": "ReadOnlyCopy"}}""")
     def do_GET(self): self.answer(404, "404 page not found") if "/plain/" in self.path else self.answer(200, "{}")
 server = socketserver.UnixStreamServer(sys.argv[1], Daemon)
 print(flush=True)

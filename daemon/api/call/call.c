@@ -5,6 +5,7 @@
 
 #include "api/call/call.h"
 #include "api/formats/formats.h"
+#include "model/api-cause.h"
 #include "model/refused.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -70,6 +71,14 @@ static MrTree *error_details(const Call *call, const MrError *err) {
         return details;
 }
 
+static MrTree *cause_details(int r, const MrError *err) {
+        if (r != -EREMOTE && (r != -ENOENT || err->kind != MR_INVALID))
+                return NULL;
+        MrTree *details = mr_tree_new_map();
+        mr_tree_set_string(details, "cause", r == -EREMOTE ? API_CAUSE_COPY : API_CAUSE_ABSENT);
+        return details;
+}
+
 /* A line for each error. */
 static void put_messages(int r, const MrError *err, MrBuf *out) {
         for (const MrError *one = err; one; one = one->next)
@@ -85,7 +94,7 @@ void call_fail_error(Call *call, int r, const MrError *err) {
         error_status(r, err, &status, &reason);
         put_messages(r, err, &text);
         http_response_fail(call->response, status, reason, mr_buf_text(&text),
-                           err->path ? error_details(call, err) : NULL);
+                           err->path ? error_details(call, err) : cause_details(r, err));
 }
 
 static int body_read_yaml(const MrBuf *body, MrTree **ret, MrError *err) {

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "api/objects/objects.h"
-#include "io/command-name.h"
 #include "sdk/adoption.h"
 #include "sdk/alloc.h"
 #include "sdk/annotation.h"
@@ -67,11 +66,13 @@ void call_update(Call *call, const MrTree *object) {
         _cleanup_(mr_tree_freep) MrTree *refused =
                 api_refused(call->api, call->kind, call->ns, call->name);
 
-        if (refused)
-                return call_fail(call, 403,
-                                 "%s %s/%s has a refused spec in the API server of the "
-                                 "cluster; " COMMAND_USE_KUBECTL,
-                                 call->kind->name, call->ns, call->name);
+        if (refused) {
+                (void) mr_fail(&err, MR_DENIED, NULL,
+                               "%s %s/%s has a refused spec in the API server of the "
+                               "cluster; change it there, with kubectl",
+                               call->kind->name, call->ns, call->name);
+                return call_fail_error(call, -EREMOTE, &err);
+        }
         if (call_admit(call, object) < 0)
                 return;
         int r = store_update(call->api->store, object, &resource, &err);

@@ -11,11 +11,13 @@
 static void answer_one(Call *call, const MrTree *objects) {
         _cleanup_free_ char *key = mr_strf("%s/%s", call->ns, call->name);
         const MrTree *object = mr_tree_get(objects, key);
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!object)
-                return call_fail(call, 404, "there is no secret %s in namespace %s", call->name,
-                                 call->ns);
-        call_answer_object(call, 200, mr_tree_copy(object));
+        if (object)
+                return call_answer_object(call, 200, mr_tree_copy(object));
+        (void) mr_fail(&err, MR_INVALID, NULL, "there is no secret %s in namespace %s", call->name,
+                       call->ns);
+        call_fail_error(call, -ENOENT, &err);
 }
 
 static void handle_read(Call *call) {

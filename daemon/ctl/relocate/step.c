@@ -5,7 +5,9 @@
 
 #include "ctl/fresh.h"
 #include "ctl/relocate/relocate.h"
+#include "model/api-cause.h"
 #include "sdk/foreign.h"
+#include "sdk/frozen-text.h"
 #include "sdk/secret-notes.h"
 
 #define FRESH_MSEC 5000
@@ -17,10 +19,9 @@ static const MrTree *stored_relocation(const Follower *kafka) {
 }
 
 /* Returns 0 if it is not found. */
-static int unless_absent(int r, MrError *why, MrError *err) {
-        /* A missing socket has the same errno. */
-        if (r >= 0 || (r == -ENOENT && why->kind == MR_INVALID &&
-                       mr_starts_with(why->message, "there is no ")))
+static int unless_absent(int r, const ApiReply *reply, MrError *why, MrError *err) {
+        if (r >= 0 || api_reply_has_cause(reply, API_CAUSE_ABSENT) ||
+            (r == -ENOENT && mr_starts_with(why->message, FROZEN_ABSENT)))
                 return r >= 0;
         mr_error_move(err, why);
         return r;
@@ -28,8 +29,12 @@ static int unless_absent(int r, MrError *why, MrError *err) {
 
 static int get(Ctl *ctl, const char *path, MrTree **ret, MrError *err) {
         _cleanup_error_ MrError why = MR_ERROR_INIT;
+        _cleanup_reply_ ApiReply reply = {};
 
-        return unless_absent(api_get(ctl, path, ret, &why), &why, err);
+        int r = api_call(ctl, "GET", path, NULL, NULL, &reply, &why);
+        if (r >= 0)
+                *ret = TAKE(reply.body);
+        return unless_absent(r, &reply, &why, err);
 }
 
 /* --- the resources of a Kafka */
@@ -172,7 +177,7 @@ static int call(Ctl *ctl, const MrTree *request, MrTree *answer, MrError *err) {
                 if (r < 0 && body)
                         mr_error_move(err, &why);
                 else
-                        r = unless_absent(r, &why, err);
+                        r = unless_absent(r, &reply, &why, err);
                 if (r < 0)
                         return r;
                 if (r > 0 && mr_streq(method, "GET"))

@@ -36,6 +36,25 @@ static void a_resource_is_created_read_changed_and_deleted(void **state) {
         assert_string_equal(answer(fixture, "kind"), "Status");
 }
 
+static void a_failure_names_its_cause(void **state) {
+        ApiFixture *fixture = *state;
+
+        assert_int_equal(ask(fixture, "GET", KAFKAS "/a", NULL), 404);
+        assert_string_equal(answer(fixture, "details.cause"), "Absent");
+        assert_int_equal(ask(fixture, "GET", "/api/v1/namespaces/default/secrets/a", NULL), 404);
+        assert_string_equal(answer(fixture, "details.cause"), "Absent");
+        assert_int_equal(ask(fixture, "POST", KAFKAS, KAFKA), 201);
+        assert_int_equal(store_remove(fixture->store, "Kafka", "default", "a", NULL), 0);
+        assert_int_equal(store_put_platform_resource(fixture->store, fixture->answer, NULL, NULL),
+                         1);
+        assert_int_equal(ask(fixture, "GET", KAFKAS "/a/nothing", NULL), 404);
+        assert_string_equal(answer(fixture, "details.cause"), "(none)");
+        assert_int_equal(ask_as(fixture, true, "PATCH", KAFKAS "/a", "application/merge-patch+json",
+                                "{\"spec\":{\"size\":2}}"),
+                         403);
+        assert_string_equal(answer(fixture, "details.cause"), "ReadOnlyCopy");
+}
+
 static void an_object_is_answered_in_the_version_asked_for(void **state) {
         ApiFixture *fixture = *state;
 
@@ -248,6 +267,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 API_TEST(a_resource_is_created_read_changed_and_deleted),
                 API_TEST(an_object_is_answered_in_the_version_asked_for),
+                API_TEST(a_failure_names_its_cause),
                 API_TEST(a_conflict_is_told),
                 API_TEST(a_merge_patch_changes_what_it_names),
                 API_TEST(applying_creates_or_replaces),

@@ -146,8 +146,8 @@ static void a_resource_of_the_platform_is_a_copy(void **state) {
         assert_int_equal(store_put_platform_resource(fixture->store, bare, &third, NULL), 1);
         assert_int_equal(third.generation, 6);
         assert_int_equal(store_put_platform_resource(fixture->store, other, NULL, NULL), -ESTALE);
-        assert_int_equal(store_update(fixture->store, one, NULL, NULL), -EPERM);
-        assert_int_equal(store_delete(fixture->store, "Kafka", "default", "kept", NULL), -EPERM);
+        assert_int_equal(store_update(fixture->store, one, NULL, NULL), -EREMOTE);
+        assert_int_equal(store_delete(fixture->store, "Kafka", "default", "kept", NULL), -EREMOTE);
         assert_int_equal(store_fixture_put(fixture->store, "/a.yaml", one, NULL, NULL), -EEXIST);
         assert_int_equal(
                 store_delete_platform_resource(fixture->store, "Kafka", "default", "kept", NULL),

@@ -1,24 +1,27 @@
 #include "cluster-stop.h"
 
 #include "core-work.h"
+#include "sdk/effects.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "sdk/str.h"
 
-static const char *const names[] = {
-        [STOP_STOPPING] = "Stopping",
-        [STOP_STOPPED] = STOPPED,
-        [STOP_STARTING] = "Starting",
-        [STOP_STARTED_BY_HAND] = "StartedByHand",
+#define DOWN (MR_EFFECT_OUTAGE | MR_EFFECT_NODES_DOWN)
+
+const MrStage stop_stages[] = {
+        [STOP_STOPPING] = {"Stopping", .flags = DOWN},
+        [STOP_STOPPED] = {STOPPED, .flags = DOWN | MR_EFFECT_RESTS},
+        [STOP_STARTING] = {"Starting", .flags = MR_EFFECT_OUTAGE},
+        [STOP_STARTED_BY_HAND] = {"StartedByHand"},
 };
 
 const char *stop_phase_name(StopPhase phase) {
-        return names[phase];
+        return stop_stages[phase].name;
 }
 
 StopPhase stop_phase_of(const MrTree *status) {
-        for (StopPhase phase = STOP_STOPPING; phase < MR_ELEMENTS(names); phase++)
-                if (mr_streq(mr_tree_get_string(status, STOP_KEY), names[phase]))
+        for (StopPhase phase = STOP_STOPPING; phase < MR_ELEMENTS(stop_stages); phase++)
+                if (mr_streq(mr_tree_get_string(status, STOP_KEY), stop_stages[phase].name))
                         return phase;
         return STOP_NONE;
 }

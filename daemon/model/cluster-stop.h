@@ -5,6 +5,7 @@
 
 #include "sdk/facts.h"
 #include "sdk/part.h"
+#include "sdk/work.h"
 
 /* Its value is NAMESPACE/NAME, so a copy on another cluster has no effect. */
 #define STOP_ANNOTATION_KEY "millrace.io/stop"
@@ -20,6 +21,9 @@ typedef enum StopPhase {
         STOP_STARTING,
         STOP_STARTED_BY_HAND, /* the request is used up, and the cluster is managed as usual */
 } StopPhase;
+
+/* By StopPhase. Only the names and the effects are set. */
+extern const MrStage stop_stages[];
 
 /* What a pass has decided. */
 typedef struct ClusterStop {

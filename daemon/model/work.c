@@ -1,6 +1,8 @@
 /* Which long work is under way, what it forbids, and what the user asks of it. */
 
 #include "core-work.h"
+#include "sdk/effects.h"
+#include "sdk/relocation.h"
 #include "str.h"
 
 #define RESUME "run 'millctl procedure resume'"
@@ -65,4 +67,39 @@ const char *mr_work_request_waits(const MrWork *work, const MrResource *resource
         if (request == MR_WORK_FINISH && work_needs_finish(work))
                 return "a finish was asked for too early; " RESUME;
         return request == MR_WORK_UNDO ? "it is cancelled; to begin it again, " RESUME : NULL;
+}
+
+/* --- effects */
+
+static void add_effects(MrEffects *sum, const MrStage *stage, const char *activity) {
+        if (!(stage->flags & MR_EFFECT_OUTAGE) || sum->keeps_nodes_down)
+                return;
+        sum->outage = activity ?: stage->activity ?: stage->name;
+        sum->keeps_nodes_down = stage->flags & MR_EFFECT_NODES_DOWN;
+        sum->rests = stage->flags & MR_EFFECT_RESTS;
+}
+
+MrEffects mr_effects(const MrParts *parts) {
+        MrEffects sum = {};
+
+        if (!parts)
+                return sum;
+        const WorkList *list = work_of_parts(parts);
+        add_effects(&sum, &stop_stages[list->stop.phase], list->stop.message);
+        for (const MrUnderWay *at = list->first; at; at = at->next)
+                add_effects(&sum, &at->work->stages[at->stage], at->activity);
+        if (mr_parts_relocation(parts)->frozen || mr_parts_relocation(parts)->shared)
+                sum.own_hold = "Relocation";
+        return sum;
+}
+
+MrEffects mr_effects_of_status(const MrTree *status) {
+        MrEffects sum = {};
+
+        add_effects(&sum, &stop_stages[stop_phase_of(status)], NULL);
+        return sum;
+}
+
+bool mr_outage_lasts(const MrResource *resource, const MrTree *status) {
+        return stop_is_asked(resource) && stop_has_begun(status);
 }

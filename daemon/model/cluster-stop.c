@@ -54,7 +54,3 @@ size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource) {
                 return MR_STAGE_END;
         return stop_phase_of(status) - STOP_STOPPING;
 }
-
-void mr_parts_rely_on(MrParts *parts, const char *key) {
-        mr_strings_add(mr_parts_arena(parts), &stop_of_parts(parts)->needs, key);
-}

@@ -30,7 +30,6 @@ typedef struct ClusterStop {
         StopPhase phase;
         const char *message; /* while it stops, is stopped or starts */
         bool may_run_again;  /* nodes that cannot be seen may complete a start by hand */
-        MrStrings needs;     /* see mr_parts_rely_on() */
 } ClusterStop;
 
 ClusterStop *stop_of_parts(const MrParts *parts);

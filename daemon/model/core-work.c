@@ -4,22 +4,25 @@
 
 #define END MR_STAGE_END
 #define BACK MR_ADOPTION_RETURNING
+#define FOREIGN MR_EFFECT_FOREIGN_NODES
 
 static const MrStage adoption[] = {
         [MR_ADOPTION_NONE] = {""},
         [MR_ADOPTION_PREPARING] = {"Preparing", "the adoption is being prepared",
-                                   MR_ADOPTION_MOVING, BACK, MR_STAGE_CHANGES_NODES},
-        [MR_ADOPTION_MOVING] = {"Moving", NULL, MR_ADOPTION_SETTLING, BACK, MR_STAGE_CHANGES_NODES},
-        [MR_ADOPTION_SETTLING] = {"Settling", NULL, MR_ADOPTION_ADOPTED, BACK},
+                                   MR_ADOPTION_MOVING, BACK, MR_STAGE_CHANGES_NODES | FOREIGN},
+        [MR_ADOPTION_MOVING] = {"Moving", NULL, MR_ADOPTION_SETTLING, BACK,
+                                MR_STAGE_CHANGES_NODES | FOREIGN},
+        [MR_ADOPTION_SETTLING] = {"Settling", NULL, MR_ADOPTION_ADOPTED, BACK, FOREIGN},
         [MR_ADOPTION_ADOPTED] = {"Adopted", NULL, MR_ADOPTION_FINISHING, BACK,
-                                 MR_STAGE_NEEDS_FINISH},
+                                 MR_STAGE_NEEDS_FINISH | FOREIGN},
         [MR_ADOPTION_FINISHING] = {"Finishing", "the adoption is being finished", END,
-                                   .no_way_back = "the finish has begun"},
-        [MR_ADOPTION_FAILED] = {"Failed", NULL, MR_ADOPTION_MOVING, BACK},
-        [MR_ADOPTION_RETURNING] = {"Returning", NULL, MR_ADOPTION_RELEASING, BACK, MR_STAGE_UNDOES},
+                                   .flags = FOREIGN, "the finish has begun"},
+        [MR_ADOPTION_FAILED] = {"Failed", NULL, MR_ADOPTION_MOVING, BACK, FOREIGN},
+        [MR_ADOPTION_RETURNING] = {"Returning", NULL, MR_ADOPTION_RELEASING, BACK,
+                                   MR_STAGE_UNDOES | FOREIGN},
         [MR_ADOPTION_RELEASING] = {"Releasing",
                                    "all nodes are back, and millrace removes its objects", END,
-                                   MR_ADOPTION_RELEASING, MR_STAGE_UNDOES},
+                                   MR_ADOPTION_RELEASING, MR_STAGE_UNDOES | FOREIGN},
         {},
 };
 

@@ -4,6 +4,7 @@
 
 #include "cluster-stop.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/work.h"
 
 /* A forgotten pause must not let a certificate expire. It ends this long after a renewal,
@@ -28,6 +29,7 @@ typedef struct WorkList {
         MrUnderWay *first;
         bool must_roll; /* a certificate would expire, so no pause holds a restart */
         ClusterStop stop;
+        MrStrings needs; /* see mr_parts_rely_on() */
 } WorkList;
 
 WorkList *work_of_parts(const MrParts *parts);

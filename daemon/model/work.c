@@ -1,8 +1,9 @@
-/* Which long work is under way, what it forbids, and what the user asks of it. */
+/* Which long work is under way, what it forbids, its effects, and what the user asks of it. */
 
 #include "core-work.h"
-#include "sdk/effects.h"
 #include "sdk/relocation.h"
+#include "sdk/restart.h"
+#include "sdk/verdict.h"
 #include "str.h"
 
 #define RESUME "run 'millctl procedure resume'"
@@ -71,6 +72,17 @@ const char *mr_work_request_waits(const MrWork *work, const MrResource *resource
 
 /* --- effects */
 
+bool mr_has_effect(const MrFacts *facts, const MrParts *parts, MrEffect effect) {
+        unsigned flags = adoption_work.stages[mr_adoption_phase(facts)].flags;
+
+        if (!parts)
+                return flags & effect;
+        for (const MrUnderWay *at = mr_work_declared(parts); at; at = at->next)
+                flags |= at->work->stages[at->stage].flags;
+        return (flags | stop_stages[stop_of_parts(parts)->phase].flags) & effect;
+}
+
+/* Work that keeps the nodes down wins over work that would start them. */
 static void add_effects(MrEffects *sum, const MrStage *stage, const char *activity) {
         if (!(stage->flags & MR_EFFECT_OUTAGE) || sum->keeps_nodes_down)
                 return;
@@ -93,13 +105,21 @@ MrEffects mr_effects(const MrParts *parts) {
         return sum;
 }
 
+/* Only the stop stores its phase. Other work shows in the verdict. */
 MrEffects mr_effects_of_status(const MrTree *status) {
+        const char *verdict = mr_tree_get_string(mr_tree_get(status, MR_VERDICT_KEY), "state");
+        const StopPhase phase =
+                mr_streq(verdict, MR_STOPPED) ? STOP_STOPPED : stop_phase_of(status);
         MrEffects sum = {};
 
-        add_effects(&sum, &stop_stages[stop_phase_of(status)], NULL);
+        add_effects(&sum, &stop_stages[phase], NULL);
         return sum;
 }
 
 bool mr_outage_lasts(const MrResource *resource, const MrTree *status) {
-        return stop_is_asked(resource) && stop_has_begun(status);
+        return stop_is_asked(resource) && mr_effects_of_status(status).keeps_nodes_down;
+}
+
+void mr_parts_rely_on(MrParts *parts, const char *key) {
+        mr_strings_add(mr_parts_arena(parts), &work_of_parts(parts)->needs, key);
 }

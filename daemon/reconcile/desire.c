@@ -221,6 +221,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         const MrFacts *facts = input->facts;
         const char *ns = document->resource.ns;
 
+        stop_recall(&document->resource, facts, desire->parts);
         int r = ask_operands(input, desire, err);
         if (r >= 0) {
                 withhold_ca_keys(desire->parts, facts);
@@ -316,6 +317,7 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
                 return r;
         work_answer(&document->resource, *ret);
         stop_decide(&document->resource, facts, *ret);
+        outage_note_rest(facts, *ret);
         return r;
 }
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/environment.h"
 #include "sdk/login.h"
 #include "sdk/owner.h"
@@ -91,7 +91,8 @@ RestTls rest_tls_of(const Workers *workers) {
 static bool is_to_serve(const RestTls *tls, const MrNodeFact *fact) {
         return tls->is_asked &&
                (serves(fact) || (tls->n_without_stores == (size_t) lacks_stores(fact) &&
-                                 mr_adoption_phase(tls->workers->facts) == MR_ADOPTION_NONE));
+                                 !mr_has_effect(tls->workers->facts, tls->workers->parts,
+                                                MR_EFFECT_FOREIGN_NODES)));
 }
 
 bool rest_tls_is_served(const RestTls *tls, const char *node) {

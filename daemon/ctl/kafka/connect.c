@@ -10,7 +10,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/kafka/kafka.h"
 #include "kafka/client/contact.h"
-#include "model/cluster-stop.h"
+#include "sdk/effects.h"
 
 #define PEM_MAX (1U << 20)
 #define PASSWORD_MAX 4096U
@@ -158,7 +158,7 @@ static int connect_managed(Admin *admin, MrError *err) {
         r = api_get(admin->ctl, target, &described, err);
         if (r < 0)
                 return r;
-        if (stop_phase_of(mr_tree_get(described, "status")) == STOP_STOPPED)
+        if (mr_effects_of_status(mr_tree_get(described, "status")).rests)
                 return mr_fail(err, MR_INVALID, NULL,
                                "the cluster is stopped; 'millctl start' starts it");
         const MrTree *contact = mr_tree_get(described, "contact");

@@ -4,17 +4,17 @@
 
 #include "engine/metrics/metrics.h"
 #include "engine/monitor/progress.h"
-#include "model/cluster-stop.h"
 #include "private.h"
 #include "protocols/access.h"
 #include "reconcile/readiness.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/environment.h"
 #include "sdk/relocation.h"
 
-static char *not_running(const Tracked *cluster, const MrTree *status) {
+static char *not_running(const Tracked *cluster, MrEffects effects) {
         return mr_strf("the cluster %s %s", cluster->name,
-                       stop_has_begun(status) ? "was asked to stop" : "does not answer yet");
+                       effects.keeps_nodes_down ? "was asked to stop" : "does not answer yet");
 }
 
 /* The warning about strays stands until the first sweep, so a start does not rewrite the status. */
@@ -24,7 +24,8 @@ static System *need_system(Tenants *tenants, Tracked *cluster, const MrTenantOps
         const MrTree *conditions =
                 mr_tree_find(cluster->document->tree, "status.conditions", false);
         System *system = cluster->system = system_new(tenants, cluster, ops);
-        system->down = not_running(cluster, mr_tree_get(cluster->document->tree, "status"));
+        system->down = not_running(
+                cluster, mr_effects_of_status(mr_tree_get(cluster->document->tree, "status")));
         system->is_new = ops->data_entity &&
                          !mr_tree_find(cluster->document->tree, "status." LAST_VERSION, false);
         system->strays = mr_strdup(mr_tree_get_string(
@@ -188,7 +189,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         MrTree *access = view && !mr_tree_get(view, "error") && !resource->is_deleted
                                  ? access_of_probe(probe, desire->wanted, facts, NULL)
                                  : NULL;
-        _cleanup_free_ char *down = access ? NULL : not_running(cluster, desire->status);
+        _cleanup_free_ char *down = access ? NULL : not_running(cluster, mr_effects(desire->parts));
         set_custody(system, custody_of(desire, facts),
                     mr_parts_relocation(desire->parts)->tenants_wait);
         meter_note_transfer(cluster, system->custody == CUSTODY_MOVING);

@@ -9,10 +9,10 @@
 #include "base/message-ids.h"
 #include "engine/entities/stalled.h"
 #include "engine/secrets/hand-over.h"
-#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
+#include "sdk/effects.h"
 #include "sdk/managed.h"
 
 /* How long the documents of one `kubectl apply` or `kubectl delete` may take to arrive. */
@@ -193,7 +193,7 @@ static bool is_settled(const Pass *pass) {
 
         if (plan_size(pass->plan) > 0)
                 return false;
-        return stop_of_parts(pass->desire->parts)->phase == STOP_STOPPED ||
+        return mr_effects(pass->desire->parts).rests ||
                (desire_all_ready(pass->desire) && !desire_progress(pass->desire) &&
                 !views_are_outdated(views) && !views_lack_any(views, &pass->desire->probes));
 }
@@ -214,7 +214,7 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         status_report(&engine->reporter, tracked, pass->desire, pass->plan, pass->facts);
         /* A power cut may follow a stop at any moment. But a full disk must not prevent the stop.
          */
-        if (stop_is_in_force(pass->desire->parts) && may_end_anything(pass))
+        if (mr_effects(pass->desire->parts).keeps_nodes_down && may_end_anything(pass))
                 (void) store_sync(engine->args.store, NULL);
         monitor_note_fresh(&engine->monitor, tracked, pass->desire, pass->facts);
         tracked_set_settled(tracked, is_settled(pass));

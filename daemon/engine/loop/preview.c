@@ -3,11 +3,11 @@
 #include <errno.h>
 
 #include "base/clock.h"
-#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
+#include "sdk/effects.h"
 #include "sdk/loss.h"
 #include "sdk/relocation.h"
 
@@ -153,9 +153,9 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *
         mr_tree_set(preview, "warnings", warnings_of(engine, trial->document, desire));
         _cleanup_(mr_tree_freep) MrTree *approvals = planner_asked(desire, plan);
         status_add_approvals(approvals, preview);
-        if (stop_is_in_force(desire->parts))
+        if (mr_effects(desire->parts).keeps_nodes_down)
                 mr_tree_append(mr_tree_need_list(preview, "waits"),
-                               mr_tree_new_string(stop_of_parts(desire->parts)->message));
+                               mr_tree_new_string(mr_effects(desire->parts).outage));
         if (mr_tree_get(desire->status, MR_RELOCATION_KEY))
                 mr_tree_set(preview, MR_RELOCATION_KEY,
                             mr_tree_copy(mr_tree_get(desire->status, MR_RELOCATION_KEY)));

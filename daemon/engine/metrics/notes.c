@@ -8,7 +8,7 @@
 #include "claim-fact.h"
 #include "crypto/certificate-expiry.h"
 #include "engine/monitor/progress.h"
-#include "model/cluster-stop.h"
+#include "model/core-work.h"
 #include "private.h"
 #include "reconcile/references.h"
 #include "reconcile/secrets/request.h"
@@ -204,7 +204,7 @@ void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts
                         note_certificate(mr_tree_need_map(mr_tree_need_map(notes, "certificates"),
                                                           part->file.node),
                                          &part->file, desire, facts);
-        const MrStrings *needs = &stop_of_parts(desire->parts)->needs;
+        const MrStrings *needs = &work_of_parts(desire->parts)->needs;
         for (size_t i = 0; i < needs->n; i++)
                 mr_tree_set(mr_tree_need_map(notes, "needs"), needs->items[i], NULL);
         note_inherited(notes, desire, facts);

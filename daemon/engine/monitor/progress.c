@@ -4,10 +4,10 @@
 
 #include "base/clock.h"
 #include "model/annotations.h"
-#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/artifacts.h"
+#include "sdk/effects.h"
 #include "sdk/environment.h"
 #include "sdk/unready.h"
 #include "sdk/verdict.h"
@@ -190,7 +190,7 @@ static void note_node(const Pass *pass, const char *name) {
         NodeProgress *node = find_node(progress, name);
 
         /* Nothing else is expected of the nodes, so their clocks begin again at the start. */
-        if (stop_is_in_force(pass->desire->parts) && fact->state != MR_NODE_STOPPING)
+        if (mr_effects(pass->desire->parts).keeps_nodes_down && fact->state != MR_NODE_STOPPING)
                 return;
         if (!node) {
                 MR_GROW(progress->nodes, progress->n, progress->allocated);
@@ -349,16 +349,16 @@ static void note_resource(const Tracked *tracked, const Pass *pass) {
 }
 
 /* A stopped cluster has all the time. Any fault during a start is real. */
-static void note_stop(const Pass *pass) {
-        const ClusterStop *stop = stop_of_parts(pass->desire->parts);
+static void note_outage(const Pass *pass) {
+        const MrEffects effects = mr_effects(pass->desire->parts);
         Progress *progress = pass->progress;
 
-        if (stop->phase == STOP_STOPPED && plan_size(pass->plan) == 0)
+        if (effects.rests && plan_size(pass->plan) == 0)
                 extend(progress, UINT64_MAX);
-        progress->is_planned_outage = stop->message && !is_held(pass->plan) &&
+        progress->is_planned_outage = effects.outage && !is_held(pass->plan) &&
                                       !waits_for(pass->plan, NULL, (Wait){WAIT_APPROVAL});
         NODE_EACH (node, progress)
-                if (stop->phase == STOP_STARTING &&
+                if (!effects.keeps_nodes_down &&
                     (node->state == MR_NODE_UNKNOWN || is_looping(node)))
                         progress->is_planned_outage = false;
 }
@@ -396,7 +396,7 @@ void progress_note(const Tracked *tracked, const Desire *desire, const Plan *pla
         drop_unseen(pass.progress);
         pass.progress->has_orphans = mr_parts_backlog_of(desire->parts, NULL);
         note_resource(tracked, &pass);
-        note_stop(&pass);
+        note_outage(&pass);
         judge(tracked, pass.progress);
 }
 

@@ -13,6 +13,7 @@
 #include "sdk/adoption.h"
 #include "sdk/ca-keys.h"
 #include "sdk/claim.h"
+#include "sdk/effects.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "sdk/strays.h"
@@ -105,7 +106,8 @@ static int add_remembered(Planner *planner, const char *ns, MrFacts *facts, MrEr
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(types); i++)
                 /* A discard waits for the end of an adoption; see
                  * reconcile/transfer/adoption/freeze.c. */
-                if (types[i] != MR_RECORD_DISCARD || mr_adoption_phase(facts) == MR_ADOPTION_NONE)
+                if (types[i] != MR_RECORD_DISCARD ||
+                    !mr_has_effect(facts, NULL, MR_EFFECT_FOREIGN_NODES))
                         r = add_records(planner, (RecordQuery){types[i], ns}, facts, err);
         return r < 0 ? r : add_stops(planner, ns, facts, err);
 }

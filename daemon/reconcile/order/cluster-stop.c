@@ -17,6 +17,7 @@
 #include "model/manifests.h"
 #include "reconcile/readiness.h"
 #include "reconcile/work.h"
+#include "sdk/effects.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "sdk/verdict.h"
@@ -83,6 +84,15 @@ static Nodes nodes_of(const PlanInput *input, MrArena *arena) {
         return nodes;
 }
 
+static Nodes nodes_of_desire(const MrFacts *facts, const Desire *desire) {
+        const PlanInput input = {.found = desire->found,
+                                 .facts = facts,
+                                 .health = &desire->health,
+                                 .parts = desire->parts};
+
+        return nodes_of(&input, desire->arena);
+}
+
 static bool may_have_quorum(const Nodes *nodes) {
         return nodes->n_voters_up + nodes->n_voters_unseen > nodes->n_voters / 2;
 }
@@ -103,7 +113,7 @@ static const Wait *step_waits(const PlanInput *input, Plan *plan, const Nodes *n
         return NULL;
 }
 
-void stop_add_steps(const PlanInput *input, Plan *plan) {
+void outage_add_stops(const PlanInput *input, Plan *plan) {
         const Nodes nodes = nodes_of(input, plan_arena(plan));
 
         for (const Node *node = nodes.items; node < nodes.end; node++)
@@ -117,6 +127,16 @@ void stop_add_steps(const PlanInput *input, Plan *plan) {
                                         .reason = "a stop of the cluster was requested",
                                         .wait = step_waits(input, plan, &nodes, node),
                                         .is_lasting = true});
+}
+
+void outage_note_rest(const MrFacts *facts, Desire *desire) {
+        if (!mr_effects(desire->parts).rests)
+                return;
+        const Nodes nodes = nodes_of_desire(facts, desire);
+        for (const Node *node = nodes.items; node < nodes.end; node++)
+                if (!node->is_unseen && (node->is_up || node->needs_step))
+                        return;
+        desire->condition = MR_STOPPED;
 }
 
 /* --- the phase */
@@ -308,13 +328,19 @@ static void report(const Decision *d, StopPhase phase) {
                               start_command(d));
         else if (phase != STOP_NONE)
                 stop_of_parts(parts)->message = message_of(d, phase);
-        if (phase == STOP_STOPPED && mr_tree_size(d->left) == 0)
-                d->desire->condition = STOPPED;
+}
+
+static bool offers_stop(const MrKind *kind) {
+        return kind->status && mr_field_find(kind->status, STOP_KEY);
+}
+
+void stop_recall(const MrResource *resource, const MrFacts *facts, MrParts *parts) {
+        if (stop_is_asked(resource) && offers_stop(resource->kind))
+                stop_of_parts(parts)->phase = stop_phase_of(mr_facts_status(facts, resource));
 }
 
 void stop_decide(const MrResource *resource, const MrFacts *facts, Desire *desire) {
-        if (resource->is_deleted || !resource->kind->status ||
-            !mr_field_find(resource->kind->status, STOP_KEY))
+        if (resource->is_deleted || !offers_stop(resource->kind))
                 return;
         const char *value = mr_pairs_get(&resource->annotations, STOP_ANNOTATION_KEY);
         const MrTree *status = mr_facts_status(facts, resource);
@@ -326,12 +352,8 @@ void stop_decide(const MrResource *resource, const MrFacts *facts, Desire *desir
                               resource->ns, resource->name);
         if (!value && last == STOP_NONE)
                 return;
-        const PlanInput input = {.found = desire->found,
-                                 .facts = facts,
-                                 .health = &desire->health,
-                                 .parts = desire->parts};
         _cleanup_(mr_tree_freep) MrTree *left = mr_tree_new_map(), *unseen = mr_tree_new_map();
-        Decision d = {resource, facts,  desire, nodes_of(&input, desire->arena),
+        Decision d = {resource, facts,  desire, nodes_of_desire(facts, desire),
                       left,     unseen, status};
         for (const Node *node = d.nodes.items; node < d.nodes.end; node++)
                 if (node->is_unseen || node->is_up || node->needs_step)

@@ -6,7 +6,7 @@
 
 #include "gates.h"
 #include "model/drains.h"
-#include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/restart.h"
 #include "str.h"
 
@@ -95,7 +95,7 @@ static MrDrain verdict_of(MrParts *parts, const MrFacts *facts, MrHealth members
 
 void drain_judge(MrParts *parts, const MrFacts *facts, const MrHealth *health) {
         /* The platform cannot guard the nodes of another supervisor. */
-        if (!drains_are_guarded(parts) || mr_adoption_phase(facts) != MR_ADOPTION_NONE)
+        if (!drains_are_guarded(parts) || mr_has_effect(facts, parts, MR_EFFECT_FOREIGN_NODES))
                 return;
         PART_EACH (part, parts, MR_PART_GUARD) {
                 const char *group = part->guard.group;

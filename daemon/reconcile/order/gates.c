@@ -12,6 +12,7 @@
 #include "reconcile/secrets/withhold.h"
 #include "records.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/frozen-text.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
@@ -200,7 +201,7 @@ static const char *next_counted(const PlanInput *input, size_t *cursor) {
 /* A node that the spec adds during an adoption is not created yet. It must not block an undo. */
 static bool is_postponed(const PlanInput *input, const char *node) {
         return gates_state(input, node) == MR_NODE_ABSENT &&
-               mr_adoption_phase(input->facts) != MR_ADOPTION_NONE &&
+               mr_has_effect(input->facts, input->parts, MR_EFFECT_FOREIGN_NODES) &&
                mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
 }
 

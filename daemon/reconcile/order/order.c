@@ -30,6 +30,7 @@
 #include "pace.h"
 #include "reconcile/secrets/withhold.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/restart.h"
 #include "str.h"
 
@@ -415,7 +416,7 @@ static void plan_all(Order *order) {
  * right for a deletion, and a new daemon may need the copies of the secrets. A guard against
  * drains must not miss the stopped nodes. */
 static void plan_stopped(Order *order) {
-        stop_add_steps(order->input, order->plan);
+        outage_add_stops(order->input, order->plan);
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
                 if (change->pending || (change->node && gates_unseen(order->input, change->node)))
@@ -438,7 +439,7 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
                 return r;
         Order order = {.input = input, .plan = plan, .diff = diff};
         plan_know_asked(plan, input->asked);
-        if (stop_is_in_force(input->parts))
+        if (mr_effects(input->parts).keeps_nodes_down)
                 plan_stopped(&order);
         else
                 plan_all(&order);

@@ -2,10 +2,10 @@
 
 #include "empty.h"
 #include "gates.h"
-#include "model/cluster-stop.h"
 #include "order.h"
 #include "reconcile/report/advice.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/frozen-text.h"
 #include "str.h"
 
@@ -47,10 +47,9 @@ static bool is_just_taken(const Order *order, const char *node) {
 }
 
 static const char *start_of_all(const Order *order) {
-        const MrParts *parts = order->input->parts;
+        const MrEffects effects = mr_effects(order->input->parts);
 
-        return parts && stop_of_parts(parts)->phase == STOP_STARTING ? stop_of_parts(parts)->message
-                                                                     : NULL;
+        return effects.keeps_nodes_down ? NULL : effects.outage;
 }
 
 void order_add_start(Order *order, const MrNodeWanted *wanted) {

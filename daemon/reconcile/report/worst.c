@@ -5,13 +5,13 @@
 #include "claim-fact.h"
 #include "environment.h"
 #include "loss.h"
-#include "model/cluster-stop.h"
 #include "name-check.h"
 #include "node-version.h"
 #include "quantity.h"
 #include "reconcile/desire.h"
 #include "reconcile/secrets/authority.h"
 #include "reconcile/secrets/secrets.h"
+#include "sdk/effects.h"
 #include "str.h"
 
 #define LOSSES "losses"
@@ -188,7 +188,7 @@ void worst_find(const WorstInput *input, MrTree *report) {
 
         find_risks(input, report);
         if (plan_size(input->plan) == 0 && !desire->procedure.kind && !desire->request &&
-            !stop_is_in_force(desire->parts))
+            !mr_effects(desire->parts).keeps_nodes_down)
                 return;
         worst_add_losses(desire->parts, report);
         PART_EACH (part, desire->parts, MR_PART_WORKLOAD)

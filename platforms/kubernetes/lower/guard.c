@@ -16,8 +16,7 @@
 #include "lower.h"
 #include "owner.h"
 #include "sdk/drain.h"
-#include "sdk/restart.h"
-#include "sdk/work.h"
+#include "sdk/effects.h"
 #include "short-names.h"
 
 #define POD_NAME_LABEL "statefulset.kubernetes.io/pod-name"
@@ -147,12 +146,6 @@ static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const 
         return body;
 }
 
-static bool is_stopped(const Lowering *lowering, const MrGuard *guard) {
-        const MrResource *cluster = guard->tags.whole ?: guard->tags.owner;
-
-        return cluster && mr_stop_stage(lowering->facts, cluster) != MR_STAGE_END;
-}
-
 static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int rank) {
         return mr_manifests_add(lowering->out,
                                 (MrManifest){.kind = "PodDisruptionBudget",
@@ -178,7 +171,7 @@ static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drai
                 close_budget(lowering, drain, nodes, take_first);
         close_budget(lowering, drain, nodes, second);
         need_none_if_empty(lowering, nodes, second);
-        if (is_stopped(lowering, guard)) {
+        if (mr_effects(lowering->parts).keeps_nodes_down) {
                 need_none(take_first, 0);
                 need_none(second, 0);
         }
@@ -219,13 +212,13 @@ void lower_guard(Lowering *lowering, const MrGuard *guard) {
         /* Drain tools and apply/evict.c recognize maxUnavailable 0 as "never evict". */
         if (guard->max_unavailable <= 0)
                 need_none(body, 0);
-        else if (is_stopped(lowering, guard))
+        else if (mr_effects(lowering->parts).keeps_nodes_down)
                 need_none(body, guard->max_unavailable);
         else
                 mr_tree_set_int(spec, "minAvailable", least > 0 ? least : 0);
         if (drain)
                 follow(lowering, guard, drain, &nodes, body);
-        else if (is_stopped(lowering, guard))
+        else if (mr_effects(lowering->parts).keeps_nodes_down)
                 mr_manifests_gate_drains(lowering->out, add_budget(lowering, body, RANK_SHARED),
                                          NULL);
         else

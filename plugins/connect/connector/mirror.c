@@ -7,6 +7,7 @@
 #include "desired.h"
 #include "plugins/connect/mirror.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "verdict.h"
 
 #define RESTART_ANNOTATION "strimzi.io/restart-connector"
@@ -90,7 +91,7 @@ static void find_failures(MrDesired *out) {
 /* Until an adoption has finished, a connector keeps options that Strimzi's workers can run too.
  * Before Strimzi 1.1 those may name files that only its start script makes. */
 static bool keeps_config(const MrFacts *facts, const char *name) {
-        if (mr_adoption_phase(facts) == MR_ADOPTION_NONE)
+        if (!mr_has_effect(facts, NULL, MR_EFFECT_FOREIGN_NODES))
                 return false;
         const MrTree *config =
                 mr_tree_get(mr_facts_entity(facts, CONNECTOR_ENTITY, name).found, "config");

@@ -1,4 +1,5 @@
-/* A released plugin knows only procedure.h. Its work is stored and described like any other. */
+/* A released plugin knows only procedure.h. Its work is stored and described like any other.
+ * The effects of work come from its table alone. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,6 +10,7 @@
 
 #include "model/facts.h"
 #include "reconcile/work.h"
+#include "sdk/effects.h"
 
 static const MrPhase phases[] = {{"Reading"}, {"Copying", true, true}, {"Closing"}, {}};
 static const MrKind resource_kind = {.name = "Cache"};
@@ -79,10 +81,42 @@ static void a_released_plugin_takes_an_undo_for_a_cancel_and_ignores_a_finish(
         }
 }
 
+static void work_that_keeps_nodes_down_wins_over_work_that_starts_them(void **state _unused_) {
+        enum { CHECKING, DOWN, RETURNING };
+        static const MrStage stages[] = {
+                {"Checking", "it checks", .flags = MR_STAGE_LOCKS},
+                {"Down", "it is down", .flags = MR_EFFECT_OUTAGE | MR_EFFECT_NODES_DOWN},
+                {"Returning", "it returns", .flags = MR_EFFECT_OUTAGE},
+                {}};
+        static const MrWork first = {MR_WORK("First", 0, "the first", stages)},
+                            second = {MR_WORK("Second", 0, "the second", stages)};
+        static const struct {
+                size_t first, second;
+                const char *outage;
+                bool is_down;
+        } rows[] = {{CHECKING, CHECKING, "none", false},
+                    {RETURNING, CHECKING, "it returns", false},
+                    {RETURNING, DOWN, "it is down", true},
+                    {DOWN, RETURNING, "it is down", true}};
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        const MrResource resource = {.kind = &resource_kind};
+
+        for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
+                (void) mr_work_declare(parts, &resource, &first, rows[i].first);
+                (void) mr_work_declare(parts, &resource, &second, rows[i].second);
+                assert_string_equal(mr_effects(parts).outage ?: "none", rows[i].outage);
+                assert_int_equal(mr_effects(parts).keeps_nodes_down, rows[i].is_down);
+                assert_int_equal(mr_has_effect(facts, parts, MR_EFFECT_NODES_DOWN),
+                                 rows[i].is_down);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_kind_of_a_released_plugin_is_described),
                 cmocka_unit_test(a_released_plugin_takes_an_undo_for_a_cancel_and_ignores_a_finish),
+                cmocka_unit_test(work_that_keeps_nodes_down_wins_over_work_that_starts_them),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

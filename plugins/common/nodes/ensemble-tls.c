@@ -3,7 +3,7 @@
 #include "ensemble.h"
 #include "inherited-ensemble.h"
 #include "members.h"
-#include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/owner.h"
 #include "str.h"
 
@@ -76,7 +76,7 @@ EnsembleTls ensemble_tls(const MrResource *resource, const MrFacts *facts, MrAre
                 return (EnsembleTls){};
         if (inherited_ensemble_size(resource) == 0)
                 return (EnsembleTls){ENSEMBLE_ONLY_TLS, .for_probes = true, .for_brokers = true};
-        if (mr_adoption_phase(facts) != MR_ADOPTION_NONE)
+        if (mr_has_effect(facts, NULL, MR_EFFECT_FOREIGN_NODES))
                 return (EnsembleTls){};
         bool is_asked = mr_streq(mr_tree_string(mr_tree_find(
                                          resource->tree, "spec.inherited.internalTraffic", false)),

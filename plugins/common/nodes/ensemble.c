@@ -10,6 +10,7 @@
 #include "migration.h"
 #include "procedure.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/stored.h"
 #include "str.h"
 
@@ -155,7 +156,7 @@ EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
 
         /* A foreign member shows no list, and its list cannot change. */
         if (plan.asked > 0 &&
-            (census.is_any_foreign || mr_adoption_phase(facts) != MR_ADOPTION_NONE)) {
+            (census.is_any_foreign || mr_has_effect(facts, NULL, MR_EFFECT_FOREIGN_NODES))) {
                 plan.size = (int64_t) inherited_ensemble_size(resource) ?: greatest(census.longest, census.made) ?: plan.asked;
                 plan.sizes[0] = plan.sizes[1] = plan.size;
                 plan.hold = forbidden(facts) ?: "the cluster is not adopted yet";

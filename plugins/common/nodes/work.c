@@ -14,7 +14,8 @@ static const MrStage migration[] = {
         [MIGRATION_STARTING_CONTROLLERS] = {"StartingControllers", "starting the controllers",
                                             MIGRATION_COPYING, BACK, STEP},
         [MIGRATION_COPYING] = {"CopyingMetadata", "connecting the brokers to the controllers",
-                               MIGRATION_SWITCHING_BROKERS, BACK, STEP},
+                               MIGRATION_SWITCHING_BROKERS, BACK,
+                               STEP | KAFKA_NO_ELECTIONS | KAFKA_BROKER_CONTROLS},
         [MIGRATION_SWITCHING_BROKERS] = {"SwitchingBrokers", "switching the brokers to KRaft",
                                          MIGRATION_AWAITING_APPROVAL, BACK, STEP},
         [MIGRATION_AWAITING_APPROVAL] = {"AwaitingApproval", "checking the migrated cluster",
@@ -30,7 +31,8 @@ static const MrStage migration[] = {
                                          STEP | MR_STAGE_UNDOES},
         [MIGRATION_REMOVING_CONTROLLERS] = {"RemovingControllers", "removing the controllers",
                                             MIGRATION_RESTORING_BROKERS,
-                                            MIGRATION_REMOVING_CONTROLLERS, STEP | MR_STAGE_UNDOES},
+                                            MIGRATION_REMOVING_CONTROLLERS,
+                                            STEP | MR_STAGE_UNDOES | KAFKA_NO_ELECTIONS},
         [MIGRATION_RESTORING_BROKERS] = {"RestoringBrokers",
                                          "disconnecting the brokers from the controllers", END,
                                          MIGRATION_RESTORING_BROKERS, STEP | MR_STAGE_UNDOES},
@@ -95,19 +97,22 @@ static const MrStage tls[] = {
 
 #define VOTED "the voters have begun to change; the way back is another relocation"
 #define UNDO RELOCATION_UNDOING
+#define LEAVES (KAFKA_FROZEN | KAFKA_KEEPS_MEMBERS | KAFKA_LOSES_BROKERS)
+#define OBSERVES (KAFKA_JOINS | KAFKA_KEEPS_MEMBERS)
 
 static const MrStage source[] = {
         [RELOCATION_NONE] = {""},
         [RELOCATION_CHECKING] = {"Checking", "the hand-over is being checked", RELOCATION_FREEZING,
                                  END},
         [RELOCATION_FREEZING] = {"Freezing", "the claims and Kafka record the hand-over",
-                                 RELOCATION_HANDED_OVER, RELOCATION_RETURNING},
+                                 RELOCATION_HANDED_OVER, RELOCATION_RETURNING,
+                                 LEAVES | KAFKA_NO_FINDINGS},
         [RELOCATION_HANDED_OVER] = {"HandedOver", "the target manages the cluster",
-                                    RELOCATION_LEAVING, RELOCATION_RETURNING},
+                                    RELOCATION_LEAVING, RELOCATION_RETURNING, LEAVES},
         [RELOCATION_LEAVING] = {"Leaving", "the nodes stop once Kafka no longer needs them", END,
-                                .no_way_back = VOTED},
+                                .flags = LEAVES | KAFKA_NO_FINDINGS, VOTED},
         [RELOCATION_LEFT] = {"Left", "the cluster has moved to another daemon", END,
-                             .no_way_back = VOTED},
+                             .flags = LEAVES | KAFKA_NO_FINDINGS, VOTED},
         [RELOCATION_RETURNING] = {"Returning", "the replicas move back from the target", END,
                                   RELOCATION_RETURNING, MR_STAGE_UNDOES},
         {},
@@ -116,27 +121,32 @@ static const MrStage source[] = {
 static const MrStage target[] = {
         [RELOCATION_NONE... RELOCATION_RETURNING] = {""},
         [RELOCATION_WAITING] = {"Waiting", "it waits for the hand-over", RELOCATION_JOINING,
-                                .no_way_back = "nothing has begun; delete this Kafka"},
-        [RELOCATION_JOINING] = {"Joining", "the nodes join the cluster", RELOCATION_COPYING, UNDO},
+                                .flags = OBSERVES | KAFKA_FROZEN | KAFKA_NO_FINDINGS,
+                                "nothing has begun; delete this Kafka"},
+        [RELOCATION_JOINING] = {"Joining", "the nodes join the cluster", RELOCATION_COPYING, UNDO,
+                                OBSERVES},
         [RELOCATION_COPYING] = {"Copying", "the replicas move here", RELOCATION_AWAITING_FINISH,
-                                UNDO},
+                                UNDO, OBSERVES},
         [RELOCATION_AWAITING_FINISH] = {"AwaitingFinish", "all replicas are here",
-                                        RELOCATION_CHANGING_VOTERS, UNDO, MR_STAGE_NEEDS_FINISH},
+                                        RELOCATION_CHANGING_VOTERS, UNDO,
+                                        MR_STAGE_NEEDS_FINISH | OBSERVES},
         [RELOCATION_CHANGING_VOTERS] = {"ChangingVoters", "the quorum moves here",
-                                        RELOCATION_CLEANING, .no_way_back = VOTED},
+                                        RELOCATION_CLEANING, .flags = KAFKA_JOINS, VOTED},
         [RELOCATION_CLEANING] = {"Cleaning", "the source's brokers are unregistered", END,
-                                 .no_way_back = VOTED},
+                                 .flags = KAFKA_JOINS, VOTED},
         [RELOCATION_JOINED] = {"Joined", "the cluster has moved here", END, .no_way_back = VOTED},
         [RELOCATION_UNDOING] =
                 {"Undoing", "the cluster goes back to the source, and so must its bootstrap name",
-                 RELOCATION_RETURNED, UNDO, MR_STAGE_UNDOES},
+                 RELOCATION_RETURNED, UNDO, MR_STAGE_UNDOES | OBSERVES},
         [RELOCATION_RETURNED] = {"Returned", "the source manages the cluster again", END,
-                                 RELOCATION_RETURNED, MR_STAGE_UNDOES},
+                                 RELOCATION_RETURNED,
+                                 MR_STAGE_UNDOES | KAFKA_JOINS | LEAVES | KAFKA_NO_FINDINGS},
         {},
 };
 
 #define START "'millctl start' starts the cluster"
 
+/* The core decides the phase, so its table has the effects. */
 static const MrStage stop[] = {
         {"Stopping", "the brokers stop, and then the quorum", 1, .no_way_back = START},
         {"Stopped", "all nodes stay down", END, .no_way_back = START},

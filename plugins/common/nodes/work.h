@@ -2,7 +2,19 @@
 
 /* The long work of a Kafka cluster. Both operands read these tables. */
 
+#include "sdk/effects.h"
 #include "sdk/work.h"
+
+/* Effects of a phase that only the Kafka operand asks for, with kafka_has_effect(). */
+typedef enum KafkaEffect {
+        KAFKA_FROZEN = MR_EFFECT_OF_OPERAND << 0,        /* another daemon manages the cluster */
+        KAFKA_JOINS = MR_EFFECT_OF_OPERAND << 1,         /* controllers join that daemon's quorum */
+        KAFKA_KEEPS_MEMBERS = MR_EFFECT_OF_OPERAND << 2, /* no vote or registration changes */
+        KAFKA_LOSES_BROKERS = MR_EFFECT_OF_OPERAND << 3, /* too few brokers are no fault */
+        KAFKA_NO_FINDINGS = MR_EFFECT_OF_OPERAND << 4,   /* the verdict ignores the data */
+        KAFKA_NO_ELECTIONS = MR_EFFECT_OF_OPERAND << 5,  /* there may be no controller to ask */
+        KAFKA_BROKER_CONTROLS = MR_EFFECT_OF_OPERAND << 6, /* a broker may be the controller */
+} KafkaEffect;
 
 typedef enum MigrationPhase {
         MIGRATION_CHECKING,

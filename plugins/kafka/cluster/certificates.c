@@ -327,7 +327,7 @@ void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, M
 static MrStrings looked_at(const KafkaCluster *cluster) {
         MrStrings endpoints = {};
         const Listener *listener;
-        bool all = !cluster->is_kraft || cluster->migration.is_active;
+        bool all = kafka_uses_zookeeper(cluster);
 
         for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
                 if (listener->tls &&

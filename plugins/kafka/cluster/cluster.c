@@ -65,7 +65,7 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
  * just started shows a cluster without topics in between. */
 static bool is_early(const KafkaCluster *cluster, const ClusterView *view, int64_t sec) {
         if (!view->partitions.hosted.items || view->partitions.hosted.n > 0 ||
-            (cluster->is_kraft && !cluster->migration.is_active))
+            !kafka_uses_zookeeper(cluster))
                 return false;
         HOLDER_EACH (holder, cluster->holders)
                 if (holder->fact && holder->fact->since > 0 &&
@@ -182,7 +182,7 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
                                "with the pool %s, the brokers need a node pool too; name it kafka, "
                                "and give it the replicas and storage of spec.kafka",
                                cluster->idle_pool);
-        if (cluster->is_kraft && !cluster->migration.is_active && controllers == 0)
+        if (!kafka_uses_zookeeper(cluster) && controllers == 0)
                 return mr_fail(err, MR_INVALID, "spec",
                                "%s, and no node pool with replicas has controller among its "
                                "roles; %s",

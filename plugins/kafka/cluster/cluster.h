@@ -98,6 +98,7 @@ typedef struct KafkaCluster {
         const ClusterView *migration_view; /* from the controllers, during a migration */
         const SeenQuorum *quorum;
         Migration migration;
+        unsigned effects; /* of the declared work; ask kafka_has_effect() */
         bool is_adopting; /* its nodes may be foreign; kafka_forbidden() says what must wait */
         struct Relocation *relocation; /* NULL until its nodes are known */
         Traffic traffic;
@@ -150,6 +151,10 @@ void kafka_work_settle(KafkaCluster *cluster);
 void kafka_work_desire(const KafkaCluster *cluster, MrDesired *out);
 /* mr_forbidden() for this cluster. Do not ask before kafka_work_settle(). */
 const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes);
+/* Before kafka_work_settle(), it knows only the work that decides which nodes there are. */
+bool kafka_has_effect(const KafkaCluster *cluster, KafkaEffect effect);
+/* Whether ZooKeeper has its metadata, alone or beside the controllers. */
+bool kafka_uses_zookeeper(const KafkaCluster *cluster);
 /* mr_work_declare() for it. Outside work.c, it only gives a phase its own words. */
 MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage);
 

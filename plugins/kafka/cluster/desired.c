@@ -41,7 +41,6 @@
 #include "plugins/kafka/listeners/own-names.h"
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/policy.h"
-#include "plugins/kafka/relocation/relocation.h"
 #include "refusals.h"
 #include "removed-controllers.h"
 #include "sdk/drain.h"
@@ -330,8 +329,7 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
         }
         kafka_warn_of_options(cluster, parts);
         options_warn(cluster, parts);
-        /* A side that leaves has ever fewer brokers. */
-        if (!relocation_is_frozen(cluster) || relocation_phase(cluster) == RELOCATION_WAITING)
+        if (!kafka_has_effect(cluster, KAFKA_LOSES_BROKERS))
                 kafka_warn_of_replication(cluster, parts);
         listeners_warn(cluster, parts);
         warn_of_notes(cluster, parts);
@@ -402,7 +400,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         minimum_guard(&cluster, ret);
         ret->health.roll = kafka_pace(&cluster);
         kafka_serving(&cluster, ret);
-        if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
+        if (!kafka_has_effect(&cluster, KAFKA_NO_FINDINGS))
                 kafka_findings(&cluster, ret->parts);
         kafka_work_desire(&cluster, ret);
         removed_controllers_warn(&cluster, ret);

@@ -78,7 +78,7 @@ bool ids_is_unused(const KafkaCluster *cluster, const IdHolder *holder) {
 /* A broker that was scaled down has left a claim that nobody needs. */
 static bool is_shown_empty(const KafkaCluster *cluster, int64_t id) {
         return kafka_hosted(cluster, id) == 0 &&
-               (!cluster->is_kraft || cluster->migration.is_active || !kafka_may_vote(cluster, id));
+               (kafka_uses_zookeeper(cluster) || !kafka_may_vote(cluster, id));
 }
 
 /* Some platforms cannot tell a new claim from one with data. A claim with the id that this
@@ -228,8 +228,7 @@ static bool is_being_read(const KafkaCluster *cluster) {
 static const char *all_wait(const KafkaCluster *cluster) {
         const char *why = NULL;
 
-        if (cluster->is_kraft && !cluster->migration.is_active && would_found(cluster) &&
-            !is_being_read(cluster))
+        if (!kafka_uses_zookeeper(cluster) && would_found(cluster) && !is_being_read(cluster))
                 why = list(cluster, is_outside_spec, "a new quorum would lack the data of")
                               ?: list(cluster, has_data,
                                       "these controllers are not the quorum that has written");

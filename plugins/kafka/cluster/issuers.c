@@ -81,7 +81,7 @@ void issuers_add(const KafkaCluster *cluster, const CertificateAuthority *spec, 
 static const char *opening_of(const KafkaCluster *cluster) {
         const char *open = mr_pairs_get(&cluster->spec->kafka->config, OPEN_OPTION);
 
-        if (!cluster->is_kraft || cluster->migration.is_active)
+        if (kafka_uses_zookeeper(cluster))
                 return "ZooKeeper admits every certificate of the issuer's CA";
         if (!cluster->spec->kafka->authorization)
                 return "without spec.kafka.authorization, every certificate of the issuer's CA may "

@@ -214,7 +214,7 @@ static void repair_votes(const KafkaCluster *cluster, MrParts *parts) {
 static bool may_change_members(const KafkaCluster *cluster) {
         return !cluster->resource->is_deleted && !cluster->view->error &&
                !kafka_forbidden(cluster, voters_work.changes) &&
-               relocation_changes_members(cluster);
+               !kafka_has_effect(cluster, KAFKA_KEEPS_MEMBERS);
 }
 
 size_t kafka_voters_stage(const KafkaCluster *cluster) {

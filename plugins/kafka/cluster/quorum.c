@@ -11,7 +11,6 @@
 #include "ids.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/moves.h"
-#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
 
 /* Storage records the kind of quorum. A new version never changes it. */
@@ -161,7 +160,7 @@ static bool is_founder(const KafkaCluster *cluster, const KafkaNode *node) {
         const char *directory = kafka_directory_id(cluster, node);
 
         if (!directory || cluster->spec->inherited || voters_seen(cluster) ||
-            relocation_is_target(cluster) || !is_told_of(cluster, directory))
+            kafka_has_effect(cluster, KAFKA_JOINS) || !is_told_of(cluster, directory))
                 return false;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (is_left_behind(cluster, &cluster->nodes[i]))
@@ -287,7 +286,7 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
                 node->joins = !kafka_may_vote(cluster, node->id) || has_new_disk(cluster, node);
                 return true;
         }
-        node->joins = relocation_is_target(cluster);
+        node->joins = kafka_has_effect(cluster, KAFKA_JOINS);
         if (node->joins || inherited_is_adopted(node->entry))
                 return true;
         /* The voters are unknown, so a node with a claim keeps its role. */
@@ -334,7 +333,7 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         continue;
                 }
                 if (kafka_is_joining(cluster, node) && !metadata_claim(cluster, node).is_unread &&
-                    relocation_changes_members(cluster))
+                    !kafka_has_effect(cluster, KAFKA_KEEPS_MEMBERS))
                         kafka_note(cluster, "ControllerScaling",
                                    "%s does not vote yet: it becomes a voter once it has caught up",
                                    node->name);

@@ -87,6 +87,15 @@ const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes) {
         return mr_forbidden(cluster->facts, mr_work_declared(cluster->parts), changes);
 }
 
+bool kafka_has_effect(const KafkaCluster *cluster, KafkaEffect effect) {
+        return effect & (cluster->effects | migration_work.stages[cluster->migration.phase].flags |
+                         relocation_stage(relocation_phase(cluster))->flags);
+}
+
+bool kafka_uses_zookeeper(const KafkaCluster *cluster) {
+        return !cluster->is_kraft || cluster->migration.is_active;
+}
+
 MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage) {
         return mr_work_declare(cluster->parts, cluster->resource, work, stage);
 }
@@ -94,8 +103,10 @@ MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_
 void kafka_work_settle(KafkaCluster *cluster) {
         for (size_t i = 0; i < MR_ELEMENTS(works); i++) {
                 const size_t stage = works[i].stage(cluster);
-                if (stage != MR_STAGE_END)
-                        (void) kafka_declare(cluster, works[i].work, stage);
+                if (stage == MR_STAGE_END)
+                        continue;
+                (void) kafka_declare(cluster, works[i].work, stage);
+                cluster->effects |= works[i].work->stages[stage].flags;
         }
         for (size_t i = 0; i < MR_ELEMENTS(works); i++)
                 if (works[i].settle)

@@ -18,9 +18,7 @@
 #include "sdk/approval.h"
 #include "sdk/interim.h"
 #include "sdk/loss.h"
-#include "sdk/restart.h"
 #include "sdk/stored.h"
-#include "sdk/work.h"
 
 #define RECORDED_MAX 8
 
@@ -305,7 +303,7 @@ static void record(const Override *o, MrTree *status) {
 void overrides_record(const KafkaCluster *cluster, MrTree *status) {
         const MrTree *old = mr_facts_status(cluster->facts, cluster->resource);
         const Retention *option;
-        bool is_stopped = mr_stop_stage(cluster->facts, cluster->resource) != MR_STAGE_END;
+        bool is_stopped = mr_effects(cluster->parts).keeps_nodes_down;
 
         /* A stopped cluster gets no settings. Its record stays, to tell what the start will lose.
          */

@@ -160,7 +160,7 @@ static void judge_data(const KafkaCluster *cluster, const KafkaNode *node, MrNod
 }
 
 static int64_t active_controller(const KafkaCluster *cluster) {
-        return cluster->is_kraft && cluster->migration.phase != MIGRATION_COPYING
+        return cluster->is_kraft && !kafka_has_effect(cluster, KAFKA_BROKER_CONTROLS)
                        ? view_leader(cluster->quorum)
                        : mr_number_or(cluster->view->controller, -1);
 }

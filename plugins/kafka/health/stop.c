@@ -11,7 +11,6 @@
 #include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/relocation/relocation.h"
-#include "sdk/adoption.h"
 #include "sessions.h"
 #include "starts.h"
 
@@ -145,9 +144,10 @@ const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *no
 /* During an adoption, clients may have cached the address of the foreign process. */
 static bool is_reached_directly(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrList *listeners = &cluster->spec->kafka->listeners;
-        const char *aliases = mr_adoption_phase(cluster->facts) == MR_ADOPTION_NONE
-                                      ? mr_node_aliases(cluster->facts, node->name)
-                                      : NULL;
+        const char *aliases =
+                !mr_has_effect(cluster->facts, cluster->parts, MR_EFFECT_FOREIGN_NODES)
+                        ? mr_node_aliases(cluster->facts, node->name)
+                        : NULL;
 
         for (size_t i = 0; !mr_streq(aliases, MR_ALIASES_ADOPTED) && i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;

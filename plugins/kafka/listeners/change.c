@@ -5,9 +5,7 @@
 
 #include "sdk/annotation.h"
 #include "sdk/loss.h"
-#include "sdk/restart.h"
 #include "sdk/stored.h"
-#include "sdk/work.h"
 
 #define LISTENERS "listeners"
 #define BROKERS "configuration.brokers"
@@ -80,7 +78,7 @@ static bool is_pending(const KafkaCluster *cluster) {
                                 return true;
                 }
         }
-        return mr_stop_stage(cluster->facts, cluster->resource) != MR_STAGE_END ||
+        return mr_effects(cluster->parts).keeps_nodes_down ||
                mr_streq(mr_pairs_get(&cluster->resource->annotations, MR_PAUSE_ANNOTATION), "true");
 }
 

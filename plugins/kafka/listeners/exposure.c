@@ -181,6 +181,6 @@ void exposure_warn(const KafkaCluster *cluster, const ClusterExposure *exposure,
         for (size_t i = 0; i < exposure->unchecked.n; i++)
                 mr_parts_warn(parts, "UncheckedTokens", "%s", exposure->unchecked.items[i]);
         advisories_warn(&(Exposed){cluster->version, "spec.kafka.version", exposure->bits,
-                                   !cluster->is_kraft || cluster->migration.is_active},
+                                   kafka_uses_zookeeper(cluster)},
                         parts);
 }

@@ -107,14 +107,12 @@ static bool is_ours(const KafkaCluster *cluster, const KafkaNode *node) {
                                          mr_foreign_fact(cluster->facts, node->name).has_own);
 }
 
-/* Whether it is due to lead again after a planned stop. In two phases of a migration, there may be
- * no controller to ask. */
+/* Whether it is due to lead again after a planned stop. */
 static bool is_returning(const KafkaCluster *cluster, const MrDesired *out, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         return starts_awaits_leaders(out, node) && is_ours(cluster, node) &&
-               (!fact || fact->restarts == 0) && cluster->migration.phase != MIGRATION_COPYING &&
-               cluster->migration.phase != MIGRATION_REMOVING_CONTROLLERS;
+               (!fact || fact->restarts == 0) && !kafka_has_effect(cluster, KAFKA_NO_ELECTIONS);
 }
 
 /* {TOPIC: [INDEX…]} that the node should lead. With `leaders`, only what one of those leads. */

@@ -313,7 +313,7 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         Mover mover = {cluster, procedure, out->parts, &record, .jobs = jobs};
         bool is_wanted = false;
 
-        if (cluster->resource->is_deleted || relocation_is_frozen(cluster))
+        if (cluster->resource->is_deleted || kafka_has_effect(cluster, KAFKA_FROZEN))
                 return;
         if (cluster->is_adopting)
                 return elections_desire(&mover, out);

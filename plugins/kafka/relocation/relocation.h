@@ -70,28 +70,16 @@ static inline bool relocation_is_between(const KafkaCluster *cluster, Relocation
         return relocation_phase(cluster) >= first && relocation_phase(cluster) <= last;
 }
 
-/* Whether its controllers join the quorum of another daemon. */
-static inline bool relocation_is_target(const KafkaCluster *cluster) {
-        return relocation_phase(cluster) >= RELOCATION_WAITING &&
-               relocation_phase(cluster) != RELOCATION_JOINED;
-}
-
-/* Whether the other daemon manages the cluster. */
-static inline bool relocation_is_frozen(const KafkaCluster *cluster) {
-        return relocation_is_between(cluster, RELOCATION_FREEZING, RELOCATION_LEFT) ||
-               relocation_phase(cluster) == RELOCATION_WAITING ||
-               relocation_phase(cluster) == RELOCATION_RETURNED;
-}
-
-/* Whether this side may add and remove voters, and unregister brokers. */
-static inline bool relocation_changes_members(const KafkaCluster *cluster) {
-        return relocation_phase(cluster) <= RELOCATION_CHECKING ||
-               relocation_phase(cluster) == RELOCATION_RETURNING ||
-               relocation_is_between(cluster, RELOCATION_CHANGING_VOTERS, RELOCATION_JOINED);
-}
-
 static inline const MrStage *relocation_stage(RelocationPhase phase) {
         return &(phase < RELOCATION_WAITING ? &hand_over_work : &join_work)->stages[phase];
+}
+
+static inline bool relocation_is_target(const KafkaCluster *cluster) {
+        return relocation_stage(relocation_phase(cluster))->flags & KAFKA_JOINS;
+}
+
+static inline bool relocation_is_frozen(const KafkaCluster *cluster) {
+        return relocation_stage(relocation_phase(cluster))->flags & KAFKA_FROZEN;
 }
 
 /* phases.c. Sets `relocation`. A target also takes the source's cluster id and release. */

@@ -41,7 +41,7 @@ const Option ctl_options[] = {
         {"lose-data", NULL, "go on even if lost disks had the only copy of some data", 0,
          AT(lose_data)},
         {"dry-run", NULL, "show what would be done, and change nothing", 0, AT(dry_run)},
-        {"yes", NULL, "confirm a change that cannot be undone", 0, AT(yes)},
+        {"yes", NULL, "confirm a change that may lose data", 0, AT(yes)},
         {"finalize", NULL, "remove ZooKeeper; this cannot be undone", 0, AT(finalize)},
         {"rollback", NULL, "return to ZooKeeper, and delete the controllers' data", 0,
          AT(rollback)},

@@ -18,7 +18,7 @@ const Verb procedure_subcommands[] = {
          .examples = "procedure finish kafka my-cluster --dry-run\n"
                      "procedure finish kafka my-cluster"},
         {"undo", "namespace no-wait timeout dry-run", "KIND NAME",
-         "cancel moves, or take back a migration, adoption, take-over or relocation",
+         "cancel reassignments, or undo a migration, adoption, take-over or relocation",
          "Replicas that a rebalance has moved already stay where they are.\n",
          .examples = "procedure undo kafka my-cluster"},
         {},
@@ -118,6 +118,8 @@ const Verb adopt_subcommands[] = {
          .examples = "adopt inspect --name shop >kafka.yaml"},
         {"start", "filename namespace keep-groups user no-wait timeout dry-run yes",
          "-f FILE | NAME", "restart its nodes under millrace one by one, or retry a failed one",
+         "--yes accepts Kafka options that differ from the running ones, even a shorter\n"
+         "retention, which deletes messages.\n"
          "Afterwards, 'millctl procedure' finishes or undoes the adoption.\n",
          .examples = "adopt start -f kafka.yaml"},
         {"consent", "keep-groups", "SERVICE…", "as root: let millrace read and take a service",

@@ -1,17 +1,17 @@
-/* All verbs, in the order of the help. */
+/* All verbs, in the order of `help all`. The short help has only the first group. */
 
 #include "ctl/ctl.h"
 #include "sdk/str.h"
 
 #define WAYS_TO_MOVE                                                                               \
         "\n"                                                                                       \
-        "              WHAT          FROM                     TO\n"                                \
-        "  move        one node      its host                 another host\n"                      \
-        "  migrate     metadata      ZooKeeper                KRaft\n"                             \
-        "  adopt       a cluster     your own systemd units   millrace, on the same disks\n"       \
-        "  take-over   a cluster     Strimzi                  millrace, on the same volumes\n"     \
-        "  relocate    a cluster     one daemon of millrace   another, which copies the data\n"    \
-        "A take-over is an annotation: see 'millctl explain millrace.io/take-over'.\n"
+        "             WHAT               FROM                   TO\n"                              \
+        "  move       one node           its host               another host\n"                    \
+        "  migrate    metadata           ZooKeeper              KRaft\n"                           \
+        "  adopt      a running cluster  your units or Strimzi  millrace, on the same disks\n"     \
+        "  take-over  a stopped cluster  Strimzi                millrace, on the same disks\n"     \
+        "  relocate   a running cluster  a daemon of millrace   another, which copies the data\n"  \
+        "For a cluster of Strimzi, see 'millctl explain millrace.io/take-over'.\n"
 
 static const Verb daily[] = {
         {"get", "namespace all-namespaces output watch selector", "KIND[,KIND…] [NAME…]",
@@ -54,8 +54,7 @@ static const Verb daily[] = {
          "after\n"
          "each reading. Formats: json.\n",
          verb_top, .examples = "top groups my-cluster"},
-        {"list", "namespace", "WHAT",
-         "list approvals, holds, retained storage and more; it changes nothing",
+        {"list", "namespace", "WHAT", "list approvals, holds, retained storage and more",
          "'millctl list' names the lists. For resources, use 'millctl get'.\n", verb_list,
          .examples = "list approvals"},
         {"explain", "recursive output", "KIND[.FIELD…] | REASON",
@@ -71,6 +70,28 @@ static const Verb daily[] = {
          true,
          .examples = "kafka topics\n"
                      "kafka groups describe billing -c my-cluster"},
+        {"restart", "namespace reason", "NODE | KIND NAME",
+         "restart a node, or a whole cluster in a rolling restart", NULL, verb_restart,
+         .examples = "restart my-cluster-kafka-1\n"
+                     "restart kafka my-cluster"},
+        {"scale", "namespace replicas", "KIND NAME --replicas N",
+         "set the number of nodes of a pool or cluster",
+         "A broker is removed only after its partitions were moved to other brokers.\n", verb_scale,
+         .examples = "scale kafkanodepool brokers --replicas 4"},
+        {"rebalance", "namespace timeout", "CLUSTER [MODE [ID…] | approve | stop]",
+         "propose a reassignment of partitions, and run it",
+         "Modes: full (the default), disks, leaders, add-brokers ID…, remove-brokers ID….\n"
+         "Nothing moves until you approve the proposal.\n",
+         verb_rebalance,
+         .examples = "rebalance my-cluster add-brokers 3\n"
+                     "rebalance my-cluster approve"},
+        {"approve", "namespace", "KIND NAME TOKEN…", "approve a loss that a change waits for",
+         "'millctl list approvals' shows the tokens. Each approves exactly its loss, once.\n",
+         verb_approve, .examples = "approve kafka my-cluster TOKEN"},
+        {"delete", "filename namespace no-wait timeout dry-run", "-f FILE|DIR|-… | KIND NAME…",
+         "delete resources; storage stays unless the spec says otherwise", NULL, verb_delete,
+         .examples = "delete kafkatopic orders\n"
+                     "delete -f kafka.yaml --dry-run"},
         {},
 };
 
@@ -78,23 +99,9 @@ static const Verb changes[] = {
         {"edit", "namespace", "KIND NAME", "change a resource in your editor",
          "The editor is $VISUAL, $EDITOR or vi. An empty or unchanged file cancels the edit.\n",
          verb_edit, .examples = "edit kafka my-cluster"},
-        {"scale", "namespace replicas", "KIND NAME --replicas N",
-         "set the number of nodes of a pool or cluster",
-         "A broker is removed only after its partitions were moved to other brokers.\n", verb_scale,
-         .examples = "scale kafkanodepool brokers --replicas 4"},
-        {"rebalance", "namespace timeout", "CLUSTER [MODE [ID…] | approve | stop]",
-         "propose moves of partitions, and run them",
-         "Modes: full (the default), disks, leaders, add-brokers ID…, remove-brokers ID….\n"
-         "Nothing moves until you approve the proposal.\n",
-         verb_rebalance,
-         .examples = "rebalance my-cluster add-brokers 3\n"
-                     "rebalance my-cluster approve"},
         {"annotate", "namespace", "KIND NAME… KEY=VALUE",
          "set an annotation, or remove it with KEY-", NULL, verb_annotate,
          .examples = "annotate kafka my-cluster example.com/team=shop"},
-        {"approve", "namespace", "KIND NAME TOKEN…", "approve a loss that a change waits for",
-         "'millctl list approvals' shows the tokens. Each approves exactly its loss, once.\n",
-         verb_approve, .examples = "approve kafka my-cluster TOKEN"},
         {"withdraw", "namespace", "NODE | KIND NAME [TOKEN…]",
          "take back requests and unused approvals",
          "With a node, it withdraws its restart, delete-data, start-empty or move.\n"
@@ -117,28 +124,20 @@ static const Verb changes[] = {
          verb_relocate, .examples = "relocate check my-cluster --target 'ssh root@h5'",
          .where = WHERE_PACKAGE, .subcommands = relocate_subcommands},
         {"procedure", "namespace no-wait timeout dry-run", "[COMMAND] KIND NAME",
-         "show, pause, resume, finish or undo long work, such as moves or a migration",
-         "A command applies to all long work of the cluster, and follows it. The exit code is 1\n"
-         "if the work needs your help, and 3 after a timeout.\n",
+         "show, pause, resume, finish or undo a procedure, such as a migration",
+         "A command applies to all procedures of the cluster, and follows them. The exit code is\n"
+         "1 if one needs your help, and 3 after a timeout.\n",
          verb_procedure,
          .examples = "procedure kafka my-cluster\n"
                      "procedure pause kafka my-cluster",
          .subcommands = procedure_subcommands},
-        {"delete", "filename namespace no-wait timeout dry-run", "-f FILE|DIR|-… | KIND NAME…",
-         "delete resources; storage stays unless the spec says otherwise", NULL, verb_delete,
-         .examples = "delete kafkatopic orders\n"
-                     "delete -f kafka.yaml --dry-run"},
         {},
 };
 
 static const Verb maintenance[] = {
-        {"restart", "namespace reason", "NODE | KIND NAME",
-         "restart a node, or all nodes of a cluster one by one", NULL, verb_restart,
-         .examples = "restart my-cluster-kafka-1\n"
-                     "restart kafka my-cluster"},
         {"stop", "namespace no-wait timeout", "kafka NAME",
          "stop a whole cluster, and keep its data",
-         "Clients lose the cluster until 'millctl start', also over reboots. Other long work ends\n"
+         "Clients lose the cluster until 'millctl start', also over reboots. Other procedures end\n"
          "first. Brokers stop before controllers or ZooKeeper.\n",
          verb_stop, .examples = "stop kafka my-cluster"},
         {"start", "namespace no-wait timeout", "kafka NAME", "start a stopped cluster",
@@ -150,7 +149,8 @@ static const Verb maintenance[] = {
         {"release", "namespace", "NODE", "end a hold", NULL, verb_release,
          .examples = "release my-cluster-kafka-1"},
         {"pause", "namespace", "KIND NAME…", "leave resources and their nodes as they are",
-         "Repairs stop too. 'millctl procedure pause' pauses only long work, such as moves.\n",
+         "Repairs stop too. 'millctl procedure pause' pauses only a procedure, such as an "
+         "upgrade.\n",
          verb_pause, .examples = "pause kafka my-cluster"},
         {"resume", "namespace", "KIND NAME…", "end a pause",
          "It does not end that of 'millctl procedure pause'.\n", verb_resume,
@@ -261,8 +261,8 @@ static const Verb recovery[] = {
 };
 
 static const Verb support[] = {
-        {"help", "", "[VERB [COMMAND]]", "show this, or how a verb is used", NULL, verb_help,
-         .examples = "help procedure undo", .where = WHERE_OFFLINE},
+        {"help", "", "[all | VERB [COMMAND]]", "list the verbs, or show how one is used", NULL,
+         verb_help, .examples = "help procedure undo", .where = WHERE_OFFLINE},
         {"version", "", "", "show the versions of this program and of the daemon", NULL,
          verb_version, .examples = "version"},
         {"bundle", "", "FILE", "collect resources, plans and logs for a support request",

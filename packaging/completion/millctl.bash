@@ -100,7 +100,12 @@ _millctl() {
         fi
 
         case $verb in
-        help) if ((${#words[@]} > 0)); then _millctl_words commands "${words[@]}"; else _millctl_words verbs; fi ;;
+        help)
+                if ((${#words[@]} > 0)); then _millctl_words commands "${words[@]}"; else
+                        _millctl_words verbs
+                        [[ all != "$cur"* ]] || COMPREPLY+=(all)
+                fi
+                ;;
         create) if ((${#words[@]} > 1)); then _millctl_words names secrets; else _millctl_words commands create "${words[@]}"; fi ;;
         relocate) if ((${#words[@]} > 0)); then _millctl_words names kafkas; else _millctl_words commands relocate; fi ;;
         list) ((${#words[@]} > 0)) || _millctl_words lists ;;

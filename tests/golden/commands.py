@@ -100,7 +100,7 @@ def new_names():
                         ("delete kafka c", "delete kafka c --yes"), ("discard", "list retained"), ("hold", "list holds"),
                         ("kubeconfig", "list kubeconfigs")]:
         assert (effect(new), millctl(new).stdout) == (effect(former), millctl(former).stdout) and effect(new)[0] == 0, new
-    assert not re.search(r"^ *(renew|discard|recover|takeover) ", millctl("help").stdout + millctl("help host").stdout, re.MULTILINE)
+    assert not re.search(r"^ *(renew|discard|recover|takeover) ", millctl("help all").stdout + millctl("help host").stdout, re.MULTILINE)
 
 
 def previews():

@@ -60,6 +60,7 @@ only "adopt completes its commands" "inspect start consent revoke" adopt ""
 only "procedure completes its commands" "status pause resume finish undo" procedure ""
 only "procedure completes a kind after its command" "kafkaconnects" procedure pause kafkaconnects
 only "migrate offers no former option" "" migrate --f
+offers "help completes all, and the verbs that only it lists" "all adopt" help a
 only "help completes the commands of a verb" "undrain unstandby" help host un
 only "create secret completes its types" "generic tls" create secret ""
 only "create secret completes a file after =" "LICENSE" create secret generic s --from-file = LIC

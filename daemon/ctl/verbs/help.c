@@ -78,26 +78,30 @@ void verb_print_help(Ctl *ctl, const Verb *verb, char **words, size_t n) {
                 print_row(ctl, verb, verb);
 }
 
-static void print_verbs(Ctl *ctl) {
+static void print_verbs(Ctl *ctl, bool wants_all) {
         fputs("millctl [--socket PATH | --kubeconfig FILE] VERB [OPTION…] [ARGUMENT…]\n", ctl->out);
         for (const VerbGroup *group = verb_groups; group->title; group++) {
                 fprintf(ctl->out, "\n%s\n", group->title);
                 for (const Verb *verb = group->verbs; verb->name; verb++)
                         fprintf(ctl->out, "  %-15s %s%s\n", verb->name, verb->doc,
                                 verb->where >= WHERE_HOSTS ? " (hosts only)" : "");
+                if (!wants_all)
+                        break;
         }
-        fputs("\n"
+        fputs(wants_all ? "\nExit codes: 0 done, 1 failed, 2 wrong usage, 3 timeout.\n"
+                        : "\n'millctl help all' lists the other verbs too.\n",
+              ctl->out);
+        fputs("'millctl help VERB' has options and examples.\n"
               "Preview a command that destroys with --dry-run, and a changed file with plan -f.\n"
-              "millctl help VERB has examples. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 "
-              "timeout.\n",
+              "The manual is in /usr/share/doc/millrace/manual, or in packaging/doc of a clone.\n",
               ctl->out);
 }
 
 int verb_help(Ctl *ctl) {
         Options *options = &ctl->options;
 
-        if (options->n_arguments == 0) {
-                print_verbs(ctl);
+        if (options->n_arguments == 0 || mr_streq(options->arguments[0], "all")) {
+                print_verbs(ctl, options->n_arguments > 0);
                 return CTL_OK;
         }
         const Verb *verb = verb_find(options->arguments[0]);

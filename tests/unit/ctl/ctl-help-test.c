@@ -127,6 +127,18 @@ static void the_ways_to_move_are_told_apart(void **state) {
         }
 }
 
+static void the_first_help_is_short_and_leads_to_the_rest(void **state) {
+        _cleanup_free_ char *help = help_of(*state, "");
+        size_t n_lines = 0;
+
+        for (const char *c = help; *c; c++)
+                n_lines += *c == '\n';
+        assert_in_range(n_lines, 1, 24);
+        assert_says(help, "\n  restart ");
+        assert_says(help, "'millctl help all'");
+        assert_says(help, "/usr/share/doc/millrace/manual");
+}
+
 static void wrong_use_names_the_help_of_the_verb(void **state) {
         CtlFixture *fixture = *state;
 
@@ -142,6 +154,7 @@ int main(void) {
                 TEST(the_help_names_the_kubectl_plugin_only_for_its_verbs),
                 TEST(a_subcommand_shows_nothing_of_the_others),
                 TEST(the_ways_to_move_are_told_apart),
+                TEST(the_first_help_is_short_and_leads_to_the_rest),
                 TEST(wrong_use_names_the_help_of_the_verb),
         };
 

@@ -128,7 +128,7 @@ static void assert_has_options(const char *help, const char *names) {
 static void help_and_versions_are_told(void **state) {
         CtlFixture *fixture = *state;
 
-        assert_int_equal(type(fixture, "help"), CTL_OK);
+        assert_int_equal(type(fixture, "help all"), CTL_OK);
         for (const VerbGroup *group = verb_groups; group->title; group++)
                 for (const Verb *verb = group->verbs; verb->name; verb++) {
                         _cleanup_free_ char *line = mr_strf("%s --help", verb->name);
@@ -136,7 +136,7 @@ static void help_and_versions_are_told(void **state) {
                         assert_int_equal(type(fixture, line), CTL_OK);
                         assert_says(fixture->out, verb->doc);
                         assert_has_options(fixture->out, verb->options);
-                        assert_int_equal(type(fixture, "--help"), CTL_OK);
+                        assert_int_equal(type(fixture, "help all"), CTL_OK);
                 }
         assert_int_equal(type(fixture, "version"), CTL_OK);
         assert_says(fixture->out, "millraced 0.2.0\n");

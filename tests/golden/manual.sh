@@ -20,8 +20,10 @@ verdict "every command of the manual is run by a test" "$unmarked"
 verdict "Flux takes back no annotation that the manual or a message advises" \
         "$(grep -rnE '(kubectl|oc) annotate [^`]|"annotate --overwrite' "$doc" daemon plugins platforms | grep -v -e --field-manager= -e KUBECTL_MANAGER)"
 
-mapfile -t naming < <(project_files | grep -vx tests/golden/manual.sh | xargs -d '\n' grep -lI '\.md\b\|](')
-verdict "every page and heading that a file names exists" "$(errors_of tests/golden/links.py "${naming[@]}")"
+# An earlier entry of the changelog names the manual of its own release.
+sed '/^ -- /q' packaging/debian/changelog >"$scratch/changelog"
+mapfile -t naming < <(project_files | grep -vx -e tests/golden/manual.sh -e packaging/debian/changelog | xargs -d '\n' grep -lI '\.md\b\|](')
+verdict "every page and heading that a file names exists" "$(errors_of tests/golden/links.py "${naming[@]}" "$scratch/changelog")"
 printf '%s\n' '[a](#nowhere) [b](gone.png)' >"$scratch/page.md"
 printf '%s\n' 'f("gone.md, hosts.md#ports, hosts.md#no"' '  "where, \"Ports\" in hosts.md, \"No such\" in hosts.md");' >"$scratch/code.c"
 verdict "the link check finds a missing file, page, anchor and title" "$(diff <(tests/golden/links.py "$scratch"/{page.md,code.c} | cut -d' ' -f2) \

@@ -31,7 +31,7 @@ const MrAnnotation core_annotations[] = {
          .doc = "[pauses](changes.md#leaving-things-alone) all changes to it, as `millctl pause` "
                 "does"},
         {MR_PROCEDURE_ANNOTATION, .on = MR_ON_CLUSTERS,
-         .doc = "`pause`, `finish` or `undo` for its [long work](changes.md#long-work), as "
+         .doc = "`pause`, `finish` or `undo` for its [procedures](changes.md#procedures), as "
                 "`millctl procedure` does. "
                 "Remove it to go on"},
         {ANNOTATION_CONFIRM, .on = MR_ON_CLUSTERS | MR_ON_TENANTS,

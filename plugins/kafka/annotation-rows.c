@@ -46,7 +46,8 @@ const MrAnnotation kafka_annotations[] = {
          .doc = "these brokers keep their replicas and "
                 "[lead none](scaling.md#demoting-a-broker): `\"[2, 5-7]\"`"},
         {"millrace.io/discard-claim", .kinds = "Kafka",
-         .doc = "the name of a [kept claim](recovery.md#a-kept-claim). With `deleteClaim: true`, "
+         .doc = "the name of a [retained claim](recovery.md#a-claim-that-is-not-deleted). With "
+                "`deleteClaim: true`, "
                 "**its data is deleted**"},
         {"millrace.io/accept-metadata", .kinds = "Kafka",
          .doc = "lets a migration go on although [the metadata "

@@ -167,7 +167,7 @@ test("the card of long work marks the phase, and shows the way back and what wai
   const pieces = all(longWork({ metadata }, { procedures: [procedure] }));
   assert.deepEqual(pieces.filter(one => one.props?.["aria-current"]).map(one => one.children), [["B"]]);
   assert.equal(pieces.filter(one => !one.tag).join("|"),
-    "Long work|The upgrade|In progress|A|B|No undo|Too late|Holds up|X, y|Pause");
+    "Procedures|The upgrade|In progress|A|B|No undo|Too late|Holds up|X, y|Pause");
   assert.ok(!longWork({ metadata }, {}));
 });
 

@@ -32,7 +32,7 @@ export const isAskedToStop = ({ metadata }) => metadata.annotations?.[STOP] === 
 /** @type {(cluster: Resource) => void} */
 export const stopCluster = cluster => ask({
   title: `Stop all nodes of ${cluster.metadata.name}?`,
-  text: "Clients lose the cluster until you start it again. Its data stays. Other long work ends first.",
+  text: "Clients lose the cluster until you start it again. Its data stays. Other procedures end first.",
   verb: "Stop the cluster",
   act: setStop(cluster, `${cluster.metadata.namespace}/${cluster.metadata.name}`),
 });

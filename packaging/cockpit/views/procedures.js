@@ -36,7 +36,7 @@ function entry(procedure) {
 
 /** @type {(cluster: Resource, choice: Choice) => void} */
 const request = (cluster, { verb, value, text }) => ask({
-  title: `${verb} the long work of ${cluster.metadata.name}?`,
+  title: `${verb} the procedures of ${cluster.metadata.name}?`,
   text,
   verb,
   act: () => call("PATCH", pathOf(cluster), { metadata: { annotations: { [PROCEDURE_ANNOTATION]: value } } }),
@@ -45,7 +45,7 @@ const request = (cluster, { verb, value, text }) => ask({
 /** @type {(cluster: Resource, description: Description) => Content} */
 export function longWork(cluster, { procedures = [] }) {
   const asked = cluster.metadata.annotations?.[PROCEDURE_ANNOTATION];
-  return (asked || procedures.length > 0) && card("Long work",
+  return (asked || procedures.length > 0) && card("Procedures",
     procedures.map(entry),
     procedures.length === 0 && note(`Nothing is under way. The annotation ${PROCEDURE_ANNOTATION} is ${asked}.`),
     h("div", { class: "row" }, choices(procedures, asked).map(choice => button(choice.verb, () => request(cluster, choice)))));

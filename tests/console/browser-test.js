@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { acting } from "./acting.js";
 import { creating } from "./creating.js";
 import { lists } from "./lists.js";
+import { picture } from "./picture.js";
 import { reading } from "./reading.js";
 import { browser, logIn, problems } from "./session.js";
 import { outages, watching } from "./watching.js";
@@ -12,6 +13,7 @@ import { working } from "./working.js";
 const SUITES = {
   running: { ...watching, ...reading, ...acting, ...lists, ...outages },
   fresh: { ...creating, ...working },
+  picture,
 };
 
 const session = await logIn("carol", "millrace");

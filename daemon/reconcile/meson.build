@@ -18,4 +18,5 @@ core_sources += files(
 subdir('order')
 subdir('report')
 subdir('secrets')
+subdir('status')
 subdir('transfer')

@@ -381,9 +381,10 @@ static void give_back(Batch *batch, Desire **desire, Plan **plan) {
 /* A quorum notices a dead voter only after a timeout. An entity of a view may be a vote. Restarts
  * of other nodes are too many to ask all machines, so their operand uses its probe. */
 static bool relies_on_other_machines(const Tracked *tracked, const Step *step) {
+        const NodeState *node = node_states_find(tracked_nodes(tracked), step->node);
+
         if (step->verb == MR_VERB_START || step->verb == MR_VERB_RESTART)
-                return mr_tree_get(mr_tree_element(tracked_nodes(tracked), "name", step->node),
-                                   "votes");
+                return node && node->votes;
         return step_probe(step) || step->stops_node ||
                (step->is_gated && (step->verb == MR_VERB_STOP || step->verb == MR_VERB_REMOVE));
 }

@@ -75,6 +75,7 @@ void tracked_free(Tracked *tracked) {
         mr_tree_free(tracked->steps);
         mr_tree_free(tracked->worst);
         mr_tree_free(tracked->losses);
+        node_states_free(tracked->nodes);
         mr_tree_free(tracked->snapshot);
         mr_tree_free(tracked->findings);
         free(tracked->error);
@@ -113,14 +114,11 @@ CacheCounts cache_count(const ResourceCache *cache) {
                               .settled = cache->n_settled_tenants};
 
         TRACKED_EACH (tracked, &cache->resources) {
-                const MrTree *nodes = tracked_nodes(tracked);
                 /* A member, such as a pool, has no plan. Its work counts as its owner's. */
                 counts.settled +=
                         tracked->is_settled || (tracked->document && tracked->kind->owner_kind);
-                counts.nodes += mr_tree_size(nodes);
-                for (size_t i = 0; i < mr_tree_size(nodes); i++)
-                        counts.ready_nodes +=
-                                mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false);
+                counts.nodes += tracked_nodes(tracked)->n;
+                counts.ready_nodes += node_states_ready(tracked_nodes(tracked));
         }
         return counts;
 }

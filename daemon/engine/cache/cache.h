@@ -9,6 +9,7 @@
 #include "crypto/certificate-memo.h"
 #include "engine/args.h"
 #include "io/documents.h"
+#include "reconcile/status/nodes.h"
 
 #define SEC UINT64_C(1000000)
 
@@ -41,7 +42,8 @@ typedef struct Tracked {
         MrTree *steps;
         MrTree *worst;     /* of those steps, as in reconcile/report/worst.h; NULL: nothing */
         MrTree *losses;    /* that become events; see events/losses.c. May be NULL */
-        MrTree *snapshot;  /* its nodes */
+        NodeStates *nodes; /* NULL before its first plan */
+        MrTree *snapshot;  /* the same with details, only to be shown by describe and metrics */
         MrTree *findings;  /* of its operands; see sdk/verdict.h */
         char *error;       /* NULL: it did not fail */
         bool is_settled;   /* nothing is left to do; see tracked_set_settled() */
@@ -117,8 +119,8 @@ int cache_secret(ResourceCache *cache, const char *ns, const char *name, const c
 /* Why nothing is done for a resource that has a refused spec or member, or NULL. */
 const char *cache_refusal(const ResourceCache *cache, const Tracked *tracked);
 
-/* The list of nodes in its snapshot, or NULL. */
-const MrTree *tracked_nodes(const Tracked *tracked);
+/* The nodes of its last plan. The list is empty without a plan, or for NULL. */
+const NodeStates *tracked_nodes(const Tracked *tracked);
 bool tracked_has_node(const Tracked *tracked, const char *ns, const char *node);
 /* The subject of log entries about it. `node` may be NULL. */
 LogScope tracked_scope(const Tracked *tracked, const char *station, const char *node);

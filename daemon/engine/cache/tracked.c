@@ -3,13 +3,15 @@
 #include "cache.h"
 #include "model/conditions.h"
 
-const MrTree *tracked_nodes(const Tracked *tracked) {
-        return mr_tree_get(tracked->snapshot, "nodes");
+const NodeStates *tracked_nodes(const Tracked *tracked) {
+        static const NodeStates none;
+
+        return tracked && tracked->nodes ? tracked->nodes : &none;
 }
 
 bool tracked_has_node(const Tracked *tracked, const char *ns, const char *node) {
         return tracked->document && mr_streq(tracked->document->resource.ns, ns) &&
-               mr_tree_element(tracked_nodes(tracked), "name", node);
+               node_states_find(tracked_nodes(tracked), node);
 }
 
 LogScope tracked_scope(const Tracked *tracked, const char *station, const char *node) {

@@ -8,12 +8,9 @@
 
 bool tenant_awaits_cluster(const Tenant *tenant) {
         const Tracked *cluster = tenant->system ? tenant->system->cluster : NULL;
-        const MrTree *nodes = cluster ? tracked_nodes(cluster) : NULL;
+        const NodeStates *nodes = tracked_nodes(cluster);
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++)
-                if (!mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false))
-                        return !progress_is_stalled(cluster);
-        return false;
+        return node_states_ready(nodes) < nodes->n && !progress_is_stalled(cluster);
 }
 
 void tenant_await_nodes(const Tenant *tenant, Plan *plan) {

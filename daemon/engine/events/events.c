@@ -186,16 +186,13 @@ void emitter_step(Emitter *emitter, const Tracked *tracked, const Step *step) {
 }
 
 /* The node's last log message usually explains why it exited. */
-void emitter_revival(Emitter *emitter, const Tracked *tracked, const MrTree *node,
+void emitter_revival(Emitter *emitter, const Tracked *tracked, const NodeState *node,
                      const char *last) {
-        const char *name = mr_tree_get_string(node, "name"),
-                   *where = mr_tree_get_string(node, "unit");
+        const char *name = node->name, *where = node->where ?: name;
         LogScope scope = tracked_scope(tracked, "apply", name);
         _cleanup_free_ char *message = mr_strf("%s ended by itself and was started again%s%s", name,
                                                mr_is_empty(last) ? "; see the log of " : ": ",
-                                               !mr_is_empty(last) ? last
-                                               : where            ? where
-                                                                  : name);
+                                               mr_is_empty(last) ? where : last);
 
         log_fields(LOG_WARNING, &scope, MSG_NODE_REPAIRED, LOG_FIELDS({"MILLRACE_REASON", message}),
                    "%s: %s", tracked->key, message);

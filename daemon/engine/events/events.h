@@ -29,7 +29,7 @@ char *failure_text(const Failure *failure);
 void emitter_change(Emitter *emitter, const Tracked *tracked, const char *change);
 /* Counts a finished step, and reports it unless `tracked` is NULL. */
 void emitter_step(Emitter *emitter, const Tracked *tracked, const Step *step);
-void emitter_revival(Emitter *emitter, const Tracked *tracked, const MrTree *node,
+void emitter_revival(Emitter *emitter, const Tracked *tracked, const NodeState *node,
                      const char *last);
 /* Counts a failure, and reports it unless it equals `tracked->error`. */
 void emitter_failure(Emitter *emitter, const Tracked *tracked, const Failure *failure);

@@ -38,7 +38,7 @@ static bool is_wanted(const Hosts *hosts, const char *key) {
         TRACKED_EACH (tracked, cache_resources(hosts->cache)) {
                 const char *node =
                         tracked->document ? mr_below(key, tracked->document->resource.ns) : NULL;
-                if (node && mr_tree_element(tracked_nodes(tracked), "name", node))
+                if (node && node_states_find(tracked_nodes(tracked), node))
                         return true;
         }
         return false;

@@ -99,13 +99,11 @@ static int withdraw_approvals(Engine *engine, Tracked *tracked, const char *toke
 /* One node whose request must stay does not keep those of the others. */
 static int withdraw_requests(Engine *engine, const Tracked *tracked, MrTree *withdrawn,
                              MrError *err) {
-        const MrTree *nodes = tracked_nodes(tracked);
         int result = 0;
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                int r = requests_withdraw(engine->requests, tracked->ns,
-                                          mr_tree_get_string(mr_tree_at(nodes, i), "name"),
-                                          withdrawn, result < 0 ? NULL : err);
+        MR_EACH (node, *tracked_nodes(tracked)) {
+                int r = requests_withdraw(engine->requests, tracked->ns, node->name, withdrawn,
+                                          result < 0 ? NULL : err);
                 result = result < 0 ? result : r;
         }
         return result;

@@ -7,15 +7,14 @@
 #include "sdk/frozen-text.h"
 
 static int restart_all(Engine *engine, const Tracked *tracked, const char *reason, MrError *err) {
-        const MrTree *nodes = tracked_nodes(tracked);
+        const NodeStates *nodes = tracked_nodes(tracked);
         _cleanup_free_ char *text = mr_strf("%s" FROZEN_RESTART_OF_ALL,
                                             mr_is_empty(reason) ? "no reason was given" : reason);
         int r = 0;
 
-        for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++)
+        for (size_t i = 0; r >= 0 && i < nodes->n; i++)
                 r = requests_store(engine->requests, MR_RECORD_RESTART,
-                                   tracked->document->resource.ns,
-                                   mr_tree_get_string(mr_tree_at(nodes, i), "name"), text, err);
+                                   tracked->document->resource.ns, nodes->items[i].name, text, err);
         return r;
 }
 
@@ -36,7 +35,7 @@ int engine_restart(Engine *engine, const char *ns, const char *cluster, const ch
                 if (node ? !tracked_has_node(tracked, ns, node)
                          : !tracked->document || !mr_streq(tracked->document->resource.ns, ns) ||
                                     !is_named(&tracked->document->resource, cluster) ||
-                                    mr_tree_size(tracked_nodes(tracked)) == 0)
+                                    tracked_nodes(tracked)->n == 0)
                         continue;
                 is_found = true;
                 r = node ? requests_store(engine->requests, MR_RECORD_RESTART, ns, node, reason,

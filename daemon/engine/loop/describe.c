@@ -32,11 +32,9 @@ static const char *why_no_plan(const Engine *engine, const Tracked *tracked) {
 
 /* NULL if all nodes were ready in the last pass. */
 static const char *first_unready(const Tracked *tracked) {
-        const MrTree *nodes = tracked_nodes(tracked);
-
-        for (size_t i = 0; i < mr_tree_size(nodes); i++)
-                if (!mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false))
-                        return mr_tree_get_string(mr_tree_at(nodes, i), "name");
+        MR_EACH (node, *tracked_nodes(tracked))
+                if (!node->is_ready)
+                        return node->name;
         return NULL;
 }
 

@@ -126,15 +126,14 @@ static void put_node(Samples *samples, const char *labels, const Tracked *tracke
 }
 
 static void put_cluster(Samples *samples, const char *labels, const Tracked *tracked) {
-        const MrTree *nodes = tracked_nodes(tracked), *partitions = partitions_of(tracked);
-        int64_t n_ready = 0;
+        const MrTree *nodes = mr_tree_get(tracked->snapshot, "nodes"),
+                     *partitions = partitions_of(tracked);
+        const size_t n_ready = node_states_ready(tracked_nodes(tracked));
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
+        for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 put_node(samples, labels, tracked, mr_tree_at(nodes, i));
-                n_ready += mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false);
-        }
         samples_put(samples, FAMILY_NODES, labels, (int64_t) mr_tree_size(nodes));
-        samples_put(samples, FAMILY_NODES_READY, labels, n_ready);
+        samples_put(samples, FAMILY_NODES_READY, labels, (int64_t) n_ready);
         samples_put(samples, FAMILY_PROGRESSING, labels, progress_is_healthy(tracked));
         samples_put(samples, FAMILY_ROLL_STALLED, labels, progress_is_roll_stalled(tracked));
         samples_put(samples, FAMILY_STEPS, labels, (int64_t) mr_tree_size(tracked->steps));
@@ -177,16 +176,12 @@ static void put_issuer(Samples *samples, const char *labels, const MrTree *note)
  * too. The rest excuses the nodes in the daemon's totals, and their failed scrapes. */
 static void put_muted(Samples *samples, const char *labels, const Tracked *tracked,
                       const MrTree *status) {
-        const MrTree *nodes = tracked_nodes(tracked);
-
         samples_put(samples, FAMILY_MUTED, labels, 1);
         if (progress_is_planned_outage(tracked))
                 put_verdict(samples, labels, mr_tree_get(status, MR_VERDICT_KEY));
-        for (size_t i = 0; i < mr_tree_size(nodes); i++)
+        MR_EACH (node, *tracked_nodes(tracked))
                 samples_put(samples, FAMILY_NODE_PROGRESSING,
-                            samples_label(samples, labels, "node",
-                                          mr_tree_get_string(mr_tree_at(nodes, i), "name")),
-                            !mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false));
+                            samples_label(samples, labels, "node", node->name), !node->is_ready);
 }
 
 static void put_resource(const Meter *meter, Samples *samples, const Tracked *tracked,

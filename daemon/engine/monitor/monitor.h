@@ -27,7 +27,7 @@ const MrTree *monitor_contact(const Tracked *tracked);
 void monitor_acted(const Tracked *tracked, bool has_started_node);
 /* Whether this process has neither probed nor changed its system. */
 bool monitor_is_new(const Tracked *tracked);
-/* For how long its snapshot has not changed. */
+/* For how long its nodes and their messages have not changed. */
 uint64_t monitor_unchanged_usec(const Tracked *tracked);
 /* The age of the oldest observation behind its status. */
 uint64_t monitor_age_usec(const Tracked *tracked);

@@ -39,5 +39,5 @@ typedef struct Probing {
         uint64_t fresh_usec;   /* when the oldest observation behind its status began */
 } Probing;
 
-/* Compares what is seen of the nodes with the snapshot before. */
-void monitor_emit_revivals(Monitor *monitor, const Tracked *tracked, const MrTree *nodes);
+/* Compares what is seen of the nodes with the pass before. */
+void monitor_emit_revivals(Monitor *monitor, const Tracked *tracked, const NodeStates *nodes);

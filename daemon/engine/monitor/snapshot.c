@@ -1,4 +1,5 @@
-/* What the last pass saw of each node, for describe and metrics. */
+/* Keeps what the last pass saw of each node: its state for decisions, and a tree for describe and
+ * metrics. */
 
 #include "base/clock.h"
 #include "environment.h"
@@ -154,18 +155,31 @@ bool monitor_is_blocking(const Tracked *tracked, const char *reason) {
 }
 
 /* The messages of a node that recovers or catches up differ at each probe, for many minutes. */
-static bool have_same_states(const MrTree *a, const MrTree *b, const char *list) {
-        static const char *const keys[] = {"name", "state", "ready", "leads", "since", "address"};
-        const MrTree *these = mr_tree_get(a, list), *those = mr_tree_get(b, list);
-
-        if (mr_tree_size(these) != mr_tree_size(those))
+static bool are_same(const NodeStates *these, const NodeStates *those, bool with_messages) {
+        if (!those || these->n != those->n || these->n_all != those->n_all)
                 return false;
-        for (size_t i = 0; i < mr_tree_size(these); i++)
-                for (size_t k = 0; k < MR_ELEMENTS(keys); k++)
-                        if (!mr_tree_equal(mr_tree_get(mr_tree_at(these, i), keys[k]),
-                                           mr_tree_get(mr_tree_at(those, i), keys[k])))
-                                return false;
+        for (size_t i = 0; i < these->n_all; i++) {
+                const NodeState *a = &these->items[i], *b = &those->items[i];
+                if (!mr_streq(a->name, b->name) || a->state != b->state ||
+                    a->is_ready != b->is_ready || a->leads != b->leads || a->since != b->since ||
+                    !mr_streq(a->address, b->address))
+                        return false;
+                if (with_messages &&
+                    (!mr_streq(a->message, b->message) || !mr_streq(a->objection, b->objection) ||
+                     a->restarts != b->restarts))
+                        return false;
+        }
         return true;
+}
+
+static void note_nodes(Monitor *monitor, Tracked *tracked, NodeStates *take_nodes) {
+        monitor_emit_revivals(monitor, tracked, take_nodes);
+        if (!are_same(take_nodes, tracked->nodes, true))
+                tracked->probing->changed_usec = now_usec();
+        if (!are_same(take_nodes, tracked->nodes, false))
+                tracked->probing->state_usec = now_usec();
+        node_states_free(tracked->nodes);
+        tracked->nodes = take_nodes;
 }
 
 void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
@@ -178,12 +192,7 @@ void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
         add_duties(nodes, desire);
         add_unspecified(tree, desire, facts);
         add_placement(tree, desire, facts);
-        monitor_emit_revivals(monitor, tracked, nodes);
-        if (!mr_tree_equal(tree, tracked->snapshot))
-                tracked->probing->changed_usec = now_usec();
-        if (!tracked->snapshot || !have_same_states(tree, tracked->snapshot, "nodes") ||
-            !have_same_states(tree, tracked->snapshot, "unspecified"))
-                tracked->probing->state_usec = now_usec();
+        note_nodes(monitor, tracked, node_states_new(desire, facts));
         mr_tree_free(tracked->snapshot);
         tracked->snapshot = tree;
 }

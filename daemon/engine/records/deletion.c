@@ -113,6 +113,7 @@ int records_end_deletion(NodeRecords *records, Tracked *tracked, const Desire *d
                                        mr_problem_read(mr_tree_at(problems, i)).message);
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s is deleted; kept storage is not removed.",
                    tracked->key);
+        tracked->nodes = node_states_free(tracked->nodes);
         tracked->snapshot = mr_tree_free(tracked->snapshot);
         forget_homes(records, resource->ns, desire);
         /* Hidden storage of other clusters would look deleted, and lose its records. */

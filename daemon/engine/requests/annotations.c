@@ -27,11 +27,11 @@ static bool is_meant(const Annotated *annotated, const char *node) {
 }
 
 static int restart_nodes(const Annotated *annotated, const char *value _unused_, MrError *err) {
-        const MrTree *nodes = tracked_nodes(annotated->owner);
+        const NodeStates *nodes = tracked_nodes(annotated->owner);
         int r = 0;
 
-        for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++) {
-                const char *node = mr_tree_get_string(mr_tree_at(nodes, i), "name");
+        for (size_t i = 0; r >= 0 && i < nodes->n; i++) {
+                const char *node = nodes->items[i].name;
                 if (is_meant(annotated, node))
                         r = requests_store(
                                 annotated->requests, MR_RECORD_RESTART, annotated->resource->ns,
@@ -41,8 +41,7 @@ static int restart_nodes(const Annotated *annotated, const char *value _unused_,
 }
 
 static bool is_node(const Annotated *annotated, const char *name) {
-        return mr_tree_element(tracked_nodes(annotated->owner), "name", name) &&
-               is_meant(annotated, name);
+        return node_states_find(tracked_nodes(annotated->owner), name) && is_meant(annotated, name);
 }
 
 static int discard_node(const Annotated *annotated, const char *name, MrError *err) {
@@ -105,11 +104,11 @@ static bool names_node(const char *value, const char *node) {
 
 static int withdraw(const Annotated *annotated, const char *annotation, const char *last,
                     MrError *err) {
-        const MrTree *nodes = tracked_nodes(annotated->owner);
+        const NodeStates *nodes = tracked_nodes(annotated->owner);
         int r = 0;
 
-        for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++) {
-                const char *node = mr_tree_get_string(mr_tree_at(nodes, i), "name");
+        for (size_t i = 0; r >= 0 && i < nodes->n; i++) {
+                const char *node = nodes->items[i].name;
                 if (is_meant(annotated, node) &&
                     (mr_streq(annotation, ANNOTATION_ROLL) || names_node(last, node)))
                         r = requests_withdraw_annotation(annotated->requests, annotation,
@@ -152,8 +151,8 @@ int requests_follow_annotations(Requests *requests, const Tracked *tracked, MrEr
         const MrResource *owner = &tracked->document->resource;
         Annotated annotated = {.requests = requests, .owner = tracked, .resource = owner};
 
-        /* The nodes are unknown before the first snapshot. */
-        if (!tracked->snapshot)
+        /* The nodes are unknown before the first plan. */
+        if (!tracked->nodes)
                 return 0;
         int r = follow_all(&annotated, err);
         const Tracked *member;

@@ -19,18 +19,17 @@ char *status_ready_text(const Tracked *tracked, bool *ret_all_ready) {
         const Tracked *owner = is_pool ? cache_get(tracked->cache, resource->kind->owner_kind,
                                                    resource->ns, tracked->cluster)
                                        : tracked;
-        const MrTree *nodes = owner ? tracked_nodes(owner) : NULL;
+        const NodeStates *nodes = tracked_nodes(owner);
         size_t n = 0, n_ready = 0;
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const MrTree *node = mr_tree_at(nodes, i);
-                if (is_pool && !is_of_pool(mr_tree_get_string(node, "name"), tracked))
+        MR_EACH (node, *nodes) {
+                if (is_pool && !is_of_pool(node->name, tracked))
                         continue;
                 n++;
-                n_ready += mr_tree_get_bool(node, "ready", false);
+                n_ready += node->is_ready;
         }
         *ret_all_ready = n_ready == n;
-        return mr_tree_size(nodes) > 0 ? mr_strf("%zu/%zu", n_ready, n) : NULL;
+        return nodes->n > 0 ? mr_strf("%zu/%zu", n_ready, n) : NULL;
 }
 
 void status_sort_warnings(MrTree *status) {

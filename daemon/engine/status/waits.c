@@ -22,20 +22,16 @@ static void add(MrTree *waits, char *take_text) {
         free(take_text);
 }
 
-static bool runs(const MrTree *node) {
-        return mr_streq(mr_tree_get_string(node, "state"), mr_node_state_name(MR_NODE_RUNNING));
-}
-
 /* A ready voter shows that the quorum works. Nodes that are still to join do not count then. */
-static void add_quorum(MrTree *waits, const MrTree *nodes) {
+static void add_quorum(MrTree *waits, const NodeStates *nodes) {
         size_t total = 0, running = 0;
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++)
-                if (mr_tree_get_bool(mr_tree_at(nodes, i), "votes", false)) {
-                        if (mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false))
+        MR_EACH (node, *nodes)
+                if (node->votes) {
+                        if (node->is_ready)
                                 return;
                         total++;
-                        running += runs(mr_tree_at(nodes, i));
+                        running += node->state == MR_NODE_RUNNING;
                 }
         if (total > 1 && running <= total / 2)
                 add(waits, mr_strf("the quorum needs %zu of %zu voters, but millrace sees %zu "
@@ -43,19 +39,16 @@ static void add_quorum(MrTree *waits, const MrTree *nodes) {
                                    total / 2 + 1, total, running));
 }
 
-static void add_nodes(MrTree *waits, const MrTree *nodes, const MrTree *steps) {
+static void add_nodes(MrTree *waits, const NodeStates *nodes, const MrTree *steps) {
         size_t n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const MrTree *node = mr_tree_at(nodes, i);
-                const char *name = mr_tree_get_string(node, "name"),
-                           *why = runs(node) ? NULL : mr_tree_get_string(node, "message");
-                if (mr_tree_get_bool(node, "ready", false) ||
-                    mr_tree_element(steps, "node", name) || n++ >= NODES_NAMED)
-                        continue;
-                why = why ? why : mr_tree_get_string(node, "waits");
-                add(waits, mr_strf("%s is not ready: %s", name,
-                                   why ? why : mr_tree_get_string(node, "state")));
+        MR_EACH (node, *nodes) {
+                const char *why = node->state != MR_NODE_RUNNING && node->message ? node->message
+                                                                                  : node->objection;
+                if (!node->is_ready && !mr_tree_element(steps, "node", node->name) &&
+                    n++ < NODES_NAMED)
+                        add(waits, mr_strf("%s is not ready: %s", node->name,
+                                           why ?: mr_node_state_name(node->state)));
         }
         if (n > NODES_NAMED)
                 add(waits, mr_strf("%zu more nodes are not ready", n - NODES_NAMED));
@@ -130,7 +123,8 @@ void status_add_approvals(const MrTree *list, MrTree *answer) {
 }
 
 void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer) {
-        const MrTree *nodes = tracked_nodes(tracked), *steps = mr_tree_get(answer, "steps");
+        const NodeStates *nodes = tracked_nodes(tracked);
+        const MrTree *steps = mr_tree_get(answer, "steps");
         MrTree *waits = mr_tree_need_list(answer, "waits");
         _cleanup_resource_ StoreResource stored = {};
 
@@ -161,6 +155,6 @@ void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer
                 mr_tree_get_string(mr_tree_element(conditions, "type", CONDITION_READY), "message");
         if (unready)
                 add(waits, mr_strdup(unready));
-        else if (mr_tree_size(nodes) > 0 && monitor_age_usec(tracked) > OUTDATED_USEC)
+        else if (nodes->n > 0 && monitor_age_usec(tracked) > OUTDATED_USEC)
                 mr_tree_set_bool(answer, "outdated", true);
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-/* Types of conditions that more than one place reads. */
+/* Types of conditions, and fields of a status, that more than one place reads. */
 
 /* "True" while all nodes are ready, or restart for a planned change. */
 #define CONDITION_READY "Ready"
@@ -10,3 +10,7 @@
 #define CONDITION_DRAINABLE "Drainable"
 /* "True" while a Host is drained or in maintenance, and none of its nodes runs. */
 #define CONDITION_DRAINED "Drained"
+
+/* Status field: the millrace version that last made the resource ready. */
+#define LAST_VERSION "operatorLastSuccessfulVersion"
+#define LAST_BUILD "operatorLastSuccessfulBuild"

@@ -53,7 +53,7 @@ def expressions(text, sinks):
     for array in re.finditer(r"\b(\w+) \w+\[\] = \{", text):
         for row in arguments(text, array.end()) if array[1] in sinks else []:
             yield from arguments(row, row.find("{") + 1)[sinks[array[1]]:][:1]
-    yield from re.findall(r"^const char \*status_activity\([^;]*?\{$(.*?)^}", text, re.MULTILINE | re.DOTALL)
+    yield from re.findall(r"^static const char \*reconciling_reason\([^;]*?\{$(.*?)^}", text, re.MULTILINE | re.DOTALL)
     for store in re.finditer(r'\breason =(?!=)|->condition =(?!=)|"reason",|->warning =\s*\(MrPair\)\{', text):
         yield from arguments(text, store.end())[:1]
     yield from re.findall(r'\[MR_VERDICT_\w+\] = ("\w+")', text)

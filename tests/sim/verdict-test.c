@@ -1,7 +1,6 @@
 /* The verdict of a cluster, against a Kafka that holds messages. The topic "single" has its only
  * replica on the last broker. "orders" has three replicas and needs two, and "pairs" has two. */
 
-#include "engine/status/private.h"
 #include "sdk/verdict.h"
 #include "slips/slips.h"
 #include "tenant-cluster.h"
@@ -295,18 +294,6 @@ static void long_lists_of_names_are_cut(void **state _unused_) {
         assert_string_equal(mr_names_text(arena, names), "a, b, c, d, e and 2 more");
 }
 
-static void a_verdict_is_never_cut_between_a_secret_and_its_name(void **state _unused_) {
-        static const char *const ends[] = {"password: CANARY", "password=a; CANARY",
-                                           "-----BEGIN PRIVATE KEY-----\nCANARY", "\"a. CANARY\""};
-
-        for (size_t i = 0; i < MR_ELEMENTS(ends); i++) {
-                _cleanup_(mr_tree_freep) MrTree *status = mr_tree_new_map();
-                _cleanup_free_ char *text = mr_strf("node %0100d fails with %s", 0, ends[i]);
-                status_set_verdict(status, (MrFinding){MR_VERDICT_FAILED, text});
-                assert_has(mr_tree_string(mr_tree_find(status, "verdict.message", false)), ends[i]);
-        }
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_offline_topic_is_named_without_a_write_to_its_resource),
@@ -326,7 +313,6 @@ int main(void) {
                 TEST_EMPTY(a_new_cluster_is_changing_and_not_offline),
                 TEST(what_cannot_be_read_is_unknown),
                 TEST(an_invalid_spec_has_a_short_verdict_and_a_marked_plan),
-                cmocka_unit_test(a_verdict_is_never_cut_between_a_secret_and_its_name),
                 cmocka_unit_test(long_lists_of_names_are_cut),
         };
 

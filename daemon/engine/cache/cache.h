@@ -9,13 +9,10 @@
 #include "crypto/certificate-memo.h"
 #include "engine/args.h"
 #include "io/documents.h"
+#include "model/conditions.h"
 #include "reconcile/status/nodes.h"
 
 #define SEC UINT64_C(1000000)
-
-/* Status field: the millrace version that last made the resource ready. */
-#define LAST_VERSION "operatorLastSuccessfulVersion"
-#define LAST_BUILD "operatorLastSuccessfulBuild"
 
 typedef struct ResourceCache ResourceCache;
 typedef struct System System;

@@ -57,8 +57,8 @@ MrTree *monitor_traffic(const Tracked *tracked);
 void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
                       const MrFacts *facts);
 
-/* Whether the last snapshot had a blocking warning with this reason; see mr_parts_block(). */
-bool monitor_is_blocking(const Tracked *tracked, const char *reason);
+/* A map with the reasons of the last pass's blocking warnings, or NULL; see mr_parts_block(). */
+const MrTree *monitor_blocking(const Tracked *tracked);
 /* Records how old the observations behind a new status are. `desire` and `facts`
  * are NULL if the status does not depend on the running system. */
 void monitor_note_fresh(Monitor *monitor, Tracked *tracked, const Desire *desire,

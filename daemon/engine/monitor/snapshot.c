@@ -3,10 +3,10 @@
 
 #include "base/clock.h"
 #include "environment.h"
-#include "model/cluster-stop.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 
 static void add_ports(MrTree *node, const Desire *desire, const char *name) {
         for (size_t i = 0; i < mr_parts_size(desire->parts); i++) {
@@ -50,7 +50,7 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_bool(node, "ready", desire_node_is_ready(desire, facts, wanted->node));
         mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
         mr_tree_set_string(node, "interrupts", health ? health->interrupts : NULL);
-        if (stop_is_in_force(desire->parts))
+        if (mr_effects(desire->parts).keeps_nodes_down)
                 mr_tree_set_bool(node, "staysDown", true);
         if (health && health->leads)
                 mr_tree_set_bool(node, "leads", true);
@@ -128,7 +128,7 @@ static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *fac
         const MrStrings *hints = mr_manifests_hints(desire->wanted);
 
         if (!mr_environment(facts)->machines || mr_manifests_nodes(desire->wanted) == 0 ||
-            stop_is_in_force(desire->parts))
+            mr_effects(desire->parts).keeps_nodes_down)
                 return;
         _cleanup_free_ char *risk = risk_of(desire, facts);
         mr_tree_set_string(tree, "survival", risk ? risk : "it survives the loss of any one host");
@@ -150,8 +150,8 @@ static void note_blocking(Probing *state, const Desire *desire) {
                         mr_tree_set_bool(state->blocking, reason, true);
 }
 
-bool monitor_is_blocking(const Tracked *tracked, const char *reason) {
-        return tracked->probing && reason && mr_tree_get(tracked->probing->blocking, reason);
+const MrTree *monitor_blocking(const Tracked *tracked) {
+        return tracked->probing ? tracked->probing->blocking : NULL;
 }
 
 /* The messages of a node that recovers or catches up differ at each probe, for many minutes. */

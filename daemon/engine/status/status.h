@@ -1,6 +1,6 @@
 #pragma once
 
-/* Builds the status of a resource from its pass, and owns the statuses that are not stored yet.
+/* Has each pass judged by reconcile/status/, and owns the statuses that are not stored yet.
  *
  * Only statuses of tenants wait for a commit, and only until the end of a time slice. An unchanged
  * condition keeps its transition time. */

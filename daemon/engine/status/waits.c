@@ -5,15 +5,11 @@
 #include "engine/monitor/monitor.h"
 #include "engine/monitor/progress.h"
 #include "model/approvals.h"
-#include "model/cluster-stop.h"
-#include "model/conditions.h"
-#include "model/drains.h"
 #include "model/failed.h"
 #include "model/file-grace.h"
 #include "private.h"
 
 #define NODES_NAMED 10
-#define APPROVALS_NAMED 5
 /* An empty plan from older observations is not shown without a new look. */
 #define OUTDATED_USEC (5 * UINT64_C(1000000))
 
@@ -54,15 +50,12 @@ static void add_nodes(MrTree *waits, const NodeStates *nodes, const MrTree *step
                 add(waits, mr_strf("%zu more nodes are not ready", n - NODES_NAMED));
 }
 
-static void add_warnings(MrTree *waits, const Tracked *tracked, const MrTree *conditions) {
-        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
-                const MrTree *condition = mr_tree_at(conditions, i);
-                const char *message = mr_tree_get_string(condition, "message"),
-                           *reason = mr_tree_get_string(condition, "reason");
-                if (message &&
-                    (mr_streq(reason, REASON_FILE_REMOVED) || monitor_is_blocking(tracked, reason)))
-                        add(waits, mr_strdup(message));
-        }
+static void add_warnings(MrTree *waits, const Tracked *tracked, const Conditions *conditions) {
+        for (const Condition *one = conditions->first; one; one = one->next)
+                if (one->message && one->reason &&
+                    (mr_streq(one->reason, REASON_FILE_REMOVED) ||
+                     mr_tree_get(monitor_blocking(tracked), one->reason)))
+                        add(waits, mr_strdup(one->message));
 }
 
 /* Whether a field of a map in the list has the token. */
@@ -76,36 +69,6 @@ static bool shows_token(const MrTree *list, const char *field, const MrTree *app
                         return true;
         }
         return false;
-}
-
-const char *status_drain_waits(const Desire *desire, const Plan *plan) {
-        const char *waits = drains_wait(desire->wanted);
-
-        if (mr_streq(desire->condition, STOPPED))
-                return NULL;
-        for (size_t i = 0; !waits && i < plan_size(plan); i++)
-                if (plan_at(plan, i)->is_of_drain)
-                        waits = plan_at(plan, i)->waits ?: "the nodes are being checked";
-        return waits;
-}
-
-char *status_approvals_text(const MrTree *status) {
-        const MrTree *list = mr_tree_get(status, MR_APPROVALS_KEY);
-        _cleanup_buf_ MrBuf text = {};
-        size_t n = 0;
-
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
-                if (!approval_is_awaited(entry) ||
-                    shows_token(mr_tree_get(status, "conditions"), "message", entry) ||
-                    n++ >= APPROVALS_NAMED)
-                        continue;
-                _cleanup_free_ char *message = approval_message(entry);
-                mr_buf_printf(&text, "%s%s", n > 1 ? "; " : "", message);
-        }
-        if (n > APPROVALS_NAMED)
-                mr_buf_printf(&text, "; status.approvals has %zu more", n - APPROVALS_NAMED);
-        return n > 0 ? mr_buf_take(&text) : NULL;
 }
 
 void status_add_approvals(const MrTree *list, MrTree *answer) {
@@ -127,34 +90,33 @@ void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer
         const MrTree *steps = mr_tree_get(answer, "steps");
         MrTree *waits = mr_tree_need_list(answer, "waits");
         _cleanup_resource_ StoreResource stored = {};
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
 
         if (store_get_key(reporter->args->store, tracked->key, &stored, NULL) < 0)
                 return;
-        const MrTree *status = mr_tree_get(stored.tree, "status"),
-                     *conditions = mr_tree_get(status, "conditions");
-        if (tracked->error && mr_tree_element(conditions, "type", CONDITION_STALLED))
+        const MrTree *status = mr_tree_get(stored.tree, "status");
+        const LastStatus last = last_status_read(arena, status);
+        if (tracked->error && conditions_find(&last.conditions, CONDITION_STALLED))
                 mr_tree_set_bool(answer, "invalid", true);
         if (mr_tree_get(answer, "error"))
                 return status_add_approvals(mr_tree_get(status, MR_APPROVALS_KEY), answer);
         if (monitor_window_sec(tracked) > 0)
                 mr_tree_set_int(answer, "windowClosedSeconds", monitor_window_sec(tracked));
-        if (stop_phase_of(status) == STOP_STOPPING || stop_phase_of(status) == STOP_STOPPED)
-                return add(waits, mr_strdup(mr_tree_string(
-                                          mr_tree_find(status, MR_VERDICT_KEY ".message", false))));
-        if (status_was_ready(status) && !progress_is_planned_outage(tracked))
+        if (mr_effects_of_status(status).keeps_nodes_down)
+                return add(waits, mr_strdup(last.verdict.finding.message));
+        if (last.was_ready && !progress_is_planned_outage(tracked))
                 add_quorum(waits, nodes);
         add_nodes(waits, nodes, steps);
-        add_warnings(waits, tracked, conditions);
+        add_warnings(waits, tracked, &last.conditions);
         const char *progress = mr_procedure_progress(mr_tree_get(status, MR_PROCEDURE_KEY));
         if (progress)
                 add(waits, mr_strdup(progress));
         status_add_approvals(mr_tree_get(status, MR_APPROVALS_KEY), answer);
         if (mr_tree_size(waits) + mr_tree_size(steps) > 0)
                 return;
-        const char *unready =
-                mr_tree_get_string(mr_tree_element(conditions, "type", CONDITION_READY), "message");
-        if (unready)
-                add(waits, mr_strdup(unready));
+        const Condition *ready = conditions_find(&last.conditions, CONDITION_READY);
+        if (ready && ready->message)
+                add(waits, mr_strdup(ready->message));
         else if (nodes->n > 0 && monitor_age_usec(tracked) > OUTDATED_USEC)
                 mr_tree_set_bool(answer, "outdated", true);
 }

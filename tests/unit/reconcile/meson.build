@@ -16,6 +16,7 @@ unit_tests += [
   'reconcile/report/words',
   'reconcile/secrets/secrets',
   'reconcile/settings',
+  'reconcile/status/judge',
   'reconcile/take-over',
   'reconcile/work',
 ]

@@ -4,32 +4,26 @@
 
 #include "model/approvals.h"
 #include "private.h"
-#include "reconcile/readiness.h"
 #include "sdk/tenant.h"
 
-/* The first node that is not ready, in words, or NULL; `broken`: only one that does not run and
- * says why. */
-static char *what_nodes_miss(const Desire *desire, const MrFacts *facts, bool broken) {
-        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
-                const char *node = mr_manifests_node_at(desire->wanted, i)->node;
-                const MrNodeHealth *health = desire_health_of(desire, node);
-                const MrNodeFact *fact = mr_facts_node(facts, node);
-                bool runs = fact && fact->state == MR_NODE_RUNNING,
-                     says = fact && !runs && !mr_is_empty(fact->message);
-                if (broken ? !says : runs && (!health || health->is_ready))
-                        continue;
-                const char *why = says ? fact->message
-                                  : health && health->waits
-                                          ? health->waits
-                                          : mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT);
-                return mr_strf("%s: %s", node, why);
-        }
-        /* See sdk/retained.h. */
-        for (size_t i = 0; !broken && i < desire->health.n; i++) {
-                const MrNodeHealth *health = &desire->health.items[i];
-                if (!health->is_ready && !health->may_stop && health->waits &&
-                    mr_facts_node(facts, health->node))
-                        return mr_strf("%s: %s", health->node, health->waits);
+/* The first node that does not run and says why, or NULL. */
+static const NodeState *first_broken(const NodeStates *nodes) {
+        MR_EACH (node, *nodes)
+                if (node->state != MR_NODE_RUNNING && node->message)
+                        return node;
+        return NULL;
+}
+
+/* The first node that is not ready, in words, or NULL. One outside the spec counts while it is
+ * needed. */
+static const char *first_unready(const Desire *desire, const NodeStates *nodes) {
+        for (size_t i = 0; i < nodes->n_all; i++) {
+                const NodeState *node = &nodes->items[i];
+                const MrNodeHealth *health =
+                        desire_health_of(desire, node->name) ?: &(MrNodeHealth){};
+                if (i < nodes->n ? !node->is_ready : node->objection && !health->may_stop)
+                        return mr_arena_strf(desire->arena, "%s: %s", node->name,
+                                             health->waits ?: mr_node_state_name(node->state));
         }
         return NULL;
 }
@@ -76,31 +70,27 @@ static char *what_waits(const Plan *plan) {
         return n > 0 ? mr_buf_take(&text) : NULL;
 }
 
-char *status_missing(const Desire *desire, const Plan *plan, const MrFacts *facts) {
-        _cleanup_free_ char *waits = what_waits(plan),
-                            *broken = what_nodes_miss(desire, facts, true);
+const char *status_missing(const Desire *desire, const Plan *plan, const NodeStates *nodes) {
+        _cleanup_free_ char *waits = what_waits(plan);
+        const NodeState *broken = first_broken(nodes);
 
         /* A step names the node that it waits for, but seldom why that node is down. */
-        if (waits && broken && !strstr(waits, strchr(broken, ' ') + 1))
-                return mr_strf("%s; %s", waits, broken);
-        char *why = waits    ? TAKE(waits)
-                    : broken ? TAKE(broken)
-                             : what_nodes_miss(desire, facts, false);
-        if (why)
-                return why;
-        for (size_t i = 0; i < plan_size(plan); i++)
-                if (!plan_at(plan, i)->waits && !plan_at(plan, i)->is_repair)
-                        return mr_strf("%s %s: %s", mr_verb_name(plan_at(plan, i)->verb),
-                                       plan_at(plan, i)->subject, step_cause(plan_at(plan, i)));
-        return NULL;
+        if (broken && !strstr(waits ?: "", broken->message))
+                return mr_arena_strf(desire->arena, "%s%s%s: %s", waits ?: "", waits ? "; " : "",
+                                     broken->name, broken->message);
+        const char *why = mr_arena_strdup(desire->arena, waits) ?: first_unready(desire, nodes);
+        for (size_t i = 0; !why && i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (!step->waits && !step->is_repair)
+                        why = mr_arena_strf(desire->arena, "%s %s: %s", mr_verb_name(step->verb),
+                                            step->subject, step_cause(step));
+        }
+        return why;
 }
 
-bool status_is_under_way(const Tracked *tracked, const Desire *desire, const Plan *plan,
-                         const MrFacts *facts) {
+bool status_is_under_way(const Desire *desire, const Plan *plan, const MrFacts *facts) {
         const MrTree *approvals = mr_tree_get(desire->status, MR_APPROVALS_KEY);
 
-        if (tracked->error)
-                return false;
         for (size_t i = 0; i < mr_tree_size(approvals); i++)
                 if (approval_is_open(mr_tree_at(approvals, i)) && plan_ready(plan) == 0)
                         return false;

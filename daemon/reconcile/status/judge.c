@@ -1,0 +1,46 @@
+#include "private.h"
+
+static Verdict found(MrVerdict verdict, const char *message) {
+        return (Verdict){VERDICT_FINDING, {verdict, message}};
+}
+
+/* Before the first probe of a new daemon, no node counts as ready, so the last verdict stays. */
+static void judge_with_plan(const JudgeInput *input, Judgement *judgement) {
+        if (input->pace.is_planned_outage) {
+                judgement->voids_findings = true;
+                judgement->verdict =
+                        mr_streq(input->desire->condition, MR_STOPPED)
+                                ? (Verdict){VERDICT_STOPPED, {.message = input->effects.outage}}
+                                : found(MR_VERDICT_CHANGING, input->effects.outage);
+        } else if (!input->sight.is_unprobed || input->last.verdict.kind == VERDICT_NONE)
+                judgement->verdict = (Verdict){VERDICT_FINDING, judge_worst(input, judgement)};
+}
+
+/* Failed steps follow a plan, so a worse verdict of that plan still holds. */
+static void judge_without_plan(const JudgeInput *input, Judgement *judgement) {
+        if (input->pass == JUDGE_UNOBSERVED ||
+            (input->pass != JUDGE_STEPS_FAILED && input->last.was_ready)) {
+                judgement->voids_findings = true;
+                judgement->verdict = found(
+                        MR_VERDICT_UNKNOWN,
+                        mr_arena_strf(input->arena, "it is not checked until this is solved: %s",
+                                      input->error));
+        } else if (input->last.verdict.finding.verdict <= MR_VERDICT_WAITING_FOR_YOU)
+                judgement->verdict = found(MR_VERDICT_WAITING_FOR_YOU, input->error);
+}
+
+Judgement judge_cluster(const JudgeInput *input) {
+        Judgement judgement = {};
+        bool has_verdict = input->last.verdict.kind != VERDICT_NONE;
+
+        if (input->pass != JUDGE_UNOBSERVED) {
+                judgement.standing = judge_standing(input);
+                judgement.conditions = judge_conditions(input, &judgement.standing, NULL);
+                has_verdict = input->kind && mr_kind_has_verdict(input->kind);
+        }
+        if (input->pass == JUDGE_PLANNED)
+                judge_with_plan(input, &judgement);
+        else if (has_verdict && !input->stays_stopped)
+                judge_without_plan(input, &judgement);
+        return judgement;
+}

@@ -69,3 +69,6 @@ priorityClassName: ""
 
 # A Service for the metrics of the daemon, a Grafana dashboard, and monitors and rules where the Prometheus Operator has defined them.
 monitoring: false
+
+# Where you host the manual's site, such as https://docs.example.com/millrace. The alerts then link to it.
+manualUrl: ""

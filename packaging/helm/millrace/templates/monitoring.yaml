@@ -9,7 +9,11 @@ metadata:
 data:
   millrace.json: {{ .Files.Get "files/monitoring/dashboard.json" | toJson }}
 {{- range $path, $_ := .Files.Glob "files/monitoring/*.yaml" }}
-{{- $object := $.Files.Get $path | fromYaml }}
+{{- $text := $.Files.Get $path }}
+{{- with $.Values.manualUrl }}
+{{- $text = regexReplaceAll "file:///usr/share/doc/millrace/manual(/[a-z-]+)\\.md" $text (print (trimSuffix "/" .) "${1}.html") }}
+{{- end }}
+{{- $object := fromYaml $text }}
 {{- if $.Capabilities.APIVersions.Has (printf "%s/%s" $object.apiVersion $object.kind) }}
 ---
 apiVersion: {{ $object.apiVersion }}

@@ -4,18 +4,13 @@
 # MILLRACE_DEBIAN names the release (default: bookworm).
 # alone: the quickstart's host has a fixed name
 . "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/bare.sh"
 
 suite=${MILLRACE_DEBIAN:-bookworm}
-base=$MILLRACE_TEST_CACHE/bare-$suite
 bare=$scratch/bare
 
 made() {
-        "$MILLRACE_REPOSITORY/packaging/dependencies" bare || return
-        [ -d "$base" ] || { debootstrap --variant=minbase --include=ca-certificates "$suite" "$base.new" && mv "$base.new" "$base"; } || return
-        cp -a "$base" "$bare"
-        cp /etc/resolv.conf "$bare/etc/"
-        # The authorities of a network that looks into TLS.
-        cp /usr/local/share/ca-certificates/*.crt "$bare/usr/local/share/ca-certificates/" 2>/dev/null
+        bare_copy "$suite" "$bare" || return
         mkdir -p "$bare/old" "$bare/root/millrace" "$bare/var/cache/millrace-tests"
         tar -C "$MILLRACE_REPOSITORY" --exclude='./build*' --exclude=./.git -cf - . | tar -C "$bare/root/millrace" -xf -
 }

@@ -1,6 +1,6 @@
 # The named lists of tests/run. An entry is a suite, a job or another list.
 
-short=(lint runner unit golden/{programs,abi,annotations,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,quickstart,secrets,selinux} {sim,fuzz}/programs journeys/tenants)
+short=(lint runner unit golden/{programs,abi,annotations,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,quickstart,secrets,selinux,usage} {sim,fuzz}/programs journeys/tenants)
 
 # CI has about 35 minutes on two processors. A new job with real servers belongs in the gate.
 ci=(
@@ -31,4 +31,6 @@ release=(
         journeys/old-clients-{on-a-host,in-pods}
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM
         journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.5 hosts/rpm-signed
+        # The files of a release, the manual's site, and the image from a clone
+        golden/{release,site} bare/image
 )

@@ -28,6 +28,8 @@ jobs_for() { # FILE
 		packaging/(deploy|dependencies)                 golden/deploy runner/dependencies
 		packaging/(build|debian/|sdk/)                  hosts/plugin
 		packaging/cockpit/|tests/console/               analysis/console
+		packaging/(.*/)?[^./]+$                         golden/usage
+		packaging/site/                                 golden/site
 		packaging/selinux/                              golden/selinux
 		etc/|tests/(golden/.*/|specs/|fields)           golden/{programs,manual,monitoring}
 		tests/fuzz/corpus/                              fuzz/programs

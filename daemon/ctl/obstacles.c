@@ -7,6 +7,7 @@
 #include "model/cluster-stop.h"
 #include "model/failed.h"
 #include "sdk/adoption.h"
+#include "sdk/effects.h"
 #include "sdk/frozen-text.h"
 #include "sdk/procedure.h"
 #include "sdk/spelling.h"
@@ -65,7 +66,8 @@ const char *obstacle_of_status(const MrTree *resource) {
                 mr_is_word(annotation(resource, "strimzi.io/rebalance-auto-approval"), "true");
 
         if (is_option_refused(resource, ready) || condition(resource, "type", CONDITION_STALLED) ||
-            (annotation(resource, STOP_ANNOTATION_KEY) && condition(resource, "type", STOPPED)) ||
+            (annotation(resource, STOP_ANNOTATION_KEY) &&
+             condition(resource, "type", MR_STOPPED)) ||
             mr_matches(state ?: "", "Stopped|NotReady") ||
             (mr_streq(state, "ProposalReady") && !approves_itself))
                 return mr_tree_get_string(ready, "message");

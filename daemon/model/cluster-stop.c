@@ -10,7 +10,7 @@
 
 const MrStage stop_stages[] = {
         [STOP_STOPPING] = {"Stopping", .flags = DOWN},
-        [STOP_STOPPED] = {STOPPED, .flags = DOWN | MR_EFFECT_RESTS},
+        [STOP_STOPPED] = {"Stopped", .flags = DOWN | MR_EFFECT_RESTS},
         [STOP_STARTING] = {"Starting", .flags = MR_EFFECT_OUTAGE},
         [STOP_STARTED_BY_HAND] = {"StartedByHand"},
 };
@@ -32,12 +32,6 @@ bool stop_has_begun(const MrTree *status) {
 
 ClusterStop *stop_of_parts(const MrParts *parts) {
         return &work_of_parts(parts)->stop;
-}
-
-bool stop_is_in_force(const MrParts *parts) {
-        const StopPhase phase = parts ? stop_of_parts(parts)->phase : STOP_NONE;
-
-        return phase == STOP_STOPPING || phase == STOP_STOPPED;
 }
 
 bool stop_is_asked(const MrResource *resource) {

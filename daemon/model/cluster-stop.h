@@ -11,8 +11,6 @@
 #define STOP_ANNOTATION_KEY "millrace.io/stop"
 #define STOP_KEY "stopPhase"
 #define STOP_PROCESSES_KEY "stopProcesses"
-/* The verdict, and the condition. MrVerdict has no such value, because no operand finds it. */
-#define STOPPED "Stopped"
 
 typedef enum StopPhase {
         STOP_NONE,
@@ -33,8 +31,6 @@ typedef struct ClusterStop {
 } ClusterStop;
 
 ClusterStop *stop_of_parts(const MrParts *parts);
-/* Whether its nodes are to be down. `parts` may be NULL. */
-bool stop_is_in_force(const MrParts *parts);
 bool stop_is_asked(const MrResource *resource);
 const char *stop_phase_name(StopPhase phase); /* NULL for STOP_NONE */
 StopPhase stop_phase_of(const MrTree *status);

@@ -12,6 +12,7 @@
 #include "model/conditions.h"
 #include "model/refused.h"
 #include "sdk/alloc.h"
+#include "sdk/effects.h"
 #include "sdk/str.h"
 
 #define CONFIRM_MSEC 5000
@@ -26,10 +27,10 @@ static const char *why_refused(const Follower *kafka) {
 
 /* A failed pass drops the condition, and keeps the phase even after a start by hand. */
 static bool is_stopped(const Follower *kafka) {
-        return follower_text(kafka, "status.conditions[" STOPPED "].status") ||
+        return follower_text(kafka, "status.conditions[" MR_STOPPED "].status") ||
                (obstacle_of_status(kafka->tree) &&
                 stop_phase_of(mr_tree_get(kafka->tree, "status")) == STOP_STOPPED &&
-                mr_streq(follower_text(kafka, "status.verdict.state") ?: STOPPED, STOPPED));
+                mr_streq(follower_text(kafka, "status.verdict.state") ?: MR_STOPPED, MR_STOPPED));
 }
 
 /* The user may just have corrected the spec, so a refusal counts only after a new pass. */

@@ -34,6 +34,7 @@ unit_tests += [
   'plugins/operand-settings',
   'plugins/operand-protections',
   'plugins/operand-shapes',
+  'plugins/operand-starts',
   'plugins/operand-state',
   'plugins/operand-storage',
   'plugins/operand-trusted',

@@ -200,6 +200,14 @@ const char *facts_node_unready(const MrFacts *facts, const char *node) {
                        : NULL;
 }
 
+int64_t facts_node_loaded_logs(const MrNodeFact *fact) {
+        const char *text = strstr(fact->message ?: "", MR_LOADING_TEXT);
+
+        if (!text)
+                return -1;
+        return (uint32_t) strtoul(text + strlen(MR_LOADING_TEXT), NULL, 10);
+}
+
 const char *facts_node_stop_refusal(const MrFacts *facts, const char *node) {
         return mr_facts_node(facts, node)
                        ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,

@@ -4,6 +4,9 @@
 
 /* Why the platform calls the node unready, or NULL; see sdk/unready.h. */
 const char *facts_node_unready(const MrFacts *facts, const char *node);
+/* How many logs a starting node has loaded, or -1. Launchers and platforms report that only as
+ * text, with MR_LOADING_TEXT, and the core reads it nowhere else. */
+int64_t facts_node_loaded_logs(const MrNodeFact *fact);
 /* When its last stop ended with a kill, or 0. */
 int64_t facts_node_killed(const MrFacts *facts, const char *node);
 /* Why the node blocks a stop of its cluster, or NULL; see sdk/restart.h. */

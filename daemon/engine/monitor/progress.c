@@ -1,15 +1,13 @@
 #include "progress.h"
 
-#include <string.h>
-
 #include "base/clock.h"
 #include "model/annotations.h"
+#include "model/facts-unready.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/artifacts.h"
 #include "sdk/effects.h"
 #include "sdk/environment.h"
-#include "sdk/unready.h"
 #include "sdk/verdict.h"
 
 /* One log can take minutes to recover, and a platform may report only every five. */
@@ -139,15 +137,13 @@ static bool may_recover(const Pass *pass, const MrNodeFact *fact) {
 
 /* The mark is 1 for a process without a count, and the count plus 2 otherwise. */
 static void note_loading(const Pass *pass, NodeProgress *node, const MrNodeFact *fact) {
-        const char *text = strstr(fact->message ?: "", MR_LOADING_TEXT);
-        const int64_t mark =
-                text ? INT64_C(2) + (uint32_t) strtoul(text + strlen(MR_LOADING_TEXT), NULL, 10)
-                     : may_recover(pass, fact);
+        const int64_t loaded = facts_node_loaded_logs(fact),
+                      mark = loaded >= 0 ? loaded + 2 : may_recover(pass, fact);
 
         if (mark <= node->marks.loaded)
                 return;
         node->marks.loaded = mark;
-        grant(node, text ? LOADING_USEC : SILENT_START_USEC);
+        grant(node, loaded >= 0 ? LOADING_USEC : SILENT_START_USEC);
 }
 
 /* A backlog grows until its cause has ended, so the first gain is measured from its peak. */

@@ -16,7 +16,6 @@
 #include "sdk/frozen-text.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
-#include "sdk/unready.h"
 #include "str.h"
 #include "unreadable.h"
 
@@ -351,9 +350,8 @@ bool gates_is_urgent(const PlanInput *input, const char *node) {
 
 /* A recovery would begin again, so only a request for this very node interrupts it. */
 static bool is_asked_to_interrupt(const PlanInput *input, const MrNodeFact *fact) {
-        const char *asked = input->restarts ? mr_pairs_get(input->restarts, fact->node) : NULL,
-                   *count = strstr(fact->message ?: "", MR_LOADING_TEXT);
-        bool loads = count && !mr_starts_with(count, MR_LOADING_TEXT "0 ");
+        const char *asked = input->restarts ? mr_pairs_get(input->restarts, fact->node) : NULL;
+        bool loads = facts_node_loaded_logs(fact) > 0;
 
         return asked && !(loads && strstr(asked, FROZEN_RESTART_OF_ALL));
 }

@@ -12,6 +12,7 @@
 
 #include "manifest.h"
 #include "model/facts-stored.h"
+#include "model/facts-unready.h"
 #include "model/facts.h"
 #include "str.h"
 
@@ -302,6 +303,19 @@ static void a_stored_tree_is_json_for_old_plugins_and_survives_a_recording(void 
         assert_null(mr_facts_stored(replayed, MR_SPECIFIED_KEY));
 }
 
+static int64_t loaded_logs(const char *message) {
+        return facts_node_loaded_logs(&(MrNodeFact){.message = message});
+}
+
+/* Released launchers write these texts. */
+static void a_starting_node_reports_its_loaded_logs(void **state _unused_) {
+        assert_int_equal(loaded_logs(NULL), -1);
+        assert_int_equal(loaded_logs("waiting for port 9091"), -1);
+        assert_int_equal(loaded_logs("waiting for port 9091; loading logs: 0 of 9"), 0);
+        assert_int_equal(loaded_logs("waiting for port 9091; loading logs: 12 of 40"), 12);
+        assert_in_range(loaded_logs("loading logs: 99999999999999999999 of 9"), 0, UINT32_MAX);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_stored_tree_is_json_for_old_plugins_and_survives_a_recording),
@@ -318,6 +332,7 @@ int main(void) {
                 cmocka_unit_test(lists_and_pairs),
                 cmocka_unit_test(manifests_are_sorted_and_unique),
                 cmocka_unit_test(manifests_know_addresses_nodes_and_notes),
+                cmocka_unit_test(a_starting_node_reports_its_loaded_logs),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

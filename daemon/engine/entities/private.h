@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/clock.h"
+#include "base/deadline.h"
 #include "entities.h"
 #include "inventory.h"
 #include "protocols/table.h"
@@ -16,11 +16,11 @@ struct Tenant {
         System *system;        /* NULL: its cluster does not exist */
         Entry **entries;
         size_t n_entries;
-        MrTree *changes;        /* a list, while it waits to be written */
-        size_t first, count;    /* its part of the request under way */
-        unsigned rounds;        /* writes in a row that did not settle it */
-        uint64_t deadline_usec; /* see tenant_is_stalled(); 0: its clock does not run */
-        uint64_t unsaved_usec;  /* see tenant_await_record(); 0: it does not wait */
+        MrTree *changes;     /* a list, while it waits to be written */
+        size_t first, count; /* its part of the request under way */
+        unsigned rounds;     /* writes in a row that did not settle it */
+        Deadline stuck;      /* see tenant_is_stalled() */
+        Deadline unsaved;    /* see tenant_await_record() */
         bool has_timed_out;
         char created[TIME_TEXT_MAX];
         bool is_deleted, is_passive,

@@ -30,8 +30,7 @@ void tenant_await_nodes(const Tenant *tenant, Plan *plan) {
 }
 
 bool tenant_await_record(Tenant *tenant, Plan *plan, bool is_unsaved) {
-        tenant->unsaved_usec = is_unsaved ? tenant->unsaved_usec ?: now_usec() : 0;
-        if (!is_unsaved || now_usec() - tenant->unsaved_usec < UNSAVED_USEC)
+        if (!deadline_watch(&tenant->unsaved, is_unsaved, UNSAVED_USEC))
                 return is_unsaved;
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
@@ -46,19 +45,13 @@ bool tenant_await_record(Tenant *tenant, Plan *plan, bool is_unsaved) {
 }
 
 bool tenant_is_stalled(Tenant *tenant, bool is_stuck) {
-        const uint64_t now = now_usec();
-
         /* A roll of the cluster does not take back a timeout. */
         if (is_stuck && tenant->has_timed_out)
                 return true;
-        if (!is_stuck || tenant_awaits_cluster(tenant))
-                tenant->deadline_usec = 0;
-        else if (tenant->deadline_usec == 0)
-                tenant->deadline_usec = now + PROGRESS_PATIENCE_USEC;
-        tenant->has_timed_out = tenant->deadline_usec > 0 && now >= tenant->deadline_usec;
+        const bool counts = is_stuck && !tenant_awaits_cluster(tenant);
+        tenant->has_timed_out = deadline_watch(&tenant->stuck, counts, PROGRESS_PATIENCE_USEC);
         if (is_stuck && !tenant->has_timed_out)
-                workqueue_retry_after(tenant->tracked, tenant->deadline_usec
-                                                               ? tenant->deadline_usec - now
-                                                               : PROGRESS_PATIENCE_USEC);
+                workqueue_retry_after(tenant->tracked, counts ? deadline_left_usec(tenant->stuck)
+                                                              : PROGRESS_PATIENCE_USEC);
         return tenant->has_timed_out;
 }

@@ -1,7 +1,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "base/clock.h"
+#include "base/deadline.h"
 #include "base/message-ids.h"
 #include "events.h"
 #include "io/command-name.h"
@@ -26,10 +26,10 @@ struct Emitter {
 };
 
 typedef struct RestartWait {
-        char *waits;           /* node, reason and subject of the wait that was reported last */
-        uint64_t waits_usec;   /* start or last report of the wait */
-        char *held_up;         /* the warning about a long wait, or NULL */
-        uint64_t held_up_usec; /* start of the wait, or last update of the warning */
+        char *waits;      /* node, reason and subject of the wait that was reported last */
+        Deadline event;   /* for the next report of the wait */
+        char *held_up;    /* the warning about a long wait, or NULL */
+        Deadline warning; /* for that warning, or its next update */
 } RestartWait;
 
 Emitter *emitter_new(const EngineArgs *args, Observer *observer) {
@@ -243,10 +243,15 @@ static void emit_waiting(Emitter *emitter, const Tracked *tracked, const Step *s
 
 /* The text is refreshed only once per interval. Otherwise each changing count in it would raise a
  * new warning. */
-static void note_held_up(Tracked *tracked, const Step *step, uint64_t now) {
-        if (now - tracked->wait->held_up_usec < HELD_UP_USEC)
+static void note_held_up(Tracked *tracked, const Step *step, bool makes_progress) {
+        if (makes_progress) {
+                /* Half the time is left for the short waits between two nodes. */
+                deadline_extend(&tracked->wait->warning, deadline_in(HELD_UP_USEC / 2));
+                free(TAKE(tracked->wait->held_up));
+        }
+        if (!deadline_is_due(tracked->wait->warning))
                 return;
-        tracked->wait->held_up_usec = now;
+        tracked->wait->warning = deadline_in(HELD_UP_USEC);
         free(tracked->wait->held_up);
         tracked->wait->held_up =
                 mr_strf("the restart of %s has waited for more than %d minutes: %s", step->subject,
@@ -256,27 +261,22 @@ static void note_held_up(Tracked *tracked, const Step *step, uint64_t now) {
 void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, const Plan *plan,
                      bool makes_progress) {
         const Step *step = plan_waiting_restart(plan);
-        uint64_t now = now_usec();
 
         if (!step) {
                 emitter_forget(tracked);
                 return;
         }
-        if (TRACKED_STATE(tracked->wait)->waits_usec == 0)
-                tracked->wait->waits_usec = tracked->wait->held_up_usec = now;
-        /* Half the time is left for the short waits between two nodes. */
-        if (makes_progress && now - tracked->wait->held_up_usec > HELD_UP_USEC / 2)
-                tracked->wait->held_up_usec = now - HELD_UP_USEC / 2;
-        if (makes_progress)
-                free(TAKE(tracked->wait->held_up));
-        note_held_up(tracked, step, now);
+        if (!tracked->wait)
+                *TRACKED_STATE(tracked->wait) = (RestartWait){.event = deadline_in(PATIENCE_USEC),
+                                                              .warning = deadline_in(HELD_UP_USEC)};
+        note_held_up(tracked, step, makes_progress);
         const Wait *wait = step->waits_for->wait;
         _cleanup_free_ char *key =
                 mr_strf("%s %s %s", step->node, wait->reason, wait->subject ?: "");
-        if (now - tracked->wait->waits_usec < PATIENCE_USEC ||
-            mr_streq(tracked->wait->waits, key) || desire_waits_for_time(desire, plan))
+        if (!deadline_is_due(tracked->wait->event) || mr_streq(tracked->wait->waits, key) ||
+            desire_waits_for_time(desire, plan))
                 return;
-        tracked->wait->waits_usec = now;
+        tracked->wait->event = deadline_in(PATIENCE_USEC);
         free(tracked->wait->waits);
         tracked->wait->waits = TAKE(key);
         emit_waiting(emitter, tracked, step);

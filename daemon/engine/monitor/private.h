@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/deadline.h"
 #include "monitor.h"
 #include "protocols/exporter.h"
 #include "protocols/ping.h"
@@ -9,7 +10,7 @@ typedef struct NodeProgress NodeProgress;
 typedef struct Progress {
         NodeProgress *nodes;
         size_t n, allocated;
-        uint64_t deadline_usec;
+        Deadline deadline;
         int64_t generation;
         bool is_stalled, is_rolling;
         bool is_blocked;        /* it has not moved since all nodes were ready */

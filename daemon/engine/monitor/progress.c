@@ -1,6 +1,6 @@
 #include "progress.h"
 
-#include "base/clock.h"
+#include "base/deadline.h"
 #include "model/annotations.h"
 #include "model/facts-unready.h"
 #include "private.h"
@@ -31,7 +31,8 @@ typedef struct Marks {
 struct NodeProgress {
         char *name;
         Marks marks;
-        uint64_t deadline_usec, exit_usec;
+        Deadline deadline;
+        uint64_t exit_usec;
         int64_t restarts, exits, behind;
         MrNodeState state;
         bool is_seen, is_ready;
@@ -78,16 +79,14 @@ void progress_done(Progress *progress) {
 
 /* Gives the resource its full patience from now, but no more than until `limit_usec`. */
 static void extend(Progress *progress, uint64_t limit_usec) {
-        const uint64_t usec = earlier_usec(now_usec() + PROGRESS_PATIENCE_USEC, limit_usec);
-
-        if (usec > progress->deadline_usec)
-                progress->deadline_usec = usec;
+        deadline_extend(&progress->deadline,
+                        (Deadline){earlier_usec(now_usec() + PROGRESS_PATIENCE_USEC, limit_usec)});
 }
 
 /* --- one node */
 
 static void grant(NodeProgress *node, uint64_t usec) {
-        node->deadline_usec = now_usec() + usec;
+        node->deadline = deadline_in(usec);
 }
 
 static bool was_down(const NodeProgress *node) {
@@ -200,9 +199,9 @@ static void note_node(const Pass *pass, const char *name) {
         node->is_on_way = false;
         node->behind = 0;
         /* The long time for a stop or a recovery ends with it. */
-        if (node->state != fact->state)
-                node->deadline_usec =
-                        earlier_usec(node->deadline_usec, now_usec() + PROGRESS_PATIENCE_USEC);
+        if (node->state != fact->state &&
+            deadline_left_usec(node->deadline) > PROGRESS_PATIENCE_USEC)
+                grant(node, PROGRESS_PATIENCE_USEC);
         node->state = fact->state;
         node->is_ready = desire_node_is_ready(pass->desire, pass->facts, name);
         count_exits(node, fact);
@@ -217,7 +216,7 @@ static void note_node(const Pass *pass, const char *name) {
 }
 
 static bool is_overdue(const NodeProgress *node) {
-        return !node->is_ready && now_usec() >= node->deadline_usec;
+        return !node->is_ready && deadline_is_due(node->deadline);
 }
 
 static bool is_healthy(const NodeProgress *node) {
@@ -335,7 +334,7 @@ static void note_resource(const Tracked *tracked, const Pass *pass) {
         NODE_EACH (node, progress) {
                 if (!node->is_ready &&
                     (was_down(node) ? !is_looping(node) : !has_overdue && !progress->is_blocked))
-                        extend(progress, node->deadline_usec);
+                        extend(progress, node->deadline.usec);
                 progress->is_rolling |=
                         was_down(node) && !(node->marks.states & BIT(MR_NODE_ABSENT));
         }
@@ -360,12 +359,10 @@ static void note_outage(const Pass *pass) {
 }
 
 static void judge(const Tracked *tracked, Progress *progress) {
-        const uint64_t now = now_usec();
-
         note_spec(tracked, progress);
-        progress->is_stalled = now >= progress->deadline_usec;
+        progress->is_stalled = deadline_is_due(progress->deadline);
         if (!progress->is_stalled && !tracked->is_settled)
-                workqueue_add_after(tracked, progress->deadline_usec - now);
+                workqueue_add_after(tracked, deadline_left_usec(progress->deadline));
 }
 
 /* Foreign nodes count, and those that have left the spec but are not gone. */

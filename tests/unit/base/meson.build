@@ -1,6 +1,7 @@
 unit_tests += [
   'base/alloc',
   'base/buf',
+  'base/deadline',
   'base/error',
   'base/file',
   'base/format',

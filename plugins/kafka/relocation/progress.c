@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "pass.h"
+#include "sdk/standstill.h"
 #include "sdk/stored.h"
 
 /* The last node of the source may need its whole stop timeout. */
@@ -17,8 +18,7 @@ void progress_record(Pass *p) {
         const Relocation *r = p->r;
         const MrTree *old = mr_tree_get(mr_facts_status(p->cluster->facts, p->cluster->resource),
                                         MR_RELOCATION_KEY);
-        const int64_t now = mr_facts_now(p->cluster->facts),
-                      left_before = mr_tree_get_int(old, "replicasLeft", 0);
+        const int64_t left_before = mr_tree_get_int(old, "replicasLeft", 0);
         const bool leaves = relocation_is_target(p->cluster) == goes_back(r->phase);
 
         if (!relocation_work(p->cluster) || r->phase == RELOCATION_WAITING)
@@ -31,13 +31,12 @@ void progress_record(Pass *p) {
                 p->left = leaves ? r->own_replicas : r->foreign_replicas;
         if (p->left > p->total)
                 p->total = p->left;
-        const int64_t since = r->phase == r->before && p->left == left_before
-                                      ? mr_tree_get_int(old, "unchangedSince", now)
-                                      : now;
-        p->is_overdue = now - since >= INT64_C(60) * STALL_MINUTES;
         mr_tree_set_int(p->status, "replicas", p->total);
         mr_tree_set_int(p->status, "replicasLeft", p->left);
-        mr_tree_set_int(p->status, "unchangedSince", since);
+        const MrTree *same = r->phase == r->before && p->left == left_before ? old : NULL;
+        const int64_t sec =
+                standstill_clock_sec(p->cluster->facts, same, p->status, "unchangedSince");
+        p->is_overdue = sec >= INT64_C(60) * STALL_MINUTES;
 }
 
 const char *progress_text(const Pass *p) {

@@ -9,6 +9,7 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/environment.h"
+#include "sdk/standstill.h"
 #include "sdk/verdict.h"
 
 /* A node has failed if it neither starts, catches up nor is ready for this time. */
@@ -208,9 +209,8 @@ static const char *find_failure(Adoption *adoption) {
         const MrNodeHealth *health = desire_health_of(adoption->usual, adoption->node);
         bool has_own = mr_foreign_fact(adoption->facts, adoption->node).has_own;
         MrTree *data = adoption->out->procedure.data;
-        int64_t now = mr_facts_now(adoption->facts), taken = mr_tree_get_int(data, DATA_TAKEN, now);
+        const int64_t sec = standstill_clock_sec(adoption->facts, data, data, DATA_TAKEN);
 
-        mr_tree_set_int(data, DATA_TAKEN, taken);
         if (fact->state == MR_NODE_FAILED || (fact->restarts > 1 && fact->state != MR_NODE_RUNNING))
                 return mr_is_empty(fact->message) ? "its process keeps exiting" : fact->message;
         if (!has_own && adoption->frozen)
@@ -220,7 +220,7 @@ static const char *find_failure(Adoption *adoption) {
                 mr_tree_remove(data, DATA_TAKEN);
                 return NULL;
         }
-        if (now - taken < (has_own ? READY_PATIENCE_SEC : CREATE_PATIENCE_SEC))
+        if (sec < (has_own ? READY_PATIENCE_SEC : CREATE_PATIENCE_SEC))
                 return NULL;
         if (!has_own)
                 return "its objects could not be created; see the events";

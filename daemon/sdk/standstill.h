@@ -14,3 +14,37 @@ static inline int64_t standstill_clock_sec(const MrFacts *facts, const MrTree *o
         mr_tree_set_int(next, key, since);
         return now - since;
 }
+
+/* What a node lacks while it catches up. The two rules below watch it, and differ on purpose. */
+typedef struct Lag {
+        int64_t entities; /* such as partitions */
+        int64_t messages; /* -1: unknown */
+} Lag;
+
+typedef struct BestLag {
+        int64_t entities, messages; /* 0: none yet */
+        bool has_gained;            /* `messages` has fallen once */
+} BestLag;
+
+/* The rule of the status. Only a new best is progress, so a node that goes in circles raises an
+ * alert. Updates `best`, and returns whether this is one. */
+static inline bool lag_note_best(BestLag *best, Lag lag) {
+        const bool has_fewer =
+                best->entities == 0 || lag.entities<best->entities, gains = lag.messages> 0 &&
+                                               lag.messages < best->messages;
+
+        if (has_fewer)
+                best->entities = lag.entities;
+        /* A backlog grows until its cause has ended, so the first gain counts from its peak. */
+        if (gains || (lag.messages > 0 && !best->has_gained))
+                best->messages = lag.messages;
+        best->has_gained |= gains;
+        return has_fewer || gains;
+}
+
+/* The rule of a repair. Any other number of entities is progress, so a slow node is not restarted.
+ * So are fewer messages, because large entities catch up side by side and end together. */
+static inline bool lag_has_moved(Lag last, Lag lag) {
+        return lag.entities != last.entities ||
+               (lag.messages >= 0 && (last.messages < 0 || lag.messages < last.messages));
+}

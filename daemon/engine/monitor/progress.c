@@ -8,6 +8,7 @@
 #include "sdk/artifacts.h"
 #include "sdk/effects.h"
 #include "sdk/environment.h"
+#include "sdk/standstill.h"
 #include "sdk/verdict.h"
 
 /* One log can take minutes to recover, and a platform may report only every five. */
@@ -24,8 +25,8 @@
 /* What a node has reached since it was last ready, stopped or exited. */
 typedef struct Marks {
         unsigned states;
-        int64_t loaded, entities, messages; /* 0: none yet */
-        bool has_gained;                    /* `messages` has fallen once */
+        int64_t loaded; /* 0: none yet */
+        BestLag lag;
 } Marks;
 
 struct NodeProgress {
@@ -145,24 +146,13 @@ static void note_loading(const Pass *pass, NodeProgress *node, const MrNodeFact 
         grant(node, loaded >= 0 ? LOADING_USEC : SILENT_START_USEC);
 }
 
-/* A backlog grows until its cause has ended, so the first gain is measured from its peak. */
 static void note_backlog(NodeProgress *node, const MrTree *backlog) {
-        const int64_t entities = mr_tree_get_int(backlog, "entities", 0);
-        Marks *marks = &node->marks;
+        const Lag lag = {mr_tree_get_int(backlog, "entities", 0),
+                         mr_tree_get_int(backlog, "messages", -1)};
 
-        if (marks->entities == 0 || entities < marks->entities) {
-                marks->entities = entities;
+        node->behind = lag.messages;
+        if (lag_note_best(&node->marks.lag, lag))
                 grant(node, PROGRESS_PATIENCE_USEC);
-        }
-        node->behind = mr_tree_get_int(backlog, "messages", -1);
-        if (node->behind <= 0)
-                return;
-        const bool gains = node->behind < marks->messages;
-        if (gains || !marks->has_gained)
-                marks->messages = node->behind;
-        if (gains)
-                grant(node, PROGRESS_PATIENCE_USEC);
-        marks->has_gained |= gains;
 }
 
 static void note_unready(const Pass *pass, NodeProgress *node, const MrNodeFact *fact) {
@@ -425,7 +415,7 @@ bool progress_is_healthy(const Tracked *tracked) {
 
 bool progress_is_restarting(const Tracked *tracked) {
         NODE_EACH (node, &tracked->probing->progress)
-                if (was_down(node) || node->marks.has_gained)
+                if (was_down(node) || node->marks.lag.has_gained)
                         return progress_is_healthy(tracked);
         return false;
 }

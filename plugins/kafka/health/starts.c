@@ -3,6 +3,7 @@
 #include "look.h"
 #include "probe.h"
 #include "sdk/restart.h"
+#include "sdk/standstill.h"
 #include "sdk/stored.h"
 #include "sdk/unready.h"
 
@@ -86,19 +87,18 @@ static bool note_in_sync(const KafkaCluster *cluster, const KafkaNode *node, MrT
         return true;
 }
 
-/* Large partitions catch up side by side, so their number may stay the same until the end. */
 static void note_progress(const KafkaCluster *cluster, const KafkaNode *node, MrTree *record) {
         const MrTree *all = mr_tree_get(mr_facts_view(cluster->facts, KAFKA_PROBE), "behind");
-        int64_t backlog = mr_tree_get_int(all, ID_KEY(node->id), -1),
-                last = mr_tree_get_int(record, "backlog", -1);
-        bool shrinks = backlog >= 0 && (last < 0 || backlog < last) &&
-                       age_of(cluster, record, "behindSince") >= BACKLOG_SEC;
+        const Lag last = {mr_tree_get_int(record, "behind", 0),
+                          mr_tree_get_int(record, "backlog", -1)},
+                  lag = {n_behind(cluster, node), mr_tree_get_int(all, ID_KEY(node->id), -1)};
 
-        if (!shrinks && mr_tree_get_int(record, "behind", 0) == n_behind(cluster, node))
+        if (!lag_has_moved(last, lag) ||
+            (lag.entities == last.entities && age_of(cluster, record, "behindSince") < BACKLOG_SEC))
                 return;
-        mr_tree_set_int(record, "behind", n_behind(cluster, node));
+        mr_tree_set_int(record, "behind", lag.entities);
         mr_tree_set_int(record, "behindSince", mr_facts_now(cluster->facts));
-        mr_tree_set_int(record, "backlog", backlog);
+        mr_tree_set_int(record, "backlog", lag.messages);
 }
 
 /* Returns the reason of its health. With NULL, its next restart is a repair. */

@@ -6,4 +6,5 @@ unit_tests += [
   'model/manifests',
   'model/packed',
   'model/records',
+  'model/standstill',
 ]

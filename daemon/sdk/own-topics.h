@@ -11,6 +11,8 @@ typedef struct OwnTopic {
         const char *policy; /* with "delete", Kafka also sets an unlimited retention */
 } OwnTopic;
 
+/* Only brokers with this option create OWN_TOPIC_REMOTE. */
+#define TIERED_STORAGE_OPTION "remote.log.storage.system.enable"
 #define OWN_TOPIC_REMOTE "__remote_log_metadata"
 #define OWN_TOPIC_OPTIONS(prefix) prefix ".replication.factor", prefix ".num.partitions"
 

@@ -2,6 +2,7 @@
 
 #include "kafka/view/hanging.h"
 #include "kafka/view/view.h"
+#include "sdk/own-topics.h"
 #include "sdk/str.h"
 
 #define SOURCE_DYNAMIC_BROKER 2
@@ -16,8 +17,7 @@ static bool is_fixed(const char *name, const MrTree *entry) {
 
 /* A broker has about two hundred read-only options, and only these are needed. */
 static bool is_kept_although_fixed(const char *name) {
-        return mr_streq(name, "remote.log.storage.system.enable") ||
-               mr_streq(name, KAFKA_TRANSACTION_TIMEOUT) ||
+        return mr_streq(name, TIERED_STORAGE_OPTION) || mr_streq(name, KAFKA_TRANSACTION_TIMEOUT) ||
                mr_streq(name, KAFKA_TRANSACTION_CLEANUP);
 }
 

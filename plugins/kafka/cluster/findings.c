@@ -6,6 +6,7 @@
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/health/sessions.h"
 #include "plugins/kafka/relocation/relocation.h"
+#include "sdk/own-topics.h"
 #include "sdk/verdict.h"
 
 typedef struct Trouble {
@@ -201,8 +202,7 @@ static void add_remote_topics(const KafkaCluster *cluster, MrParts *parts) {
 
         MR_EACH (broker, cluster->view->fixed) {
                 if (!topics ||
-                    !mr_streq(mr_tree_get_string(broker->tree, "remote.log.storage.system.enable"),
-                              "false"))
+                    !mr_streq(mr_tree_get_string(broker->tree, TIERED_STORAGE_OPTION), "false"))
                         continue;
                 const char *message = mr_arena_strf(
                         cluster->arena,

@@ -11,10 +11,10 @@
 #include "options.h"
 #include "providers.h"
 #include "retention.h"
+#include "sdk/own-topics.h"
 
 #define MIB (INT64_C(1) << 20)
 #define BUFFER "log.cleaner.dedupe.buffer.size"
-#define TIERED "remote.log.storage.system.enable"
 #define THREADS "log.cleaner.threads"
 
 /* `low` may not exceed `high`. */
@@ -174,10 +174,11 @@ static int check_local(const MrPairs *config, const char *key, const char *gener
 }
 
 int option_tiers_check(const MrPairs *config, bool has_plugin, MrError *err) {
-        if (!has_plugin && strcasecmp(mr_pairs_get(config, TIERED) ?: "", "true") != 0)
+        if (!has_plugin &&
+            strcasecmp(mr_pairs_get(config, TIERED_STORAGE_OPTION) ?: "", "true") != 0)
                 return 0;
         if (!has_plugin && !mr_pairs_get(config, "remote.log.storage.manager.class.name"))
-                return fail_at(TIERED,
+                return fail_at(TIERED_STORAGE_OPTION,
                                mr_fail(err, MR_INVALID, NULL,
                                        "needs the class of a plugin; use spec.kafka.tieredStorage"),
                                err);

@@ -20,6 +20,7 @@
 #include "providers.h"
 #include "quotas.h"
 #include "readers.h"
+#include "sdk/own-topics.h"
 #include "tiered-change.h"
 #include "tiered.h"
 #include "zookeeper-link.h"
@@ -401,7 +402,7 @@ static bool keeps_tiered_factor(const Writer *writer) {
 
         return (server->tiered || writer->cluster->kept_tiers) &&
                !mr_pairs_get(&server->config, TIERED_FACTOR) &&
-               recorded(writer, "remote.log.storage.system.enable");
+               recorded(writer, TIERED_STORAGE_OPTION);
 }
 
 /* The value to record in the restart settings, or NULL to omit it. Broker-only options do not

@@ -10,12 +10,12 @@
 #include "properties.h"
 #include "sdk/loss.h"
 #include "sdk/node-notes.h"
+#include "sdk/own-topics.h"
 #include "sdk/stored.h"
 #include "sdk/strays.h"
 #include "sdk/verdict.h"
 #include "tiered.h"
 
-#define ENABLE "remote.log.storage.system.enable"
 #define PROVIDERS "config.providers"
 #define NOTE MR_NODE_NOTE "tiered-storage"
 #define PARTITIONS "rlmm.config.remote.log.metadata.topic.num.partitions"
@@ -96,7 +96,7 @@ static const char *compare(const KafkaCluster *cluster, const MrTree *told, cons
                            MrParts *parts) {
         MrPairs from = {}, to = {};
 
-        if (!is_true(mr_pairs_get(wanted, ENABLE)))
+        if (!is_true(mr_pairs_get(wanted, TIERED_STORAGE_OPTION)))
                 return "tiered storage is turned off: the brokers no longer find the remote "
                        "segments";
         pick_options(cluster, told, wanted, &from, &to);
@@ -110,7 +110,7 @@ static bool is_broker(const MrNodeFact *node) {
 }
 
 static bool has_tiers(const MrNodeFact *node) {
-        return node && is_true(mr_tree_get_string(mr_node_told(node), ENABLE));
+        return node && is_true(mr_tree_get_string(mr_node_told(node), TIERED_STORAGE_OPTION));
 }
 
 static const MrNodeFact *next_broker(const KafkaCluster *cluster, size_t *cursor) {
@@ -154,7 +154,7 @@ static bool has_begun(const KafkaCluster *cluster, const MrPairs *wanted, MrPart
         for (size_t i = 0; (node = next_broker(cluster, &i));)
                 if (!is_left_behind(node) &&
                     (has_tiers(node) ? !compare(cluster, mr_node_told(node), wanted, scratch)
-                                     : !is_true(mr_pairs_get(wanted, ENABLE))))
+                                     : !is_true(mr_pairs_get(wanted, TIERED_STORAGE_OPTION))))
                         return true;
         return false;
 }
@@ -194,8 +194,8 @@ void tiered_keep_options(const KafkaCluster *cluster, const KafkaNode *node, MrP
                            *asked = mr_pairs_get(options, key);
                 bool is_own_provider = !asked && mr_starts_with(key, PROVIDERS) &&
                                        !mr_starts_with(key, PROVIDERS ".strimzi");
-                if (!value ||
-                    !(mr_streq(key, ENABLE) || is_tiered_key(told, key) || is_own_provider))
+                if (!value || !(mr_streq(key, TIERED_STORAGE_OPTION) || is_tiered_key(told, key) ||
+                                is_own_provider))
                         continue;
                 key = mr_arena_strdup(cluster->arena, key);
                 value = mr_arena_strdup(cluster->arena, value);
@@ -233,7 +233,7 @@ static void hide_variables(MrTree *note) {
 
 void tiered_note_templates(const KafkaCluster *cluster, const KafkaNode *node,
                            MrWorkload *workload) {
-        if (!is_true(mr_pairs_get(&workload->settings, ENABLE)))
+        if (!is_true(mr_pairs_get(&workload->settings, TIERED_STORAGE_OPTION)))
                 return;
         _cleanup_(mr_tree_freep) MrTree *note =
                 cluster->kept_tiers ? noted(kept_by(cluster, node)) : mr_tree_new_map();
@@ -344,7 +344,7 @@ int tiered_settle(KafkaCluster *cluster, MrError *err) {
         _cleanup_(mr_parts_freep) MrParts *scratch = mr_parts_new();
         MrPairs wanted = kafka_properties(cluster, broker, scratch).restart;
         if (is_unknown) {
-                if (is_true(mr_pairs_get(&wanted, ENABLE)))
+                if (is_true(mr_pairs_get(&wanted, TIERED_STORAGE_OPTION)))
                         mr_parts_caution(cluster->parts,
                                          "the brokers start on retained storage, whose earlier "
                                          "options for tiered storage are unknown: " DOUBT);
@@ -352,7 +352,7 @@ int tiered_settle(KafkaCluster *cluster, MrError *err) {
         }
         /* The topic with the metadata exists even if no topic is remote. */
         if (!may_be_used(cluster) &&
-            (!is_true(mr_pairs_get(&wanted, ENABLE)) ||
+            (!is_true(mr_pairs_get(&wanted, TIERED_STORAGE_OPTION)) ||
              mr_streq(mr_tree_get_string(told, PARTITIONS), mr_pairs_get(&wanted, PARTITIONS))))
                 return 0;
         const char *change = compare(cluster, told, &wanted, cluster->parts);

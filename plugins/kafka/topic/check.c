@@ -9,6 +9,7 @@
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/config/option-check.h"
+#include "sdk/own-topics.h"
 #include "sdk/resource-index.h"
 #include "spelling.h"
 
@@ -139,8 +140,7 @@ static void check_tiered(MrPairs fields, const KafkaPolicy *policy, MrParts *par
 
         if (spec && !spec->kafka->tiered && !spec->inherited &&
             strcasecmp(mr_pairs_get(&fields, "remote.storage.enable") ?: "", "true") == 0 &&
-            strcasecmp(mr_pairs_get(&spec->kafka->config, "remote.log.storage.system.enable")
-                               ?: "false",
+            strcasecmp(mr_pairs_get(&spec->kafka->config, TIERED_STORAGE_OPTION) ?: "false",
                        "false") == 0)
                 mr_parts_warn(parts, "InvalidOption",
                               "spec.config[\"remote.storage.enable\"]: the spec of the Kafka %s "

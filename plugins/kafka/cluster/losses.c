@@ -1,7 +1,6 @@
 #include "losses.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "claim-fact.h"
 #include "plugins/kafka/config/minimum.h"
@@ -41,13 +40,6 @@ static const char *names_text(MrArena *arena, const MrStrings *names) {
 /* A voter of a static quorum stays, whatever the spec says. */
 static bool is_removed(const KafkaCluster *cluster, const KafkaNode *node) {
         return node->kept_because && (!node->is_controller || cluster->is_dynamic);
-}
-
-static bool was_broker(const KafkaCluster *cluster, const KafkaLeftover *leftover) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, leftover->name);
-        const char *roles = fact ? mr_tree_get_string(mr_node_told(fact), "process.roles") : NULL;
-
-        return !roles || strstr(roles, "broker");
 }
 
 static void state_voters(const KafkaCluster *cluster, MrParts *parts) {
@@ -143,7 +135,7 @@ static void state_brokers(const KafkaCluster *cluster, MrParts *parts) {
                               node->sheds_broker_role || is_removed(cluster, node));
         }
         for (size_t i = 0; i < cluster->n_leftovers; i++) {
-                if (!was_broker(cluster, &cluster->leftovers[i]))
+                if (!cluster->leftovers[i].was_broker)
                         continue;
                 count(cluster, &brokers, cluster->leftovers[i].name, true);
                 state_unmoved(cluster, &cluster->leftovers[i], parts);

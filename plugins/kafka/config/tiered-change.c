@@ -103,6 +103,7 @@ static const char *compare(const KafkaCluster *cluster, const MrTree *told, cons
         return effects_compare(parts, rows, "", &from, &to);
 }
 
+/* A node without roles may also be a member of ZooKeeper. */
 static bool is_broker(const MrNodeFact *node) {
         const char *roles = mr_tree_get_string(mr_node_told(node), "process.roles");
 

@@ -169,7 +169,7 @@ static void a_demoted_broker_hands_back_what_it_got_in_a_failure(void **state) {
         assert_leads(sim, 3, 0, 3);
 }
 
-static void a_batch_of_leaders_lowers_no_minimum(void **state) {
+static void changing_leaders_keeps_min_insync_replicas(void **state) {
         Sim *sim = *state;
 
         sim_add_topic(sim, (SimTopic){"pairs", 3, 2, MIB});
@@ -204,7 +204,7 @@ int main(void) {
                 THREE(a_request_for_leaders_levels_their_writes_and_fills_no_new_broker),
                 THREE(a_demoted_broker_keeps_its_replicas_and_leads_none),
                 THREE(a_demoted_broker_hands_back_what_it_got_in_a_failure),
-                THREE(a_batch_of_leaders_lowers_no_minimum),
+                THREE(changing_leaders_keeps_min_insync_replicas),
                 THREE(a_proposal_from_before_a_demotion_is_stale),
         };
 

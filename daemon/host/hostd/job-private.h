@@ -17,8 +17,9 @@ struct HostJob {
          * all. */
         char **stale;
         size_t n_stale, stale_allocated, stale_asked;
-        MrError failure; /* of a restore, while its disk is given back */
-        size_t n_told;   /* steps before this index have had their early stop */
+        /* Why the restore of a claim failed. The step reports it after it has released the disk. */
+        MrError failure;
+        size_t n_told; /* steps before this index have had their early stop */
         bool needs_reload;
         bool has_new_ports; /* a ports file was written or removed */
         bool has_new_peers; /* a peers file was written or removed */

@@ -258,7 +258,8 @@ static void check_way_back(const Lowering *lowering, const MrResource *resource,
                                                why, resource->name, resource->ns)});
 }
 
-/* The facts decide, because a node may have left the spec. */
+/* Each observed node with an open record gets the steps that finish or release its adoption, even
+ * if it has left the spec. */
 static void add_endings(const Lowering *lowering, MrAdoption *adoption) {
         const char *owner = mr_owner_key(lowering->arena, adoption->resource);
         const MrNodeFact *fact;

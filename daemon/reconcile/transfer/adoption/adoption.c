@@ -30,7 +30,7 @@ bool adoption_is_unprepared(const MrParts *parts, const MrFacts *facts) {
                drops_operands(mr_adoption_phase(facts));
 }
 
-/* The facts decide, because a slip may take nodes out of the spec. */
+/* Takes the adoption's nodes from the observed ones, because a wrong spec may omit some. */
 static void find_nodes(Adoption *adoption) {
         MrArena *arena = adoption->usual->arena;
         const char *owner = mr_owner_key(arena, adoption->resource);

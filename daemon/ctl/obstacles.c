@@ -74,19 +74,23 @@ const char *obstacle_of_status(const MrTree *resource) {
         return NULL;
 }
 
+/* The SDK gives a platform only text for what a step lacks, so the reason is always "Pending".
+ * A Secret may still come, but only the user installs a release. */
+static const char *reason_of(const MrTree *wait) {
+        if (strstr(mr_tree_get_string(wait, "message") ?: "", FROZEN_INSTALL))
+                return "NotInstalled";
+        return mr_tree_get_string(wait, "reason") ?: "";
+}
+
 static bool lasts(const MrTree *plan, const MrTree *wait, int64_t left_sec) {
-        const char *reason = mr_tree_get_string(wait, "reason") ?: "";
+        const char *reason = reason_of(wait);
 
         /* A node that comes back can make an approval needless. */
         if (mr_streq(mr_tree_get_string(wait, "kind"), "approval"))
                 return !mr_tree_get(plan, "unready");
-        /* Platforms give only words for what a step lacks. Other things, such as a Secret, may
-         * still come. */
-        if (strstr(mr_tree_get_string(wait, "message") ?: "", FROZEN_INSTALL))
-                return true;
         if (mr_streq(reason, "Window"))
                 return mr_tree_get_int(plan, "windowClosedSeconds", 0) > left_sec;
-        return mr_matches(reason, "Paused|ProcedurePaused|Held");
+        return mr_matches(reason, "Paused|ProcedurePaused|Held|NotInstalled");
 }
 
 const MrTree *obstacle_of_plan(const MrTree *plan, bool with_removals, int64_t left_sec,

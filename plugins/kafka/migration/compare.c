@@ -15,7 +15,7 @@
  * either, it is compared in 256 groups, as in records of 0.4. A new entry changes its group. */
 #define NAMES_MAX 500
 #define PACKED_MAX ((size_t) 512 * 1024)
-#define GROUP "in group #"
+#define GROUP "in group #" /* begins a stored key, so it never changes */
 #define NAMED_MAX 5
 #define SHORT_DIGEST 8
 /* The list that a phase begins with can be so much older than the phase. */

@@ -4,6 +4,7 @@
 
 #include "moves.h"
 
+/* The status stores the name of each purpose, so it never changes. */
 #define FACTOR_PURPOSE "change of replication factors"
 /* A field of the status. See follow_internal(). */
 #define FACTOR_STATUS_KEY "internalTopics"

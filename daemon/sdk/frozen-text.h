@@ -8,7 +8,10 @@
  * no other field of the status. source/refusal.c */
 #define FROZEN_PROTECTION "; %s=%s stays in force until the spec is valid"
 
-/* Ends the stored reason of a restart of a whole cluster or pool. reconcile/order/gates.c */
+/* Begins the stored reason of a request that ends with its annotation. model/request-record.h */
+#define FROZEN_ANNOTATION "the annotation "
+
+/* Ends the stored reason of a restart of a whole cluster or pool. model/request-record.h */
 #define FROZEN_RESTART_OF_ALL " (rolling restart)"
 
 /* The stored reason of a hold by `millctl recover-quorum`. ctl/recover/verb.c */

@@ -204,6 +204,11 @@ static void removing_an_annotation_withdraws_its_request(void **state) {
                   "strimzi.io/manual-rolling-update: 'true', " DISCARD ": c-kafka-1}}");
         sweep(sim);
         assert_has(stored(sim, "Kafka", "c", "status.requests"), "discard");
+        /* As 0.5 stored it. */
+        assert_true(
+                store_remember(sim->store, "restart/default/c-kafka-0",
+                               "the annotation strimzi.io/manual-rolling-update (rolling restart)",
+                               NULL) >= 0);
         sim_patch(sim, "Kafka", "c", "metadata: {annotations: null}");
         sweep(sim);
         assert_string_equal(stored(sim, "Kafka", "c", "status.requests"), "");

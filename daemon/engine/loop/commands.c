@@ -2,14 +2,14 @@
 
 #include <errno.h>
 
+#include "model/request-record.h"
 #include "private.h"
 #include "sdk/empty.h"
-#include "sdk/frozen-text.h"
 
 static int restart_all(Engine *engine, const Tracked *tracked, const char *reason, MrError *err) {
         const NodeStates *nodes = tracked_nodes(tracked);
-        _cleanup_free_ char *text = mr_strf("%s" FROZEN_RESTART_OF_ALL,
-                                            mr_is_empty(reason) ? "no reason was given" : reason);
+        _cleanup_free_ char *text =
+                restart_record_of_all(mr_is_empty(reason) ? "no reason was given" : reason);
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < nodes->n; i++)

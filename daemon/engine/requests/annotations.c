@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "model/annotations.h"
+#include "model/request-record.h"
 #include "private.h"
-#include "sdk/frozen-text.h"
 
 /* An annotated resource, and the owner whose nodes it affects. */
 typedef struct Annotated {
@@ -27,15 +27,15 @@ static bool is_meant(const Annotated *annotated, const char *node) {
 }
 
 static int restart_nodes(const Annotated *annotated, const char *value _unused_, MrError *err) {
+        _cleanup_free_ char *record = restart_record_of_all(FROZEN_ANNOTATION ANNOTATION_ROLL);
         const NodeStates *nodes = tracked_nodes(annotated->owner);
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < nodes->n; i++) {
                 const char *node = nodes->items[i].name;
                 if (is_meant(annotated, node))
-                        r = requests_store(
-                                annotated->requests, MR_RECORD_RESTART, annotated->resource->ns,
-                                node, "the annotation " ANNOTATION_ROLL FROZEN_RESTART_OF_ALL, err);
+                        r = requests_store(annotated->requests, MR_RECORD_RESTART,
+                                           annotated->resource->ns, node, record, err);
         }
         return r;
 }
@@ -50,7 +50,7 @@ static int discard_node(const Annotated *annotated, const char *name, MrError *e
 
         int r = is_node(annotated, name)
                         ? requests_discard(annotated->requests, resource->ns, name,
-                                           "the annotation " ANNOTATION_DISCARD, &own)
+                                           FROZEN_ANNOTATION ANNOTATION_DISCARD, &own)
                         : mr_fail(&own, MR_INVALID, NULL, "it has no node of that name");
         if (r >= 0)
                 return 0;

@@ -5,6 +5,7 @@
 
 #include "model/annotations.h"
 #include "model/core-kinds.h"
+#include "model/request-record.h"
 #include "private.h"
 #include "reconcile/secrets/secrets.h"
 
@@ -48,7 +49,7 @@ static char *key_of(const Trigger *trigger, const char *annotation) {
 
 /* No annotation renews a node, so this one does if the node is down without its disk. */
 static int discard(const Trigger *trigger, MrError *err) {
-        static const char reason[] = "the annotation " ANNOTATION_DISCARD;
+        static const char reason[] = FROZEN_ANNOTATION ANNOTATION_DISCARD;
         Requests *requests = trigger->requests;
         MrObservedNode node = observer_node(requests->observer, trigger->ns, trigger->node);
 
@@ -76,7 +77,7 @@ static void read_node_trigger(const Trigger *trigger, const char *annotation, Mr
         }
         int r = mr_streq(annotation, ANNOTATION_ROLL)
                         ? requests_store(trigger->requests, MR_RECORD_RESTART, trigger->ns,
-                                         trigger->node, "the annotation " ANNOTATION_ROLL, &err)
+                                         trigger->node, FROZEN_ANNOTATION ANNOTATION_ROLL, &err)
                         : discard(trigger, &err);
         if (r < 0 && mr_error_kind(&err, r) != MR_INVALID)
                 return;

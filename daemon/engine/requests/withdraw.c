@@ -1,6 +1,7 @@
 /* Takes requests back. What has been done for them stays done. */
 
 #include "model/approvals.h"
+#include "model/request-record.h"
 #include "private.h"
 #include "sdk/approval.h"
 
@@ -51,13 +52,13 @@ int requests_end(Requests *requests, MrRecordType type, const char *ns, const ch
         return r < 0 ? r : store_record_set(requests->args->store, type, ns, node, NULL, err);
 }
 
-/* Returns 1 if there was such a request. With a `reason`, its own must begin so. */
+/* Returns 1 if there was such a request. With an `annotation`, only one that it made counts. */
 static int withdraw(Requests *requests, MrRecordType type, const char *ns, const char *node,
-                    const char *reason, MrError *err) {
+                    const char *annotation, MrError *err) {
         _cleanup_free_ char *value = NULL;
 
         int r = store_record_get(requests->args->store, type, ns, node, &value, err);
-        if (r < 0 || !value || (reason && !mr_starts_with(value, reason)))
+        if (r < 0 || !value || (annotation && !request_is_of_annotation(value, annotation)))
                 return r < 0 ? r : 0;
         r = type == MR_RECORD_DISCARD || type == MR_RECORD_MOVE
                     ? is_too_late(requests, ns, node, err)
@@ -74,11 +75,10 @@ static int withdraw(Requests *requests, MrRecordType type, const char *ns, const
 
 int requests_withdraw_annotation(Requests *requests, const char *annotation, const char *ns,
                                  const char *node, MrError *err) {
-        _cleanup_free_ char *reason = mr_strf("the annotation %s", annotation);
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(types); i++)
-                r = withdraw(requests, types[i], ns, node, reason, err);
+                r = withdraw(requests, types[i], ns, node, annotation, err);
         return r;
 }
 

@@ -2,10 +2,9 @@
 
 #include "gates.h"
 
-#include <string.h>
-
 #include "claim-fact.h"
 #include "model/facts-unready.h"
+#include "model/request-record.h"
 #include "naming.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
@@ -13,7 +12,6 @@
 #include "records.h"
 #include "sdk/adoption.h"
 #include "sdk/effects.h"
-#include "sdk/frozen-text.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "str.h"
@@ -350,10 +348,11 @@ bool gates_is_urgent(const PlanInput *input, const char *node) {
 
 /* A recovery would begin again, so only a request for this very node interrupts it. */
 static bool is_asked_to_interrupt(const PlanInput *input, const MrNodeFact *fact) {
-        const char *asked = input->restarts ? mr_pairs_get(input->restarts, fact->node) : NULL;
-        bool loads = facts_node_loaded_logs(fact) > 0;
+        const RestartScope scope = restart_record_scope(
+                input->restarts ? mr_pairs_get(input->restarts, fact->node) : NULL);
 
-        return asked && !(loads && strstr(asked, FROZEN_RESTART_OF_ALL));
+        return scope == RESTART_OF_NODE ||
+               (scope == RESTART_OF_ALL && facts_node_loaded_logs(fact) <= 0);
 }
 
 static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {

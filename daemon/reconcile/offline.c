@@ -10,11 +10,13 @@
 #include "model/facts.h"
 #include "paper-time.h"
 #include "plan.h"
+#include "quantity.h"
 #include "reconcile/report/inline.h"
 #include "reconcile/report/mask.h"
 #include "reconcile/report/summary.h"
 #include "str.h"
 #include "strays.h"
+#include "verdict.h"
 
 void offline_mark_warning(const Document *document, MrTree *warning) {
         mr_tree_set_string(warning, "source", document->source);
@@ -22,7 +24,7 @@ void offline_mark_warning(const Document *document, MrTree *warning) {
         mr_tree_set_string(warning, "name", document->resource.name);
 }
 
-static void add_warnings(const OfflineArgs *args, const Document *document, MrTree *warnings) {
+void offline_add_warnings(const OfflineArgs *args, const Document *document, MrTree *warnings) {
         size_t n = mr_tree_size(warnings);
 
         if (!warnings)
@@ -93,7 +95,68 @@ typedef struct Paper {
         MrTree *json, *warnings;
         MrBuf *out;
         MrTree *managers; /* entity → the name of the first tenant that manages it */
+        MrTree *made;     /* namespace → the subjects of the steps so far */
 } Paper;
+
+static void print_result(const Desire *desire, MrBuf *out) {
+        _cleanup_(mr_tree_freep) MrTree *roles = mr_tree_new_map(), *listeners = mr_tree_new_map();
+        MrArena *arena = desire->arena;
+        size_t n_volumes = 0, n_ephemeral = 0;
+        uint64_t size = 0;
+
+        PART_EACH (part, desire->parts, MR_PART_WORKLOAD) {
+                const MrWorkload *one = &part->workload;
+                const char *role = mr_streq(one->role, one->software)
+                                           ? mr_arena_strf(arena, "%s %s", one->role, one->version)
+                                           : one->role;
+                mr_tree_set_int(roles, role, mr_tree_get_int(roles, role, 0) + 1);
+        }
+        PART_EACH (part, desire->parts, MR_PART_VOLUME) {
+                n_ephemeral += part->volume.is_ephemeral;
+                n_volumes += !part->volume.is_ephemeral;
+                size += part->volume.is_ephemeral ? 0 : part->volume.size;
+        }
+        PART_EACH (part, desire->parts, MR_PART_ENDPOINT)
+                if (part->endpoint.listener)
+                        mr_tree_set(listeners, part->endpoint.listener, NULL);
+        for (size_t i = 0; i < mr_tree_size(roles); i++)
+                mr_buf_printf(out, "nodes    %lld of %s\n",
+                              (long long) mr_tree_int(mr_tree_at(roles, i), 0),
+                              mr_tree_key(roles, i));
+        if (n_volumes > 0)
+                mr_buf_printf(out, "storage  %s in %zu persistent volume%s\n",
+                              MR_FORMAT_SIZE(size, MR_SIZE_PROSE), n_volumes,
+                              n_volumes == 1 ? "" : "s");
+        if (n_ephemeral > 0)
+                mr_buf_printf(out, "storage  %zu ephemeral volume%s\n", n_ephemeral,
+                              n_ephemeral == 1 ? "" : "s");
+        if (mr_tree_size(listeners) > 0)
+                mr_buf_printf(out, "clients  connect to the listener%s %s\n",
+                              mr_tree_size(listeners) == 1 ? "" : "s",
+                              mr_names_text(arena, listeners));
+}
+
+/* A wait for a secret that millrace makes asks nothing of the user. The certificate of a CA is in
+ * a second secret, which has no step. */
+static void drop_own_waits(const Paper *paper, const Desire *desire, const char *ns,
+                           MrTree *steps) {
+        MrTree *made = mr_tree_need_map(paper->made, ns);
+
+        PART_EACH (part, desire->parts, MR_PART_CERTIFICATE)
+                if (!part->certificate.authority)
+                        mr_tree_set(made,
+                                    mr_arena_strf(desire->arena, "secret %s-cert",
+                                                  part->certificate.name),
+                                    NULL);
+        for (size_t i = 0; i < mr_tree_size(steps); i++) {
+                MrTree *waits = mr_tree_get(mr_tree_at(steps, i), "waitsFor");
+                mr_tree_set(made, mr_tree_get_string(mr_tree_at(steps, i), "subject"), NULL);
+                for (size_t k = mr_tree_size(waits); k-- > 0;)
+                        if (mr_tree_get(made,
+                                        mr_tree_get_string(mr_tree_at(waits, k), "subject") ?: ""))
+                                mr_tree_remove_at(waits, k);
+        }
+}
 
 static void print_plan(const Paper *paper, const Document *document, const Desire *desire,
                        const Plan *plan) {
@@ -113,6 +176,8 @@ static void print_plan(const Paper *paper, const Document *document, const Desir
         mr_buf_printf(paper->out, "# %s\n", key);
         if (paper->args->is_summary && plan_size(plan) > 0) {
                 _cleanup_(mr_tree_freep) MrTree *steps = plan_to_tree(plan);
+                print_result(desire, paper->out);
+                drop_own_waits(paper, desire, document->resource.ns, steps);
                 summary_print(steps, "", paper->out);
         } else
                 plan_print_text(plan, paper->out);
@@ -247,7 +312,7 @@ static int plan_one(const Paper *paper, MrFacts *facts, const Document *document
         _cleanup_(desire_freep) Desire *desire = NULL;
         _cleanup_(plan_freep) Plan *plan = NULL;
 
-        add_warnings(args, document, paper->warnings);
+        offline_add_warnings(args, document, paper->warnings);
         if (!mr_kind_is_planned(document->resource.kind))
                 return 0;
         int r = make_desire(args, facts, document, &desire, err);
@@ -292,11 +357,12 @@ static MrFacts *paper_facts(const OfflineArgs *args, const char *ns) {
 }
 
 int offline_plan(const OfflineArgs *args, MrBuf *out, MrTree *warnings, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *json = mr_tree_new_list(), *managers = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *json = mr_tree_new_list(), *managers = mr_tree_new_map(),
+                                        *made = mr_tree_new_map();
         _cleanup_(masks_freep) Masks *masks =
                 args->format == OFFLINE_MANIFESTS ? masks_of_documents(args) : NULL;
         _cleanup_(facts_freep) MrFacts *facts = NULL;
-        const Paper paper = {args, masks, json, warnings, out, managers};
+        const Paper paper = {args, masks, json, warnings, out, managers, made};
         const char *ns = NULL;
         int r = 0;
 

@@ -24,6 +24,8 @@ typedef struct OfflineArgs {
 /* Warnings about the documents go to `warnings` (a list, may be NULL) as maps {source, path, line,
  * column, message}. */
 int offline_plan(const OfflineArgs *args, MrBuf *out, MrTree *warnings, MrError *err) _must_check_;
+/* Adds the warnings about the fields of one document. */
+void offline_add_warnings(const OfflineArgs *args, const Document *document, MrTree *warnings);
 /* Adds the `source`, `kind` and `name` of its document to a warning. */
 void offline_mark_warning(const Document *document, MrTree *warning);
 /* Describes a Secret or ConfigMap of the cluster that the files have only in another

@@ -1,5 +1,6 @@
 ctl_sources += files(
   'annotations.c',
+  'before.c',
   'ctl-api.c',
   'ctl.c',
   'file-errors.c',

@@ -18,7 +18,8 @@ typedef struct Options {
         const char *output;
         bool watch;
         const char *reason;
-        const char *platform;
+        const char *platform, *before; /* of `plan`; the last of each */
+        bool fail_on_loss;
         const char *replicas;
         const char *owner;
         bool recursive;

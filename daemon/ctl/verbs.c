@@ -30,14 +30,17 @@ static const Verb daily[] = {
          verb_describe,
          .examples = "describe kafka my-cluster\n"
                      "describe node my-cluster-kafka-1 server.properties"},
-        {"plan", "filename namespace platform output",
-         "[KIND NAME] | [--platform NAME] -f FILE|DIR…", "show what would be done next, and why",
+        {"plan", "filename namespace platform before fail-on-loss output",
+         "[KIND NAME] | [--platform NAME [--before OLD]] -f FILE|DIR…",
+         "show what would be done next, and why",
          "Formats: text, wide (every object), json, and with --platform also manifests.\n"
          "-f shows what applying the files would do. --platform needs no daemon, network or "
-         "root.\n",
+         "root.\n"
+         "With --before, it shows what the change from OLD would restart, delete or lose.\n",
          verb_plan,
          .examples = "plan -f kafka.yaml\n"
                      "plan kafka my-cluster\n"
+                     "plan --platform kubernetes --before old.yaml -f kafka.yaml\n"
                      "plan --platform hosts -f kafka.yaml -o manifests"},
         {"apply", "filename namespace", "-f FILE|DIR|-…", "create or update resources from files",
          NULL, verb_apply, .examples = "apply -f kafka.yaml"},

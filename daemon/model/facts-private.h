@@ -62,4 +62,5 @@ struct MrFacts {
         const MrTree *host;
         MrEnvironment environment;
         struct CertificateMemo *memo;
+        struct MrAssumed *assumed;
 };

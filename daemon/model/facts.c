@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "assumed.h"
 #include "ca-key-rule.h"
 #include "chain.h"
 #include "core-kinds.h"
@@ -358,6 +359,15 @@ static const char *encoded(const MrFacts *facts, const char *name, const char *k
         return mr_arena_strdup(facts->arena, mr_buf_text(&text));
 }
 
+/* It changes when the value would. No Secret can have a key with "#". */
+static const char *placeholder(const MrFacts *facts, const char *name, const char *key) {
+        if (!facts->assumed || !facts->assumed->secrets || strchr(key, '#') ||
+            facts_is_written(facts, name))
+                return NULL;
+        return mr_arena_strf(facts->arena, MR_SECRET_MASK "%s/%s %s)", name, key,
+                             mr_tree_get_string(facts->assumed->secrets, name) ?: "");
+}
+
 const char *mr_facts_secret(const MrFacts *facts, const char *name, const char *key) {
         if (mr_starts_with(key, WITHHELD_KEY))
                 return "";
@@ -367,12 +377,14 @@ const char *mr_facts_secret(const MrFacts *facts, const char *name, const char *
                 return converted(facts, name, key);
         const char *declared = declared_secret(facts, name, key);
 
-        return declared ? declared : find_pair(&facts->secrets, name, key);
+        return declared ?: find_pair(&facts->secrets, name, key) ?: placeholder(facts, name, key);
 }
 
 const char *mr_facts_config(const MrFacts *facts, const char *name, const char *key) {
         const MrResource *config = mr_facts_resource(facts, "ConfigMap", name);
 
+        if (!config && facts->assumed)
+                return mr_arena_strf(facts->arena, "# %s/%s\n", name, key);
         return config ? mr_pairs_get(&((const ConfigData *) config->spec)->data, key) : NULL;
 }
 

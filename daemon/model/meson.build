@@ -3,6 +3,7 @@ library_sources += files(
   'annotation-table.c',
   'approvals.c',
   'artifacts.c',
+  'assumed.c',
   'ca-key-rule.c',
   'claim.c',
   'cluster-stop.c',

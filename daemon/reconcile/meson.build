@@ -15,6 +15,7 @@ core_sources += files(
   'work.c',
 )
 
+subdir('before')
 subdir('order')
 subdir('report')
 subdir('secrets')

@@ -34,7 +34,7 @@ _millctl() {
                         global=("${COMP_WORDS[i]}" "${COMP_WORDS[++i]}")
                         ;;
                 -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector | \
-                        --zones | --package | --user | --host | --from | --sha512 | --name | --cluster-id)
+                        --zones | --package | --user | --host | --from | --sha512 | --name | --cluster-id | --before)
                         ((i++))
                         ;;
                 -*) ;;
@@ -50,7 +50,7 @@ _millctl() {
         [[ $verb != create || ($prev != = && $cur != =) ]] || prev=--from-file cur=${cur#=}
 
         case $prev in
-        --socket | --context | --kubeconfig | -f | --filename | --package | --from | --from-file | --cert | --key)
+        --socket | --context | --kubeconfig | -f | --filename | --before | --package | --from | --from-file | --cert | --key)
                 mapfile -t COMPREPLY < <(compgen -f -- "$cur")
                 [[ $verb == logs ]] || return
                 ;;

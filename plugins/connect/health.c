@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "sdk/assumed.h"
+
 /* A failed task is noticed only by a look, which is one request. */
 #define SWEEP_MS 10000
 
@@ -51,6 +53,10 @@ void connect_look(const RestTls *tls, MrDesired *ret) {
         for (size_t i = 0; i < probe->nodes.n; i++)
                 ret->health.items[ret->health.n++] =
                         health_of(workers, view, probe->nodes.items[i]);
+        /* It may have connectors that are in no file. */
+        if (mr_assumed(workers->facts))
+                mr_tree_set_int(mr_tree_need_map(mr_assumed(workers->facts)->views, CONNECT_PROBE),
+                                "connectors", 1);
         report_plugins(workers, view, ret->status);
         ret->sweep_ms = SWEEP_MS;
 }

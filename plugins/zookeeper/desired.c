@@ -11,6 +11,7 @@
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/migration.h"
 #include "plugins/common/version-choice.h"
+#include "sdk/assumed.h"
 #include "version.h"
 
 #define USUAL_HEAP (UINT64_C(512) << 20)
@@ -26,6 +27,21 @@ Ensemble ensemble_of(const MrResource *resource, const ZooKeeperSpec *spec, cons
         ensemble.tls = ensemble_tls(resource, facts, arena);
         ensemble_settle(&ensemble);
         return ensemble;
+}
+
+static void assume_members(const Ensemble *ensemble) {
+        MrAssumed *assumed = mr_assumed(ensemble->facts);
+
+        if (!assumed)
+                return;
+        MrTree *members =
+                mr_tree_need_map(mr_tree_need_map(assumed->views, MEMBERS_PROBE), "members");
+        for (int64_t i = 0; i < ensemble->n; i++)
+                mr_tree_set_string(mr_tree_need_map(members, ensemble_node(ensemble, i)), "state",
+                                   i == 0 ? "leader" : "follower");
+        if (ensemble->plan.is_changing)
+                mr_remark(ensemble->facts, MR_LATER,
+                          "ZooKeeper and the brokers restart to learn the new members");
 }
 
 const char *ensemble_node(const Ensemble *ensemble, int64_t i) {
@@ -300,6 +316,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
         zookeeper_probes(&ensemble, &ret->probes);
         zookeeper_health(&ensemble, &ret->health);
         ensemble_report_size(&ensemble, ret);
+        assume_members(&ensemble);
         ensemble_prepare_adoption(&ensemble, parts);
         for (int64_t i = 0; i < ensemble.n; i++) {
                 const char *node = ensemble_node(&ensemble, i);

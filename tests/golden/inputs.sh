@@ -304,7 +304,7 @@ done
 refuses "an unfilled placeholder in a broker's integer option is refused" 'must be an integer, is "${isr}"' < <(cluster "config: {min.insync.replicas: '\${isr}'}")
 plans "a config provider may supply a number" '!placeholder' < <(cluster "config: {config.providers: env, num.io.threads: '\${env:THREADS}'}")
 plans "a connector's own placeholder has no warning" '!warning' < <(connect && connector "table.name.format: '\${topic}'")
-platform=rhel-baremetal plans "a storage class that a new host lacks is a warning" "lacks the storage class gp3" \
+platform=rhel-baremetal plans "a storage class that a new host lacks is a warning" "needs the storage class gp3" \
         < <(cluster "" "storage: {type: persistent-claim, size: 1Gi, class: gp3}")
 
 # --- files

@@ -38,7 +38,7 @@ verdict "the manual's commands make a certificate" \
         "$(errors_of env -C "$scratch/own" sh -ec "millctl() { '$build/millctl' \"\$@\" --dry-run -o yaml >secret.yaml; }; $certificate")"
 sed '1,/^```yaml$/d; /^```$/,$d' "$doc/listeners.md" >"$scratch/own/kafka.yaml"
 
-# The file of listeners.md ends within spec.kafka, with its listeners. Only the machines and the lack of routes may cause a warning.
+# The file of listeners.md ends within spec.kafka, with its listeners. Only the lack of routes may cause a warning.
 plans_everywhere() { # FRAGMENT of spec.kafka
         local platform fragment end=''
         fragment=$(cat "$1")
@@ -48,7 +48,7 @@ plans_everywhere() { # FRAGMENT of spec.kafka
         for platform in rhel-baremetal kubernetes openshift; do
                 MILLRACE_PLUGINS=$build "$build/millctl" plan --platform "$platform" -o manifests \
                         -f "$scratch/own/whole.yaml" -f "$scratch/own/secret.yaml" 2>&1 >"$scratch/own/$platform" |
-                        grep -vE 'run on one host|Kubernetes has no routes'
+                        grep -v 'Kubernetes has no routes'
                 [ "${PIPESTATUS[0]}" = 0 ] || echo "$platform has no plan"
         done
 }

@@ -28,6 +28,9 @@ twice() { # PLATFORM FILE FORMAT
 [ "$(id -u)" != 0 ] || verdict "the offline plans run as nobody, without routes or access to /etc/shadow" "$(as_nobody sh -c 'id -u; cat /proc/net/route /etc/shadow' 2>/dev/null |
         grep -v -e '^65534$' -e '^Iface')"
 
+verdict "a change is planned without a daemon, a network or root" "$(as_nobody ./millctl --socket /nowhere plan --platform kubernetes \
+        --before kraft-persistent.yaml -f /dev/null 2>&1 | errors_of grep '^loss ')"
+
 # Passwords where none should be, and a key somebody brought.
 cat >"$scratch/careless.yaml" <<'EOF'
 apiVersion: v1

@@ -13,6 +13,8 @@ WORD = r'"([A-Z][a-z][A-Za-z]*)"'
 UNSHOWN = {"Wait", "step_wait", "make_wait"}
 # The daemon drops this warning, or gives it another reason.
 INTERNAL = {"Concerns"}
+# These only rank the losses of a plan, and are in no status.
+INTERNAL |= {"Copies", "Messages", "Trust"}
 # Only the order of steps reads these reasons of a node's health.
 INTERNAL |= {"CatchingUp", "Damaged", "Impaired", "Lagging", "Needed", "Readdressed", "Resuming", "Unchecked", "Unfollowed"}
 

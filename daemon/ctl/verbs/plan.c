@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "config/config.h"
+#include "ctl/before.h"
 #include "ctl/ctl-api.h"
 #include "ctl/fresh.h"
 #include "ctl/names.h"
@@ -61,6 +62,8 @@ static int plan_documents(Ctl *ctl, const Registry *registry, const Documents *d
                             .is_summary = !mr_streq(ctl->options.output, "wide"),
                             .host = host};
         r = read_settings(platform, host, err);
+        if (r >= 0 && ctl->options.before)
+                return plan_before(ctl, args, err);
         if (args.format == OFFLINE_MANIFESTS)
                 mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_printed), true);
         if (r >= 0)
@@ -76,26 +79,11 @@ static int plan_on_paper(Ctl *ctl, OfflineFormat format) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const Registry *registry;
 
-        int r = ctl_documents(ctl, &registry, &documents, &err);
+        int r = ctl->options.before ? ctl_registry(ctl, &registry, &err)
+                                    : ctl_documents(ctl, &registry, &documents, &err);
         if (r >= 0)
                 r = plan_documents(ctl, registry, &documents, format, &err);
         return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;
-}
-
-static void print_wide(Ctl *ctl, const MrTree *steps) {
-        for (size_t i = 0; i < mr_tree_size(steps); i++) {
-                const MrTree *step = mr_tree_at(steps, i);
-                const char *verb = mr_tree_get_string(step, "verb"),
-                           *waits = mr_tree_get_string(step, "waits"),
-                           *outcome = mr_streq(verb, "restart")
-                                              ? NULL
-                                              : mr_tree_get_string(step, "outcome");
-                fprintf(ctl->out, "%-8s %s: %s%s%s%s\n", verb, mr_tree_get_string(step, "subject"),
-                        mr_tree_get_string(step, "reason"), outcome ? " (" : "",
-                        outcome ? outcome : "", outcome ? ")" : "");
-                if (waits)
-                        fprintf(ctl->out, "         waits: %s\n", waits);
-        }
 }
 
 /* Leaves out what stands above the steps already. */
@@ -119,7 +107,7 @@ static void print_steps(Ctl *ctl, const MrTree *answer) {
         worst_print(answer, &worst);
         ctl_print(ctl, &worst);
         if (mr_streq(ctl->options.output, "wide"))
-                print_wide(ctl, steps);
+                summary_print_wide(steps, &text);
         else
                 summary_print(steps, "", &text);
         ctl_print(ctl, &text);
@@ -292,6 +280,14 @@ int verb_plan(Ctl *ctl) {
         if (is_preview && ctl->options.n_arguments > 0)
                 return ctl_misused(ctl, "%s is not planned; put -f before each file",
                                    ctl->options.arguments[0]);
+        if (ctl->options.before ? !is_on_paper : ctl->options.fail_on_loss)
+                return ctl_misused(ctl, "to compare files, write: millctl plan --platform NAME "
+                                        "--before OLD -f NEW");
+        if (ctl->options.before && format == OFFLINE_MANIFESTS)
+                return ctl_misused(ctl, "--before shows no manifests; use text, wide or json");
+        if (ctl->options.before && ctl->relay.command)
+                return ctl_misused(ctl, "the daemon's pod cannot read the files of --before; run "
+                                        "the image where they are, as review.md shows");
         if (is_on_paper)
                 return plan_on_paper(ctl, format);
         if (format == OFFLINE_MANIFESTS)

@@ -3,6 +3,7 @@
  * Deletions arrive one by one. Those with short gaps between them form a burst. Each waits until
  * its burst pauses, and all wait for a confirmation once the burst is large. */
 
+#include "model/deletions.h"
 #include "base/message-ids.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
@@ -12,12 +13,6 @@
 
 #define PAUSE_USEC (2 * SEC)
 #define GAP_USEC (10 * SEC)
-#define MANY_MIN 5U
-#define MANY_PERCENT 10U
-
-bool deletions_are_many(size_t n, size_t total) {
-        return n >= MANY_MIN && n * 100 > total * MANY_PERCENT;
-}
 
 /* Entities of a deleted resource go, or a resource goes because its entity has. */
 static bool deletes(const Tenant *tenant, const Plan *plan) {

@@ -126,7 +126,6 @@ void tenant_unindex(Tenant *tenant);
  * whether those have changed. */
 bool tenant_index(Tenant *tenant);
 
-bool deletions_are_many(size_t n, size_t total);
 /* The key of a resource that keeps its state in the entity, or NULL. */
 const char *entry_user(const Tenants *tenants, const Entry *entry);
 

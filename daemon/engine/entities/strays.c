@@ -6,6 +6,7 @@
 
 #include "base/pattern.h"
 #include "model/annotations.h"
+#include "model/deletions.h"
 #include "private.h"
 
 /* Each import is a write that the loop waits for, or a request. */

@@ -5,42 +5,19 @@
 
 #include <string.h>
 
-#include "model/approvals.h"
 #include "private.h"
+#include "reconcile/report/specs.h"
 #include "reconcile/report/words.h"
-#include "sdk/loss.h"
 
 /* Changes that pile up beyond this are harder to read than the step's own reason. */
 #define JOINED_MAX 200
 
-static MrTree *spec_of(const MrResource *resource) {
-        const MrTree *spec = mr_tree_get(resource->tree, "spec");
-
-        return mr_tree_type(spec) == MR_TREE_MAP ? mr_tree_copy(spec) : mr_tree_new_map();
-}
-
-/* The spec of the resource, with those of its pools under "pools". */
-static MrTree *specs_of(const Planner *planner, const MrResource *resource, const MrFacts *facts) {
-        MrTree *specs = spec_of(resource), *pools = mr_tree_need_list(specs, "pools");
-
-        for (const MrKind *const *kind = registry_kinds(planner->args->registry); *kind; kind++) {
-                const MrResource *const *members;
-                if (!(*kind)->scale.wanted || !mr_streq((*kind)->owner_kind, resource->kind->name))
-                        continue;
-                size_t n = mr_facts_members(facts, (*kind)->name, resource->name, &members);
-                for (size_t i = 0; i < n; i++)
-                        mr_tree_set_string(mr_tree_append(pools, spec_of(members[i])), "name",
-                                           members[i]->name);
-        }
-        return specs;
-}
-
 /* Returns what changed since the last plan, or NULL. JSON takes far less memory than a tree. */
 static const char *find_change(Planner *planner, Tracked *tracked, const char *last,
                                const MrFacts *facts, MrArena *arena) {
-        _cleanup_(mr_tree_freep)
-                MrTree *before = NULL,
-                       *now = specs_of(planner, &tracked->document->resource, facts);
+        _cleanup_(mr_tree_freep) MrTree *before = NULL,
+                                        *now = specs_of(planner->args->registry,
+                                                        &tracked->document->resource, facts);
         _cleanup_buf_ MrBuf json = {};
 
         mr_json_write(now, 0, &json);
@@ -118,14 +95,6 @@ static void name_missing(Plan *plan) {
         }
 }
 
-/* The steps then carry out only a part of the change, so their own reasons are more exact. */
-static bool keeps_old_values(const Desire *desire) {
-        for (const Asked *asked = *approvals_of_parts(desire->parts); asked; asked = asked->next)
-                if (asked->message && mr_streq(asked->reason, MR_HIDE_STATE))
-                        return true;
-        return false;
-}
-
 void planner_explain(Planner *planner, Tracked *tracked, const Desire *desire, const MrFacts *facts,
                      Plan *plan) {
         const MrResource *resource = &tracked->document->resource;
@@ -140,7 +109,7 @@ void planner_explain(Planner *planner, Tracked *tracked, const Desire *desire, c
         const char *change =
                 find_change(planner, tracked, TRACKED_STATE(known->planning)->planned_spec, facts,
                             plan_arena(plan));
-        attribute(plan, known->steps, keeps_old_values(desire) ? NULL : change);
+        attribute(plan, known->steps, specs_are_held(desire->parts) ? NULL : change);
         if (change && !tracked->instead)
                 emitter_change(planner->emitter, tracked, change);
         if (!change && tracked->is_in_force && !tracked->is_inherited)

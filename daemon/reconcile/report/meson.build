@@ -6,6 +6,7 @@ core_sources += files(
   'mask-trie.c',
   'mask.c',
   'record.c',
+  'specs.c',
   'summary.c',
   'words.c',
   'worst.c',

@@ -248,6 +248,22 @@ MrTree *summary_lines(const MrTree *steps) {
         return lines;
 }
 
+void summary_print_wide(const MrTree *steps, MrBuf *out) {
+        for (size_t i = 0; i < mr_tree_size(steps); i++) {
+                const MrTree *step = mr_tree_at(steps, i);
+                const char *verb = mr_tree_get_string(step, "verb"),
+                           *waits = mr_tree_get_string(step, "waits"),
+                           *outcome = mr_streq(verb, "restart")
+                                              ? NULL
+                                              : mr_tree_get_string(step, "outcome");
+                mr_buf_printf(out, "%-8s %s: %s%s%s%s\n", verb, mr_tree_get_string(step, "subject"),
+                              mr_tree_get_string(step, "reason"), outcome ? " (" : "",
+                              outcome ? outcome : "", outcome ? ")" : "");
+                if (waits)
+                        mr_buf_printf(out, "         waits: %s\n", waits);
+        }
+}
+
 void summary_print(const MrTree *steps, const char *indent, MrBuf *out) {
         _cleanup_(mr_tree_freep) MrTree *lines = summary_lines(steps);
 

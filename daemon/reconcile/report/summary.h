@@ -9,3 +9,5 @@
 MrTree *summary_lines(const MrTree *steps);
 /* Prints those lines. Each begins with `indent`. */
 void summary_print(const MrTree *steps, const char *indent, MrBuf *out);
+/* Prints a line for each step instead. */
+void summary_print_wide(const MrTree *steps, MrBuf *out);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adoption.h"
+#include "assumed.h"
 #include "build.h"
 
 /* A failed run stays this long, so that its log can be read. Then it is repeated. */
@@ -228,6 +229,8 @@ static void add_build(const BuildJob *job, MrTree *record) {
                                                job->output, unreadable);
         const char *image = mr_tree_get_string(record, "image");
         built->image = image ? mr_arena_strdup(lowering->arena, image) : job->output;
+        if (mr_assumed(lowering->facts))
+                built->image = mr_arena_strf(lowering->arena, "%s@%s", job->output, job->revision);
         /* Printed nodes name the tag, and start when it exists. */
         if (!lower_is_live(lowering))
                 built->pending = NULL;

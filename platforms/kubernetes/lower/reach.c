@@ -2,10 +2,12 @@
  * addresses, such as that of a load balancer, are pending until they are observed. */
 
 #include "aliases.h"
+#include "assumed.h"
 #include "routing.h"
 #include "short-names.h"
 
 #define TLS_PORT 443 /* of routers that use SNI */
+#define FIRST_NODE_PORT 30000
 
 int64_t inner_port(const MrEndpoint *endpoint) {
         return endpoint->inner_port > 0 ? endpoint->inner_port : endpoint->port;
@@ -94,6 +96,11 @@ void lower_reach_service(const Lowering *lowering, const MrService *service,
                 ret->port = port->port;
         } else
                 reach_assigned(lowering, service, port, ret);
+        if (mr_assumed(lowering->facts)) {
+                ret->port = ret->port ?: FIRST_NODE_PORT;
+                if (!ret->host && !ret->learned.variable)
+                        ret->host = mr_arena_strf(lowering->arena, "%s.invalid", service->name);
+        }
         if ((!ret->host && !ret->learned.variable) || ret->port == 0)
                 ret->pending = routing_awaited(lowering, service)
                                        ?: mr_arena_strf(lowering->arena,

@@ -4,6 +4,7 @@
  * claim that was never bound is recreated (apply/act-claim.c), because its class, size or selector
  * may be what prevents binding. */
 
+#include "assumed.h"
 #include "claim.h"
 #include "kubernetes/observe/reader.h"
 #include "relocation.h"
@@ -99,6 +100,10 @@ static void warn_of_size(Lowering *lowering, const MrVolume *volume) {
 
         if (capacity == 0 || capacity >= volume->size)
                 return;
+        if (mr_assumed(lowering->facts))
+                return mr_remark(lowering->facts, MR_DEPENDS,
+                                 "a PVC grows only if its storage class allows that, and some "
+                                 "drivers need a restart");
         mr_manifests_warn(lowering->out, "DiskTooSmall", "%s asks for %s, but its disk has %s; %s",
                           volume->claim, bytes_text(lowering->arena, volume->size),
                           bytes_text(lowering->arena, capacity),
@@ -186,12 +191,29 @@ static const char *loss_of(const Lowering *lowering, const MrVolume *volume) {
                                           lowering->arena);
 }
 
+static void assume_claim(Lowering *lowering, const MrVolume *volume) {
+        if (!mr_assumed(lowering->facts))
+                return;
+        mr_assume_claim(lowering->facts, volume,
+                        (MrClaimFact){
+                                .directory = lower_volume_path(lowering, volume),
+                                .may_be_bypassed = true,
+                                .storage_class = volume->storage_class,
+                                .assigned_class = volume->storage_class ?: "(the default)",
+                                .attributes_class = mr_tree_get_string(volume->storage,
+                                                                       "volumeAttributesClass"),
+                                .selector = mr_tree_get(volume->storage, "selector"),
+                                .capacity = mr_number((int64_t) volume->size),
+                        });
+}
+
 void lower_volume(Lowering *lowering, const MrVolume *volume) {
         MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
 
         if (volume->is_ephemeral)
                 return;
         mr_claim_record(lowering->out, lowering->ns, volume, found);
+        assume_claim(lowering, volume);
         warn_of_size(lowering, volume);
         warn_of_no_disk(lowering, volume, found);
         MrTree *body =

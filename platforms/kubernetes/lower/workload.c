@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "aliases.h"
+#include "assumed.h"
 #include "reserved.h"
 #include "short-names.h"
 #include "tracking.h"
@@ -236,6 +237,25 @@ static int check_name(const Lowering *lowering, const MrWorkload *workload, MrEr
         return r;
 }
 
+static void assume_node(const Lowering *lowering, const MrWorkload *workload,
+                        const NodeFiles *files, const char *fingerprint) {
+        if (!mr_assumed(lowering->facts))
+                return;
+        _cleanup_(mr_tree_freep) MrTree *settings = mr_json_parse(files->settings);
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+        Lowering resizing = *lowering;
+
+        mr_assume_node(lowering->facts, workload,
+                       (MrObservedNode){.fact = {.fingerprint = fingerprint, .settings = settings},
+                                        .aliases = lowering->aliases});
+        resizing.kube.resizes = mr_truth(true);
+        if (fact && !mr_streq(fact->fingerprint, fingerprint) &&
+            sizes_may_change(&resizing, workload, fact->fingerprint, fingerprint))
+                mr_remark(lowering->facts, MR_DEPENDS,
+                          "new CPU or memory alone needs no restart if Kubernetes can resize the "
+                          "pod in place");
+}
+
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         NodeFiles files = {};
 
@@ -260,6 +280,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 fingerprint = fingerprint_with(lowering, workload, image, pod, &files);
         lower_pod_start(lowering, workload, pod);
         annotate_pod(workload, &files, fingerprint, pod);
+        assume_node(lowering, workload, &files, fingerprint);
         MrTree *set = set_body(lowering, workload, pod);
         stream_fill_set(lowering, workload, image, kept, set);
         mr_manifests_add(lowering->out, (MrManifest){.kind = "StatefulSet",

@@ -3,7 +3,9 @@
 
 #include <string.h>
 
+#include "assumed.h"
 #include "lower.h"
+#include "paper-time.h"
 #include "pkcs8.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -128,6 +130,17 @@ static void warn_about_sharing(Lowering *lowering) {
         }
 }
 
+static void assume_nodes(const Lowering *lowering) {
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
+                const MrNodeWanted *node =
+                        mr_manifests_find_node(lowering->out, part->workload.node);
+                if (node)
+                        mr_assume_node(lowering->facts, &part->workload,
+                                       (MrObservedNode){.fact = {.fingerprint = node->fingerprint,
+                                                                 .settings = node->settings}});
+        }
+}
+
 /* Certificates, secrets and settings are the same on every platform; the core lowers them. */
 static int lower_part(Lowering *lowering, const MrPart *part, MrError *err) {
         switch (part->kind) {
@@ -181,9 +194,11 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 return r;
         lower_adoption(&lowering);
         lower_supplied_agent(&lowering);
-        /* With several machines, placement knows more. */
-        if (!mr_environment(facts)->machines)
+        /* With several machines, placement knows more. An offline plan knows no host. */
+        if (!mr_environment(facts)->machines && mr_facts_now(facts) != MR_PAPER_TIME)
                 warn_about_sharing(&lowering);
+        if (mr_assumed(facts))
+                assume_nodes(&lowering);
         lower_guard_warn(&lowering);
         lower_warn_of_sizes(&lowering);
         lower_warn_of_growth(&lowering);

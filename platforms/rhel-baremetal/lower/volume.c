@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "assumed.h"
 #include "claim.h"
 #include "lower.h"
 #include "owner.h"
@@ -96,6 +97,11 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
         _cleanup_buf_ MrBuf payload = {};
 
         mr_claim_record(lowering->out, lowering->ns, volume, found);
+        if (mr_assumed(lowering->facts))
+                mr_assume_claim(lowering->facts, volume,
+                                (MrClaimFact){.directory = lower_claim_directory(lowering, volume),
+                                              .storage_class = storage_class_of(volume),
+                                              .may_shrink = true});
         add_making(lowering, volume, owner ? owner->workload.role : volume->role, &payload);
         lower_add(lowering, (MrManifest){
                                     .kind = "Volume",
@@ -162,7 +168,7 @@ static void warn_of_unknown_class(Lowering *lowering, const MrVolume *volume) {
         mr_manifests_note(lowering->out, classes != NULL, "UnknownStorageClass",
                           "%s the storage class %s; add it to hostd.yaml, or remove class from "
                           "the storage",
-                          classes ? "the host lacks" : "a new host lacks",
+                          classes ? "the host lacks" : "each host needs",
                           lower_class_text(lowering, volume));
 }
 

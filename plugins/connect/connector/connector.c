@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "plugins/common/java/classes.h"
+#include "sdk/assumed.h"
 
 #define TASKS_OPTION "tasks.max"
 #define VERSION_OPTION "connector.plugin.version"
@@ -229,6 +230,11 @@ static void synchronize(Connector *connector) {
         } else {
                 mr_tree_set_string(connector->wanted, "state", wanted_state(connector));
                 connector->change = "it does not exist yet";
+                if (mr_assumed(connector->facts))
+                        mr_tree_set_string(
+                                mr_tree_need_map(mr_tree_need_map(connector->wanted, "status"),
+                                                 "connector"),
+                                "state", wanted_state(connector));
         }
         if (!connector->change)
                 judge(connector);

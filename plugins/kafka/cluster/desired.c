@@ -50,6 +50,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "assume.h"
+
 #define USUAL_HEAP (UINT64_C(1) << 30)
 #define HEAP_MAX (UINT64_C(5) << 30)
 #define STOP_TIMEOUT_SEC 300
@@ -414,6 +416,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         ret->sweep_ms = policy_interval_ms(resource);
         if (resource->is_deleted)
                 return 0;
+        kafka_assume(&cluster);
         own_names_check(&cluster, ret);
         desired_lacks(ret, NULL, kafka_lacks(resource, spec, facts, arena));
         if (!has_broker(&cluster))

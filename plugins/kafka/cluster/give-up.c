@@ -12,6 +12,8 @@
 #include "claim-fact.h"
 #include "plugins/common/nodes/pools.h"
 #include "sdk/approval.h"
+#include "sdk/assumed.h"
+#include "sdk/loss.h"
 #include "sdk/stored.h"
 
 #define SKIP_ANNOTATION "strimzi.io/skip-broker-scaledown-check"
@@ -77,6 +79,13 @@ int64_t kafka_kept_by(const KafkaCluster *cluster, int64_t id) {
         const char *node = find_node(cluster, id);
         if (!node)
                 return n < 0 || has_claim_without_pool(cluster, id) ? n : 0;
+        if (mr_assumed(cluster->facts) && has_pool(cluster, node, id)) {
+                mr_parts_loss(cluster->parts, MR_LOSS_MESSAGES,
+                              "the broker %s goes without a move of its partitions, so those with "
+                              "no other replica are lost",
+                              node);
+                return 0;
+        }
         if (n > 0 && has_pool(cluster, node, id))
                 return 0;
         const char *loss = mr_arena_strf(

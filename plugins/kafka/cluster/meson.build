@@ -2,6 +2,7 @@
 kafka_view_sources = files('view.c')
 
 kafka_sources += kafka_view_sources + files(
+  'assume.c',
   'certificates-check.c',
   'certificates.c',
   'claims.c',

@@ -8,6 +8,7 @@
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/cluster/objects.h"
 #include "properties.h"
+#include "sdk/assumed.h"
 #include "sdk/loss.h"
 #include "sdk/node-notes.h"
 #include "sdk/own-topics.h"
@@ -142,6 +143,8 @@ static const MrTree *present_settings(const KafkaCluster *cluster) {
 static bool may_be_used(const KafkaCluster *cluster) {
         const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
 
+        if (mr_assumed(cluster->facts))
+                return true;
         if (cluster->view->partitions.are_known && !kafka_may_lack_topics(cluster))
                 return mr_tree_size(cluster->view->remote_topics) > 0;
         return mr_tree_get_bool(mr_tree_get(status, EFFECT_RECORD), USED,

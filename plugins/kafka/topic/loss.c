@@ -8,6 +8,7 @@
 
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/config/retention.h"
+#include "sdk/assumed.h"
 #include "sdk/loss.h"
 #include "sdk/own-topics.h"
 
@@ -138,7 +139,11 @@ static void state_replicas(const KafkaPolicy *policy, const char *name, const To
 
         if (after < 1)
                 return;
-        if (after < before)
+        if (after < before && partitions < 0)
+                mr_parts_loss(parts, MR_LOSS_COPIES,
+                              "topic %s goes from %" PRId64 " replicas to %" PRId64, name, before,
+                              after);
+        else if (after < before)
                 mr_parts_loss(parts, MR_LOSS_COPIES,
                               "topic %s goes from %" PRId64 " replicas to %" PRId64 ": %" PRId64
                               " of the %" PRId64 " copies of its partitions %s deleted",
@@ -163,6 +168,28 @@ static void state_replicas(const KafkaPolicy *policy, const char *name, const To
                               name, old_minimum, minimum, minimum, minimum == 1 ? "" : "s");
 }
 
+/* Files lack the values that a topic got from the brokers. */
+static void remark_on_defaults(const TopicChange *change, const char *field) {
+        const TopicMerge *merge = change->merge;
+        const char *from = mr_pairs_get(&merge->kafka, field);
+        bool is_minimum = mr_streq(field, MINIMUM), is_count = mr_streq(field, TOPIC_PARTITIONS);
+
+        if ((is_minimum || mr_streq(field, TOPIC_REPLICAS)) &&
+            !mr_pairs_get(&merge->kafka, TOPIC_REPLICAS))
+                mr_remark(change->facts, MR_UNKNOWN,
+                          "%s changes, and the old files do not tell the topic's replicas", field);
+        else if (!change->policy->kafka &&
+                 (is_minimum ? !from || !topic_value_after(merge, field)
+                             : is_count && !mr_pairs_get(&merge->kafka, TOPIC_POLICY)))
+                mr_remark(change->facts, MR_UNKNOWN,
+                          "the effect of the new %s depends on the brokers' %s; add the Kafka to "
+                          "both sides",
+                          field, is_minimum ? "default" : "cleanup policy");
+        if (is_count && !from)
+                mr_remark(change->facts, MR_DEPENDS,
+                          "the topic must not have more partitions already");
+}
+
 MrStrings topic_state_losses(const TopicChange *change, MrParts *parts) {
         const TopicMerge *merge = change->merge;
         MrArena *arena = mr_parts_arena(parts);
@@ -173,6 +200,7 @@ MrStrings topic_state_losses(const TopicChange *change, MrParts *parts) {
                            *from = mr_pairs_get(&merge->kafka, field),
                            *to = mr_pairs_get(&merge->target, field);
                 bool loses;
+                remark_on_defaults(change, field);
                 if (mr_streq(field, TOPIC_REPLICAS))
                         loses = !from || number_of(to) < number_of(from);
                 else if (mr_streq(field, TOPIC_PARTITIONS))

@@ -7,6 +7,7 @@
 #include "plugins/kafka/rebalance/throttle.h"
 #include "sdk/adoption.h"
 #include "sdk/approval.h"
+#include "sdk/assumed.h"
 #include "sdk/own-topics.h"
 
 #define MANAGED_ANNOTATION "strimzi.io/managed"
@@ -274,6 +275,8 @@ static void send_changes(const Topic *topic, TopicMerge *merge) {
         for (size_t i = 0; i < merge->sending.n; i++)
                 topic_set_field(wanted, merge->sending.items[i],
                                 mr_pairs_get(&merge->target, merge->sending.items[i]));
+        if (mr_assumed(topic->facts))
+                mr_tree_set_string(wanted, "id", topic->name);
         ReplicasChange change = {.resource = topic->resource,
                                  .facts = topic->facts,
                                  .policy = &topic->policy,

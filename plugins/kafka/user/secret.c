@@ -8,6 +8,7 @@
 #include "ca-keys.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
+#include "sdk/assumed.h"
 #include "secret-notes.h"
 
 #define RENEW_ANNOTATION "strimzi.io/force-renew"
@@ -164,6 +165,8 @@ static void read_password(User *user, const char *name, const char *key) {
         const MrResource *secret = mr_facts_resource(user->facts, "Secret", name);
         const char *password = mr_facts_secret(user->facts, name, key);
 
+        if (!secret && mr_assumed(user->facts) && !mr_streq(name, user->secret))
+                password = mr_arena_strf(user->arena, "%s/%s", name, key);
         user->password = mr_is_empty(password) ? NULL : password;
         user->salt = secret ? secret->uid : user->resource->uid;
 }

@@ -10,6 +10,7 @@
 
 #include "plugins/common/nodes/cluster.h"
 #include "sdk/adoption.h"
+#include "sdk/assumed.h"
 
 #define PRINCIPAL_PREFIX "User:"
 #define REVISION_LENGTH 16U
@@ -192,6 +193,10 @@ static bool withdraw(const User *user, const Section *section, const char *name)
         if (mr_starts_with(name, section->prefix) &&
             is_the_daemon(user, name + strlen(section->prefix)))
                 return false;
+        if (!mr_streq(section->kind, QUOTA_ENTITY) && !user->resource->is_deleted)
+                mr_remark(user->facts, MR_UNKNOWN,
+                          "clients that still rely on the %s of %s are locked out",
+                          mr_streq(section->kind, ACL_ENTITY) ? "ACLs" : "password", name);
         desired_lacks(user->out, NULL, fact.unknown);
         add(user, section,
             (MrEntity){.kind = section->kind,

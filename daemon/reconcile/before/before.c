@@ -1,0 +1,227 @@
+/* Plans the old files until nothing is left to do, and takes all that they want to exist. Then it
+ * plans the new files against that. */
+
+#include "binding.h"
+#include "model/annotations.h"
+#include "private.h"
+#include "reconcile/report/specs.h"
+#include "reconcile/report/words.h"
+#include "str.h"
+
+/* Objects depend on secrets, a status on nodes, and settings on a view. */
+#define ROUNDS_MAX 8
+
+/* The others matter through their cluster, or need more than files to be planned. */
+static bool is_planned(const World *world, const Item *item) {
+        const MrKind *kind = item->any->kind;
+
+        if (!mr_kind_is_planned(kind) || mr_kind_is_binding(kind))
+                return false;
+        return !kind->about_kind || world_cluster(world, item->any) ||
+               mr_streq(world_tenant_ops(world, item->any)->standalone_kind, kind->about_kind);
+}
+
+static void note_difference(const char *path, const MrTree *a _unused_, const MrTree *b _unused_,
+                            void *userdata) {
+        *(bool *) userdata |= !mr_starts_with(path, "status") && !mr_streq(path, "apiVersion");
+}
+
+static bool is_edited(const Item *item) {
+        bool differs = !item->old || !item->next;
+
+        if (!differs)
+                mr_tree_diff(item->old->tree, item->next->tree, note_difference, &differs);
+        return differs;
+}
+
+static void settle(World *world, Item *item) {
+        for (size_t round = 1; !item->baseline; round++) {
+                _cleanup_(paper_pass_done) Pass pass = {world, item, .is_old = true};
+                paper_pass_run(&pass);
+                if (!pass.plan || round == ROUNDS_MAX ||
+                    (plan_size(pass.plan) == 0 &&
+                     (item->any->kind->about_kind ||
+                      mr_tree_equal(item->status, pass.desire->status)))) {
+                        if (pass.plan) {
+                                findings_of_plan(&pass);
+                                item->trust = findings_trust(&pass);
+                        }
+                        if (pass.plan && pass.desire->procedure.kind)
+                                mr_tree_set_bool(pass.assumed.report, "busy", true);
+                        item->specs = specs_of(world->args->registry, item->any, pass.facts);
+                        item->baseline = mr_tree_share(pass.assumed.report);
+                }
+                if (pass.plan)
+                        paper_pass_keep(&pass);
+        }
+}
+
+/* What the old files have too is no part of the change. A loss is never left out. */
+static void drop_known(MrTree *report, const MrTree *baseline) {
+        static const char *const keys[] = {"risks", "approvals", "warnings", "waits", MR_LATER};
+
+        for (size_t k = 0; k < MR_ELEMENTS(keys); k++) {
+                MrTree *list = mr_tree_get(report, keys[k]);
+                for (size_t i = mr_tree_size(list); i-- > 0;)
+                        if (mr_tree_element(mr_tree_get(baseline, keys[k]), "message",
+                                            mr_tree_get_string(mr_tree_at(list, i), "message")))
+                                mr_tree_remove_at(list, i);
+        }
+}
+
+static void attribute(const Pass *pass, const MrTree *specs) {
+        const Item *item = pass->item;
+
+        if (!item->old || !item->next || item->any->kind->about_kind ||
+            specs_are_held(pass->desire->parts))
+                return;
+        const char *change = words_of_spec_change(
+                plan_arena(pass->plan),
+                registry_operand_of(pass->world->args->registry, item->any->kind), item->specs,
+                specs);
+        for (size_t i = 0; i < plan_size(pass->plan); i++)
+                if (plan_at(pass->plan, i)->follows_spec)
+                        plan_step(pass->plan, i)->change = change;
+}
+
+/* Says where the old files are no sound base for a comparison. */
+static void add_doubts(const Pass *pass, MrTree *report) {
+        const Item *item = pass->item;
+        const char *error = mr_tree_get_string(item->baseline, "error");
+        const bool has_nodes = pass->plan && mr_manifests_nodes(pass->desire->wanted) > 0;
+
+        if (error)
+                before_add(report, MR_UNKNOWN, NULL, "the old files have no plan: %s", error);
+        else if (mr_tree_size(mr_tree_get(item->baseline, "steps")) > 0 ||
+                 mr_tree_get(item->baseline, "busy") || resource_is_paused(item->any) ||
+                 mr_tree_find(item->old->tree, "status." MR_PROCEDURE_KEY, false))
+                before_add(report, MR_UNKNOWN, NULL,
+                           "the old files do not tell what runs now, as in a pause, a stop or a "
+                           "procedure");
+        else if (has_nodes && pass->desire->probes.n > 0 && mr_tree_size(item->views) == 0)
+                before_add(report, MR_UNKNOWN, NULL,
+                           "its plugin needs the running system to tell what is lost");
+}
+
+static MrTree *plan_item(World *world, Item *item) {
+        _cleanup_(paper_pass_done) Pass pass = {world, item};
+
+        paper_pass_run(&pass);
+        /* The nodes get the new secrets only in the next pass. */
+        if (pass.plan && paper_pass_keep_secrets(&pass)) {
+                paper_pass_done(&pass);
+                paper_pass_run(&pass);
+        }
+        _cleanup_(mr_tree_freep) MrTree *specs =
+                specs_of(world->args->registry, &pass.document.resource, pass.facts);
+        MrTree *report = pass.assumed.report;
+        if (pass.plan) {
+                attribute(&pass, specs);
+                findings_of_plan(&pass);
+                findings_of_change(&pass);
+        }
+        if (!is_edited(item) && mr_tree_equal(specs, item->specs) &&
+            mr_tree_equal(report, item->baseline))
+                return mr_tree_new_map();
+        drop_known(report, item->baseline);
+        if (item->old)
+                add_doubts(&pass, report);
+        else if (mr_tree_size(mr_tree_get(world->entities, item->key)) > 0)
+                before_add(report, MR_UNKNOWN, NULL,
+                           "the old files name this cluster, but lack its spec; add that");
+        return TAKE(pass.assumed.report);
+}
+
+static void add_own_step(const Item *item, MrTree *report) {
+        MrTree *step = mr_tree_append(mr_tree_need_list(report, "steps"), mr_tree_new_map());
+        _cleanup_free_ char *subject = mr_strf("%s %s", item->any->kind->name, item->any->name);
+
+        mr_tree_set_string(step, "verb", !item->old ? "create" : item->next ? "update" : "remove");
+        mr_tree_set_string(step, "subject", subject);
+        mr_tree_set_string(step, "reason",
+                           !item->old   ? "it is new"
+                           : item->next ? "it was edited"
+                                        : "the new files lack it");
+}
+
+static MrTree *describe_item(const World *world, const Item *item) {
+        const MrKind *kind = item->any->kind;
+        MrTree *report = mr_tree_new_map();
+
+        if (!is_edited(item))
+                return report;
+        if (!kind->owner_kind || kind->is_task || !item->next)
+                add_own_step(item, report);
+        if (kind->is_machine && item->old)
+                before_add(report, MR_UNKNOWN, NULL, "the files do not tell which nodes run there");
+        if (kind->is_task && item->next)
+                before_add(report, MR_DEPENDS, NULL, "its work depends on the cluster's data");
+        if (!kind->owner_kind || kind->is_task)
+                return report;
+        const Item *cluster = world_cluster(world, item->any);
+        if (!cluster || (item->old && !cluster->old))
+                before_add(report, MR_UNKNOWN, NULL,
+                           "the old files lack its %s; add that to both sides", kind->owner_kind);
+        else if (!item->next && cluster->next &&
+                 mr_tree_int(mr_tree_find(item->old->tree, "spec.replicas", false), 1) > 0)
+                before_add(report, "losses", "Copies", "the cluster loses the %s %s and its nodes",
+                           kind->name, item->any->name);
+        else if (item->old && item->next && cluster != world_cluster(world, &item->next->resource))
+                before_add(report, "losses", "Copies",
+                           "the cluster loses the %s %s and its nodes, because the label %s is %s",
+                           kind->name, item->any->name, kind->owner_label,
+                           mr_pairs_get(&item->next->resource.labels, kind->owner_label)
+                                   ?: "missing");
+        return report;
+}
+
+static bool says_anything(const MrTree *report) {
+        for (size_t i = 0; i < mr_tree_size(report); i++)
+                if (mr_tree_size(mr_tree_at(report, i)) > 0)
+                        return true;
+        return mr_tree_get(report, "error");
+}
+
+static void compare(World *world, Item *item, MrTree *reports) {
+        _cleanup_(mr_tree_freep) MrTree *report =
+                is_planned(world, item) ? plan_item(world, item) : describe_item(world, item);
+
+        findings_of_annotations(item, report);
+        if (!says_anything(report) && item->next)
+                return;
+        mr_tree_set_string(report, "resource", item->key);
+        mr_tree_set_string(report, "action",
+                           !item->old   ? "create"
+                           : item->next ? "update"
+                                        : "delete");
+        mr_tree_set(reports, item->key, TAKE(report));
+}
+
+/* Tenants come first, because the nodes of a cluster may use their secrets. */
+static Item *next_item(const World *world, size_t *cursor) {
+        while (world->n > 0 && *cursor < 2 * world->n) {
+                Item *item = &world->items[*cursor % world->n];
+                if (((*cursor)++ < world->n) == !!item->any->kind->about_kind)
+                        return item;
+        }
+        return NULL;
+}
+
+MrTree *before_plan(const OfflineArgs *args, Document *const *old, size_t n_old, MrTree *warnings) {
+        _cleanup_(world_done) World world = world_make(args, old, n_old);
+        _cleanup_(mr_tree_freep) MrTree *sorted = mr_tree_new_map();
+        MrTree *reports = mr_tree_new_list();
+        Item *item;
+
+        for (size_t i = 0; (item = next_item(&world, &i));)
+                if (item->old && is_planned(&world, item))
+                        settle(&world, item);
+        for (size_t i = 0; (item = next_item(&world, &i));) {
+                compare(&world, item, sorted);
+                if (item->next && is_edited(item))
+                        offline_add_warnings(args, item->next, warnings);
+        }
+        for (size_t i = 0; i < mr_tree_size(sorted); i++)
+                mr_tree_append(reports, mr_tree_share(mr_tree_at(sorted, i)));
+        return reports;
+}

@@ -1,0 +1,274 @@
+/* What a report says besides its steps. */
+
+#include <stdarg.h>
+#include <string.h>
+
+#include "model/annotation-table.h"
+#include "model/annotations.h"
+#include "model/deletions.h"
+#include "model/facts.h"
+#include "private.h"
+#include "reconcile/report/worst.h"
+#include "sdk/work.h"
+#include "state-user.h"
+#include "str.h"
+#include "verdict.h"
+
+void before_add(MrTree *report, const char *list, const char *reason, const char *format, ...) {
+        va_list args;
+
+        va_start(args, format);
+        _cleanup_free_ char *message = mr_vstrf(format, args);
+        va_end(args);
+        if (worst_has(report, message) ||
+            mr_tree_element(mr_tree_get(report, list), "message", message))
+                return;
+        MrTree *entry = mr_tree_append(mr_tree_need_list(report, list), mr_tree_new_map());
+        mr_tree_set_string(entry, "reason", reason);
+        mr_tree_set_string(entry, "message", message);
+}
+
+/* --- as in the daemon's preview */
+
+static void add_approvals(const Asked *asked, MrTree *report) {
+        for (; asked; asked = asked->next)
+                if (!mr_streq(asked->reason, APPROVAL_DROP_CA))
+                        before_add(report, "approvals", asked->reason, "%s", asked->loss);
+}
+
+static void add_warnings(const Desire *desire, MrTree *report) {
+        const size_t n = mr_parts_warnings(desire->parts);
+
+        for (size_t i = 0; i < n + mr_manifests_warnings(desire->wanted); i++) {
+                const char *reason, *message;
+                bool blocks =
+                        i < n ? mr_parts_warning_at(desire->parts, i, &reason, &message)
+                              : mr_manifests_warning_at(desire->wanted, i - n, &reason, &message);
+                if (!mr_tree_element(mr_tree_get(report, "approvals"), "reason", reason))
+                        before_add(report, blocks ? "waits" : "warnings", reason, "%s", message);
+        }
+}
+
+static void add_phases(const MrUnderWay *one, MrTree *report) {
+        _cleanup_buf_ MrBuf text = {};
+
+        for (size_t at = one->stage, next;; at = next) {
+                mr_buf_printf(&text, "%s%s", text.size > 0 ? ", " : "", one->work->stages[at].name);
+                next = one->work->stages[at].next;
+                if (next == MR_STAGE_END || next <= at)
+                        break;
+        }
+        before_add(report, MR_LATER, NULL, "%s (possible phases: %s)", one->work->title, text.data);
+}
+
+void findings_of_plan(const Pass *pass) {
+        const Desire *desire = pass->desire;
+        MrTree *report = pass->assumed.report, *steps = plan_to_tree(pass->plan);
+
+        /* A healthy cluster ends the waits of steps. Approvals have their own list. */
+        for (size_t i = 0; i < mr_tree_size(steps); i++) {
+                mr_tree_remove(mr_tree_at(steps, i), "waits");
+                mr_tree_remove(mr_tree_at(steps, i), "waitsFor");
+        }
+        mr_tree_set(report, "steps", steps);
+        worst_add_losses(desire->parts, report);
+        worst_find(&(WorstInput){desire, pass->plan, pass->facts}, report);
+        add_approvals(*approvals_of_parts(desire->parts), report);
+        add_approvals(plan_asked(pass->plan), report);
+        if (pass->document.resource.is_deleted)
+                return mr_tree_remove(report, "risks");
+        add_warnings(desire, report);
+        for (const MrUnderWay *one = mr_work_declared(desire->parts); one; one = one->next)
+                if (one->stage != MR_STAGE_END)
+                        add_phases(one, report);
+        if (desire->procedure.kind && !mr_work_declared(desire->parts))
+                before_add(report, MR_LATER, NULL, "the steps of the procedure '%s'",
+                           desire->procedure.kind->name);
+}
+
+/* --- deletions */
+
+static const char *why_guarded(const Pass *pass) {
+        const MrResource *resource = pass->item->any;
+        const MrTree *counts = world_siblings(pass->world, resource);
+
+        if (mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "true"))
+                return NULL;
+        if (mr_facts_remembered(pass->facts, MR_STATE_USER_FACT))
+                return "another resource keeps its state there";
+        if (mr_pairs_get(&resource->labels, LABEL_IMPORTED))
+                return "the resource was imported";
+        if (registry_missed_switch(pass->world->args->registry, resource))
+                return "an annotation is misspelled or misplaced";
+        return deletions_are_many((size_t) mr_tree_get_int(counts, "deleted", 0),
+                                  (size_t) mr_tree_get_int(counts, "total", 0))
+                       ? "many resources are deleted at once"
+                       : NULL;
+}
+
+static void add_removals(const Pass *pass, MrTree *report) {
+        const MrTenantOps *ops = world_tenant_ops(pass->world, pass->item->any);
+
+        for (size_t i = 0; !ops->deletes_at_once && i < plan_size(pass->plan); i++) {
+                const Step *step = plan_at(pass->plan, i);
+                if (step->verb != MR_VERB_REMOVE || !step->manifest)
+                        continue;
+                if (mr_streq(step->manifest->kind, ops->data_entity))
+                        before_add(report, "losses", "Messages",
+                                   "%s is deleted with all its messages", step->subject);
+                else if (!pass->item->next || step->manifest->carrier == MR_CARRIER_STORE)
+                        before_add(report, "losses", "Trust",
+                                   "clients lose the credentials or rights of %s",
+                                   pass->item->any->name);
+                if (!pass->item->next && step->manifest->carrier == MR_CARRIER_SYSTEM &&
+                    why_guarded(pass))
+                        before_add(report, "approvals", "DeleteInCluster",
+                                   "the deletion waits, because %s", why_guarded(pass));
+        }
+}
+
+static bool restarts(const Plan *plan, const char *node) {
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (plan_at(plan, i)->verb == MR_VERB_RESTART &&
+                    mr_streq(plan_at(plan, i)->node, node))
+                        return true;
+        return false;
+}
+
+/* A volume without a claim ends with its process, and so has no step. */
+static void add_volumes(const Pass *pass, MrTree *report) {
+        _cleanup_(mr_tree_freep) MrTree *emptied = mr_tree_new_map(), *kept = mr_tree_new_map();
+        MrArena *arena = pass->desire->arena;
+
+        for (size_t i = 0; i < mr_tree_size(pass->item->ephemeral); i++) {
+                const char *node = mr_tree_key(pass->item->ephemeral, i);
+                if (!pass->item->next || restarts(pass->plan, node) ||
+                    !mr_manifests_find_node(pass->desire->wanted, node))
+                        mr_tree_set(emptied, node, NULL);
+        }
+        PART_EACH (part, pass->desire->parts, MR_PART_VOLUME)
+                if (!pass->item->next && !part->volume.is_ephemeral && !part->volume.delete_claim)
+                        mr_tree_set(kept, part->volume.claim, NULL);
+        if (mr_tree_size(emptied) > 0)
+                before_add(report, "losses", "Copies",
+                           "the ephemeral storage of %s is emptied, and data without another "
+                           "replica is lost",
+                           mr_names_text(arena, emptied));
+        if (mr_tree_size(kept) > 0)
+                before_add(report, MR_LATER, NULL, "this storage is retained: %s",
+                           mr_names_text(arena, kept));
+}
+
+/* --- what the files do not tell */
+
+static void add_values(const Pass *pass, const char *name, MrTree *list) {
+        const MrResource *secret = mr_facts_resource(pass->facts, "Secret", name);
+
+        if (!facts_is_written(pass->facts, name))
+                return;
+        mr_tree_append(list, mr_tree_copy(mr_tree_get(secret->tree, "data")));
+        mr_tree_append(list, mr_tree_copy(mr_tree_get(secret->tree, "stringData")));
+}
+
+MrTree *findings_trust(const Pass *pass) {
+        const Desire *desire = pass->desire;
+        MrTree *all = mr_tree_new_map();
+
+        PART_EACH (part, desire->parts, MR_PART_TRUST) {
+                const char *name = part->trust.authority;
+                const MrIssuer *issuer = mr_parts_issuer(desire->parts, name);
+                MrTree *list = mr_tree_need_list(all, name);
+                mr_tree_append(list, mr_tree_new_bool(mr_manifests_find(
+                                             desire->wanted, "Secret", pass->item->any->ns, name)));
+                add_values(pass, name, list);
+                add_values(pass, mr_arena_strf(desire->arena, "%s-cert", name), list);
+                if (!issuer)
+                        continue;
+                mr_tree_append(list, mr_tree_new_string(issuer->name));
+                mr_tree_append(list, mr_tree_new_string(issuer->secret));
+                mr_tree_append(list, mr_tree_new_string(issuer->key));
+                add_values(pass, issuer->secret, list);
+        }
+        return all;
+}
+
+static void add_trust(const Pass *pass, MrTree *report) {
+        _cleanup_(mr_tree_freep) MrTree *now = findings_trust(pass);
+
+        for (size_t i = 0; i < mr_tree_size(now); i++) {
+                const MrTree *old = mr_tree_get(pass->item->trust, mr_tree_key(now, i));
+                if (old && !mr_tree_equal(old, mr_tree_at(now, i)))
+                        before_add(report, MR_UNKNOWN, "Trust",
+                                   "the CA %s changes; with a new key, all nodes restart and "
+                                   "clients need the new CA",
+                                   mr_tree_key(now, i));
+        }
+}
+
+static void add_missing(const Pass *pass, MrTree *report) {
+        const MrPairs *lookups = facts_lookups(pass->facts);
+
+        for (size_t i = 0; i < lookups->n; i++) {
+                const char *kind = lookups->items[i].value,
+                           *name = mr_below(lookups->items[i].key, kind);
+                const Item *data = world_find(pass->world, kind, pass->item->any->ns, name);
+                if (data && !data->next)
+                        before_add(report, MR_UNKNOWN, NULL, "it uses the %s %s, which is deleted",
+                                   kind, name);
+        }
+        for (size_t i = 0; i < mr_manifests_nodes(pass->desire->wanted); i++) {
+                const MrNodeWanted *node = mr_manifests_node_at(pass->desire->wanted, i);
+                if (!node->fingerprint)
+                        before_add(report, MR_UNKNOWN, NULL, "restarts depend on %s",
+                                   node->pending ?: "the platform");
+        }
+}
+
+void findings_of_change(const Pass *pass) {
+        const Item *item = pass->item;
+        MrTree *report = pass->assumed.report;
+
+        if (!item->old)
+                return;
+        if (item->any->kind->about_kind)
+                add_removals(pass, report);
+        else if (!item->next)
+                before_add(report, "losses", "Messages",
+                           "the cluster is deleted, and serves no client any more");
+        add_volumes(pass, report);
+        if (!item->next)
+                return;
+        const char *label = item->any->kind->about_label;
+        if (label && !mr_streq(mr_pairs_get(&item->any->labels, label),
+                               mr_pairs_get(&item->next->resource.labels, label)))
+                before_add(report, MR_UNKNOWN, NULL,
+                           "the label %s names another cluster, and no data moves there", label);
+        add_trust(pass, report);
+        add_missing(pass, report);
+}
+
+/* Most annotations steer the engine or a procedure, and neither runs here. On a new resource, only
+ * one that confirms something or renews a Secret can touch what exists. */
+void findings_of_annotations(const Item *item, MrTree *report) {
+        const MrPairs *old = item->old ? &item->old->resource.annotations : &(MrPairs){},
+                      *next = item->next ? &item->next->resource.annotations : old;
+        const char *ours = item->old ? "(millrace|strimzi)\\.io/.*"
+                                     : "millrace.io/confirm-first-sync|" ANNOTATION_RENEW
+                                       "|" ANNOTATION_REPLACE;
+
+        for (size_t i = 0; i < old->n + next->n; i++) {
+                const char *key = i < old->n ? old->items[i].key : next->items[i - old->n].key;
+                if (mr_streq(mr_pairs_get(old, key), mr_pairs_get(next, key)) ||
+                    mr_streq(key, ANNOTATION_ROLL) || !mr_matches(key, ours))
+                        continue;
+                if (mr_streq(key, ANNOTATION_DISCARD) && item_request(item, key))
+                        before_add(report, "losses", "Copies",
+                                   "the annotation %s discards the data of the nodes that it names",
+                                   key);
+                else
+                        before_add(report, MR_UNKNOWN, NULL,
+                                   "the annotation %s changes, and may do more than this plan "
+                                   "shows",
+                                   key);
+        }
+}

@@ -1,0 +1,7 @@
+core_sources += files(
+  'before.c',
+  'findings.c',
+  'pass.c',
+  'print.c',
+  'world.c',
+)

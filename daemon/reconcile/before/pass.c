@@ -1,0 +1,320 @@
+/* One pass of the ordinary planner, with assumed facts in place of observed ones. */
+
+#include <string.h>
+
+#include "claim.h"
+#include "model/annotations.h"
+#include "model/facts-stored.h"
+#include "model/facts.h"
+#include "paper-time.h"
+#include "private.h"
+#include "reconcile/identity.h"
+#include "state-user.h"
+#include "str.h"
+#include "strays.h"
+
+/* --- facts */
+
+/* A deleted resource still sees what is deleted with it. */
+static const MrResource *visible(const Pass *pass, const Item *other) {
+        const Document *document = !other            ? NULL
+                                   : pass->is_old    ? other->old
+                                   : pass->item->next ? other->next
+                                                     : other->next ?: other->old;
+
+        return document ? &document->resource : NULL;
+}
+
+static const MrResource *find_secret(const void *finder, const char *name) {
+        const Pass *pass = finder;
+
+        return visible(pass, world_find(pass->world, "Secret", pass->item->any->ns, name));
+}
+
+static void add_resources(Pass *pass) {
+        for (size_t i = 0; i < pass->world->n_shared; i++) {
+                const MrResource *other = visible(pass, pass->world->shared[i]);
+                if (!other)
+                        continue;
+                if (mr_streq(other->ns, pass->item->any->ns) || other->kind->is_global)
+                        facts_add_resource(pass->facts, other);
+                else if (!other->kind->about_kind && !other->kind->is_data)
+                        facts_add_stranger(pass->facts, other);
+        }
+        facts_set_secret_finder(pass->facts, find_secret, pass);
+}
+
+static MrTree *entities_of(const Pass *pass) {
+        _cleanup_free_ char *key = world_cluster_key(&pass->document.resource);
+
+        return mr_tree_need_map(pass->world->entities, key);
+}
+
+static void add_state_user(const Pass *pass, MrEntityName entity) {
+        for (size_t i = 0; i < pass->world->n_shared; i++) {
+                const Item *item = pass->world->shared[i];
+                const Document *other = pass->is_old ? item->old : item->next;
+                const MrOperandOps *ops =
+                        registry_operand_of(pass->world->args->registry, item->any->kind);
+                if (other && ops && ops->uses && ops->uses(&other->resource, entity))
+                        facts_remember(pass->facts, MR_STATE_USER_FACT, item->key);
+        }
+}
+
+/* A cluster that the files only name is like that of a standalone daemon: its spec is unknown. */
+static void add_tenant(const Pass *pass, MrTree *view) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const MrResource *resource = &pass->document.resource;
+        const MrTree *all = entities_of(pass);
+        MrOwned owned = {};
+        const Item *cluster = world_cluster(pass->world, resource);
+
+        if (!cluster || (pass->item->old && !cluster->old))
+                mr_tree_set_string(mr_tree_need_map(view, "standalone"), "clients_ca", "ca");
+        if (!resource->is_deleted ||
+            !mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "false"))
+                world_tenant_ops(pass->world, resource)->owns(resource, arena, &owned);
+        for (size_t i = 0; i < owned.n; i++) {
+                const char *key =
+                        mr_arena_strf(arena, "%s/%s", owned.items[i].kind, owned.items[i].name);
+                add_state_user(pass, owned.items[i]);
+                if (!mr_tree_get(all, key))
+                        continue;
+                MrTree *entry = mr_tree_set(mr_tree_need_map(view, "entities"), key,
+                                            mr_tree_copy(mr_tree_get(all, key)));
+                const Item *owner = world_get(pass->world, mr_tree_get_string(entry, "owner"));
+                /* The files do not tell which of two old resources manages it. */
+                if (pass->item->old || !owner->next)
+                        mr_tree_remove(entry, "owner");
+        }
+}
+
+static void add_cluster(const Pass *pass) {
+        const World *world = pass->world;
+        const Item *item = pass->item;
+        MrFacts *facts = pass->facts;
+
+        for (size_t i = 0; i < mr_tree_size(world->nodes); i++) {
+                const char *node = mr_below(mr_tree_key(world->nodes, i), item->any->ns);
+                if (node)
+                        facts_add_node(facts, node, mr_tree_at(world->nodes, i));
+        }
+        facts_set_all_nodes(facts, world->nodes);
+        facts_set_claims(facts, item->any->ns, world->claims);
+        for (size_t i = 0; i < mr_tree_size(item->views); i++)
+                facts_set_view(facts, mr_tree_key(item->views, i), mr_tree_at(item->views, i));
+        for (size_t i = 0; i < mr_tree_size(item->records); i++)
+                facts_remember(facts, mr_tree_key(item->records, i),
+                               mr_tree_string(mr_tree_at(item->records, i)));
+        facts_store(facts, item->key, item->status);
+        facts_store(facts, MR_QUORUM_KEY, mr_tree_get(item->status, MR_QUORUM_KEY));
+        facts_store(facts, MR_SPECIFIED_KEY, mr_tree_get(item->status, MR_SPECIFIED_KEY));
+}
+
+static void make_facts(Pass *pass) {
+        const OfflineArgs *args = pass->world->args;
+        const MrResource *resource = &pass->document.resource;
+        const MrTenantOps *ops = world_tenant_ops(pass->world, resource);
+        _cleanup_free_ char *cluster = world_cluster_key(resource);
+        MrTree *view = mr_tree_new_map();
+
+        pass->facts = facts_new(MR_PAPER_TIME, args->platform->name);
+        facts_assume(pass->facts, &pass->assumed);
+        if (mr_tree_size(args->host) > 0)
+                facts_set_host(pass->facts, args->host);
+        add_resources(pass);
+        mr_tree_set_string(view, "id", cluster);
+        mr_tree_set_bool(view, "read_only", true);
+        facts_take_system(pass->facts, view);
+        if (resource->kind->about_kind)
+                return add_tenant(pass, view);
+        add_cluster(pass);
+        if (ops && ops->is_owner && ops->is_owner(resource))
+                mr_tree_set(view, "entities", mr_tree_copy(entities_of(pass)));
+}
+
+/* A file may be an export. Its status and finalizers describe objects that are not here. */
+static void make_document(Pass *pass) {
+        const Item *item = pass->item;
+        Document *document = &pass->document;
+
+        *document = *(pass->is_old || !item->next ? item->old : item->next);
+        document->resource.tree = document->tree = mr_tree_copy(document->tree);
+        document->resource.uid = item->any->uid;
+        document->resource.is_deleted = !pass->is_old && !item->next;
+        mr_tree_remove(mr_tree_get(document->tree, "metadata"), "finalizers");
+        mr_tree_remove(document->tree, "status");
+        if (item->status)
+                mr_tree_set(document->tree, "status", mr_tree_share(item->status));
+}
+
+/* --- planning */
+
+typedef struct Wrapped {
+        MrPlatformOps ops;
+        Pass *pass;
+} Wrapped;
+
+/* Only the platform gets placeholders. Operands and the core would refuse them as damaged keys. */
+static int lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts,
+                 const MrFacts *facts, MrManifests *ret, MrError *err) {
+        Pass *pass = ((const Wrapped *) ops)->pass;
+        const MrPlatformOps *real = pass->world->args->platform->platform;
+
+        pass->assumed.secrets = mr_tree_need_map(pass->world->secrets, ns);
+        int r = real->lower(real, ns, parts, facts, ret, err);
+        pass->assumed.secrets = NULL;
+        return r;
+}
+
+static MrPairs requested_restarts(const Pass *pass) {
+        MrPairs restarts = {};
+
+        PART_EACH (part, pass->desire->parts, MR_PART_WORKLOAD) {
+                const MrResource *pool = part->workload.tags.owner ?: pass->item->any;
+                if (item_request(pass->item, ANNOTATION_ROLL) ||
+                    item_request(world_find(pass->world, pool->kind->name, pool->ns, pool->name),
+                                 ANNOTATION_ROLL))
+                        mr_pairs_set(pass->desire->arena, &restarts, part->workload.node,
+                                     "the annotation " ANNOTATION_ROLL);
+        }
+        return restarts;
+}
+
+static void assume_health(const Pass *pass) {
+        const MrHealth *health = &pass->desire->health;
+
+        for (MrNodeHealth *one = health->items; one && one < health->items + health->n; one++) {
+                if (!one->node && !one->is_ready && one->waits)
+                        before_add(pass->assumed.report, "waits", one->reason, "%s", one->waits);
+                one->is_ready = true;
+        }
+}
+
+static int make_plan(Pass *pass, MrError *err) {
+        const OfflineArgs *args = pass->world->args;
+        Wrapped wrapped = {*args->platform->platform, pass};
+        const DesireInput input = {args->registry, &wrapped.ops, &pass->document, pass->facts,
+                                   pass->item->objects};
+
+        wrapped.ops.lower = lower;
+        int r = desire_make(input.registry, input.platform, input.document, input.facts, NULL,
+                            &pass->desire, err);
+        Desire *desire = pass->desire;
+        if (r >= 0 && !pass->document.resource.is_deleted)
+                r = identity_check(desire->wanted, input.observed, desire->owner, err);
+        if (r >= 0)
+                r = desire_find(&input, false, desire, err);
+        if (r < 0)
+                return r;
+        assume_health(pass);
+        const MrPairs restarts = pass->is_old ? (MrPairs){} : requested_restarts(pass);
+        return plan_make(&(PlanInput){.platform = args->platform->platform,
+                                      .wanted = desire->wanted,
+                                      .found = desire->found,
+                                      .facts = pass->facts,
+                                      .health = &desire->health,
+                                      .parts = desire->parts,
+                                      .owner = desire->owner,
+                                      .restarts = &restarts,
+                                      .asked = *approvals_of_parts(desire->parts),
+                                      .is_deleted = pass->document.resource.is_deleted},
+                         &pass->plan, err);
+}
+
+void paper_pass_run(Pass *pass) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        pass->assumed = (MrAssumed){mr_tree_new_map(), mr_tree_new_map(), mr_tree_new_map(),
+                                    mr_tree_new_map()};
+        make_document(pass);
+        make_facts(pass);
+        if (make_plan(pass, &err) >= 0)
+                return;
+        _cleanup_free_ char *text =
+                mr_strf("%s%s%s", err.path ?: "", err.path ? ": " : "", err.message);
+        mr_tree_set_string(pass->assumed.report, "error", text);
+}
+
+void paper_pass_done(Pass *pass) {
+        plan_free(pass->plan);
+        desire_free(pass->desire);
+        facts_free(pass->facts);
+        mr_tree_free(pass->document.tree);
+        mr_tree_free(pass->assumed.views);
+        mr_tree_free(pass->assumed.nodes);
+        mr_tree_free(pass->assumed.claims);
+        mr_tree_free(pass->assumed.report);
+        *pass = (Pass){pass->world, pass->item, pass->is_old};
+}
+
+/* --- results */
+
+bool paper_pass_keep_secrets(const Pass *pass) {
+        MrTree *known = mr_tree_need_map(pass->world->secrets, pass->item->any->ns);
+        const MrManifest *one;
+        bool differs = false;
+
+        for (size_t i = 0; (one = mr_manifests_at(pass->desire->wanted, i)); i++) {
+                char digest[MR_DIGEST_MAX];
+                if (one->carrier != MR_CARRIER_STORE)
+                        continue;
+                mr_tree_digest(mr_tree_find(one->body, "certificate.names", false)
+                                       ?: mr_tree_get(one->body, "digests"),
+                               digest);
+                differs |= !mr_streq(digest, mr_tree_get_string(known, one->name));
+                mr_tree_set_string(known, one->name, digest);
+        }
+        return differs;
+}
+
+static void keep_manifest(const Pass *pass, MrManifest manifest) {
+        const Item *item = pass->item;
+
+        if (manifest.carrier == MR_CARRIER_SYSTEM && !manifest.probe) {
+                _cleanup_free_ char *key = mr_strf("%s/%s", manifest.kind, manifest.name);
+                MrTree *entry = mr_tree_need_map(entities_of(pass), key);
+                mr_tree_set(entry, "found", mr_tree_share(manifest.body));
+                mr_tree_set_string(entry, "owner", item->any->kind->about_kind ? item->key : NULL);
+        } else if (manifest.carrier != MR_CARRIER_SYSTEM) {
+                /* A cluster keeps the secrets that it no longer needs. */
+                if (manifest.carrier == MR_CARRIER_PLATFORM || item->any->kind->about_kind)
+                        manifest.owner = item->key;
+                manifest.body = mr_tree_share(manifest.body);
+                manifest.pending = NULL;
+                mr_manifests_add(item->objects, manifest);
+        }
+}
+
+static void keep_all(MrTree *to, const char *ns, const MrTree *from) {
+        for (size_t i = 0; i < mr_tree_size(from); i++) {
+                _cleanup_free_ char *key = mr_strf("%s/%s", ns, mr_tree_key(from, i));
+                mr_tree_set(to, key, mr_tree_share(mr_tree_at(from, i)));
+        }
+}
+
+void paper_pass_keep(Pass *pass) {
+        const MrManifests *wanted = pass->desire->wanted;
+        const MrPairs *records = mr_manifests_remembered(wanted);
+        Item *item = pass->item;
+
+        (void) paper_pass_keep_secrets(pass);
+        mr_manifests_free(item->objects);
+        item->objects = mr_manifests_new();
+        for (size_t i = 0; i < mr_manifests_size(wanted); i++)
+                keep_manifest(pass, *mr_manifests_at(wanted, i));
+        item->records = item->records ?: mr_tree_new_map();
+        for (size_t i = 0; i < records->n; i++)
+                mr_tree_set_string(item->records, records->items[i].key, records->items[i].value);
+        item->ephemeral = item->ephemeral ?: mr_tree_new_map();
+        PART_EACH (part, pass->desire->parts, MR_PART_VOLUME)
+                if (part->volume.is_ephemeral &&
+                    !mr_tree_get(pass->assumed.claims, part->volume.claim))
+                        mr_tree_set(item->ephemeral, part->volume.node, NULL);
+        keep_all(pass->world->nodes, item->any->ns, pass->assumed.nodes);
+        keep_all(pass->world->claims, item->any->ns, pass->assumed.claims);
+        mr_tree_free(item->status);
+        item->status = mr_tree_share(pass->desire->status);
+        mr_tree_free(item->views);
+        item->views = mr_tree_share(pass->assumed.views);
+}

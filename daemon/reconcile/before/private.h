@@ -1,0 +1,70 @@
+#pragma once
+
+#include "assumed.h"
+#include "before.h"
+#include "reconcile/desire.h"
+
+/* One resource. The trees are what its passes over the old files have left, and may be NULL. */
+typedef struct Item {
+        char *key;
+        const Document *old, *next; /* one may be NULL */
+        const MrResource *any;
+        MrManifests *objects;
+        MrTree *status, *views, *records;
+        MrTree *baseline; /* the report of the last of those passes */
+        MrTree *specs, *trust;
+        MrTree *ephemeral; /* the set of nodes with a volume that ends with their process */
+} Item;
+
+/* What would exist if the old files were applied. */
+typedef struct World {
+        const OfflineArgs *args;
+        Item *items; /* sorted by key */
+        size_t n;
+        const Item **shared; /* those that the pass of another may list */
+        size_t n_shared;
+        MrTree *nodes, *claims; /* as in MrObservation */
+        MrTree *entities;       /* key of a cluster → "KIND/NAME" → {found, owner} */
+        MrTree *secrets;        /* namespace → as in MrAssumed */
+        MrTree *tenants;        /* "KIND CLUSTER" → {total, deleted} */
+} World;
+
+typedef struct Pass {
+        World *world;
+        Item *item;
+        bool is_old;
+        Document document; /* a shallow copy with a tree of its own, which has the status */
+        MrAssumed assumed;
+        MrFacts *facts;
+        Desire *desire;
+        Plan *plan; /* NULL after an error, which is in the report */
+} Pass;
+
+/* world.c */
+World world_make(const OfflineArgs *args, Document *const *old, size_t n_old);
+void world_done(World *world);
+const Item *world_get(const World *world, const char *key);
+const Item *world_find(const World *world, const char *kind, const char *ns, const char *name);
+char *world_cluster_key(const MrResource *resource); /* the caller frees it */
+/* The cluster of a tenant or a pool; NULL if the files only name it. */
+const Item *world_cluster(const World *world, const MrResource *resource);
+/* Counts the tenants of this kind in the same cluster. */
+MrTree *world_siblings(const World *world, const MrResource *tenant);
+const MrTenantOps *world_tenant_ops(const World *world, const MrResource *resource);
+/* The new value of an annotation that asks for an action, or NULL. `item` may be NULL. */
+const char *item_request(const Item *item, const char *annotation);
+
+/* pass.c */
+void paper_pass_run(Pass *pass);
+void paper_pass_done(Pass *pass);
+/* Returns whether a generated secret gets another placeholder. */
+bool paper_pass_keep_secrets(const Pass *pass);
+/* Takes all that the pass wants to exist. */
+void paper_pass_keep(Pass *pass);
+
+/* findings.c. The first adds what the daemon's preview would show to the report of the pass. */
+void findings_of_plan(const Pass *pass);
+void findings_of_change(const Pass *pass);
+void findings_of_annotations(const Item *item, MrTree *report);
+/* What the cluster's CAs are made from. The caller frees it. */
+MrTree *findings_trust(const Pass *pass);

@@ -1,0 +1,139 @@
+/* Pairs the old and the new resources. */
+
+#include <string.h>
+
+#include "private.h"
+#include "str.h"
+
+static int by_key(const void *a, const void *b) {
+        const Item *x = a, *y = b;
+
+        return strcmp(x->key, y->key) ?: !x->old - !y->old;
+}
+
+static Item item_of(const Document *old, const Document *next) {
+        const MrResource *any = &(old ?: next)->resource;
+
+        return (Item){mr_resource_key(any->kind->name, any->ns, any->name), old, next, any,
+                      mr_manifests_new()};
+}
+
+const MrTenantOps *world_tenant_ops(const World *world, const MrResource *resource) {
+        const MrOperandOps *ops = registry_operand_of(world->args->registry, resource->kind);
+
+        return ops ? ops->tenants : NULL;
+}
+
+/* Tenants and Secrets may be thousands. */
+static bool is_shared(const World *world, const Item *item) {
+        const MrTenantOps *ops = world_tenant_ops(world, item->any);
+
+        if (!item->any->kind->about_kind)
+                return !mr_streq(item->any->kind->name, "Secret");
+        return ops && ops->concerns_cluster &&
+               (ops->concerns_cluster(item->any) ||
+                (item->next && ops->concerns_cluster(&item->next->resource)));
+}
+
+MrTree *world_siblings(const World *world, const MrResource *tenant) {
+        _cleanup_free_ char *key =
+                mr_strf("%s %s/%s", tenant->kind->name, tenant->ns,
+                        mr_pairs_get(&tenant->labels, tenant->kind->about_label) ?: "");
+
+        return mr_tree_need_map(world->tenants, key);
+}
+
+static void index_item(World *world, const Item *item) {
+        if (is_shared(world, item))
+                world->shared[world->n_shared++] = item;
+        if (!item->old || !item->any->kind->about_kind)
+                return;
+        MrTree *counts = world_siblings(world, item->any);
+        mr_tree_set_int(counts, "total", mr_tree_get_int(counts, "total", 0) + 1);
+        mr_tree_set_int(counts, "deleted", mr_tree_get_int(counts, "deleted", 0) + !item->next);
+}
+
+World world_make(const OfflineArgs *args, Document *const *old, size_t n_old) {
+        const size_t n = n_old + args->n_documents;
+        World world = {.args = args,
+                       .items = mr_new(Item, n + 1),
+                       .shared = mr_new(const Item *, n + 1),
+                       .nodes = mr_tree_new_map(),
+                       .claims = mr_tree_new_map(),
+                       .entities = mr_tree_new_map(),
+                       .secrets = mr_tree_new_map(),
+                       .tenants = mr_tree_new_map()};
+
+        for (size_t i = 0; i < n; i++)
+                world.items[i] = i < n_old ? item_of(old[i], NULL)
+                                           : item_of(NULL, args->documents[i - n_old]);
+        qsort(world.items, n, sizeof(Item), by_key);
+        for (size_t i = 0; i < n; i++) {
+                Item item = world.items[i];
+                if (i + 1 < n && mr_streq(item.key, world.items[i + 1].key)) {
+                        item.next = world.items[++i].next;
+                        free(world.items[i].key);
+                        mr_manifests_free(world.items[i].objects);
+                }
+                world.items[world.n] = item;
+                index_item(&world, &world.items[world.n++]);
+        }
+        return world;
+}
+
+void world_done(World *world) {
+        for (Item *item = world->items; item < world->items + world->n; item++) {
+                free(item->key);
+                mr_manifests_free(item->objects);
+                mr_tree_free(item->status);
+                mr_tree_free(item->views);
+                mr_tree_free(item->records);
+                mr_tree_free(item->baseline);
+                mr_tree_free(item->specs);
+                mr_tree_free(item->trust);
+                mr_tree_free(item->ephemeral);
+        }
+        free(world->items);
+        free(world->shared);
+        mr_tree_free(world->nodes);
+        mr_tree_free(world->claims);
+        mr_tree_free(world->entities);
+        mr_tree_free(world->secrets);
+        mr_tree_free(world->tenants);
+}
+
+const Item *world_get(const World *world, const char *key) {
+        size_t at = mr_sorted_place(world->items, world->n, sizeof(Item), offsetof(Item, key), key);
+
+        return at < world->n && mr_streq(world->items[at].key, key) ? &world->items[at] : NULL;
+}
+
+const Item *world_find(const World *world, const char *kind, const char *ns, const char *name) {
+        _cleanup_free_ char *key = mr_resource_key(kind, ns, name);
+
+        return world_get(world, key);
+}
+
+char *world_cluster_key(const MrResource *resource) {
+        const MrKind *kind = resource->kind;
+        const char *label = kind->about_label ?: kind->owner_label;
+
+        return mr_resource_key(kind->about_kind ?: kind->owner_kind ?: kind->name, resource->ns,
+                               label ? mr_pairs_get(&resource->labels, label) ?: ""
+                                     : resource->name);
+}
+
+const Item *world_cluster(const World *world, const MrResource *resource) {
+        _cleanup_free_ char *key = world_cluster_key(resource);
+
+        return world_get(world, key);
+}
+
+const char *item_request(const Item *item, const char *annotation) {
+        if (!item || !item->old || !item->next)
+                return NULL;
+        const char *value = mr_pairs_get(&item->next->resource.annotations, annotation);
+        bool is_done = mr_streq(value, mr_pairs_get(&item->old->resource.annotations, annotation));
+
+        return is_done || mr_is_empty(value) || mr_streq(value, "false") ? NULL : value;
+}

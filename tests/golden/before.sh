@@ -1,0 +1,144 @@
+#!/bin/bash
+# millctl plan --before names each loss of an edit, or says that it cannot tell. sim/before-test.c compares it with a running cluster.
+. "$(dirname "$0")/../lint/tap.sh"
+
+repository=$PWD
+examples=$PWD/etc/examples
+build=$(realpath "$build")
+export MILLRACE_PLUGINS=$build
+cd "$scratch" || exit
+
+plan() { "$build/millctl" --socket /nowhere plan --platform "${platform:-kubernetes}" "$@" 2>&1; }
+
+gives() { # CODE PATTERN ARGUMENT...
+        local output code=0
+        output=$(plan "${@:3}") || code=$?
+        [ "$code" = "$1" ] && grep -qE -- "$2" <<<"$output" || printf '%s\n' "${platform:-kubernetes}: exit code $code" "$output"
+}
+
+edit() { # NAME SED-SCRIPT CODE PATTERN: of old.yaml, on both kinds of platform
+        sed "$2" old.yaml >new.yaml
+        verdict "$1" "$(for platform in ${platform:-hosts kubernetes}; do gives "$3" "$4" --before old.yaml -f new.yaml --fail-on-loss; done)"
+}
+
+topic() { # NAME SPEC [METADATA]
+        echo "--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, spec: {$2}, metadata: {name: $1, labels: {strimzi.io/cluster: c}, ${3:-}}}"
+}
+
+cluster() { # [FIELDS of spec.kafka] [ANNOTATIONS]
+        echo "--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: b, labels: {strimzi.io/cluster: c}}," \
+                "spec: {replicas: 4, roles: [broker], storage: {type: persistent-claim, size: 2Gi}}}"
+        echo "--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: v, labels: {strimzi.io/cluster: c}}," \
+                "spec: {replicas: 3, roles: [controller], storage: {type: persistent-claim, size: 1Gi}}}"
+        echo "--- {apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: c, annotations: {${2:-}}}, spec: {kafka: {version: 4.3.2," \
+                "config: {min.insync.replicas: 2}, listeners: [{name: tls, port: 9093, type: internal, tls: true}], ${1:-}}}}"
+}
+
+# Unchanged resources are left out of a plan, so this edit has no effect but to keep them in.
+verdict "an edit without an effect plans nothing, for each example and spec" "$(
+        for file in "$examples"/*.yaml "$repository"/tests/golden/specs/*.yaml; do
+                sed -E 's/^metadata:$/&\n  resourceVersion: "7"/; s/^metadata: \{/&resourceVersion: "7", /' "$file" >new.yaml
+                for platform in hosts openshift; do
+                        ! plan -f "$file" >/dev/null || plan --before "$file" -f new.yaml | grep -E '^[a-z]+ ' |
+                                grep -vE 'it was edited$|which nodes run there$' | sed "s|^|${file##*/} on $platform: |"
+                done
+        done
+)"
+
+cluster >old.yaml
+edit "equal files plan nothing" '' 0 '^Nothing to do'
+edit "the plan states its assumption" '' 0 'assumes a healthy cluster'
+edit "a restart is no loss" 's/config: {/&num.partitions: 2, /' 0 '^restart .*c-b-0'
+edit "a lower minimum of in-sync replicas is a loss" 's/min.insync.replicas: 2//' 1 '^loss .*falls from 2 to 1'
+verdict "a loss fails only with the option" "$(gives 0 '^loss ' --before old.yaml -f new.yaml)"
+verdict "JSON has the loss" "$(plan --before old.yaml -f new.yaml -o json | errors_of jq -e '.plans[0].losses[0].reason == "FaultTolerance"')"
+edit "unclean elections are a loss" 's/config: {/&unclean.leader.election.enable: true, /' 1 '^loss .*unclean'
+edit "an upgrade names its later phases" 's/4.3.2/4.4.0/' 0 '^later .*upgrade'
+edit "a downgrade below the metadata version is refused" 's/4.3.2/4.1.1/' 1 '^error .*cannot read'
+edit "a scale-down depends on the data" 's/replicas: 4/replicas: 3/' 1 '^depends .*c-b-3'
+edit "a renamed cluster is a deletion" 's/: c\([,}]\)/: d\1/' 1 '^loss .*cluster is deleted'
+edit "a renamed pool is a loss" 's/name: b,/name: a,/' 1 '^loss .*KafkaNodePool b'
+edit "storage that stays persistent is named" 's/type: persistent-claim, size: 2Gi/type: ephemeral/' 0 '^waits .*data-c-b-0'
+edit "a requested restart is planned" 's|name: v,|& annotations: {strimzi.io/manual-rolling-update: x},|' 0 '^restart  (c-v-.,? ?){3}:'
+edit "a discard is a loss" 's|annotations: {|&strimzi.io/delete-pod-and-pvc: c-b-0|' 1 '^loss .*discards'
+edit "another annotation is unknown" 's|annotations: {|&millrace.io/stop: default/c|' 1 '^unknown .*millrace.io/stop'
+edit "another CA is unknown" 's/{kafka:/{clusterCa: {generateCertificateAuthority: false}, kafka:/' 1 '^unknown .*CA c-cluster-ca'
+edit "a retention from a provider is unknown" "s/config: {/&log.retention.ms: '\${strimzienv:R}', /" 1 '^unknown .*provider'
+edit "other kinds are skipped" '1i--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: a}}' 0 'skipped: 1 Deployment'
+
+cluster '' 'strimzi.io/skip-broker-scaledown-check: "true"' >old.yaml
+edit "a scale-down without its check loses messages" 's/replicas: 4/replicas: 3/' 1 '^loss .*c-b-3 goes without a move'
+cluster '' 'strimzi.io/pause-reconciliation: "true"' >old.yaml
+edit "the state of a paused cluster is unknown" 's/replicas: 4/replicas: 5/' 1 '^unknown .*pause'
+cluster | sed 's/type: persistent-claim, size: 2Gi/type: ephemeral/' >old.yaml
+platform=kubernetes edit "a restart empties the ephemeral storage of a pod" 's/4.3.2/4.4.0/' 1 '^loss .*ephemeral'
+platform=kubernetes edit "a change to persistent storage empties it too" 's/type: ephemeral/type: persistent-claim, size: 1Gi/' 1 '^loss .*ephemeral'
+cluster 'tieredStorage: {type: custom, remoteStorageManager: {className: a.B, classPath: /b.jar, config: {bucket: one}}}' >old.yaml
+edit "another bucket needs an approval" 's/bucket: one/bucket: two/' 1 '^approval .*bucket'
+cluster 'metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: m, key: k}}}' |
+        sed 's/type: internal/type: loadbalancer, configuration: {brokerCertChainAndKey: {secretName: s, certificate: a, key: b}}/' >old.yaml
+edit "named objects and assigned addresses are taken to exist" 's/4.3.2/4.4.0/' 0 '^restart .*c-b-0'
+echo '--- {apiVersion: v1, kind: ConfigMap, metadata: {name: m}, data: {k: "rules: []"}}' >>old.yaml
+edit "a deleted ConfigMap is not taken to exist" '/kind: ConfigMap/d' 1 '^unknown .*ConfigMap m'
+cluster | sed 's/config: {/&my.password: sesame1, /' >old.yaml
+edit "a new password in an option restarts the nodes" 's/sesame1/sesame2/' 0 '^restart '
+verdict "no plan shows that password" "$(for platform in hosts kubernetes; do plan --before old.yaml -f new.yaml -o json | grep sesame; done)"
+cluster | sed -n 1p >old.yaml
+edit "a pool without its cluster is unknown" 's/replicas: 4/replicas: 3/' 1 '^unknown .*lack its Kafka'
+
+{
+        topic t 'partitions: 3, replicas: 3, config: {retention.ms: 86400000}'
+        topic bare ''
+        topic kept '' 'annotations: {strimzi.io/managed: "false"}'
+} >old.yaml
+edit "a topic is compared without its cluster" 's/86400000/3600000/' 1 '^loss .*older than 1 hour'
+edit "a longer retention is no loss" 's/86400000/96400000/' 0 '^update +topic t'
+edit "an unknown default retention counts as a loss" 's/retention.ms: 86400000//' 1 "^loss .*brokers' default"
+edit "replicas in place of a default are unknown" 's/spec: {}/spec: {replicas: 1}/' 1 '^unknown .*replicas'
+edit "fewer partitions do not take effect" 's/partitions: 3/partitions: 2/' 0 '^waits .*cannot remove partitions'
+edit "a renamed topic is deleted" 's/name: t,/name: u,/' 1 '^loss +topic t is deleted'
+edit "a topic in another cluster is unknown" 's/cluster: c/cluster: d/' 1 '^unknown .*another cluster'
+edit "an unmanaged topic stays" '/name: kept/d' 0 '^Nothing changes'
+cluster >new.yaml
+verdict "a topic is deleted although only the new files have its cluster" "$(gives 0 '^loss +topic t' --before old.yaml -f new.yaml)"
+verdict "a cluster that the old files only name is unknown" "$(gives 0 '^unknown .*lack its spec' --before old.yaml -f new.yaml)"
+{ cluster; for i in {1..1000}; do topic "t$i" 'partitions: 3, replicas: 3'; done; } >old.yaml
+platform=hosts edit "a mass deletion needs an approval" '/name: t[12]/d' 1 '^approval .*many resources'
+
+cp "$examples/kraft-persistent.yaml" old.yaml
+edit "a removed user loses its credentials" 's/my-user/other/' 1 '^loss .*my-user'
+sed -i '$s/tls/scram-sha-512\n    password: {valueFrom: {secretKeyRef: {name: p, key: one}}}/' old.yaml
+edit "a named password is taken to exist" 's/key: one/key: two/' 0 '^update .*password has changed'
+edit "a removed password is named" '/ password:/d; s/scram-sha-512/tls/' 1 '^unknown .*password of my-user'
+cp "$examples/kafka-persistent.yaml" old.yaml
+edit "a smaller ZooKeeper is a loss" '/^  zookeeper:/,$s/replicas: 3/replicas: 1/' 1 '^loss +ZooKeeper goes from 3'
+cp "$examples/connect.yaml" old.yaml
+edit "another topic for the offsets of Connect needs an approval" 's/my-connect-offsets/other/' 1 '^approval .*lose their offsets'
+edit "a paused connector is an update" 's/tasksMax: 1/state: paused/' 0 '^update .*RUNNING → PAUSED'
+cp "$examples/mirror-maker-2.yaml" old.yaml
+edit "another alias of a mirror needs an approval" 's/alias: main/alias: other/' 1 '^approval .*loses its offsets'
+
+mkdir -p kafka/topics
+cluster >kafka/cluster.yaml
+topic t '' >kafka/topics/t.yaml
+: >empty.yaml
+verdict "a subfolder that is not read is named" "$(gives 1 '^unknown .*kafka/topics' --before kafka -f kafka --fail-on-loss)"
+verdict "both sides take several folders" "$(gives 0 '^Nothing' --before kafka --before kafka/topics -f kafka -f kafka/topics/ --fail-on-loss)"
+verdict "empty input is refused" "$(gives 1 'nothing in empty.yaml' --before empty.yaml -f kafka)"
+verdict "/dev/null stands for no resources" "$(gives 0 '^loss +topic t' --before kafka/topics -f /dev/null)"
+verdict "--fail-on-loss needs --before" "$(gives 2 'to compare files' -f kafka --fail-on-loss)"
+echo 'resources: [t.yaml]' >kafka/topics/kustomization.yaml
+verdict "a kustomization that is not applied is named" "$(gives 0 '^unknown .*kustomize build' --before kafka/topics -f kafka/topics)"
+
+# This build's millctl stands in for the image, and an archive for the repository.
+mv kafka/topics/t.yaml kafka && rm -r kafka/topics
+tar -cf main.tar kafka && rm kafka/t.yaml
+step=$(sed -n '/checked: review/,/^```$/p' "$repository/packaging/doc/review.md" | sed '1,2d; $d')
+verdict "the manual's pipeline step fails for a removed topic" "$(
+        ! sh -ec "git() { cat main.tar; }; podman() { until [ \"\$1\" = plan ]; do shift; done; '$build/millctl' \"\$@\"; }; $step" >out 2>&1 &&
+                grep -q '^loss  *topic t' out || cat out
+)"
+
+platform=hosts plan -f "$examples/kraft-production.yaml" >out
+verdict "a plain plan begins with the nodes" "$(grep -A 1 '^# Kafka/' out | errors_of grep '^nodes  *6 of kafka')"
+verdict "a plain plan names no shared host, and no wait for a generated secret" "$(grep -E 'one host|waits: secret' out)"

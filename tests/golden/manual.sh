@@ -99,6 +99,10 @@ awk -v at="$scratch" '/^```yaml$/ {part = at "/" ++n ".yaml"; next} /^```$/ {par
 for part in "$scratch"/*.yaml; do
         verdict "the manual's YAML example is valid: $(head -n 1 "$part")" "$(errors_of stands_somewhere "$part")"
 done
+mkdir "$scratch/readme"
+sed '1,/^```yaml$/d; /^```$/,$d' README.md >"$scratch/readme/kafka.yaml"
+verdict "the README's plan is that of its spec" "$(errors_of tests/stack/manual.py readme README.md -- \
+        env -C "$scratch/readme" "PATH=$build:$PATH" "MILLRACE_PLUGINS=$build" LC_ALL=C.UTF-8 sh -c)"
 cd "$repository/etc/examples" || exit 1
 PATH=$build:$PATH MILLRACE_PLUGINS=$build LC_ALL=C.UTF-8 "$repository/tests/stack/manual.py" offline \
         "$doc"/*.md "$repository/README.md" -- sh -c

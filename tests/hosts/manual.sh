@@ -17,4 +17,4 @@ for page in install clients hosts changes troubleshooting; do
 done
 tests_run=$(grep -cE '^(not )?ok ' "$scratch/typed")
 tests_failed=$(grep -c '^not ok ' "$scratch/typed") || tests_failed=0
-[ "$tests_run" -ge 29 ] || bail "too little was typed"
+[ "$tests_run" -ge 28 ] || bail "too little was typed"

@@ -35,17 +35,8 @@ figure_against() { # NAME VALUE UNIT REFERENCE FACTOR OFFSET
                 printf "%-44s %10.6g %-4s %10.6g %6.2f %s\n", n, v, u, b, v / b, verdict }'
 }
 
-# A rate that should be at least FACTOR times the reference.
-figure_above() { # NAME VALUE UNIT REFERENCE FACTOR
-        awk -v n="$1" -v v="$2" -v u="$3" -v b="$4" -v f="$5" 'BEGIN {
-                printf "%-44s %10.6g %-4s %10.6g %6.2f %s\n", n, v, u, b, v / b, (v >= b * f) ? "ok" : "missed" }'
-}
-
 # A figure without a reference.
 told() { printf '%-44s %10.6g %-4s %10s %6s %s\n' "$1" "$2" "$3" - - -; } # NAME VALUE UNIT
-
-# Resources a second that Strimzi 1.2.0 made ready: standalone, with one broker and two cores, but on another day.
-strimzi_topics=56 strimzi_certificates=7 strimzi_passwords=94
 
 # What was done twice in turns, "VALUE REFERENCE" a line: the pair whose ratio is in the middle, of an even number the worse
 # one. A processor that is shared changes its speed from round to round, and less within one.

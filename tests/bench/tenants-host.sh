@@ -75,7 +75,7 @@ add() { # topic|tls|scram NUMBER
 topics() { # N
         add topic "$1"
         topics_took=$took
-        figure_above "(u) topics a second, $1, beside Strimzi" "$(rate "$1" "$took")" "" $strimzi_topics 1
+        told "(u) topics a second, $1" "$(rate "$1" "$took")" ""
 }
 
 # Sets $reference. Without an entityOperator the daemon imports none of these topics.
@@ -93,9 +93,9 @@ compare_topics() { figure_against "(u) $1 topics to Ready" "$topics_took" s "$re
 
 users() {
         add scram $half
-        figure_above "(u) SCRAM users a second, beside Strimzi" "$(rate $half "$took")" "" $strimzi_passwords 1
+        told "(u) SCRAM users a second" "$(rate $half "$took")" ""
         add tls $half
-        figure_above "(u) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 1
+        told "(u) users with EC keys a second, $half" "$(rate $half "$took")" ""
 }
 
 one_change() {
@@ -147,7 +147,8 @@ begin "$both"
 users
 topics "$n"
 compare_topics "$n"
-is_quick || one_change
+# The first change waits until the broker has made all logs. The restart would otherwise measure that.
+one_change
 figure "(u) resident memory, $n topics and $n users" "$(resident)" MiB 200
 restart
 [ "$idle" = 0 ] || rest

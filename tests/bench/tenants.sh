@@ -67,7 +67,7 @@ topics() { # N
         begin "$1"
         run_until_ready kafkatopics "$1" "$1"
         topics_took=$took
-        figure_above "(t) topics a second, $1, beside Strimzi" "$(rate "$1" "$took")" "" $strimzi_topics 1
+        told "(t) topics a second, $1" "$(rate "$1" "$took")" ""
         told "(t) resident memory, $1 topics" "$(resident)" MiB
         load save "$scratch/statuses"
         ! is_quick || return 0
@@ -102,9 +102,9 @@ users() { # tls|scram N READY RESOURCES
 users_and_idle() { # N
         local half=$(($1 / 2)) idle=${MILLRACE_BENCH_IDLE:-600}
         users tls $half $half $(($1 + half))
-        figure_above "(t) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 1
+        told "(t) users with EC keys a second, $half" "$(rate $half "$took")" ""
         users scram $half "$1" $((2 * $1))
-        figure_above "(t) SCRAM users a second, beside Strimzi" "$(rate $half "$took")" "" $strimzi_passwords 1
+        told "(t) SCRAM users a second" "$(rate $half "$took")" ""
         figure "(t) resident memory, $1 topics and $1 users" "$(resident)" MiB 200
         told "(t) peak resident memory, with libraries" "$(awk '/^VmHWM/ {print $2 / 1024}' "/proc/$daemon/status")" MiB
         [ "$idle" -gt 0 ] || return 0

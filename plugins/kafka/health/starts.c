@@ -29,7 +29,7 @@ static bool is_of_process(const MrTree *record, const MrNodeFact *fact) {
         return fact && mr_tree_get_int(record, "since", -1) == fact->since;
 }
 
-/* 0 without the key. A clock that was set back must not prolong a wait. */
+/* 0 without the key, and INT64_MAX if the clock was set back. */
 static int64_t age_of(const KafkaCluster *cluster, const MrTree *record, const char *key) {
         int64_t now = mr_facts_now(cluster->facts), then = mr_tree_get_int(record, key, now);
 
@@ -51,7 +51,8 @@ int64_t starts_stalled_sec(const KafkaCluster *cluster, const KafkaNode *node) {
         if (!is_of_process(record, mr_facts_node(cluster->facts, node->name)) ||
             mr_tree_get_int(record, "behind", -1) != n_behind(cluster, node))
                 return 0;
-        return age_of(cluster, record, "behindSince");
+        int64_t age = age_of(cluster, record, "behindSince");
+        return age == INT64_MAX ? 0 : age;
 }
 
 /* A broker whose machine is silent may still run, so it keeps its record. */
@@ -92,9 +93,11 @@ static void note_progress(const KafkaCluster *cluster, const KafkaNode *node, Mr
         const Lag last = {mr_tree_get_int(record, "behind", 0),
                           mr_tree_get_int(record, "backlog", -1)},
                   lag = {n_behind(cluster, node), mr_tree_get_int(all, ID_KEY(node->id), -1)};
+        const int64_t age = age_of(cluster, record, "behindSince");
 
-        if (!lag_has_moved(last, lag) ||
-            (lag.entities == last.entities && age_of(cluster, record, "behindSince") < BACKLOG_SEC))
+        /* After the clock was set back, the broker gets its time again before a repair. */
+        if (age != INT64_MAX &&
+            (!lag_has_moved(last, lag) || (lag.entities == last.entities && age < BACKLOG_SEC)))
                 return;
         mr_tree_set_int(record, "behind", lag.entities);
         mr_tree_set_int(record, "behindSince", mr_facts_now(cluster->facts));

@@ -59,12 +59,18 @@ static void a_shrinking_backlog_is_recorded_twice_a_minute(void **state _unused_
         assert_int_equal(after(30, 5, 999).stalled_sec, 0);
 }
 
+static void a_clock_that_is_set_back_hastens_no_repair(void **state _unused_) {
+        assert_false(after(-3600, 5, 1000).is_repair);
+        assert_int_equal(after(-3600, 5, 1000).stalled_sec, 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_repair_waits_for_two_minutes_without_progress),
                 cmocka_unit_test(any_change_of_the_lagging_partitions_delays_a_repair),
                 cmocka_unit_test(only_a_backlog_that_shrinks_delays_a_repair),
                 cmocka_unit_test(a_shrinking_backlog_is_recorded_twice_a_minute),
+                cmocka_unit_test(a_clock_that_is_set_back_hastens_no_repair),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,9 +29,8 @@ typedef struct BestLag {
 /* The rule of the status. Only a new best is progress, so a node that goes in circles raises an
  * alert. Updates `best`, and returns whether this is one. */
 static inline bool lag_note_best(BestLag *best, Lag lag) {
-        const bool has_fewer =
-                best->entities == 0 || lag.entities<best->entities, gains = lag.messages> 0 &&
-                                               lag.messages < best->messages;
+        const bool has_fewer = best->entities == 0 || lag.entities < best->entities;
+        const bool gains = lag.messages > 0 && lag.messages < best->messages;
 
         if (has_fewer)
                 best->entities = lag.entities;

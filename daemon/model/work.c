@@ -105,11 +105,11 @@ MrEffects mr_effects(const MrParts *parts) {
         return sum;
 }
 
-/* Only the stop stores its phase. Other work shows in the verdict. */
+/* Only the stop stores its phase. Other work shows in the verdict, which can be older. */
 MrEffects mr_effects_of_status(const MrTree *status) {
         const char *verdict = mr_tree_get_string(mr_tree_get(status, MR_VERDICT_KEY), "state");
         const StopPhase phase =
-                mr_streq(verdict, MR_STOPPED) ? STOP_STOPPED : stop_phase_of(status);
+                stop_phase_of(status) ?: (mr_streq(verdict, MR_STOPPED) ? STOP_STOPPED : STOP_NONE);
         MrEffects sum = {};
 
         add_effects(&sum, &stop_stages[phase], NULL);

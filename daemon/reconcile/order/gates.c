@@ -198,7 +198,7 @@ static const char *next_counted(const PlanInput *input, size_t *cursor) {
 /* A node that the spec adds during an adoption is not created yet. It must not block an undo. */
 static bool is_postponed(const PlanInput *input, const char *node) {
         return gates_state(input, node) == MR_NODE_ABSENT &&
-               mr_has_effect(input->facts, input->parts, MR_EFFECT_FOREIGN_NODES) &&
+               mr_has_effect(input->facts, NULL, MR_EFFECT_FOREIGN_NODES) &&
                mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
 }
 

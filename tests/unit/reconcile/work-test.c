@@ -11,6 +11,7 @@
 #include "model/facts.h"
 #include "reconcile/work.h"
 #include "sdk/effects.h"
+#include "sdk/verdict.h"
 
 static const MrPhase phases[] = {{"Reading"}, {"Copying", true, true}, {"Closing"}, {}};
 static const MrKind resource_kind = {.name = "Cache"};
@@ -112,11 +113,21 @@ static void work_that_keeps_nodes_down_wins_over_work_that_starts_them(void **st
         }
 }
 
+static void a_start_by_hand_ends_the_outage_before_the_next_verdict(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *status = mr_tree_new_map();
+
+        mr_tree_set_string(mr_tree_need_map(status, MR_VERDICT_KEY), "state", "Stopped");
+        assert_true(mr_effects_of_status(status).keeps_nodes_down);
+        mr_tree_set_string(status, "stopPhase", "StartedByHand");
+        assert_false(mr_effects_of_status(status).keeps_nodes_down);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_kind_of_a_released_plugin_is_described),
                 cmocka_unit_test(a_released_plugin_takes_an_undo_for_a_cancel_and_ignores_a_finish),
                 cmocka_unit_test(work_that_keeps_nodes_down_wins_over_work_that_starts_them),
+                cmocka_unit_test(a_start_by_hand_ends_the_outage_before_the_next_verdict),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -70,6 +70,22 @@ static bool find_unread(const Side *side, const char *path, unsigned depth) {
         return has_any;
 }
 
+/* A pull request cannot correct the old files, so the reader's advice is not enough. */
+static int advise(const Side *side, int r, MrError *err) {
+        MrError advice = MR_ERROR_INIT;
+
+        if (!err->source)
+                (void) mr_fail(&advice, MR_INVALID, NULL,
+                               "nothing was compared; if a side is meant to have no resources, "
+                               "name /dev/null");
+        else if (mr_streq(side->option, "before"))
+                (void) mr_fail(&advice, MR_INVALID, NULL,
+                               "the old files are invalid; give --before the last version that was "
+                               "applied, or review this change by hand");
+        mr_error_add(err, &advice);
+        return r;
+}
+
 /* Other empty input is refused, because the program that should have written it may have failed. */
 static int read_side(const Side *side, const Registry *registry, Documents *ret, MrError *err) {
         const char *path;
@@ -82,7 +98,7 @@ static int read_side(const Side *side, const Registry *registry, Documents *ret,
                 if (r >= 0 && ret->passed_over.n == n_others)
                         r = documents_require(ret, n, path, err);
                 if (r < 0)
-                        return r;
+                        return advise(side, r, err);
                 (void) find_unread(side, path, 0);
         }
         return 0;

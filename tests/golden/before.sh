@@ -58,7 +58,13 @@ edit "a downgrade below the metadata version is refused" 's/4.3.2/4.1.1/' 1 '^er
 edit "a scale-down depends on the data" 's/replicas: 4/replicas: 3/' 1 '^depends .*c-b-3'
 edit "a renamed cluster is a deletion" 's/: c\([,}]\)/: d\1/' 1 '^loss .*cluster is deleted'
 edit "a renamed pool is a loss" 's/name: b,/name: a,/' 1 '^loss .*KafkaNodePool b'
-edit "storage that stays persistent is named" 's/type: persistent-claim, size: 2Gi/type: ephemeral/' 0 '^waits .*data-c-b-0'
+edit "storage that stays persistent is named" 's/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^unknown .*data-c-b-0'
+edit "a refused role is unknown" 's/\[broker/&, controller/' 1 '^unknown .*cannot become a controller'
+edit "more controllers are not refused" 's/replicas: 3/replicas: 5/' 0 '^start .*c-v-'
+to_new_pool='{h; s/replicas: ./replicas: 0/; p; g; s/name: ./name: e/'
+edit "a move to persistent brokers is no loss" "1$to_new_pool}" 0 '^start .*c-e-'
+edit "a move to ephemeral brokers is a loss" "1$to_new_pool; s/persistent.*Gi/ephemeral/}" 1 '^loss .*brokers .*ephemeral.*4 of 4'
+edit "a move to ephemeral controllers is a loss" "2$to_new_pool; s/persistent.*Gi/ephemeral/}" 1 '^loss .*controllers .*ephemeral.*3 of 3'
 edit "a requested restart is planned" 's|name: v,|& annotations: {strimzi.io/manual-rolling-update: x},|' 0 '^restart  (c-v-.,? ?){3}:'
 edit "a discard is a loss" 's|annotations: {|&strimzi.io/delete-pod-and-pvc: c-b-0|' 1 '^loss .*discards'
 edit "another annotation is unknown" 's|annotations: {|&millrace.io/stop: default/c|' 1 '^unknown .*millrace.io/stop'
@@ -66,6 +72,15 @@ edit "another CA is unknown" 's/{kafka:/{clusterCa: {generateCertificateAuthorit
 edit "a retention from a provider is unknown" "s/config: {/&log.retention.ms: '\${strimzienv:R}', /" 1 '^unknown .*provider'
 edit "other kinds are skipped" '1i--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: a}}' 0 'skipped: 1 Deployment'
 
+cluster | sed '1{p; s/name: b/name: e/; s/persistent.*Gi/ephemeral/}' >old.yaml
+edit "a move to ephemeral brokers that exist is a loss" '1s/replicas: 4/replicas: 0/' 1 '^loss .*brokers .*ephemeral'
+cluster 'authorization: {type: simple}' >old.yaml
+edit "a removed authorization gets a warning" 's/authorization: {type: simple}//' 0 '^warning .*every client'
+echo '--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: u, labels: {strimzi.io/cluster: c}},' \
+        'spec: {authorization: {type: simple, acls: [{resource: {type: topic, name: orders}, operations: [Read]}]}}}' >old.yaml
+edit "another ACL is an update" 's/orders/other/' 0 '^update .*"orders" removed'
+edit "a user without authorization is unknown" 's/spec: .*/spec: {}}/' 1 '^unknown .*ACLs'
+edit "an empty list of ACLs is unknown" 's/acls: .*]/acls: []/' 1 '^unknown .*ACLs'
 cluster '' 'strimzi.io/skip-broker-scaledown-check: "true"' >old.yaml
 edit "a scale-down without its check loses messages" 's/replicas: 4/replicas: 3/' 1 '^loss .*c-b-3 goes without a move'
 cluster '' 'strimzi.io/pause-reconciliation: "true"' >old.yaml
@@ -95,7 +110,10 @@ edit "a topic is compared without its cluster" 's/86400000/3600000/' 1 '^loss .*
 edit "a longer retention is no loss" 's/86400000/96400000/' 0 '^update +topic t'
 edit "an unknown default retention counts as a loss" 's/retention.ms: 86400000//' 1 "^loss .*brokers' default"
 edit "replicas in place of a default are unknown" 's/spec: {}/spec: {replicas: 1}/' 1 '^unknown .*replicas'
-edit "fewer partitions do not take effect" 's/partitions: 3/partitions: 2/' 0 '^waits .*cannot remove partitions'
+edit "fewer partitions do not take effect" 's/partitions: 3/partitions: 2/' 1 '^unknown .*cannot remove partitions'
+edit "a refused name does not let a shorter retention pass" 's/partitions: 3/topicName: u, &/; s/86400000/1000/' 1 '^unknown .*cannot rename'
+edit "an invalid option is unknown" 's/86400000/7d/' 1 '^unknown .*must be an integer'
+edit "a missing label is named" 's|strimzi.io/cluster: c||' 1 '^unknown .*is missing'
 edit "a renamed topic is deleted" 's/name: t,/name: u,/' 1 '^loss +topic t is deleted'
 edit "a topic in another cluster is unknown" 's/cluster: c/cluster: d/' 1 '^unknown .*another cluster'
 edit "an unmanaged topic stays" '/name: kept/d' 0 '^Nothing changes'
@@ -125,6 +143,11 @@ topic t '' >kafka/topics/t.yaml
 verdict "a subfolder that is not read is named" "$(gives 1 '^unknown .*kafka/topics' --before kafka -f kafka --fail-on-loss)"
 verdict "both sides take several folders" "$(gives 0 '^Nothing' --before kafka --before kafka/topics -f kafka -f kafka/topics/ --fail-on-loss)"
 verdict "empty input is refused" "$(gives 1 'nothing in empty.yaml' --before empty.yaml -f kafka)"
+mkdir none
+topic t 'partitions: twelve' >bad.yaml
+verdict "an empty folder points to /dev/null" "$(gives 1 'name /dev/null' --before none -f kafka)"
+verdict "invalid old files get advice" "$(gives 1 'last version that was applied' --before bad.yaml -f kafka)"
+verdict "a stray file is not taken to be new" "$(gives 2 'each old file its own --before' --before old.yaml bad.yaml -f kafka)"
 verdict "/dev/null stands for no resources" "$(gives 0 '^loss +topic t' --before kafka/topics -f /dev/null)"
 verdict "--fail-on-loss needs --before" "$(gives 2 'to compare files' -f kafka --fail-on-loss)"
 echo 'resources: [t.yaml]' >kafka/topics/kustomization.yaml

@@ -137,7 +137,9 @@ static size_t play(void **state, const char *spec, const Change *change) {
         sim_run(sim, 15 * SIM_SEC);
         _cleanup_(mr_tree_freep) MrTree *reports = compare(sim, spec, next, false),
                                         *previews = sim_preview(sim, next);
-        size_t n = differ(edit, said(reports, "unknown", ".*"), mr_strdup(""));
+        /* The daemon refuses a change from or to a jbod. No other edit is unknown. */
+        size_t n = differ(edit, said(reports, "unknown", ".*"),
+                          said(reports, "unknown", "the storage of .* stays .* jbod, .*"));
         n += differ(edit, said(reports, "losses", ".*"), said(previews, "losses", ".*"));
         n += differ(edit, said(reports, "steps", "update setting (broker|quota)/.*"),
                     said(previews, "steps", "update setting (broker/.*/(log\\.ret|lis)|quota/).*"));

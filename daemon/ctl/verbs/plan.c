@@ -277,6 +277,11 @@ int verb_plan(Ctl *ctl) {
         if (is_on_paper && ctl->options.n_files == 0)
                 return ctl_misused(
                         ctl, "an offline plan needs files: millctl plan --platform NAME -f FILE");
+        if (ctl->options.before && ctl->options.n_arguments > 0)
+                return ctl_misused(ctl,
+                                   "%s is on neither side; name folders, or give each old file its "
+                                   "own --before and each new file its own -f",
+                                   ctl->options.arguments[0]);
         if (is_preview && ctl->options.n_arguments > 0)
                 return ctl_misused(ctl, "%s is not planned; put -f before each file",
                                    ctl->options.arguments[0]);

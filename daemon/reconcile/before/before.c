@@ -10,6 +10,10 @@
 
 /* Objects depend on secrets, a status on nodes, and settings on a view. */
 #define ROUNDS_MAX 8
+/* The reasons of waits and warnings that only another edit ends. */
+#define REFUSALS "NotSupported|InvalidOption|NameCollision|" MR_REASON_CONFLICT
+/* These are refusals too, unless later work ends them. */
+#define HOLDS "StorageChange|RoleChange|ControllerScaling"
 
 /* The others matter through their cluster, or need more than files to be planned. */
 static bool is_planned(const World *world, const Item *item) {
@@ -69,6 +73,20 @@ static void drop_known(MrTree *report, const MrTree *baseline) {
         }
 }
 
+/* After a refused edit the files no longer tell what runs, so the next review would miss a loss. */
+static void doubt_refusals(MrTree *report, MrTree *list) {
+        const bool has_later = mr_tree_size(mr_tree_get(report, MR_LATER)) > 0;
+
+        for (size_t i = 0; i < mr_tree_size(list);) {
+                const MrTree *entry = mr_tree_at(list, i++);
+                const char *reason = mr_tree_get_string(entry, "reason");
+                if (!mr_matches(reason ?: "", has_later ? REFUSALS : REFUSALS "|" HOLDS))
+                        continue;
+                before_add(report, MR_UNKNOWN, reason, "%s", mr_tree_get_string(entry, "message"));
+                mr_tree_remove_at(list, --i);
+        }
+}
+
 static void attribute(const Pass *pass, const MrTree *specs) {
         const Item *item = pass->item;
 
@@ -124,6 +142,8 @@ static MrTree *plan_item(World *world, Item *item) {
             mr_tree_equal(report, item->baseline))
                 return mr_tree_new_map();
         drop_known(report, item->baseline);
+        doubt_refusals(report, mr_tree_get(report, "waits"));
+        doubt_refusals(report, mr_tree_get(report, "warnings"));
         if (item->old)
                 add_doubts(&pass, report);
         else if (mr_tree_size(mr_tree_get(world->entities, item->key)) > 0)

@@ -241,8 +241,10 @@ void findings_of_change(const Pass *pass) {
         const char *label = item->any->kind->about_label;
         if (label && !mr_streq(mr_pairs_get(&item->any->labels, label),
                                mr_pairs_get(&item->next->resource.labels, label)))
-                before_add(report, MR_UNKNOWN, NULL,
-                           "the label %s names another cluster, and no data moves there", label);
+                before_add(report, MR_UNKNOWN, NULL, "the label %s %s", label,
+                           mr_pairs_get(&item->next->resource.labels, label)
+                                   ? "names another cluster, and no data moves there"
+                                   : "is missing; put it back");
         add_trust(pass, report);
         add_missing(pass, report);
 }

@@ -9,6 +9,7 @@
 #include "plugins/kafka/config/minimum.h"
 #include "plugins/kafka/config/option-table.h"
 #include "sdk/assumed.h"
+#include "sdk/loss.h"
 
 #define SPEC_CONFIG "spec_config" /* in the view */
 
@@ -79,6 +80,47 @@ static MrTree *make_view(const KafkaCluster *cluster) {
         return view;
 }
 
+/* --- comparisons with the old files. The view still has their values, and gets the new ones. */
+
+/* The share rises both when ephemeral volumes come and when persistent ones beside them go. */
+static void compare_storage(const KafkaCluster *cluster, bool of_brokers, MrTree *view) {
+        const char *role = of_brokers ? "brokers" : "controllers";
+        MrTree *old = section(view, "spec_volumes", role);
+        int64_t all = 0, ephemeral = 0;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                bool has_role = of_brokers ? node->is_broker && !node->sheds_broker_role
+                                           : node->is_controller && !node->leaves;
+                if (!has_role || node->kept_because)
+                        continue;
+                for (size_t k = 0; k < storage_volumes(node->storage); k++) {
+                        const Storage *volume = storage_volume_at(node->storage, k);
+                        if (of_brokers ? volume->is_dropped : k != node->metadata)
+                                continue;
+                        all++;
+                        ephemeral += volume->type == STORAGE_EPHEMERAL;
+                }
+        }
+        if (ephemeral * mr_tree_get_int(old, "all", 0) > mr_tree_get_int(old, "ephemeral", 0) * all)
+                mr_parts_loss(cluster->parts, MR_LOSS_TOLERANCE,
+                              "the %s keep more of their data on ephemeral storage (%" PRId64
+                              " of %" PRId64 " volumes)",
+                              role, ephemeral, all);
+        mr_tree_set_int(old, "all", all);
+        mr_tree_set_int(old, "ephemeral", ephemeral);
+}
+
+static void compare_authorization(const KafkaCluster *cluster, MrTree *view) {
+        const bool has_any = cluster->spec->kafka->authorization;
+
+        if (!has_any && mr_tree_get_bool(view, "spec_authorization", false))
+                mr_parts_caution(cluster->parts,
+                                 "without spec.kafka.authorization, every client that can connect "
+                                 "may read, write and delete all topics");
+        mr_tree_set_bool(view, "spec_authorization", has_any);
+}
+
 /* --- what the files do not tell */
 
 static void remark_on_providers(const KafkaCluster *cluster) {
@@ -115,7 +157,10 @@ void kafka_assume(const KafkaCluster *cluster) {
 
         if (!assumed)
                 return;
-        mr_tree_set(assumed->views, KAFKA_PROBE, make_view(cluster));
+        MrTree *view = mr_tree_set(assumed->views, KAFKA_PROBE, make_view(cluster));
+        compare_storage(cluster, true, view);
+        compare_storage(cluster, false, view);
+        compare_authorization(cluster, view);
         remark_on_providers(cluster);
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 remark_on_node(cluster, &cluster->nodes[i]);

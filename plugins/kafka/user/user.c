@@ -151,6 +151,11 @@ bool user_is_inherited(const User *user) {
 }
 
 static void add(const User *user, const Section *section, MrEntity entity) {
+        if (entity.found && !entity.wanted && !entity.pending &&
+            !mr_streq(section->kind, QUOTA_ENTITY) && !user->resource->is_deleted)
+                mr_remark(user->facts, MR_UNKNOWN,
+                          "clients that still rely on the %s of %s are locked out",
+                          mr_streq(section->kind, ACL_ENTITY) ? "ACLs" : "password", entity.name);
         mr_tree_set_string(mr_tree_get(user->out->status, "manages"), section->key, entity.name);
         mr_parts_add(user->out->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
@@ -193,10 +198,6 @@ static bool withdraw(const User *user, const Section *section, const char *name)
         if (mr_starts_with(name, section->prefix) &&
             is_the_daemon(user, name + strlen(section->prefix)))
                 return false;
-        if (!mr_streq(section->kind, QUOTA_ENTITY) && !user->resource->is_deleted)
-                mr_remark(user->facts, MR_UNKNOWN,
-                          "clients that still rely on the %s of %s are locked out",
-                          mr_streq(section->kind, ACL_ENTITY) ? "ACLs" : "password", name);
         desired_lacks(user->out, NULL, fact.unknown);
         add(user, section,
             (MrEntity){.kind = section->kind,

@@ -108,8 +108,8 @@ static void add_wait(Plan *plan, Step *step, const Wait *wait) {
         WaitList *list = mr_arena_new_array(plan->arena, WaitList, 1);
         *list = (WaitList){wait, step->waits_for};
         step->waits_for = list;
-        step->waits = list->next ? mr_arena_strf(plan->arena, "%s; %s", wait->message, step->waits)
-                                 : wait->message;
+        step->waits = step->waits ? mr_arena_strf(plan->arena, "%s; %s", wait->message, step->waits)
+                                  : wait->message;
 }
 
 void plan_hold(Plan *plan, const Wait *wait) {

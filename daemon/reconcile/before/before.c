@@ -21,8 +21,9 @@ static bool is_planned(const World *world, const Item *item) {
 
         if (!mr_kind_is_planned(kind) || mr_kind_is_binding(kind))
                 return false;
-        return !kind->about_kind || world_cluster(world, item->any) ||
-               mr_streq(world_tenant_ops(world, item->any)->standalone_kind, kind->about_kind);
+        return !kind->about_kind || before_world_cluster(world, item->any) ||
+               mr_streq(before_world_tenant_ops(world, item->any)->standalone_kind,
+                        kind->about_kind);
 }
 
 static void note_difference(const char *path, const MrTree *a _unused_, const MrTree *b _unused_,
@@ -178,7 +179,7 @@ static MrTree *describe_item(const World *world, const Item *item) {
                 before_add(report, MR_DEPENDS, NULL, "its work depends on the cluster's data");
         if (!kind->owner_kind || kind->is_task)
                 return report;
-        const Item *cluster = world_cluster(world, item->any);
+        const Item *cluster = before_world_cluster(world, item->any);
         if (!cluster || (item->old && !cluster->old))
                 before_add(report, MR_UNKNOWN, NULL,
                            "the old files lack its %s; add that to both sides", kind->owner_kind);
@@ -186,7 +187,8 @@ static MrTree *describe_item(const World *world, const Item *item) {
                  mr_tree_int(mr_tree_find(item->old->tree, "spec.replicas", false), 1) > 0)
                 before_add(report, "losses", "Copies", "the cluster loses the %s %s and its nodes",
                            kind->name, item->any->name);
-        else if (item->old && item->next && cluster != world_cluster(world, &item->next->resource))
+        else if (item->old && item->next &&
+                 cluster != before_world_cluster(world, &item->next->resource))
                 before_add(report, "losses", "Copies",
                            "the cluster loses the %s %s and its nodes, because the label %s is %s",
                            kind->name, item->any->name, kind->owner_label,
@@ -228,7 +230,7 @@ static Item *next_item(const World *world, size_t *cursor) {
 }
 
 MrTree *before_plan(const OfflineArgs *args, Document *const *old, size_t n_old, MrTree *warnings) {
-        _cleanup_(world_done) World world = world_make(args, old, n_old);
+        _cleanup_(before_world_done) World world = before_world_make(args, old, n_old);
         _cleanup_(mr_tree_freep) MrTree *sorted = mr_tree_new_map();
         MrTree *reports = mr_tree_new_list();
         Item *item;

@@ -90,7 +90,7 @@ void findings_of_plan(const Pass *pass) {
 
 static const char *why_guarded(const Pass *pass) {
         const MrResource *resource = pass->item->any;
-        const MrTree *counts = world_siblings(pass->world, resource);
+        const MrTree *counts = before_world_siblings(pass->world, resource);
 
         if (mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "true"))
                 return NULL;
@@ -107,7 +107,7 @@ static const char *why_guarded(const Pass *pass) {
 }
 
 static void add_removals(const Pass *pass, MrTree *report) {
-        const MrTenantOps *ops = world_tenant_ops(pass->world, pass->item->any);
+        const MrTenantOps *ops = before_world_tenant_ops(pass->world, pass->item->any);
 
         for (size_t i = 0; !ops->deletes_at_once && i < plan_size(pass->plan); i++) {
                 const Step *step = plan_at(pass->plan, i);
@@ -211,7 +211,7 @@ static void add_missing(const Pass *pass, MrTree *report) {
         for (size_t i = 0; i < lookups->n; i++) {
                 const char *kind = lookups->items[i].value,
                            *name = mr_below(lookups->items[i].key, kind);
-                const Item *data = world_find(pass->world, kind, pass->item->any->ns, name);
+                const Item *data = before_world_find(pass->world, kind, pass->item->any->ns, name);
                 if (data && !data->next)
                         before_add(report, MR_UNKNOWN, NULL, "it uses the %s %s, which is deleted",
                                    kind, name);

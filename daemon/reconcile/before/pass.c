@@ -28,7 +28,7 @@ static const MrResource *visible(const Pass *pass, const Item *other) {
 static const MrResource *find_secret(const void *finder, const char *name) {
         const Pass *pass = finder;
 
-        return visible(pass, world_find(pass->world, "Secret", pass->item->any->ns, name));
+        return visible(pass, before_world_find(pass->world, "Secret", pass->item->any->ns, name));
 }
 
 static void add_resources(Pass *pass) {
@@ -45,7 +45,7 @@ static void add_resources(Pass *pass) {
 }
 
 static MrTree *entities_of(const Pass *pass) {
-        _cleanup_free_ char *key = world_cluster_key(&pass->document.resource);
+        _cleanup_free_ char *key = before_world_cluster_key(&pass->document.resource);
 
         return mr_tree_need_map(pass->world->entities, key);
 }
@@ -67,13 +67,13 @@ static void add_tenant(const Pass *pass, MrTree *view) {
         const MrResource *resource = &pass->document.resource;
         const MrTree *all = entities_of(pass);
         MrOwned owned = {};
-        const Item *cluster = world_cluster(pass->world, resource);
+        const Item *cluster = before_world_cluster(pass->world, resource);
 
         if (!cluster || (pass->item->old && !cluster->old))
                 mr_tree_set_string(mr_tree_need_map(view, "standalone"), "clients_ca", "ca");
         if (!resource->is_deleted ||
             !mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "false"))
-                world_tenant_ops(pass->world, resource)->owns(resource, arena, &owned);
+                before_world_tenant_ops(pass->world, resource)->owns(resource, arena, &owned);
         for (size_t i = 0; i < owned.n; i++) {
                 const char *key =
                         mr_arena_strf(arena, "%s/%s", owned.items[i].kind, owned.items[i].name);
@@ -82,7 +82,8 @@ static void add_tenant(const Pass *pass, MrTree *view) {
                         continue;
                 MrTree *entry = mr_tree_set(mr_tree_need_map(view, "entities"), key,
                                             mr_tree_copy(mr_tree_get(all, key)));
-                const Item *owner = world_get(pass->world, mr_tree_get_string(entry, "owner"));
+                const Item *owner =
+                        before_world_get(pass->world, mr_tree_get_string(entry, "owner"));
                 /* The files do not tell which of two old resources manages it. */
                 if (pass->item->old || !owner->next)
                         mr_tree_remove(entry, "owner");
@@ -114,8 +115,8 @@ static void add_cluster(const Pass *pass) {
 static void make_facts(Pass *pass) {
         const OfflineArgs *args = pass->world->args;
         const MrResource *resource = &pass->document.resource;
-        const MrTenantOps *ops = world_tenant_ops(pass->world, resource);
-        _cleanup_free_ char *cluster = world_cluster_key(resource);
+        const MrTenantOps *ops = before_world_tenant_ops(pass->world, resource);
+        _cleanup_free_ char *cluster = before_world_cluster_key(resource);
         MrTree *view = mr_tree_new_map();
 
         pass->facts = facts_new(MR_PAPER_TIME, args->platform->name);
@@ -173,8 +174,9 @@ static MrPairs requested_restarts(const Pass *pass) {
         PART_EACH (part, pass->desire->parts, MR_PART_WORKLOAD) {
                 const MrResource *pool = part->workload.tags.owner ?: pass->item->any;
                 if (item_request(pass->item, ANNOTATION_ROLL) ||
-                    item_request(world_find(pass->world, pool->kind->name, pool->ns, pool->name),
-                                 ANNOTATION_ROLL))
+                    item_request(
+                            before_world_find(pass->world, pool->kind->name, pool->ns, pool->name),
+                            ANNOTATION_ROLL))
                         mr_pairs_set(pass->desire->arena, &restarts, part->workload.node,
                                      "the annotation " ANNOTATION_ROLL);
         }

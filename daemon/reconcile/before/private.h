@@ -41,16 +41,17 @@ typedef struct Pass {
 } Pass;
 
 /* world.c */
-World world_make(const OfflineArgs *args, Document *const *old, size_t n_old);
-void world_done(World *world);
-const Item *world_get(const World *world, const char *key);
-const Item *world_find(const World *world, const char *kind, const char *ns, const char *name);
-char *world_cluster_key(const MrResource *resource); /* the caller frees it */
+World before_world_make(const OfflineArgs *args, Document *const *old, size_t n_old);
+void before_world_done(World *world);
+const Item *before_world_get(const World *world, const char *key);
+const Item *before_world_find(const World *world, const char *kind, const char *ns,
+                              const char *name);
+char *before_world_cluster_key(const MrResource *resource); /* the caller frees it */
 /* The cluster of a tenant or a pool; NULL if the files only name it. */
-const Item *world_cluster(const World *world, const MrResource *resource);
+const Item *before_world_cluster(const World *world, const MrResource *resource);
 /* Counts the tenants of this kind in the same cluster. */
-MrTree *world_siblings(const World *world, const MrResource *tenant);
-const MrTenantOps *world_tenant_ops(const World *world, const MrResource *resource);
+MrTree *before_world_siblings(const World *world, const MrResource *tenant);
+const MrTenantOps *before_world_tenant_ops(const World *world, const MrResource *resource);
 /* The new value of an annotation that asks for an action, or NULL. `item` may be NULL. */
 const char *item_request(const Item *item, const char *annotation);
 

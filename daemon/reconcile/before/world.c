@@ -18,7 +18,7 @@ static Item item_of(const Document *old, const Document *next) {
                       mr_manifests_new()};
 }
 
-const MrTenantOps *world_tenant_ops(const World *world, const MrResource *resource) {
+const MrTenantOps *before_world_tenant_ops(const World *world, const MrResource *resource) {
         const MrOperandOps *ops = registry_operand_of(world->args->registry, resource->kind);
 
         return ops ? ops->tenants : NULL;
@@ -26,7 +26,7 @@ const MrTenantOps *world_tenant_ops(const World *world, const MrResource *resour
 
 /* Tenants and Secrets may be thousands. */
 static bool is_shared(const World *world, const Item *item) {
-        const MrTenantOps *ops = world_tenant_ops(world, item->any);
+        const MrTenantOps *ops = before_world_tenant_ops(world, item->any);
 
         if (!item->any->kind->about_kind)
                 return !mr_streq(item->any->kind->name, "Secret");
@@ -35,7 +35,7 @@ static bool is_shared(const World *world, const Item *item) {
                 (item->next && ops->concerns_cluster(&item->next->resource)));
 }
 
-MrTree *world_siblings(const World *world, const MrResource *tenant) {
+MrTree *before_world_siblings(const World *world, const MrResource *tenant) {
         _cleanup_free_ char *key =
                 mr_strf("%s %s/%s", tenant->kind->name, tenant->ns,
                         mr_pairs_get(&tenant->labels, tenant->kind->about_label) ?: "");
@@ -48,12 +48,12 @@ static void index_item(World *world, const Item *item) {
                 world->shared[world->n_shared++] = item;
         if (!item->old || !item->any->kind->about_kind)
                 return;
-        MrTree *counts = world_siblings(world, item->any);
+        MrTree *counts = before_world_siblings(world, item->any);
         mr_tree_set_int(counts, "total", mr_tree_get_int(counts, "total", 0) + 1);
         mr_tree_set_int(counts, "deleted", mr_tree_get_int(counts, "deleted", 0) + !item->next);
 }
 
-World world_make(const OfflineArgs *args, Document *const *old, size_t n_old) {
+World before_world_make(const OfflineArgs *args, Document *const *old, size_t n_old) {
         const size_t n = n_old + args->n_documents;
         World world = {.args = args,
                        .items = mr_new(Item, n + 1),
@@ -81,7 +81,7 @@ World world_make(const OfflineArgs *args, Document *const *old, size_t n_old) {
         return world;
 }
 
-void world_done(World *world) {
+void before_world_done(World *world) {
         for (Item *item = world->items; item < world->items + world->n; item++) {
                 free(item->key);
                 mr_manifests_free(item->objects);
@@ -102,19 +102,20 @@ void world_done(World *world) {
         mr_tree_free(world->tenants);
 }
 
-const Item *world_get(const World *world, const char *key) {
+const Item *before_world_get(const World *world, const char *key) {
         size_t at = mr_sorted_place(world->items, world->n, sizeof(Item), offsetof(Item, key), key);
 
         return at < world->n && mr_streq(world->items[at].key, key) ? &world->items[at] : NULL;
 }
 
-const Item *world_find(const World *world, const char *kind, const char *ns, const char *name) {
+const Item *before_world_find(const World *world, const char *kind, const char *ns,
+                              const char *name) {
         _cleanup_free_ char *key = mr_resource_key(kind, ns, name);
 
-        return world_get(world, key);
+        return before_world_get(world, key);
 }
 
-char *world_cluster_key(const MrResource *resource) {
+char *before_world_cluster_key(const MrResource *resource) {
         const MrKind *kind = resource->kind;
         const char *label = kind->about_label ?: kind->owner_label;
 
@@ -123,10 +124,10 @@ char *world_cluster_key(const MrResource *resource) {
                                      : resource->name);
 }
 
-const Item *world_cluster(const World *world, const MrResource *resource) {
-        _cleanup_free_ char *key = world_cluster_key(resource);
+const Item *before_world_cluster(const World *world, const MrResource *resource) {
+        _cleanup_free_ char *key = before_world_cluster_key(resource);
 
-        return world_get(world, key);
+        return before_world_get(world, key);
 }
 
 const char *item_request(const Item *item, const char *annotation) {

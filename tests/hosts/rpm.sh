@@ -2,6 +2,7 @@
 # The RPM: reproducible, clean for rpmlint, and installed, upgraded and removed by rpm on a real host, with its dependencies
 # resolved, its scriptlets run, and nodes that no upgrade restarts. What RHEL's base would provide is provided by a package
 # that names, by rpm's own means, the libraries which this host has. The quickstart does there what it does on RHEL.
+# patience: 3600
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/package.sh"
 

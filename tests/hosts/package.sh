@@ -83,7 +83,8 @@ stopped_daemon_stays() {
 
 package=$("$MILLRACE_REPOSITORY/packaging/build") || bail "the package does not build"
 export MILLRACE_PACKAGE=$package
-check "the same sources build a byte-identical package" same_bytes deb
+# meson uses ccache by itself, which would return the objects of the first build.
+CCACHE_DISABLE=1 check "the same sources build a byte-identical package" same_bytes deb
 check "lintian finds nothing" lintian_clean
 
 check "a package of the previous version is built" previous_package

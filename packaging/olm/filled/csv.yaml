@@ -270,7 +270,7 @@ metadata:
 spec:
   displayName: millrace
   version: 0.6.0
-  replaces: millrace.v0.3.0
+  replaces: millrace.v0.5.0
   maturity: alpha
   # Rules of the definitions are written in CEL.
   minKubeVersion: 1.25.0

@@ -117,7 +117,7 @@ check "the cluster with the contested ConfigMap still takes a spec change" eval 
 check "the daemon logs the missing right once" same 1 "$(told main 'Kafka/one/my-cluster: a step failed')"
 check "the right to write Services is granted again" kubectl apply -f "$scratch/rights"
 check "the deleted Service is recreated once the right is back" wait_for 20 "the service" is_there one svc/my-cluster-kafka-bootstrap
-check "the status no longer names the missing right" wait_for 10 "the status" lacks "cannot patch" -- field kafka/my-cluster '{.status.conditions[?(@.type=="Ready")]}' -n one
+check "the status no longer names the missing right" wait_for 10 "the status" lacks "cannot patch" -- field one kafka/my-cluster '{.status.conditions[?(@.type=="Ready")]}'
 
 # --- a quota, and a policy
 

@@ -73,6 +73,41 @@ static void a_refused_setting_holds_back_nothing_else(void **state _unused_) {
         assert_well(sim);
 }
 
+static bool has_error(Sim *sim) {
+        return cache_get_key(sim->engine->cache, "Kafka/default/c")->error;
+}
+
+static void a_past_failure_of_the_platform_keeps_no_later_error(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(7);
+
+        sim_start(sim);
+        sim_apply(sim, SPEC("1", "quotas: {type: kafka, producerByteRate: 5}"));
+        assert_true(sim_settle(sim, 600));
+        sim->apply_fails = 100;
+        sim->fails_at_once = true;
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: {queued.max.requests: 400}}}");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_true(has_error(sim));
+        /* The step leaves the plan, and has never succeeded. */
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: null}}");
+        assert_true(sim_settle(sim, 600));
+
+        sim->apply_fails = 0;
+        sim->refuses = "producer_byte_rate";
+        sim->refusal = MR_INVALID;
+        sim->n_refusals = SIZE_MAX;
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {quotas: {producerByteRate: 6}}}");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_true(has_error(sim));
+        /* Only the certificate of a new node succeeds, and the plan does not become empty. */
+        sim->hangs = "c-a-3";
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {quotas: {producerByteRate: 5}}}");
+        sim_patch(sim, "KafkaNodePool", "a", "spec: {replicas: 3}");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_false(has_error(sim));
+        assert_well(sim);
+}
+
 /* A broker that restarts takes no connection just after the look. */
 static void what_passes_by_itself_is_no_failure(void **state _unused_) {
         static const size_t refusals[] = {1, 3};
@@ -183,6 +218,7 @@ static void a_deleted_certificate_holds_back_only_what_needs_a_restart(void **st
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_refused_setting_holds_back_nothing_else),
+                cmocka_unit_test(a_past_failure_of_the_platform_keeps_no_later_error),
                 cmocka_unit_test(what_passes_by_itself_is_no_failure),
                 cmocka_unit_test(a_static_and_a_dynamic_option_together_do_not_fail),
                 cmocka_unit_test(a_missing_secret_of_a_mount_neither_blocks_nor_restarts),

@@ -436,6 +436,9 @@ int applier_begin(Applier *applier, Tracked *tracked, Desire **desire, Plan **pl
                   const MrFacts *facts, MrError *err) {
         bool fresh = !depends_on_view(*plan) || monitor_is_fresh(tracked, *desire, facts);
 
+        /* A failure also ends without a success, when its step leaves the plan. */
+        if (!tracked->error && applier_stuck(tracked))
+                mr_tree_remove(tracked->applying->stuck, STUCK_PLATFORM);
         applier_note_reloads(tracked, *plan, facts);
         if (!fresh)
                 views_look(monitor_views(tracked), &(*desire)->probes, (*desire)->wanted, facts,

@@ -41,7 +41,7 @@ export const acting = {
     await follow(frame, "Edit orders");
     await planEdit(frame, "604800000", "86400000");
     await press(frame, "Apply");
-    await sees(dialog, "Old messages of the topic orders");
+    await sees(dialog, "in topic orders, messages older than 1 day are deleted");
     await dialog.getByRole("textbox").press("Enter");
     await shots("deletion");
     assert.equal(retention(), "604800000");
@@ -49,6 +49,19 @@ export const acting = {
     await press(dialog, "Apply");
     await sees(frame.getByRole("row", { name: "orders" }), "24 hours");
     assert.equal(retention(), "86400000");
+  },
+
+  async "the daemon's losses and cautions are shown, and a loss needs the name typed"({ frame, dialog, card, tab }) {
+    await tab("Spec");
+    await planEdit(frame, "message.max.bytes: 3000000", "unclean.leader.election.enable: true");
+    await sees(card("Plan"), /^Loss$/);
+    await press(frame, "Apply");
+    await sees(dialog, "unclean.leader.election.enable");
+    await sees(dialog, "Type shop to confirm");
+    await press(dialog, "Cancel");
+    await planEdit(frame, "port: 9092", "port: 9095");
+    await sees(card("Plan"), "port changes from 9092 to 9095");
+    await press(frame, "Discard changes");
   },
 
   async "deleteClaim on a node pool names the nodes whose disks it can delete"({ frame, dialog, tab }) {

@@ -11,11 +11,29 @@ import { lossesOf } from "../../packaging/cockpit/model/losses.js";
 import { choices } from "../../packaging/cockpit/model/procedures.js";
 import { KNOWN_RELEASE, newCluster, newTopic, releaseOptions, whatFits } from "../../packaging/cockpit/model/proposals.js";
 import { clusterVerdict, interruptions, rolesOf, topicVerdict, verdictDetails } from "../../packaging/cockpit/model/verdict.js";
+import { previewOf } from "../../packaging/cockpit/views/editor.js";
 import { longWork } from "../../packaging/cockpit/views/procedures.js";
 
 const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
 const nodes = ["k-a-0", "k-a-1", "k-a-b-2", "a-kafka-0"].map(name => ({ name }));
 const losses = (kind, spec, after, steps = []) => lossesOf({ kind, metadata, spec }, after, [{ steps }], nodes);
+
+test("the daemon's losses count, and the page adds only other kinds", () => {
+  const told = (reason, kind, spec, after) =>
+    lossesOf({ kind, metadata, spec }, after, [{ steps: [], losses: [{ reason, message: "told" }] }], nodes);
+  const shorter = { config: { "retention.ms": 1 } };
+  assert.deepEqual(told("Messages", "KafkaTopic", { partitions: 3 }, { partitions: 4 }), ["told"]);
+  assert.deepEqual(told("Messages", "KafkaTopic", {}, shorter), ["told"]);
+  assert.deepEqual(told("Copies", "KafkaTopic", { replicas: 3 }, { replicas: 2 }), ["told"]);
+  assert.match(told("Copies", "KafkaTopic", {}, shorter).join(), /^told,Old messages/);
+  assert.match(told("Copies", "KafkaNodePool", { storage: {} }, { storage: { deleteClaim: true } }).join(), /^told,The disk/);
+});
+
+test("a preview shows each loss, risk and warning once, the worst first", () => {
+  const said = (...numbers) => numbers.map(n => ({ message: `#${n}` }));
+  const shown = previewOf({ resource: "a", summary: [], losses: said(1), risks: said(2, 3), warnings: said(4, 3) });
+  assert.deepEqual(JSON.stringify(shown).match(/#\d/g), ["#1", "#2", "#3", "#4"]);
+});
 
 test("a retention that may be shorter is a loss", () => {
   const cases = [[10, 9, 1], [9, "10", 0], [-1, 9, 1], [undefined, 9, 1], [9, undefined, 1], [undefined, -1, 0], [9, "9", 0]];

@@ -72,6 +72,8 @@
  * @property {PlanLine[]} summary
  * @property {{ verb: string, subject: string }[]} steps
  * @property {{ message: string }[]} warnings
+ * @property {{ reason: string, message: string }[]} [losses]
+ * @property {{ message: string }[]} [risks] cautions, and the gravest of the warnings
  * @property {string} [error]
  */
 

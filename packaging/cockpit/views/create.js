@@ -4,6 +4,8 @@ import { call, pluralOf, retryOn } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { local, set } from "../lib/live.js";
 import { yaml } from "../lib/yaml.js";
+import { statedLosses } from "../model/losses.js";
+import { ask } from "../widgets/dialog.js";
 import { choicesOf, form } from "../widgets/form.js";
 import { button, card, note, notice } from "../widgets/parts.js";
 import { previewOf } from "./editor.js";
@@ -56,8 +58,17 @@ const create = (attempt, check, close) => carryOut(attempt, async () => {
   close(attempt.resources);
 });
 
-/** @type {(attempt: Attempt | undefined, confirm: (attempt: Attempt) => void) => Content} */
-function outcome(attempt, confirm) {
+/** A new resource may take over data that exists. @type {(plans: Preview[], act: () => Promise<void>) => unknown} */
+function confirm(plans, act) {
+  const losses = statedLosses(plans);
+  if (losses.length === 0) return act();
+  const name = plans[0].resource.replace(/.*\//, "");
+  const text = "millrace begins with the plan at once.";
+  return ask({ title: `Create ${name}?`, text, verb: "Create", deletes: { name, losses }, act });
+}
+
+/** @type {(attempt: Attempt | undefined, act: (attempt: Attempt) => Promise<void>) => Content} */
+function outcome(attempt, act) {
   if (!attempt) return note("Choose Show plan to see the YAML and the steps. That changes nothing yet.");
   const { plans, error, isBusy } = attempt;
   if (error) return notice("bad", "This cannot be created", error);
@@ -65,7 +76,7 @@ function outcome(attempt, confirm) {
   return [
     plans.map(previewOf),
     plans.every(one => !one.error) && h("p", {},
-      button("Create", () => confirm(attempt), { class: "primary", "aria-disabled": String(Boolean(isBusy)) })),
+      button("Create", () => confirm(plans, () => act(attempt)), { class: "primary", "aria-disabled": String(Boolean(isBusy)) })),
   ];
 }
 

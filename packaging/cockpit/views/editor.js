@@ -41,12 +41,15 @@ function confirm(cluster, edit, losses) {
 }
 
 /** @type {(preview: Preview) => Content} */
-export const previewOf = ({ resource, summary, warnings, error, procedure }) => [
+export const previewOf = ({ resource, summary, losses = [], risks = [], warnings, error, procedure }) => [
   h("h3", {}, resource),
+  losses.map(loss => notice("warn", "Loss", loss.message)),
+  risks.map(risk => notice("warn", "Warning", risk.message)),
   error ? notice("bad", "This spec cannot be planned", error) : planLines(summary),
   procedure && note(`More steps follow as the procedure '${procedure}' runs.`),
   !error && !procedure && summary.length === 0 && note("No step is needed now."),
-  warnings.map(warning => notice("warn", "Warning", warning.message)),
+  warnings.filter(warning => !risks.some(risk => risk.message === warning.message))
+    .map(warning => notice("warn", "Warning", warning.message)),
 ];
 
 /** @type {(cluster: Resource, edit?: Edit) => Content} */

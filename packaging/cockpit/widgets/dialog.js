@@ -52,7 +52,7 @@ export function ask({ title, text, verb, act, asksReason, deletes }) {
     };
     return h("form", { class: "stack", onsubmit },
       h("p", {}, text),
-      danger && notice("warn", "This data can be deleted permanently", list(danger.losses)),
+      danger && notice("warn", "These losses can be permanent", list(danger.losses)),
       prompt && h("label", {}, prompt, h("input", { autocomplete: "off", oninput })),
       error && notice("bad", "The request failed", error),
       h("div", { class: "row" },

@@ -63,7 +63,7 @@ check "the code of earlier plans is refused" refuses "is not the code" ctl revie
 check "users and ACLs are unchanged after the consent to the retention" same "$access" "$(access)"
 check "the current review code is accepted" same "KafkaUser/default/ann accepted" "$(ctl review accept "$(ctl review | awk 'END {print $NF}')")"
 check "the accepted plan grants the ACL of the backup" wait_for 30 "the ACL" eval 'ctl kafka acls | grep "ann.*Write"'
-check "the review shows that nothing waits for consent" same "Nothing waits for consent." "$(ctl review)"
+check "the review shows that nothing waits for a review" same "Nothing waits for a review." "$(ctl review)"
 check "no node was restarted" kept_running "$pids"
 
 # --- a CA's key was replaced after the backup

@@ -81,7 +81,7 @@ check "the former control host's standby copy follows a change" copy_follows h1
 
 # --- back again, while the control host runs
 
-check "the former control host takes over again" says "Nothing waits for consent" on h1 millctl host takeover --timeout 3m
+check "the former control host takes over again" says "Nothing waits for a review" on h1 millctl host takeover --timeout 3m
 brain=h1
 check "the second takeover replaces an outdated resource file with the newer one" h1 grep -e "retention.ms: -1" $orders
 check "a host refuses the displaced daemon after the second takeover" wait_for 30 "the refusal" host_is_down h2 h3 "the millraced on h1"

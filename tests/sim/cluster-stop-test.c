@@ -336,7 +336,7 @@ static void a_pause_does_not_hide_a_start_that_stands_still(void **state) {
 static void an_old_backup_neither_stops_nor_starts_it(void **state) {
         Sim *sim = go(state, "backup; stop-cluster; restore");
 
-        CHECK(sim, count_running(sim) == 0 && plan_says(sim, "needs your consent"));
+        CHECK(sim, count_running(sim) == 0 && plan_says(sim, "needs your review"));
         go(state, "accept; stop-cluster; backup; start-cluster; restore");
         CHECK(sim, count_running(sim) == 3 && says(sim, "stopPhase", "StartedByHand"));
 }

@@ -351,7 +351,7 @@ static int restore(Ctl *ctl, const char *path, MrError *err) {
         r = restore_all(ctl, &all, false, err);
         if (r >= 0)
                 fputs("Now start the daemon: systemctl start millraced\n"
-                      "Where the backup differs from what runs, it waits for your consent: millctl "
+                      "Where the backup differs from what runs, it waits for your review: millctl "
                       "review\n",
                       ctl->out);
         return r;

@@ -121,7 +121,7 @@ int review_show(Ctl *ctl, MrError *err) {
                 fprintf(ctl->out, "%s has nodes but no resource. They are left as they are.\n",
                         mr_tree_key(unmanaged, i));
         if (mr_tree_size(items) == 0) {
-                fputs("Nothing waits for consent.\n", ctl->out);
+                fputs("Nothing waits for a review.\n", ctl->out);
                 return 0;
         }
         restore_print_age(ctl, "The restored state", mr_tree_get_int(review, "created", 0));

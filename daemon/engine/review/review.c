@@ -16,7 +16,7 @@
 
 #define REASON "RestoreDiffers"
 #define STEPS_NAMED 3
-#define WAITS "a restored state needs your consent; see 'millctl review'"
+#define WAITS "a restored state needs your review; see 'millctl review'"
 
 struct Review {
         const EngineArgs *args;
@@ -204,7 +204,7 @@ static const char *loss_of(const Desire *desire, const MrFacts *facts, Plan *pla
         for (size_t i = 0; worst_message(worst, i); i++)
                 mr_buf_printf(&text, "%s; ", worst_message(worst, i));
         mr_buf_puts(&text,
-                    "a restored state needs your consent, because it would replace what runs");
+                    "a restored state needs your review, because it would replace what runs");
         for (size_t i = 0; i < plan_size(plan) && i < STEPS_NAMED; i++)
                 mr_buf_printf(&text, "%s %s %s (%s)", i > 0 ? "," : ":",
                               mr_verb_name(plan_at(plan, i)->verb), plan_at(plan, i)->subject,
@@ -321,7 +321,7 @@ static int accept_all(Review *review, const MrTree *keys, MrError *err) {
                 if (!key || !cache_get_key(review->cache, key) ||
                     !mark_of(review, PLAN_PREFIX, key))
                         return mr_fail(err, MR_INVALID, NULL,
-                                       "%.320s does not wait for consent; see 'millctl review'",
+                                       "%.320s does not wait for a review; see 'millctl review'",
                                        key ? key : "that");
         }
         for (size_t i = 0; i < mr_tree_size(keys); i++) {

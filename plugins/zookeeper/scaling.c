@@ -12,6 +12,7 @@
 
 #include "claim.h"
 #include "plugins/common/nodes/cluster.h"
+#include "sdk/assumed.h"
 #include "sdk/loss.h"
 
 #define REASON "ZooKeeperScaling"
@@ -223,6 +224,8 @@ void ensemble_report_size(const Ensemble *ensemble, MrDesired *out) {
                               ", and then survives the failure of %" PRId64 " (before: %" PRId64
                               ")",
                               plan->size, plan->asked, (plan->asked - 1) / 2, (plan->size - 1) / 2);
+        if (plan->is_changing && mr_assumed(ensemble->facts))
+                return;
         if (plan->is_changing)
                 mr_parts_block(out->parts, REASON,
                                "spec.zookeeper.replicas: the ensemble goes to %" PRId64

@@ -60,9 +60,16 @@ edit "a renamed cluster is a deletion" 's/: c\([,}]\)/: d\1/' 1 '^loss .*cluster
 edit "a renamed pool is a loss" 's/name: b,/name: a,/' 1 '^loss .*KafkaNodePool b'
 edit "storage that stays persistent is named" 's/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^unknown .*data-c-b-0'
 edit "a refused role is unknown" 's/\[broker/&, controller/' 1 '^unknown .*cannot become a controller'
+edit "an upgrade does not excuse refused storage" 's/4.3.2/4.4.0/; s/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^unknown .*data-c-b-0'
+edit "an upgrade does not excuse a refused role" 's/4.3.2/4.4.0/; s/\[broker/&, controller/' 1 '^unknown .*cannot become a controller'
+edit "an older metadata version is unknown" 's/4.3.2,/& metadataVersion: "4.1",/' 1 '^unknown .*cannot go back'
+edit "a cluster without brokers is unknown" 's/replicas: 4/replicas: 0/' 1 '^unknown .*without brokers'
+edit "a cluster without controllers is unknown" 's/replicas: 3/replicas: 0/' 1 '^unknown .*without controllers'
+edit "more replicas than brokers are unknown" "1i$(topic t 'replicas: 5')" 1 '^unknown .*has brokers'
 edit "more controllers are not refused" 's/replicas: 3/replicas: 5/' 0 '^start .*c-v-'
 to_new_pool='{h; s/replicas: ./replicas: 0/; p; g; s/name: ./name: e/'
 edit "a move to persistent brokers is no loss" "1$to_new_pool}" 0 '^start .*c-e-'
+edit "a move to persistent controllers is no loss" "2$to_new_pool}" 0 '^later .*c-v-4 is removed'
 edit "a move to ephemeral brokers is a loss" "1$to_new_pool; s/persistent.*Gi/ephemeral/}" 1 '^loss .*brokers .*ephemeral.*4 of 4'
 edit "a move to ephemeral controllers is a loss" "2$to_new_pool; s/persistent.*Gi/ephemeral/}" 1 '^loss .*controllers .*ephemeral.*3 of 3'
 edit "a requested restart is planned" 's|name: v,|& annotations: {strimzi.io/manual-rolling-update: x},|' 0 '^restart  (c-v-.,? ?){3}:'
@@ -74,11 +81,16 @@ edit "other kinds are skipped" '1i--- {apiVersion: apps/v1, kind: Deployment, me
 
 cluster | sed '1{p; s/name: b/name: e/; s/persistent.*Gi/ephemeral/}' >old.yaml
 edit "a move to ephemeral brokers that exist is a loss" '1s/replicas: 4/replicas: 0/' 1 '^loss .*brokers .*ephemeral'
+cluster '' 'millrace.io/scale-down: manual' >old.yaml
+edit "a move that only the user can finish is unknown" "1$to_new_pool}" 1 '^unknown .*c-b-0 stays'
+cluster | sed 's/\[controller/&, broker/' >old.yaml
+edit "a role that moves to other nodes is not refused" 's/, broker//; s/replicas: 4/replicas: 7/' 0 '^later .*without the role broker'
 cluster 'authorization: {type: simple}' >old.yaml
 edit "a removed authorization gets a warning" 's/authorization: {type: simple}//' 0 '^warning .*every client'
 echo '--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: u, labels: {strimzi.io/cluster: c}},' \
         'spec: {authorization: {type: simple, acls: [{resource: {type: topic, name: orders}, operations: [Read]}]}}}' >old.yaml
 edit "another ACL is an update" 's/orders/other/' 0 '^update .*"orders" removed'
+edit "a removed rule gets a warning" 's/orders/oders/' 0 '^warning +u loses the rule: allow Read on topic "orders"'
 edit "a user without authorization is unknown" 's/spec: .*/spec: {}}/' 1 '^unknown .*ACLs'
 edit "an empty list of ACLs is unknown" 's/acls: .*]/acls: []/' 1 '^unknown .*ACLs'
 cluster '' 'strimzi.io/skip-broker-scaledown-check: "true"' >old.yaml
@@ -117,6 +129,9 @@ edit "a missing label is named" 's|strimzi.io/cluster: c||' 1 '^unknown .*is mis
 edit "a renamed topic is deleted" 's/name: t,/name: u,/' 1 '^loss +topic t is deleted'
 edit "a topic in another cluster is unknown" 's/cluster: c/cluster: d/' 1 '^unknown .*another cluster'
 edit "an unmanaged topic stays" '/name: kept/d' 0 '^Nothing changes'
+edit "a topic that was unmanaged is not taken to be new" '/name: kept/c'"$(topic next 'topicName: kept')" 1 '^unknown .*may exist'
+topic a 'topicName: x' 'annotations: {millrace.io/confirm-deletion: "false"}' >>old.yaml
+edit "a renamed resource that keeps its topic is shown" 's/name: a,/name: z,/' 0 '^create +KafkaTopic z'
 cluster >new.yaml
 verdict "a topic is deleted although only the new files have its cluster" "$(gives 0 '^loss +topic t' --before old.yaml -f new.yaml)"
 verdict "a cluster that the old files only name is unknown" "$(gives 0 '^unknown .*lack its spec' --before old.yaml -f new.yaml)"
@@ -129,6 +144,7 @@ sed -i '$s/tls/scram-sha-512\n    password: {valueFrom: {secretKeyRef: {name: p,
 edit "a named password is taken to exist" 's/key: one/key: two/' 0 '^update .*password has changed'
 edit "a removed password is named" '/ password:/d; s/scram-sha-512/tls/' 1 '^unknown .*password of my-user'
 cp "$examples/kafka-persistent.yaml" old.yaml
+edit "a larger ZooKeeper is not refused" '/^  zookeeper:/,$s/replicas: 3/replicas: 5/' 0 '^later +ZooKeeper'
 edit "a smaller ZooKeeper is a loss" '/^  zookeeper:/,$s/replicas: 3/replicas: 1/' 1 '^loss +ZooKeeper goes from 3'
 cp "$examples/connect.yaml" old.yaml
 edit "another topic for the offsets of Connect needs an approval" 's/my-connect-offsets/other/' 1 '^approval .*lose their offsets'

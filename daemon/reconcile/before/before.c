@@ -10,10 +10,6 @@
 
 /* Objects depend on secrets, a status on nodes, and settings on a view. */
 #define ROUNDS_MAX 8
-/* The reasons of waits and warnings that only another edit ends. */
-#define REFUSALS "NotSupported|InvalidOption|NameCollision|" MR_REASON_CONFLICT
-/* These are refusals too, unless later work ends them. */
-#define HOLDS "StorageChange|RoleChange|ControllerScaling"
 
 /* The others matter through their cluster, or need more than files to be planned. */
 static bool is_planned(const World *world, const Item *item) {
@@ -74,14 +70,15 @@ static void drop_known(MrTree *report, const MrTree *baseline) {
         }
 }
 
-/* After a refused edit the files no longer tell what runs, so the next review would miss a loss. */
-static void doubt_refusals(MrTree *report, MrTree *list) {
-        const bool has_later = mr_tree_size(mr_tree_get(report, MR_LATER)) > 0;
+/* After a refused edit the files no longer tell what runs, so the next review would miss a loss.
+ * Each wait counts as a refusal: where work ends one, the plugin remarks on that work instead. */
+static void doubt_refusals(MrTree *report, const char *key, bool takes_all) {
+        MrTree *list = mr_tree_get(report, key);
 
         for (size_t i = 0; i < mr_tree_size(list);) {
                 const MrTree *entry = mr_tree_at(list, i++);
                 const char *reason = mr_tree_get_string(entry, "reason");
-                if (!mr_matches(reason ?: "", has_later ? REFUSALS : REFUSALS "|" HOLDS))
+                if (!takes_all && !mr_streq(reason, "InvalidOption"))
                         continue;
                 before_add(report, MR_UNKNOWN, reason, "%s", mr_tree_get_string(entry, "message"));
                 mr_tree_remove_at(list, --i);
@@ -143,8 +140,9 @@ static MrTree *plan_item(World *world, Item *item) {
             mr_tree_equal(report, item->baseline))
                 return mr_tree_new_map();
         drop_known(report, item->baseline);
-        doubt_refusals(report, mr_tree_get(report, "waits"));
-        doubt_refusals(report, mr_tree_get(report, "warnings"));
+        /* A new cluster has nothing to lose. A tenant warns only of what does not work. */
+        doubt_refusals(report, "waits", item->old || item->any->kind->about_kind);
+        doubt_refusals(report, "warnings", item->any->kind->about_kind);
         if (item->old)
                 add_doubts(&pass, report);
         else if (mr_tree_size(mr_tree_get(world->entities, item->key)) > 0)
@@ -209,6 +207,9 @@ static void compare(World *world, Item *item, MrTree *reports) {
                 is_planned(world, item) ? plan_item(world, item) : describe_item(world, item);
 
         findings_of_annotations(item, report);
+        /* A renamed tenant finds all that it wants, and must not look only deleted. */
+        if (!says_anything(report) && !item->old && item->any->kind->about_kind)
+                add_own_step(item, report);
         if (!says_anything(report) && item->next)
                 return;
         mr_tree_set_string(report, "resource", item->key);

@@ -65,7 +65,7 @@ static void add_state_user(const Pass *pass, MrEntityName entity) {
 static void add_tenant(const Pass *pass, MrTree *view) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrResource *resource = &pass->document.resource;
-        const MrTree *all = entities_of(pass);
+        MrTree *all = entities_of(pass);
         MrOwned owned = {};
         const Item *cluster = before_world_cluster(pass->world, resource);
 
@@ -78,14 +78,19 @@ static void add_tenant(const Pass *pass, MrTree *view) {
                 const char *key =
                         mr_arena_strf(arena, "%s/%s", owned.items[i].kind, owned.items[i].name);
                 add_state_user(pass, owned.items[i]);
-                if (!mr_tree_get(all, key))
+                if (pass->is_old && owned.is_passive && !mr_tree_get(all, key))
+                        mr_tree_set_string(mr_tree_need_map(all, key), "unknown",
+                                           "the old files name it without managing it, so it may "
+                                           "exist with other settings");
+                if (!mr_tree_get(all, key) ||
+                    (pass->is_old && !mr_tree_get(mr_tree_get(all, key), "found")))
                         continue;
                 MrTree *entry = mr_tree_set(mr_tree_need_map(view, "entities"), key,
                                             mr_tree_copy(mr_tree_get(all, key)));
                 const Item *owner =
-                        before_world_get(pass->world, mr_tree_get_string(entry, "owner"));
+                        before_world_get(pass->world, mr_tree_get_string(entry, "owner") ?: "");
                 /* The files do not tell which of two old resources manages it. */
-                if (pass->item->old || !owner->next)
+                if (pass->item->old || !owner || !owner->next)
                         mr_tree_remove(entry, "owner");
         }
 }
@@ -275,7 +280,7 @@ static void keep_manifest(const Pass *pass, MrManifest manifest) {
 
         if (manifest.carrier == MR_CARRIER_SYSTEM && !manifest.probe) {
                 _cleanup_free_ char *key = mr_strf("%s/%s", manifest.kind, manifest.name);
-                MrTree *entry = mr_tree_need_map(entities_of(pass), key);
+                MrTree *entry = mr_tree_set(entities_of(pass), key, mr_tree_new_map());
                 mr_tree_set(entry, "found", mr_tree_share(manifest.body));
                 mr_tree_set_string(entry, "owner", item->any->kind->about_kind ? item->key : NULL);
         } else if (manifest.carrier != MR_CARRIER_SYSTEM) {

@@ -41,7 +41,7 @@ static void print_report(const OfflineArgs *args, const MrTree *report, MrBuf *o
         if (mr_tree_get(report, "error"))
                 mr_buf_printf(out, "error    %s\n", mr_tree_get_string(report, "error"));
         if (out->size == size)
-                mr_buf_puts(out, "Nothing changes in the cluster.\n");
+                mr_buf_puts(out, "Nothing changes in the cluster: only the resource is deleted.\n");
 }
 
 static void print_json(const MrTree *reports, MrBuf *out) {

@@ -24,9 +24,9 @@ typedef struct World {
         const Item **shared; /* those that the pass of another may list */
         size_t n_shared;
         MrTree *nodes, *claims; /* as in MrObservation */
-        MrTree *entities;       /* key of a cluster → "KIND/NAME" → {found, owner} */
-        MrTree *secrets;        /* namespace → as in MrAssumed */
-        MrTree *tenants;        /* "KIND CLUSTER" → {total, deleted} */
+        MrTree *entities; /* key of a cluster → "KIND/NAME" → {found, owner} or {unknown} */
+        MrTree *secrets;  /* namespace → as in MrAssumed */
+        MrTree *tenants;  /* "KIND CLUSTER" → {total, deleted} */
 } World;
 
 typedef struct Pass {

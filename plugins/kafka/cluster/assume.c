@@ -102,6 +102,11 @@ static void compare_storage(const KafkaCluster *cluster, bool of_brokers, MrTree
                         ephemeral += volume->type == STORAGE_EPHEMERAL;
                 }
         }
+        if (all == 0 && mr_tree_get_int(old, "all", 0) > 0)
+                mr_remark(cluster->facts, MR_UNKNOWN,
+                          "the new files leave the cluster without %s; check the replicas and "
+                          "roles of its pools",
+                          role);
         if (ephemeral * mr_tree_get_int(old, "all", 0) > mr_tree_get_int(old, "ephemeral", 0) * all)
                 mr_parts_loss(cluster->parts, MR_LOSS_TOLERANCE,
                               "the %s keep more of their data on ephemeral storage (%" PRId64

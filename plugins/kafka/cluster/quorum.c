@@ -12,6 +12,7 @@
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "sdk/adoption.h"
+#include "sdk/assumed.h"
 
 /* Storage records the kind of quorum. A new version never changes it. */
 static int check_claim(KafkaCluster *cluster, const char *name, const char *quorum, MrError *err) {
@@ -196,21 +197,23 @@ static void keep_roles(KafkaCluster *cluster, KafkaNode *node) {
             kafka_may_vote(cluster, node->id)) {
                 node->is_controller = true;
                 node->leaves = cluster->is_dynamic;
-                kafka_block(cluster, "RoleChange",
-                            cluster->is_dynamic ? "%s stays a controller while it votes"
-                                                : "%s stays a controller: " STATIC_ADVICE,
-                            node->name);
+                if (!node->leaves || !mr_assumed(cluster->facts))
+                        kafka_block(cluster, "RoleChange",
+                                    cluster->is_dynamic ? "%s stays a controller while it votes"
+                                                        : "%s stays a controller: " STATIC_ADVICE,
+                                    node->name);
         }
         if (had_role(cluster, node, "broker") && !node->is_broker &&
             (kafka_kept_by(cluster, node->id) != 0 || moves_throttle(cluster, node->id))) {
                 node->is_broker = node->sheds_broker_role = true;
-                kafka_block(cluster, "RoleChange", "%s stays a broker: %s", node->name,
-                            kafka_kept_by(cluster, node->id) < 0
-                                    ? "it is not known yet whether it hosts partitions"
-                            : kafka_kept_by(cluster, node->id) == 0
-                                    ? "its throttle is removed first"
-                                    : "it hosts partitions; if they do not move, annotate the "
-                                      "Kafka with millrace.io/scale-down=automatic");
+                if (!mr_assumed(cluster->facts))
+                        kafka_block(cluster, "RoleChange", "%s stays a broker: %s", node->name,
+                                    kafka_kept_by(cluster, node->id) < 0
+                                            ? "it is not known yet whether it hosts partitions"
+                                    : kafka_kept_by(cluster, node->id) == 0
+                                            ? "its throttle is removed first"
+                                            : "it hosts partitions; if they do not move, annotate "
+                                              "the Kafka with millrace.io/scale-down=automatic");
         }
         if (was_told_roles(cluster, node) && !had_role(cluster, node, "controller") &&
             node->is_controller) {

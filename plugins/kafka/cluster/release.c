@@ -10,6 +10,7 @@
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/config/entity.h"
 #include "removed-controllers.h"
+#include "sdk/assumed.h"
 #include "stored.h"
 
 #define PROTOCOL "inter.broker.protocol.version"
@@ -195,10 +196,10 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                         cluster->version->name, asked ?: wanted->name, oldest->name);
         cluster->metadata_version = wanted->name;
         if (asked && level > wanted->level) {
-                kafka_note(cluster, "MetadataVersion",
-                           "spec.kafka.metadataVersion: the metadata stays at version %s, it "
-                           "cannot go back to %s",
-                           kafka_metadata_name(cluster->arena, level), asked);
+                kafka_add_note(cluster, mr_assumed(cluster->facts), "MetadataVersion",
+                               "spec.kafka.metadataVersion: the metadata stays at version %s, it "
+                               "cannot go back to %s",
+                               kafka_metadata_name(cluster->arena, level), asked);
                 cluster->metadata_version = metadata_found(cluster, own)->name;
         }
         return 0;

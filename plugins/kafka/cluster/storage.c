@@ -10,6 +10,7 @@
 #include "claim-fact.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/scale-down.h"
+#include "sdk/assumed.h"
 #include "sdk/claim.h"
 
 #define REASON "StorageChange"
@@ -211,8 +212,9 @@ static void settle_surplus(Settling *s, const char *name, int64_t n_replicas) {
         const char *why = reason_to_keep(s, claim, n_replicas, &volume);
         if (!why)
                 return;
-        kafka_block(cluster, REASON, "volume %" PRId64 " of %s stays: %s", volume.id, s->node->name,
-                    why);
+        if (!volume.is_emptied || !mr_assumed(cluster->facts))
+                kafka_block(cluster, REASON, "volume %" PRId64 " of %s stays: %s", volume.id,
+                            s->node->name, why);
         keep_volume(s, volume);
 }
 

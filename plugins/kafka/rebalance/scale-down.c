@@ -6,6 +6,7 @@
 #include "proposal.h"
 #include "scale-up.h"
 #include "sdk/approval.h"
+#include "sdk/assumed.h"
 #include "sdk/stored.h"
 
 #define REASON "ScaleDownPreventionCheck"
@@ -209,8 +210,14 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
         if (is_leaving && job->obstacle)
                 mr_parts_block(parts, REASON, "%s stays: %s; %s", node->name,
                                kafka_hosted_topics(cluster, node->id), job->obstacle);
+        else if (mr_assumed(cluster->facts) && node->sheds_broker_role && !is_leaving)
+                mr_parts_block(parts, REASON, "%s stays a broker while it hosts partitions",
+                               node->name);
         else if (!node->kept_because)
                 return;
+        else if (mr_assumed(cluster->facts) &&
+                 (is_leaving || (node->leaves && cluster->is_dynamic)))
+                mr_remark(cluster->facts, MR_LATER, "%s is removed", node->name);
         else if (is_leaving)
                 mr_parts_block(parts, REASON,
                                "%s is removed once millrace has moved its partitions", node->name);

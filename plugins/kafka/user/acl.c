@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "plugins/kafka/topic/topic.h"
+#include "sdk/assumed.h"
 #include "sdk/java-address.h"
+#include "sdk/loss.h"
 
 #define OPERATIONS                                                                                 \
         "^(Read|Write|Create|Delete|Alter|Describe|ClusterAction|AlterConfigs|DescribeConfigs|"    \
@@ -293,6 +295,11 @@ void user_want_acls(const User *user, MrEntity *entity) {
 
         name_difference(wanted, found, "added", &words);
         name_difference(found, wanted, "removed", &words);
+        for (size_t i = 0; mr_assumed(user->facts) && i < mr_tree_size(found); i++)
+                if (!mr_tree_get(wanted, mr_tree_key(found, i)))
+                        mr_parts_caution(user->out->parts,
+                                         mr_arena_strf(user->arena, "%s loses the rule: %s",
+                                                       user->name, mr_tree_key(found, i)));
         entity->reason = mr_arena_strdup(user->arena, mr_buf_text(&words));
         if (words.size == 0) {
                 entity->wanted = entity->found;

@@ -1,6 +1,7 @@
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -17,6 +18,7 @@ typedef struct Fixture {
         Worker *worker;
         int n_done, n_dropped;
         char order[32];
+        atomic_bool has_begun, is_held; /* no task ends while it is held */
 } Fixture;
 
 typedef struct Task {
@@ -48,6 +50,9 @@ static int free_fixture(void **state) {
 static void task_work(void *data) {
         Task *task = data;
 
+        task->fixture->has_begun = true;
+        while (task->fixture->is_held)
+                usleep(1000);
         usleep((useconds_t) task->sleep_msec * 1000);
         task->thread = gettid();
         task->was_worked = true;
@@ -131,11 +136,14 @@ static void a_cancelled_owner_hears_nothing(void **state) {
         Fixture *f = *state;
         int owner, other;
 
-        run(f, 'a', 30, &owner);
+        f->is_held = true;
+        run(f, 'a', 0, &owner);
         run(f, 'b', 0, &other);
         run(f, 'c', 0, &owner);
-        usleep(10 * 1000);
+        while (!f->has_begun)
+                usleep(1000);
         worker_cancel(f->worker, &owner);
+        f->is_held = false;
         assert_int_equal(f->n_dropped, 1);
         settle(f, 3);
         assert_string_equal(f->order, "b");
@@ -189,7 +197,7 @@ static void a_task_can_queue_another_when_done(void **state) {
                                     NULL),
                          0);
         while (f->n_done < 5)
-                assert_true(sd_event_run(f->event, 2 * 1000 * 1000) > 0);
+                assert_true(sd_event_run(f->event, 60 * 1000 * 1000) > 0);
 }
 
 /* Ends only if as many tasks run at a time as the barrier counts. */

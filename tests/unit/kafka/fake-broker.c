@@ -162,6 +162,10 @@ static int on_acceptable(sd_event_source *source, int fd, uint32_t revents, void
         abort();
 }
 
+static void share_port(int fd) {
+        need(setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int)) == 0);
+}
+
 FakeBroker *fake_broker_new(sd_event *event, FakeHandler handler, void *userdata) {
         FakeBroker *broker = mr_new(FakeBroker, 1);
         struct sockaddr_in address = {.sin_family = AF_INET,
@@ -170,8 +174,9 @@ FakeBroker *fake_broker_new(sd_event *event, FakeHandler handler, void *userdata
 
         *broker = (FakeBroker){.event = event, .handler = handler, .userdata = userdata};
         broker->fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        need(bind(broker->fd, (struct sockaddr *) &address, size) == 0 &&
-             listen(broker->fd, 8) == 0);
+        need(bind(broker->fd, (struct sockaddr *) &address, size) == 0);
+        share_port(broker->fd); /* after the bind, which must find an unused port */
+        need(listen(broker->fd, 8) == 0);
         need(getsockname(broker->fd, (struct sockaddr *) &address, &size) == 0);
         broker->port = ntohs(address.sin_port);
         need(sd_event_add_io(event, &broker->source, broker->fd, EPOLLIN, on_acceptable, broker) >=
@@ -182,6 +187,20 @@ FakeBroker *fake_broker_new(sd_event *event, FakeHandler handler, void *userdata
 void fake_broker_hang_up(FakeBroker *broker) {
         for (size_t i = 0; i < CONNECTIONS_MAX; i++)
                 connection_close(&broker->connections[i]);
+}
+
+void fake_broker_stop(FakeBroker *broker) {
+        struct sockaddr_in address;
+        socklen_t size = sizeof(address);
+        int holder = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+        share_port(holder);
+        need(getsockname(broker->fd, (struct sockaddr *) &address, &size) == 0);
+        need(bind(holder, (struct sockaddr *) &address, size) == 0);
+        fake_broker_hang_up(broker);
+        broker->source = sd_event_source_disable_unref(broker->source);
+        close(broker->fd);
+        broker->fd = holder;
 }
 
 FakeBroker *fake_broker_free(FakeBroker *broker) {

@@ -15,6 +15,8 @@ typedef MrTree *(*FakeHandler)(FakeBroker *broker, KafkaApi api, const MrTree *r
 
 FakeBroker *fake_broker_new(sd_event *event, FakeHandler handler, void *userdata);
 FakeBroker *fake_broker_free(FakeBroker *broker);
+/* Refuses connections from now on, but holds the port so that no other test gets it. */
+void fake_broker_stop(FakeBroker *broker);
 uint16_t fake_broker_port(const FakeBroker *broker);
 /* Closes all connections and sends nothing more on them. */
 void fake_broker_hang_up(FakeBroker *broker);

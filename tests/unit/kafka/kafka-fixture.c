@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "base/clock.h"
+#include "kafka/view/view.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -217,6 +219,30 @@ int kafka_fixture_end(void **state) {
 void run(KafkaWorld *world) {
         for (world->is_done = false; !world->is_done;)
                 assert_true(sd_event_run(world->event, 10 * 1000 * 1000) > 0);
+}
+
+static void on_seen(void *userdata, MrTree *take_view) {
+        KafkaWorld *world = userdata;
+
+        mr_tree_free(world->view);
+        world->view = take_view;
+        world->is_done = true;
+}
+
+/* A view gives each broker 3 s. If this process stood still for so long, it looks again. */
+void look_with(KafkaWorld *world, unsigned questions) {
+        for (int i = 0; i < 3; i++) {
+                uint64_t begun;
+
+                /* The timers count from the last turn of the loop. */
+                assert_true(sd_event_now(world->event, CLOCK_MONOTONIC, &begun) >= 0);
+                KafkaView *view = kafka_view_new(world->client, questions, on_seen, world);
+                run(world);
+                kafka_view_free(view);
+                if (now_usec() - begun < 3000000)
+                        return;
+        }
+        fail_msg("each look waits for a timeout");
 }
 
 MrTree *flow(const char *text) {

@@ -25,6 +25,8 @@ int kafka_fixture_begin(void **state);
 int kafka_fixture_end(void **state);
 /* Runs the loop until a callback of the test sets is_done. */
 void run(KafkaWorld *world);
+/* Leaves what it sees in world->view. */
+void look_with(KafkaWorld *world, unsigned questions);
 
 /* The tree of a JSON text. */
 MrTree *json(const char *text);

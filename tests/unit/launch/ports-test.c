@@ -90,7 +90,7 @@ static void a_port_counts_when_it_listens_and_is_ours(void **state) {
         }
         close(pair[0]);
         const char *waiting = NULL;
-        for (int i = 0; i < 100 && !waiting; i++) {
+        for (int i = 0; i < 6000 && !waiting; i++) {
                 waiting = ports_waiting(&launch, child);
                 usleep(10000);
         }
@@ -111,6 +111,9 @@ static void a_taken_port_is_named(void **state) {
                 skip_because("loopback lacks this address family");
         _cleanup_(text_free) char *text = text_format("%u", port);
         words_add(&launch.ready, text);
+        /* The port counts as free until it listens. A closed one could go to another test. */
+        assert_int_equal(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)), 0);
+        assert_int_equal(ports_check_free(&launch, &failure), 0);
         assert_int_equal(listen(fd, 1), 0);
         assert_int_equal(ports_check_free(&launch, &failure), -1);
         assert_int_equal(failure.code, LAUNCH_PORT_TAKEN);
@@ -118,7 +121,6 @@ static void a_taken_port_is_named(void **state) {
                 text_format("port %s is taken by another process", text);
         assert_non_null(strstr(failure.text, expected));
         close(fd);
-        assert_int_equal(ports_check_free(&launch, &failure), 0);
         launch_done(&launch);
 }
 

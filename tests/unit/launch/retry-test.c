@@ -157,8 +157,12 @@ static void another_configuration_is_tried_at_once(void **state) {
         if (other == 0) {
                 while (access(copy, F_OK) == 0)
                         (void) nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
-                (void) nanosleep(&(struct timespec){.tv_nsec = 50000000}, NULL);
-                fclose(fopen(file, "w"));
+                /* Only a change after the launcher's first look counts, and that may come late. */
+                for (int i = 0; i < 600 && counted(node) > 0; i++) {
+                        (void) unlink(file);
+                        fclose(fopen(file, "w"));
+                        (void) nanosleep(&(struct timespec){.tv_nsec = 50000000}, NULL);
+                }
                 _exit(0);
         }
         assert_false(retry_wait(node->files, node->run));

@@ -69,10 +69,11 @@ static void on_seen(void *userdata, MrTree *take_view) {
 }
 
 static void probe(KafkaWorld *world, unsigned questions) {
-        KafkaView *view = kafka_view_new(world->client, questions, on_seen, world);
+        MrTree *views = TAKE(world->view);
 
-        run(world);
-        kafka_view_free(view);
+        look_with(world, questions);
+        mr_tree_append(views, world->view);
+        world->view = views;
 }
 
 /* Lists the result of each kind of probe in `view`. The last one has failed. */
@@ -95,8 +96,9 @@ static int probe_all(void **state) {
                 kafka_census_of_controllers(world->client, controllers, on_seen, world);
         run(world);
         kafka_census_free(census);
-        fake_broker_free(broker);
+        fake_broker_stop(broker);
         probe(world, 0);
+        fake_broker_free(broker);
         return 0;
 }
 

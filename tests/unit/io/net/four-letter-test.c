@@ -76,9 +76,7 @@ static void each_member_is_asked(void **state) {
         TestPeer *follower = test_peer_new(&args);
         TestPeer *looking = test_peer_new(
                 &(TestPeerArgs){.mode = TEST_PEER_ANSWER, .identity = &member, .answer = LOOKING});
-        TestPeer *silent = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_SILENT});
-        TestPeer *dead = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_ECHO});
-        uint16_t dead_port = test_peer_port(dead);
+        TestPeer *dead = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_DEAD});
         TlsClientArgs tls_args = {.certificate = client.certificate,
                                   .key = client.key,
                                   .trust = authority.certificate};
@@ -87,32 +85,50 @@ static void each_member_is_asked(void **state) {
         Seen seen = {};
 
         (void) state;
-        test_peer_free(dead);
         assert_int_equal(tls_client_new(&tls_args, &tls, NULL), 0);
         assert_true(sd_event_new(&seen.event) >= 0);
         FourLetterMember members[] = {{"zk-0", "127.0.0.1", test_peer_port(follower)},
                                       {"zk-1", "127.0.0.1", test_peer_port(looking)},
-                                      {"zk-2", "127.0.0.1", test_peer_port(silent)},
-                                      {"zk-3", "127.0.0.1", dead_port}};
-        assert_int_equal(four_letter_view_new(seen.event, members, 4, tls, 2000000, on_seen, &seen,
+                                      {"zk-2", "127.0.0.1", test_peer_port(dead)}};
+        assert_int_equal(four_letter_view_new(seen.event, members, 3, tls, 60000000, on_seen, &seen,
                                               &view, NULL),
                          0);
         assert_int_equal(sd_event_loop(seen.event), 0);
         assert_string_equal(text_of(&seen, "zk-0", "state"), "follower");
         assert_string_equal(text_of(&seen, "zk-1", "state"), "looking");
-        assert_non_null(strstr(text_of(&seen, "zk-2", "error"), "no answer in time"));
-        assert_non_null(strstr(text_of(&seen, "zk-3", "error"), "refused"));
-        assert_null(text_of(&seen, "zk-3", "state"));
+        assert_non_null(strstr(text_of(&seen, "zk-2", "error"), "refused"));
+        assert_null(text_of(&seen, "zk-2", "state"));
 
         four_letter_view_free(view);
         mr_tree_free(seen.view);
         sd_event_unref(seen.event);
         test_peer_free(follower);
         test_peer_free(looking);
-        test_peer_free(silent);
+        test_peer_free(dead);
         test_identity_done(&authority);
         test_identity_done(&member);
         test_identity_done(&client);
+}
+
+static void each_silent_member_times_out(void **state _unused_) {
+        TestPeer *silent = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_SILENT});
+        FourLetterMember members[] = {{"zk-0", "127.0.0.1", test_peer_port(silent)},
+                                      {"zk-1", "127.0.0.1", test_peer_port(silent)}};
+        FourLetterView *view = NULL;
+        Seen seen = {};
+
+        assert_true(sd_event_new(&seen.event) >= 0);
+        assert_int_equal(four_letter_view_new(seen.event, members, 2, NULL, 50000, on_seen, &seen,
+                                              &view, NULL),
+                         0);
+        assert_int_equal(sd_event_loop(seen.event), 0);
+        assert_non_null(strstr(text_of(&seen, "zk-0", "error"), "no answer in time"));
+        assert_non_null(strstr(text_of(&seen, "zk-1", "error"), "no answer in time"));
+
+        four_letter_view_free(view);
+        mr_tree_free(seen.view);
+        sd_event_unref(seen.event);
+        test_peer_free(silent);
 }
 
 static void freed_at_once_nothing_is_said(void **state) {
@@ -138,6 +154,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(answers_are_understood),
                 cmocka_unit_test(each_member_is_asked),
+                cmocka_unit_test(each_silent_member_times_out),
                 cmocka_unit_test(freed_at_once_nothing_is_said),
         };
 

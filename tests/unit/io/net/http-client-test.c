@@ -21,11 +21,17 @@
 #include "sdk/str.h"
 #include "unit/io/net/tls-peer.h"
 
+#define PATIENCE_MSEC 60000
+
 typedef struct Fixture {
         char folder[32];
         char *path;
         pid_t pid;
+        int gate[2];
 } Fixture;
+
+/* At this part, the child waits until the test writes to the gate or closes it. */
+static const char hold[] = "hold";
 
 /* The child answers one connection with `parts`, one write each, with a pause between them. */
 static void serve(Fixture *fixture, const char *const *parts) {
@@ -36,12 +42,16 @@ static void serve(Fixture *fixture, const char *const *parts) {
         if (fixture->pid == 0) {
                 char request[4096];
                 int client;
+                close(fixture->gate[1]);
                 while ((client = accept(fd, NULL, NULL)) < 0 && (errno == EAGAIN || errno == EINTR))
                         usleep(1000);
                 (void) !recv(client, request, sizeof(request), 0);
                 for (size_t i = 0; parts[i]; i++) {
                         usleep(3000);
-                        (void) !send(client, parts[i], strlen(parts[i]), MSG_NOSIGNAL);
+                        if (parts[i] == hold)
+                                (void) !read(fixture->gate[0], request, 1);
+                        else
+                                (void) !send(client, parts[i], strlen(parts[i]), MSG_NOSIGNAL);
                 }
                 close(client);
                 _exit(0);
@@ -54,7 +64,7 @@ static int set_up(void **state) {
 
         (void) snprintf(fixture->folder, sizeof(fixture->folder), "/tmp/client-test-XXXXXX");
         *state = fixture;
-        if (!mkdtemp(fixture->folder))
+        if (!mkdtemp(fixture->folder) || pipe(fixture->gate) < 0)
                 return -1;
         fixture->path = mr_strf("%s/socket", fixture->folder);
         return 0;
@@ -63,6 +73,8 @@ static int set_up(void **state) {
 static int tear_down(void **state) {
         Fixture *fixture = *state;
 
+        close(fixture->gate[0]);
+        close(fixture->gate[1]);
         if (fixture->pid > 0)
                 (void) waitpid(fixture->pid, NULL, 0);
         (void) unlink(fixture->path);
@@ -73,9 +85,10 @@ static int tear_down(void **state) {
 }
 
 static int open_client(Fixture *fixture, HttpClient **ret, MrError *err) {
-        return http_client_open(fixture->path,
-                                &(HttpCall){.method = "GET", .target = "/", .timeout_msec = 2000},
-                                ret, err);
+        return http_client_open(
+                fixture->path,
+                &(HttpCall){.method = "GET", .target = "/", .timeout_msec = PATIENCE_MSEC}, ret,
+                err);
 }
 
 static void a_body_of_known_length_is_read(void **state) {
@@ -133,42 +146,24 @@ static void a_stream_is_read_line_by_line(void **state) {
 
         serve(*state, parts);
         assert_int_equal(open_client(*state, &client, NULL), 0);
-        assert_int_equal(http_client_read_line(client, 2000, &one, NULL), 1);
+        assert_int_equal(http_client_read_line(client, PATIENCE_MSEC, &one, NULL), 1);
         assert_string_equal(one, "a");
         assert_int_equal(http_client_read_line(client, -1, &two, NULL), 1);
         assert_string_equal(two, "bc");
-        assert_int_equal(http_client_read_line(client, 2000, &none, NULL), -ENODATA);
+        assert_int_equal(http_client_read_line(client, PATIENCE_MSEC, &none, NULL), -ENODATA);
 }
 
 static void a_line_that_does_not_come_is_not_waited_for_too_long(void **state) {
         static const char *const parts[] = {"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n",
-                                            "1\r\na\r\n",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "",
-                                            "1\r\n\n\r\n",
-                                            NULL};
+                                            "1\r\na\r\n", hold, "1\r\n\n\r\n", NULL};
         _cleanup_(http_client_freep) HttpClient *client = NULL;
         _cleanup_free_ char *line = NULL;
 
         serve(*state, parts);
         assert_int_equal(open_client(*state, &client, NULL), 0);
         assert_int_equal(http_client_read_line(client, 10, &line, NULL), 0);
-        assert_int_equal(http_client_read_line(client, 2000, &line, NULL), 1);
+        assert_int_equal(write(((Fixture *) *state)->gate[1], "x", 1), 1);
+        assert_int_equal(http_client_read_line(client, PATIENCE_MSEC, &line, NULL), 1);
         assert_string_equal(line, "a");
 }
 
@@ -314,6 +309,7 @@ static void a_proxy_in_the_environment_is_ignored(void **state _unused_) {
         TestPeer *server = test_peer_new(&(TestPeerArgs){
                 TEST_PEER_SERVE, .answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"});
         TestPeer *proxy = test_peer_new(&(TestPeerArgs){TEST_PEER_ECHO});
+        TestPeer *dead = test_peer_new(&(TestPeerArgs){TEST_PEER_DEAD});
         _cleanup_free_ char *url = mr_strf("http://127.0.0.1:%u", test_peer_port(proxy));
         uint16_t port = test_peer_port(server);
 
@@ -321,7 +317,8 @@ static void a_proxy_in_the_environment_is_ignored(void **state _unused_) {
                          0);
         expect_over_tcp("localhost", port, "ok");
         test_peer_free(server);
-        expect_over_tcp("127.0.0.1", port, "cannot connect: Connection refused");
+        expect_over_tcp("127.0.0.1", test_peer_port(dead), "cannot connect: Connection refused");
+        test_peer_free(dead);
         assert_int_equal(test_peer_accepted(proxy), 0);
         test_peer_free(proxy);
         assert_int_equal(unsetenv("http_proxy"), 0);

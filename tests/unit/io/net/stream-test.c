@@ -172,18 +172,18 @@ static void freed_while_it_resolves(void **state) {
 }
 
 static void a_closed_port_is_transient(void **state) {
-        TestPeer *peer = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_ECHO});
+        TestPeer *peer = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_DEAD});
         uint16_t port = test_peer_port(peer);
         Trace trace = {.frees_itself = true};
 
         (void) state;
-        test_peer_free(peer);
         trace_start(&trace, (StreamArgs){.host = "127.0.0.1", .port = port});
         assert_int_equal(sd_event_loop(trace.event), 0);
         assert_non_null(strstr(trace.error, "Connection refused"));
         assert_non_null(strstr(trace.error, "127.0.0.1:"));
         assert_int_equal(trace.kind, MR_TRANSIENT);
         trace_done(&trace);
+        test_peer_free(peer);
 }
 
 static void large_data_crosses_tls_both_ways(void **state) {
@@ -308,7 +308,7 @@ static void deadlines_end_a_silent_peer(void **state) {
                 trace_start(&trace, (StreamArgs){.host = "127.0.0.1",
                                                  .port = test_peer_port(peer),
                                                  .tls = i == 0 ? tls : NULL,
-                                                 .connect_timeout_usec = 60000,
+                                                 .connect_timeout_usec = i == 0 ? 60000 : 0,
                                                  .timeout_usec = i == 0 ? 0 : 60000});
                 assert_int_equal(sd_event_loop(trace.event), 0);
                 assert_non_null(

@@ -15,6 +15,8 @@
 #include "sdk/str.h"
 #include "tls-peer.h"
 
+#define PATIENCE_USEC 60000000
+
 typedef struct Seen {
         sd_event *event;
         MrTree *view;
@@ -54,22 +56,20 @@ static void each_endpoint_is_looked_at(void **state) {
         TestPeer *with_clients = test_peer_new(
                 &(TestPeerArgs){.identity = &node, .client_trust = authority.certificate});
         TestPeer *without = test_peer_new(&(TestPeerArgs){.identity = &authority});
-        TestPeer *silent = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_SILENT});
-        TestPeer *dead = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_ECHO});
+        TestPeer *dead = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_DEAD});
         TlsEndpoint endpoints[] = {
                 {"node-0", "clients", "127.0.0.1", test_peer_port(with_clients), "Elsewhere"},
                 {"node-0", "open", "127.0.0.1", test_peer_port(without)},
-                {"node-0", "silent", "127.0.0.1", test_peer_port(silent)},
                 {"node-0", "dead", "127.0.0.1", test_peer_port(dead)},
         };
         TlsLook *look = NULL;
         Seen seen = {};
 
         (void) state;
-        test_peer_free(dead);
         assert_true(sd_event_new(&seen.event) >= 0);
         assert_int_equal(
-                tls_look_new(seen.event, endpoints, 4, 300000, on_seen, &seen, &look, NULL), 0);
+                tls_look_new(seen.event, endpoints, 3, PATIENCE_USEC, on_seen, &seen, &look, NULL),
+                0);
         assert_int_equal(sd_event_loop(seen.event), 0);
 
         expect_certificate(&seen, "clients", node.certificate);
@@ -79,7 +79,6 @@ static void each_endpoint_is_looked_at(void **state) {
         assert_string_equal(mr_tree_get_string(shown(&seen, "open"), "lacks"), "127.0.0.1");
         expect_certificate(&seen, "open", authority.certificate);
         assert_null(mr_tree_get(shown(&seen, "open"), "authorities"));
-        assert_non_null(strstr(mr_tree_get_string(shown(&seen, "silent"), "error"), "in time"));
         assert_non_null(strstr(mr_tree_get_string(shown(&seen, "dead"), "error"), "refused"));
 
         tls_look_free(look);
@@ -87,9 +86,31 @@ static void each_endpoint_is_looked_at(void **state) {
         sd_event_unref(seen.event);
         test_peer_free(with_clients);
         test_peer_free(without);
-        test_peer_free(silent);
+        test_peer_free(dead);
         test_identity_done(&node);
         test_identity_done(&authority);
+}
+
+static void each_silent_endpoint_times_out(void **state _unused_) {
+        TestPeer *silent = test_peer_new(&(TestPeerArgs){.mode = TEST_PEER_SILENT});
+        TlsEndpoint endpoints[] = {
+                {"node-0", "silent", "127.0.0.1", test_peer_port(silent)},
+                {"node-0", "second", "127.0.0.1", test_peer_port(silent)},
+        };
+        TlsLook *look = NULL;
+        Seen seen = {};
+
+        assert_true(sd_event_new(&seen.event) >= 0);
+        assert_int_equal(tls_look_new(seen.event, endpoints, 2, 50000, on_seen, &seen, &look, NULL),
+                         0);
+        assert_int_equal(sd_event_loop(seen.event), 0);
+        assert_non_null(strstr(mr_tree_get_string(shown(&seen, "silent"), "error"), "in time"));
+        assert_non_null(strstr(mr_tree_get_string(shown(&seen, "second"), "error"), "in time"));
+
+        tls_look_free(look);
+        mr_tree_free(seen.view);
+        sd_event_unref(seen.event);
+        test_peer_free(silent);
 }
 
 static void a_look_that_is_given_up_says_nothing(void **state) {
@@ -101,12 +122,14 @@ static void a_look_that_is_given_up_says_nothing(void **state) {
         (void) state;
         assert_true(sd_event_new(&seen.event) >= 0);
         assert_int_equal(
-                tls_look_new(seen.event, &endpoint, 1, 300000, on_seen, &seen, &look, NULL), 0);
+                tls_look_new(seen.event, &endpoint, 1, PATIENCE_USEC, on_seen, &seen, &look, NULL),
+                0);
         assert_true(sd_event_run(seen.event, 10000) >= 0);
         assert_null(tls_look_free(look));
         assert_true(sd_event_run(seen.event, 10000) >= 0);
         assert_null(seen.view);
-        assert_true(tls_look_new(seen.event, NULL, 0, 300000, on_seen, &seen, &look, NULL) < 0);
+        assert_true(tls_look_new(seen.event, NULL, 0, PATIENCE_USEC, on_seen, &seen, &look, NULL) <
+                    0);
         sd_event_unref(seen.event);
         test_peer_free(silent);
 }
@@ -114,6 +137,7 @@ static void a_look_that_is_given_up_says_nothing(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_endpoint_is_looked_at),
+                cmocka_unit_test(each_silent_endpoint_times_out),
                 cmocka_unit_test(a_look_that_is_given_up_says_nothing),
         };
 

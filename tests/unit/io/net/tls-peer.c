@@ -254,7 +254,7 @@ static void peer_serve_beside(TestPeer *peer, int fd) {
 static void *peer_run(void *userdata) {
         TestPeer *peer = userdata;
 
-        while (wait_readable(peer, peer->listener)) {
+        while (peer->args.mode != TEST_PEER_DEAD && wait_readable(peer, peer->listener)) {
                 int fd = accept(peer->listener, NULL, NULL);
                 if (fd < 0)
                         break;
@@ -281,7 +281,7 @@ TestPeer *test_peer_new(const TestPeerArgs *args) {
         peer->context = args->identity ? make_context(args) : NULL;
         peer->listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         need(bind(peer->listener, (struct sockaddr *) &address, size) == 0);
-        need(listen(peer->listener, 8) == 0);
+        need(args->mode == TEST_PEER_DEAD || listen(peer->listener, 8) == 0);
         need(getsockname(peer->listener, (struct sockaddr *) &address, &size) == 0);
         peer->port = ntohs(address.sin_port);
         need(pipe(peer->stop) == 0);

@@ -24,6 +24,7 @@ typedef enum TestPeerMode {
         TEST_PEER_ANSWER, /* reads a little, sends `answer`, ends */
         TEST_PEER_SERVE,  /* sends `answer` for all it reads, on up to 16 connections at once */
         TEST_PEER_SILENT, /* accepts and says nothing, not even a handshake */
+        TEST_PEER_DEAD, /* refuses connections, and holds its port so that no other test gets it */
 } TestPeerMode;
 
 typedef struct TestPeerArgs {

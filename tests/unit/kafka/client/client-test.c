@@ -28,6 +28,7 @@ typedef struct Node {
 struct World {
         sd_event *event;
         Node nodes[BROKERS];
+        FakeBroker *stopped[BROKERS];
         int32_t controller;
         const char *advertised; /* the host of every broker */
         KafkaClient *client;
@@ -113,7 +114,8 @@ static void start_node(World *world, int i) {
 }
 
 static void stop_node(World *world, int i) {
-        world->nodes[i].broker = fake_broker_free(world->nodes[i].broker);
+        fake_broker_stop(world->nodes[i].broker);
+        world->stopped[i] = TAKE(world->nodes[i].broker);
 }
 
 static int setup(void **state) {
@@ -138,8 +140,10 @@ static int teardown(void **state) {
         World *world = *state;
 
         kafka_client_free(world->client);
-        for (int i = 0; i < BROKERS; i++)
-                stop_node(world, i);
+        for (int i = 0; i < BROKERS; i++) {
+                fake_broker_free(world->nodes[i].broker);
+                fake_broker_free(world->stopped[i]);
+        }
         sd_event_unref(world->event);
         free(world->error);
         free(world->answer);
@@ -276,6 +280,8 @@ static void the_controller_is_followed(void **state) {
 static void a_silent_broker_costs_no_more_than_the_deadline(void **state) {
         World *world = *state;
 
+        /* Connect first, because the short deadline may not suffice for that. */
+        ask(world, KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY, 0);
         world->nodes[0].is_silent = true;
         ask(world, KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY, 80000);
         assert_int_equal(world->kind, MR_TRANSIENT);

@@ -19,6 +19,7 @@
 
 #define SALT "0123456789abcdef"
 #define ITERATIONS 4096
+#define PATIENCE_USEC 60000000
 
 typedef struct World {
         sd_event *event;
@@ -28,6 +29,7 @@ typedef struct World {
         bool cheats; /* it lets everybody in, but cannot prove that it knows the password */
         char *first; /* the conversation so far */
         char *server_first;
+        uint64_t timeout_usec;
         unsigned n_replies, n_closed;
         MrErrorKind kind;
         char *error;
@@ -155,7 +157,7 @@ static void talk(World *world, const char *user, const char *password) {
                 .host = "127.0.0.1",
                 .port = fake_broker_port(world->broker),
                 .security = {.user = user, .password = password, .mechanism = world->mechanism},
-                .connect_timeout_usec = 2000000,
+                .connect_timeout_usec = world->timeout_usec ?: PATIENCE_USEC,
                 .closed = on_closed,
                 .userdata = world,
         };
@@ -166,7 +168,7 @@ static void talk(World *world, const char *user, const char *password) {
         for (unsigned i = 0; i < 3; i++)
                 kafka_connection_ask(connection, &question);
         while (world->n_replies < 3)
-                assert_true(sd_event_run(world->event, 5000000) > 0);
+                assert_true(sd_event_run(world->event, PATIENCE_USEC) > 0);
         kafka_connection_free(connection);
 }
 
@@ -233,7 +235,14 @@ static void a_broker_that_never_answers_ends_in_time(void **state) {
 
         /* Bytes that announce a message that never comes. */
         fake_broker_say(world->broker, "\0\0\1\0", 4);
-        talk(world, NULL, NULL);
+        /* On a busy machine, the time can be up before the socket is connected. */
+        for (world->timeout_usec = 100000; world->timeout_usec < PATIENCE_USEC;
+             world->timeout_usec *= 4) {
+                world->n_replies = world->n_closed = 0;
+                talk(world, NULL, NULL);
+                if (!world->error || !strstr(world->error, "cannot connect"))
+                        break;
+        }
         assert_int_equal(world->n_closed, 1);
         assert_int_equal(world->kind, MR_TRANSIENT);
         assert_non_null(strstr(world->error, "takes no requests"));

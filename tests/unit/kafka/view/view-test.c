@@ -23,10 +23,7 @@ static void on_seen(void *userdata, MrTree *take_view) {
 }
 
 static void look(KafkaWorld *world) {
-        KafkaView *view = kafka_view_new(world->client, 0, on_seen, world);
-
-        run(world);
-        kafka_view_free(view);
+        look_with(world, 0);
 }
 
 static void a_cluster_with_kraft(void **state) {
@@ -188,7 +185,7 @@ static void freed_while_it_looks(void **state) {
         world->is_silent = true;
         KafkaView *view = kafka_view_new(world->client, 0, on_seen, world);
         while (fake_broker_asked(world->broker, KAFKA_DESCRIBE_CONFIGS) == 0)
-                assert_true(sd_event_run(world->event, 1000000) > 0);
+                assert_true(sd_event_run(world->event, 60 * 1000 * 1000) > 0);
         kafka_view_free(view);
         world->is_silent = false;
         world->client = kafka_client_free(world->client);
@@ -211,10 +208,7 @@ static void loggers_and_quotas_when_asked_for(void **state) {
         look(world);
         assert_null(mr_tree_get(world->view, "loggers"));
         assert_null(mr_tree_get(world->view, "quotas"));
-        KafkaView *view =
-                kafka_view_new(world->client, KAFKA_ASK_LOGGERS | KAFKA_ASK_QUOTAS, on_seen, world);
-        run(world);
-        kafka_view_free(view);
+        look_with(world, KAFKA_ASK_LOGGERS | KAFKA_ASK_QUOTAS);
         assert_null(mr_tree_get(world->view, "error"));
         expect_text(mr_tree_find(world->view, "loggers.1", false),
                     "{\"kafka.log\":\"DEBUG\",\"root\":\"INFO\"}");
@@ -222,9 +216,7 @@ static void loggers_and_quotas_when_asked_for(void **state) {
                     "{\"\":{\"consumer_byte_rate\":\"1024\",\"controller_mutation_rate\":\"0.5\","
                     "\"producer_byte_rate\":null,\"request_percentage\":null}}");
         world->quota_error = 31;
-        view = kafka_view_new(world->client, KAFKA_ASK_QUOTAS, on_seen, world);
-        run(world);
-        kafka_view_free(view);
+        look_with(world, KAFKA_ASK_QUOTAS);
         assert_non_null(
                 strstr(mr_tree_get_string(world->view, "error"), "CLUSTER_AUTHORIZATION_FAILED"));
 }
@@ -234,9 +226,7 @@ static void controllers_tell_who_is_registered(void **state) {
         KafkaWorld *world = *state;
 
         fake_broker_unlearn(world->broker, KAFKA_METADATA);
-        KafkaView *view = kafka_view_new(world->client, KAFKA_ASK_CONTROLLERS, on_seen, world);
-        run(world);
-        kafka_view_free(view);
+        look_with(world, KAFKA_ASK_CONTROLLERS);
         expect_text(world->view,
                     "{\"controllers\":{\"\":{\"0\":\"registered\",\"1\":\"registered\","
                     "\"2\":\"registered\"}}}");

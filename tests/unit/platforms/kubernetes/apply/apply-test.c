@@ -232,6 +232,7 @@ static void it_is_asked_for_one_thing_first(void **state) {
         assert_int_equal(
                 kubernetes_apply(&w->platform, actions, MR_ELEMENTS(actions), on_applied, w, NULL),
                 0);
+        fake_api_wait(w->api, "PATCH", 2);
         run_for(w, SEC / 5);
         assert_false(w->is_done);
         /* And when that was answered, for two. */
@@ -338,8 +339,10 @@ static void nothing_follows_what_has_failed(void **state) {
         assert_int_equal(w->n_done, 1);
 }
 
-static int on_over(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
-        ((World *) userdata)->platform.is_over = true;
+static int end_at_first_patch(sd_event_source *source _unused_, void *userdata) {
+        World *w = userdata;
+
+        w->platform.is_over = fake_api_heard(w->api, "PATCH") > 0;
         return 0;
 }
 
@@ -351,8 +354,7 @@ static void nothing_begins_when_it_is_over(void **state) {
         MrAction action = {.verb = MR_VERB_RESTART, .ns = "d", .node = "n"};
 
         fake_api_answer(w->api, (FakeAnswer){.request = "PATCH", .stays = true});
-        assert_true(sd_event_add_time_relative(w->platform.event, NULL, CLOCK_MONOTONIC, SEC / 5, 1,
-                                               on_over, w) >= 0);
+        assert_true(sd_event_add_post(w->platform.event, NULL, end_at_first_patch, w) >= 0);
         write_all(w, &writes, kinds, 2);
         fake_api_cut(w->api);
         while (w->platform.batches->n_running > 0)

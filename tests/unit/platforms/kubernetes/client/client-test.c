@@ -62,7 +62,7 @@ static void on_done(void *userdata, int r, const MrError *err _unused_, unsigned
         w->done_usec = pace_now(w->fake.event, CLOCK_MONOTONIC);
 }
 
-static void ask_often(World *w, size_t n) {
+static void send_requests(World *w, size_t n) {
         RequestArgs args = {.method = "GET",
                             .path = "/version",
                             .timeout_sec = 30,
@@ -71,20 +71,23 @@ static void ask_often(World *w, size_t n) {
 
         for (size_t i = 0; i < n; i++)
                 (void) client_request(w->fake.client, &args);
-        run_until(w, w->n_done + n);
 }
 
 static void ask(World *w) {
-        ask_often(w, 1);
+        send_requests(w, 1);
+        run_until(w, w->n_done + 1);
 }
 
 /* As fast as the server answers, however many wait. */
 static void who_asks_for_much_is_answered_soon(void **state) {
         World *w = *state;
-        uint64_t begun_usec = pace_now(w->fake.event, CLOCK_MONOTONIC);
 
-        ask_often(w, 400);
-        assert_true(w->done_usec - begun_usec < 3 * SEC);
+        send_requests(w, 400);
+        /* Only idle turns count, so a slow machine does not look like a rate limit. */
+        for (int idle_msec = 0; w->n_done < 400;) {
+                idle_msec += sd_event_run(w->fake.event, 1000) <= 0;
+                assert_true(idle_msec < 2000);
+        }
         assert_int_equal(fake_api_heard(w->fake.api, "GET /version"), 400);
 }
 

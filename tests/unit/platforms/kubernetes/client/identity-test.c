@@ -26,6 +26,7 @@ typedef struct Fixture {
         char *file; /* which the program writes to */
         int n_known, r;
         MrError err;
+        uint64_t timeout_usec; /* 0: the default */
 } Fixture;
 
 static void on_known(void *userdata, int r, const MrError *err) {
@@ -85,14 +86,15 @@ static void say(Fixture *fixture, char *script) {
         assert_int_equal(identity_new(fixture->event, &fixture->exec, on_known, fixture,
                                       &fixture->identity, NULL),
                          0);
-        fixture->identity->timeout_usec = 2 * SEC;
+        if (fixture->timeout_usec > 0)
+                fixture->identity->timeout_usec = fixture->timeout_usec;
 }
 
 /* Until somebody is told. */
 static void await(Fixture *fixture) {
         int before = fixture->n_known;
 
-        for (int i = 0; i < 1000 && fixture->n_known == before; i++)
+        for (int i = 0; i < 6000 && fixture->n_known == before; i++)
                 assert_true(sd_event_run(fixture->event, 10000) >= 0);
         assert_int_equal(fixture->n_known, before + 1);
 }
@@ -216,9 +218,11 @@ static void one_that_says_too_much(void **state) {
 }
 
 static void one_that_does_not_end(void **state) {
+        Fixture *fixture = *state;
         char script[] = "sleep 1000 & sleep 1000";
 
-        assert_failure(*state, script, "does not end");
+        fixture->timeout_usec = SEC / 2;
+        assert_failure(fixture, script, "does not end");
 }
 
 static void one_that_is_not_there(void **state) {
@@ -239,7 +243,7 @@ static void one_that_runs_ends_with_us(void **state) {
 
         say(fixture, script);
         assert_null(identity_get(fixture->identity));
-        for (int i = 0; i < 500 && runs(fixture) == 0; i++)
+        for (int i = 0; i < 6000 && runs(fixture) == 0; i++)
                 (void) sd_event_run(fixture->event, 10000);
         pid_t pid = fixture->identity->pid;
         assert_true(pid > 0);

@@ -322,16 +322,24 @@ static void one_that_another_has_taken_is_lost(void **state) {
         assert_int_equal(lease_state(replica->lease, NULL), 0);
 }
 
+static void let_deadline_pass(Lease *lease) {
+        const uint64_t usec = (uint64_t) settings.deadline_sec * SEC;
+        uint64_t at;
+
+        lease->until_usec -= usec;
+        assert_true(sd_event_source_get_time(lease->deadline, &at) >= 0);
+        assert_true(sd_event_source_set_time(lease->deadline, at - usec) >= 0);
+}
+
 static void so_is_one_that_cannot_be_renewed(void **state) {
         Replica *replica = *state;
 
-        replica->settings.deadline_sec = 1;
         take_lease(replica);
         assert_string_equal(next_request(replica), "PUT");
         answer(replica, 500, NULL);
         assert_true(lease_is_valid(replica->lease));
         /* Also when this process stood still, and the loop has not told it yet. */
-        usleep(1100000);
+        let_deadline_pass(replica->lease);
         assert_false(lease_is_valid(replica->lease));
         assert_int_equal(replica->n_lost, 0);
         while (replica->n_lost == 0)

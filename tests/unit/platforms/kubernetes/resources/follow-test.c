@@ -45,6 +45,7 @@ static void a_new_list_of_namespaces_replaces_the_former(void **state) {
                 w->fake.api,
                 (FakeAnswer){.request = NAMESPACES "watch",
                              .body = "{\"type\": \"ERROR\", \"object\": {\"code\": 410}}\n"});
+        end_watches(w);
         begin(w);
         wait_for(w, "left sea/cod\n");
 }
@@ -101,6 +102,7 @@ static void begin_without(World *w, const char *request, const char *status) {
         fake_api_answer(w->fake.api, (FakeAnswer){.request = request,
                                                   .status = status,
                                                   .body = "{\"message\": \"not now\"}"});
+        end_watches(w);
         begin(w);
 }
 
@@ -153,7 +155,6 @@ static void part_of_a_list_is_not_acted_on(void **state) {
                                      .body = "{\"metadata\": {\"resourceVersion\": \"3\", "
                                              "\"continue\": \"more\"}, \"items\": [" FISH(
                                                      "sea", "left") "]}"});
-        end_watches(w);
         begin_without(w, "continue=more", "403 Forbidden");
         assert_true(wait_for_state(w, NULL) < 0);
         assert_non_null(strstr(mr_buf_text(&w->told), "seen sea/left\n"));

@@ -54,8 +54,12 @@ EffectKind effect_of(const Effect *effect, const char *from, const char *to) {
                        : EFFECT_NONE;
 }
 
+static const char *in_force(const Effect *effect, const char *value) {
+        return value ?: effect->usual ?: "";
+}
+
 static const char *shown(const Effect *effect, const char *value) {
-        value = value ?: effect->usual;
+        value = in_force(effect, value);
         return mr_is_empty(value) ? "none" : value;
 }
 
@@ -93,40 +97,46 @@ const EffectRow *effect_row(const EffectRow *rows, const char *key) {
         return NULL;
 }
 
-const char *effects_compare(MrParts *parts, const EffectRow *rows, const char *where,
-                            const MrPairs *from, const MrPairs *to) {
+Hiding effects_compare(MrParts *parts, const EffectRow *rows, const char *where,
+                       const MrPairs *from, const MrPairs *to) {
         MrArena *arena = mr_parts_arena(parts);
         MrStrings texts[EFFECT_BREAKS + 1] = {};
-        _cleanup_buf_ MrBuf hiding = {};
+        _cleanup_buf_ MrBuf hiding = {}, identity = {};
 
         for (size_t i = 0; i < from->n + to->n; i++) {
                 const char *key = i < from->n ? from->items[i].key : to->items[i - from->n].key,
                            *old = mr_pairs_get(from, key), *new = mr_pairs_get(to, key);
                 const EffectRow *row =
                         mr_streq(old, new) || (i >= from->n && old) ? NULL : effect_row(rows, key);
-                if (row && effect_of(&row->effect, old, new) > EFFECT_NONE)
-                        mr_strings_add(arena, &texts[row->effect.kind],
-                                       effect_text(arena, &row->effect,
-                                                   mr_arena_strf(arena, "%s%s", where, key),
-                                                   row->hides_values ? NULL : old,
-                                                   row->hides_values ? NULL : new));
+                if (!row || effect_of(&row->effect, old, new) <= EFFECT_NONE)
+                        continue;
+                if (row->hides_values)
+                        old = new = NULL;
+                mr_strings_add(arena, &texts[row->effect.kind],
+                               effect_text(arena, &row->effect,
+                                           mr_arena_strf(arena, "%s%s", where, key), old, new));
+                if (row->effect.kind == EFFECT_HIDES)
+                        mr_buf_printf(&identity, "%s\n%s\n%s\n", key, in_force(&row->effect, old),
+                                      in_force(&row->effect, new));
         }
         for (size_t i = 0; i < texts[EFFECT_HIDES].n; i++)
                 mr_buf_printf(&hiding, "%s%s", i > 0 ? "; " : "", texts[EFFECT_HIDES].items[i]);
         if (hiding.size > 0)
-                return mr_arena_strdup(arena, mr_buf_text(&hiding));
+                return (Hiding){mr_arena_strdup(arena, mr_buf_text(&hiding)),
+                                mr_arena_strdup(arena, mr_buf_text(&identity))};
         for (EffectKind kind = EFFECT_CLIENTS; kind <= EFFECT_LOSS; kind++)
                 for (size_t i = 0; i < texts[kind].n; i++)
                         state(parts, kind, texts[kind].items[i]);
-        return NULL;
+        return (Hiding){};
 }
 
-const char *effect_wait(MrParts *parts, const MrFacts *facts, const char *subject,
-                        const char *change, const char *detail) {
+const char *effect_wait(MrParts *parts, const MrFacts *facts, const char *subject, Hiding change,
+                        const char *detail) {
         const char *loss =
-                detail ? mr_arena_strf(mr_parts_arena(parts), "%s; %s", change, detail) : change;
-        const char *waits =
-                mr_approval_wait(parts, facts, (MrApproval){MR_HIDE_STATE, subject, change, loss});
+                detail ? mr_arena_strf(mr_parts_arena(parts), "%s; %s", change.text, detail)
+                       : change.text;
+        const char *waits = mr_approval_wait(
+                parts, facts, (MrApproval){MR_HIDE_STATE, subject, change.identity, loss});
 
         if (waits)
                 mr_parts_block(parts, MR_HIDE_STATE, "%s", waits);

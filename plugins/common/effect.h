@@ -51,12 +51,18 @@ typedef struct EffectRow {
         bool hides_values; /* they may be secret */
 } EffectRow;
 
+/* Changes with EFFECT_HIDES. Both members are NULL if there are none. */
+typedef struct Hiding {
+        const char *text;
+        const char *identity; /* keys and values only, so that an approval outlasts a new wording */
+} Hiding;
+
 const EffectRow *effect_row(const EffectRow *rows, const char *key); /* may return NULL */
-/* Returns the changes with EFFECT_HIDES in words. If there are none, it states the others like
- * effect_state() and returns NULL. `where` comes before each key. */
-const char *effects_compare(MrParts *parts, const EffectRow *rows, const char *where,
-                            const MrPairs *from, const MrPairs *to);
+/* If no change has EFFECT_HIDES, it states the others like effect_state(). `where` comes before
+ * each key in the texts. */
+Hiding effects_compare(MrParts *parts, const EffectRow *rows, const char *where,
+                       const MrPairs *from, const MrPairs *to);
 /* Asks for the approval of such a change. Returns the wait, or NULL once it is approved. `detail`
  * may be NULL, and the token does not depend on it. */
-const char *effect_wait(MrParts *parts, const MrFacts *facts, const char *subject,
-                        const char *change, const char *detail);
+const char *effect_wait(MrParts *parts, const MrFacts *facts, const char *subject, Hiding change,
+                        const char *detail);

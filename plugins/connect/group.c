@@ -101,7 +101,7 @@ static const MrTree *present_settings(const Workers *workers, const MrPairs *wan
         for (size_t i = 0; (node = mr_facts_next_node_of(workers->facts, workers->resource, &i));) {
                 const MrTree *told = mr_node_told(node);
                 MrPairs own = names_in(workers, told, wanted);
-                if (told && !effects_compare(workers->parts, effects, "", &own, wanted))
+                if (told && !effects_compare(workers->parts, effects, "", &own, wanted).text)
                         return told;
                 found = found ?: told;
         }
@@ -166,12 +166,12 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
         record_use(workers, last, !told, record);
         mr_pairs_set(workers->arena, &from, SERVERS_OPTION, moves ? old : servers);
         mr_pairs_set(workers->arena, &to, SERVERS_OPTION, servers);
-        const char *change = mr_tree_get_bool(record, USED, true)
-                                     ? effects_compare(workers->parts, effects, "", &from, &to)
-                                     : NULL,
-                   *waits = change ? effect_wait(workers->parts, workers->facts, cluster->where,
-                                                 change, NULL)
-                                   : NULL;
+        Hiding change = mr_tree_get_bool(record, USED, true)
+                                ? effects_compare(workers->parts, effects, "", &from, &to)
+                                : (Hiding){};
+        const char *waits = change.text ? effect_wait(workers->parts, workers->facts,
+                                                      cluster->where, change, NULL)
+                                        : NULL;
         /* In another Kafka, the old names may belong to another cluster. */
         bool stays = waits && moves;
         if (stays && !has_same_security(workers, told, options))

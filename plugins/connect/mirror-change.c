@@ -96,13 +96,14 @@ static void guard(const Workers *workers, const char *name, MirrorConnector *con
                              mr_pairs_get(&connector->config, SOURCE_SERVERS));
         pick(arena, &options, true, &from);
         pick(arena, &connector->config, true, &to);
-        const char *change = effects_compare(workers->parts, rows,
-                                             mr_arena_strf(arena, "in %s, ", mirror), &from, &to);
+        Hiding change = effects_compare(workers->parts, rows,
+                                        mr_arena_strf(arena, "in %s, ", mirror), &from, &to);
         /* A connector's own options can replace the aliases, but not those in its name. */
-        if (!change && !mr_streq(name, connector->name))
-                change = effect_text(arena, &effect_row(rows, SOURCE_ALIAS)->effect,
-                                     "the name of a connector", name, connector->name);
-        if (!change || !effect_wait(workers->parts, workers->facts, mirror, change, NULL))
+        if (!change.text && !mr_streq(name, connector->name))
+                change = (Hiding){effect_text(arena, &effect_row(rows, SOURCE_ALIAS)->effect,
+                                              "the name of a connector", name, connector->name),
+                                  mr_arena_strf(arena, "%s\n%s", name, connector->name)};
+        if (!change.text || !effect_wait(workers->parts, workers->facts, mirror, change, NULL))
                 return;
         pick(arena, &connector->config, false, &from);
         connector->config = from;

@@ -93,13 +93,14 @@ static void pick_options(const KafkaCluster *cluster, const MrTree *told, const 
 }
 
 /* See effects_compare(). */
-static const char *compare(const KafkaCluster *cluster, const MrTree *told, const MrPairs *wanted,
-                           MrParts *parts) {
+static Hiding compare(const KafkaCluster *cluster, const MrTree *told, const MrPairs *wanted,
+                      MrParts *parts) {
         MrPairs from = {}, to = {};
 
         if (!is_true(mr_pairs_get(wanted, TIERED_STORAGE_OPTION)))
-                return "tiered storage is turned off: the brokers no longer find the remote "
-                       "segments";
+                return (Hiding){"tiered storage is turned off: the brokers no longer find the "
+                                "remote segments",
+                                TIERED_STORAGE_OPTION};
         pick_options(cluster, told, wanted, &from, &to);
         return effects_compare(parts, rows, "", &from, &to);
 }
@@ -157,7 +158,7 @@ static bool has_begun(const KafkaCluster *cluster, const MrPairs *wanted, MrPart
 
         for (size_t i = 0; (node = next_broker(cluster, &i));)
                 if (!is_left_behind(node) &&
-                    (has_tiers(node) ? !compare(cluster, mr_node_told(node), wanted, scratch)
+                    (has_tiers(node) ? !compare(cluster, mr_node_told(node), wanted, scratch).text
                                      : !is_true(mr_pairs_get(wanted, TIERED_STORAGE_OPTION))))
                         return true;
         return false;
@@ -359,8 +360,8 @@ int tiered_settle(KafkaCluster *cluster, MrError *err) {
             (!is_true(mr_pairs_get(&wanted, TIERED_STORAGE_OPTION)) ||
              mr_streq(mr_tree_get_string(told, PARTITIONS), mr_pairs_get(&wanted, PARTITIONS))))
                 return 0;
-        const char *change = compare(cluster, told, &wanted, cluster->parts);
-        if (!change || has_begun(cluster, &wanted, scratch))
+        Hiding change = compare(cluster, told, &wanted, cluster->parts);
+        if (!change.text || has_begun(cluster, &wanted, scratch))
                 return 0;
         const char *waits =
                 effect_wait(cluster->parts, cluster->facts, "tieredStorage", change,

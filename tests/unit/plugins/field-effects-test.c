@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#include "model/approvals.h"
+#include "model/facts.h"
 #include "operand-fixture.h"
 #include "plugins/kafka/listeners/change.h"
 #include "sdk/loss.h"
@@ -217,6 +219,32 @@ static void connect_waits_for_another_group_or_topic(void **state _unused_) {
         assert_effect(EFFECT_CLIENTS, CONNECT(AT_K), CONNECT("bootstrapServers: 'l:1'"));
 }
 
+static char *token_of(const char *words, const char *key, const char *old, const char *new) {
+        const EffectRow rows[] = {{"*", {EFFECT_HIDES, .what = words}}, {}};
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
+        MrPairs from = {}, to = {};
+
+        mr_pairs_set(mr_parts_arena(parts), &from, key, old);
+        mr_pairs_set(mr_parts_arena(parts), &to, key, new);
+        assert_non_null(effect_wait(parts, facts, "c",
+                                    effects_compare(parts, rows, words, &from, &to), words));
+        return mr_strdup((*approvals_of_parts(parts))->token);
+}
+
+static void a_token_depends_on_the_change_and_not_on_its_wording(void **state _unused_) {
+        _cleanup_free_ char *token = token_of("it is lost", "k", "a", "b"),
+                            *reworded = token_of("it is gone", "k", "a", "b"),
+                            *other_key = token_of("it is lost", "l", "a", "b"),
+                            *other_old = token_of("it is lost", "k", "c", "b"),
+                            *other_new = token_of("it is lost", "k", "a", "c");
+
+        assert_string_equal(token, reworded);
+        assert_string_not_equal(token, other_key);
+        assert_string_not_equal(token, other_old);
+        assert_string_not_equal(token, other_new);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_field_of_a_listener_has_an_effect),
@@ -225,6 +253,7 @@ int main(void) {
                 cmocka_unit_test(tiered_storage_in_the_options_waits_too),
                 cmocka_unit_test(a_kept_plugin_keeps_its_image_and_credentials),
                 cmocka_unit_test(connect_waits_for_another_group_or_topic),
+                cmocka_unit_test(a_token_depends_on_the_change_and_not_on_its_wording),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

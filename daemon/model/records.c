@@ -10,7 +10,7 @@
 
 /* Traits are stored below the key of the node's home. */
 #define TRAITS "/traits"
-#define RENEW_KEEPING "without --lose-data: "
+#define RENEW_KEEPING "without --lose-data: " /* is stored, so it never changes */
 
 const char *mr_record_type_name(MrRecordType type) {
         static const char *const names[_MR_RECORD_TYPE_MAX] = {

@@ -35,3 +35,19 @@
 /* In a node's message, before a command for that node's host. rhel-baremetal/fleet/machines.c */
 #define FROZEN_SEE "; see: "
 #define FROZEN_SEE_JOURNAL FROZEN_SEE "journalctl -u "
+
+/* The kinds in a list of Kafka's metadata. A migration stores them as keys, and so the names of
+ * their entries. kafka/migration/compare.c */
+#define FROZEN_LISTED_CLUSTER "the cluster"
+#define FROZEN_LISTED_TOPIC "topic"
+#define FROZEN_LISTED_CONFIG "the configuration of topic"
+#define FROZEN_LISTED_ACL "the ACL of"
+#define FROZEN_LISTED_SCRAM "the SCRAM credential of"
+#define FROZEN_LISTED_QUOTA "the quota of"
+#define FROZEN_LISTED_OPTION "the cluster-wide option"
+
+/* Tokens of approvals are digests over these. kafka/migration/compare.c, secrets/trust-change.c */
+#define FROZEN_CHANGED "has changed"
+#define FROZEN_MISSING "is missing"
+#define FROZEN_DROPS "%s drops"
+#define FROZEN_ADDS "%s adds"

@@ -4,6 +4,7 @@
 #include "kafka/entities/entities.h"
 #include "kafka/entities/subjects.h"
 #include "kafka/trees.h"
+#include "sdk/frozen-text.h"
 
 #define SHORT_DIGEST 8
 #define CONTROLLER_TIMEOUT_USEC 3000000U
@@ -63,12 +64,13 @@ static void on_entities(void *userdata, MrTree *take_result) {
                 tree_carry(census->tree, "error", topic, "error");
                 if (mr_tree_get(topic, "moving"))
                         mr_tree_set_string(census->tree, "moving", mr_tree_key(topics, topic_at));
-                add(census, "the configuration of topic", mr_tree_key(topics, topic_at),
+                add(census, FROZEN_LISTED_CONFIG, mr_tree_key(topics, topic_at),
                     mr_tree_get(topic, "config"));
         }
         TREE_EACH (acl, acls) {
                 tree_carry(census->tree, "error", acl, "error");
-                add(census, "the ACL of", mr_tree_key(acls, acl_at), mr_tree_get(acl, "rules"));
+                add(census, FROZEN_LISTED_ACL, mr_tree_key(acls, acl_at),
+                    mr_tree_get(acl, "rules"));
         }
         kafka_job_release(&census->job);
 }
@@ -92,9 +94,9 @@ static MrTree *reduce_topic(const MrTree *topic) {
 static void on_topics(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaCensus *census = answered(job, answer);
 
-        add(census, "the cluster", "id", mr_tree_get(answer->response, "cluster_id"));
+        add(census, FROZEN_LISTED_CLUSTER, "id", mr_tree_get(answer->response, "cluster_id"));
         TREE_EACH_IN (topic, answer->response, "topics")
-                add(census, "topic", mr_tree_get_string(topic, "name"), topic);
+                add(census, FROZEN_LISTED_TOPIC, mr_tree_get_string(topic, "name"), topic);
 }
 
 static void on_passwords(KafkaJob *job, const KafkaAnswer *answer) {
@@ -102,7 +104,7 @@ static void on_passwords(KafkaJob *job, const KafkaAnswer *answer) {
 
         TREE_EACH_IN (result, answer->response, "results")
                 if (tree_count(result, "credential_infos") > 0)
-                        add(census, "the SCRAM credential of", mr_tree_get_string(result, "user"),
+                        add(census, FROZEN_LISTED_SCRAM, mr_tree_get_string(result, "user"),
                             mr_tree_get(result, "credential_infos"));
 }
 
@@ -117,7 +119,7 @@ static void add_quota(KafkaCensus *census, const MrTree *entry) {
                         mr_buf_printf(&name, "%s%s %.200s", name.size > 0 ? " with " : "", types[i],
                                       mr_tree_get_string(part, "entity_name") ?: "(default)");
         }
-        add(census, "the quota of", mr_buf_text(&name), mr_tree_get(entry, "values"));
+        add(census, FROZEN_LISTED_QUOTA, mr_buf_text(&name), mr_tree_get(entry, "values"));
 }
 
 static void on_quotas(KafkaJob *job, const KafkaAnswer *answer) {
@@ -133,7 +135,7 @@ static void on_options(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaCensus *census = answered(job, answer);
 
         TREE_EACH (option, options)
-                add(census, "the cluster-wide option", mr_tree_get_string(option, "name"),
+                add(census, FROZEN_LISTED_OPTION, mr_tree_get_string(option, "name"),
                     mr_tree_get(option, "value"));
 }
 

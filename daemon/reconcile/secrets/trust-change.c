@@ -13,6 +13,7 @@
 #include "chain.h"
 #include "existing.h"
 #include "model/facts.h"
+#include "sdk/frozen-text.h"
 #include "secrets.h"
 #include "str.h"
 
@@ -190,9 +191,9 @@ static void compare(const Loading *loading, const TrustKey *key, Difference *dif
                            &(BundleTerms){key->terms.stored, .is_unchanged = true}),
                    after = authority_bundle(loading, &key->authority, &key->terms);
 
-        list_lacking(arena, mr_arena_strf(arena, "%s drops", name), &before.certificates,
+        list_lacking(arena, mr_arena_strf(arena, FROZEN_DROPS, name), &before.certificates,
                      &after.certificates, difference);
-        list_lacking(arena, mr_arena_strf(arena, "%s adds", name), &after.certificates,
+        list_lacking(arena, mr_arena_strf(arena, FROZEN_ADDS, name), &after.certificates,
                      &before.certificates, difference);
 }
 

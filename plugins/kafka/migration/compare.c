@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sdk/approval.h"
+#include "sdk/frozen-text.h"
 #include "sdk/request.h"
 #include "sdk/stored.h"
 
@@ -134,13 +135,13 @@ static MrTree *unpack(const MrTree *summary) {
 static const struct {
         const char *entity, *kind, *from, *to;
 } listed_as[] = {
-        {"Topic", "topic", "", ""},
-        {"Topic", "the configuration of topic", "", ""},
-        {"ACL", "the ACL of", "", ""},
-        {"Password", "the SCRAM credential of", "", ""},
-        {"Quota", "the quota of", "", "user "},
-        {"Setting", "the cluster-wide option", "broker//", ""},
-        {"Setting", "the quota of", "quota//", NULL},
+        {"Topic", FROZEN_LISTED_TOPIC, "", ""},
+        {"Topic", FROZEN_LISTED_CONFIG, "", ""},
+        {"ACL", FROZEN_LISTED_ACL, "", ""},
+        {"Password", FROZEN_LISTED_SCRAM, "", ""},
+        {"Quota", FROZEN_LISTED_QUOTA, "", "user "},
+        {"Setting", FROZEN_LISTED_OPTION, "broker//", ""},
+        {"Setting", FROZEN_LISTED_QUOTA, "quota//", NULL},
 };
 
 static void forget(MrTree *entries, const char *to, const char *rest) {
@@ -182,7 +183,7 @@ static MrTree *compare_kind(const char *kind, const MrTree *before, const MrTree
                 if (mr_tree_equal(now, mr_tree_at(before, i)))
                         continue;
                 _cleanup_free_ char *text = mr_strf("%s %s %s", kind, mr_tree_key(before, i),
-                                                    now ? "has changed" : "is missing");
+                                                    now ? FROZEN_CHANGED : FROZEN_MISSING);
                 mr_tree_set(out, text, mr_tree_copy(mr_tree_at(before, i)));
                 mr_tree_set(differing, mr_tree_key(before, i), mr_tree_copy(mr_tree_at(before, i)));
         }

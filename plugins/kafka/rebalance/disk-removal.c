@@ -137,4 +137,5 @@ static void warn(const Job *job) {
                 mr_parts_warn(job->mover->parts, REASON, "%s", summary);
 }
 
+/* The status stores the name, so it never changes. */
 const Purpose disk_removal_purpose = {"volume removal", wants, plan, keeps, bytes_left, warn};

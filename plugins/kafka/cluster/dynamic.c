@@ -99,6 +99,17 @@ void dynamic_convert(const KafkaCluster *cluster, MrDesired *out) {
                               .entity = kafka_setting_entity(setting, "0", out->parts)});
 }
 
+/* --- members */
+
+bool dynamic_may_shrink(const KafkaCluster *cluster) {
+        for (size_t i = 0; cluster->is_dynamic && i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                if (node->is_controller && !node->leaves && !node->kept_because)
+                        return true;
+        }
+        return false;
+}
+
 /* --- bootstrap servers */
 
 const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings) {

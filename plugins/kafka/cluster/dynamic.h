@@ -19,6 +19,9 @@ bool dynamic_is_reached(const KafkaCluster *cluster);
 size_t dynamic_stage(const KafkaCluster *cluster);
 /* Raises kraft.version if the annotation asks for it. Call it after kafka_health(). */
 void dynamic_convert(const KafkaCluster *cluster, MrDesired *out);
+/* Whether the quorum is dynamic, and a controller remains once the dropped ones are gone. A spec
+ * without one can never be reached, so the quorum must not shrink towards it. */
+bool dynamic_may_shrink(const KafkaCluster *cluster);
 /* "CONTROLPLANE-9090://h1:9090" from a controller's settings, or NULL. */
 const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings);
 /* The node's present BOOTSTRAP_SERVERS if it can keep them, which saves a restart. Else NULL. */

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "claim-fact.h"
+#include "dynamic.h"
 #include "plugins/kafka/config/minimum.h"
 #include "sdk/loss.h"
 #include "sdk/procedure.h"
@@ -37,9 +38,9 @@ static const char *names_text(MrArena *arena, const MrStrings *names) {
                        : text;
 }
 
-/* A voter of a static quorum stays, whatever the spec says. */
+/* A voter stays if its quorum cannot shrink, whatever the spec says. */
 static bool is_removed(const KafkaCluster *cluster, const KafkaNode *node) {
-        return node->kept_because && (!node->is_controller || cluster->is_dynamic);
+        return node->kept_because && (!node->is_controller || dynamic_may_shrink(cluster));
 }
 
 static void state_voters(const KafkaCluster *cluster, MrParts *parts) {
@@ -54,7 +55,7 @@ static void state_voters(const KafkaCluster *cluster, MrParts *parts) {
                 if (cluster->leftovers[i].was_controller &&
                     kafka_may_vote(cluster, cluster->leftovers[i].id))
                         count(cluster, &voters, cluster->leftovers[i].name, true);
-        if (!cluster->is_dynamic || voters.n_after == 0 || voters.n_after >= voters.n_before)
+        if (!dynamic_may_shrink(cluster) || voters.n_after >= voters.n_before)
                 return;
         size_t spare = (voters.n_after - 1) / 2;
         mr_parts_loss(parts, MR_LOSS_TOLERANCE,

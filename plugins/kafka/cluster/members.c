@@ -95,14 +95,6 @@ static bool dismiss(const KafkaCluster *cluster, const KafkaNode *node, MrParts 
         return !dynamic_is_needed(cluster, node) && take_vote_of(cluster, node, parts);
 }
 
-/* Without one, the pool of the controllers is gone by mistake, and the quorum must not shrink. */
-static bool has_voter(const KafkaCluster *cluster) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].is_controller && kafka_vote_of(cluster, cluster->nodes[i].id))
-                        return true;
-        return false;
-}
-
 /* Removes one leaving voter. Called after all new voters have joined. */
 static void take_vote(const KafkaCluster *cluster, MrParts *parts) {
         const KafkaNode foreign = {.id = relocation_next_voter(cluster)};
@@ -115,7 +107,7 @@ static void take_vote(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < cluster->n_leftovers; i++) {
                 const KafkaLeftover *leftover = &cluster->leftovers[i];
                 KafkaNode node = kafka_leftover_node(leftover);
-                if (node.is_controller && has_voter(cluster) && dismiss(cluster, &node, parts))
+                if (node.is_controller && dismiss(cluster, &node, parts))
                         return;
         }
 }
@@ -218,7 +210,7 @@ static bool may_change_members(const KafkaCluster *cluster) {
 }
 
 size_t kafka_voters_stage(const KafkaCluster *cluster) {
-        if (!cluster->is_dynamic || !may_change_members(cluster))
+        if (!dynamic_may_shrink(cluster) || !may_change_members(cluster))
                 return MR_STAGE_END;
         bool adds = false, removes = relocation_next_voter(cluster) >= 0;
 
@@ -237,6 +229,11 @@ static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
         const char *paused = mr_work_pause(&voters_work, cluster->resource);
         size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
 
+        if (n_voters > 0 && !dynamic_may_shrink(cluster))
+                return mr_parts_block(parts, "ControllerScaling",
+                                      "the voters do not change: no controller would remain; "
+                                      "take the change of the node pools back, or add a new pool "
+                                      "of controllers");
         if (take_lost_vote(cluster, parts) || take_vanished_vote(cluster, parts))
                 return;
         if (paused && kafka_voters_stage(cluster) != MR_STAGE_END && n_voters % 2 == 1)

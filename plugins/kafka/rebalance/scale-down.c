@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "cordon.h"
+#include "plugins/kafka/cluster/dynamic.h"
 #include "proposal.h"
 #include "scale-up.h"
 #include "sdk/approval.h"
@@ -74,10 +75,10 @@ static void keep_specified(const Job *job, const KafkaLeftover *leftover) {
                                mr_tree_new_string(entry));
 }
 
-/* A voter of a static quorum could not leave afterwards. */
+/* A voter of a quorum that cannot shrink could not leave afterwards. */
 static bool can_leave(const KafkaCluster *cluster, const KafkaNode *node) {
         return node->sheds_broker_role || (node->kept_because && node->is_broker &&
-                                           (!node->is_controller || cluster->is_dynamic));
+                                           (!node->is_controller || dynamic_may_shrink(cluster)));
 }
 
 /* An approved broker counts as one that the spec has had. */
@@ -216,7 +217,7 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
         else if (!node->kept_because)
                 return;
         else if (mr_assumed(cluster->facts) &&
-                 (is_leaving || (node->leaves && cluster->is_dynamic)))
+                 (is_leaving || (node->leaves && dynamic_may_shrink(cluster))))
                 mr_remark(cluster->facts, MR_LATER, "%s is removed", node->name);
         else if (is_leaving)
                 mr_parts_block(parts, REASON,
@@ -227,7 +228,7 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
                                "%s stays: %s; to resume the scale-down, run "
                                "'millctl procedure resume'",
                                node->name, kafka_hosted_topics(cluster, node->id));
-        else if (node->leaves && cluster->is_dynamic)
+        else if (node->leaves && dynamic_may_shrink(cluster))
                 mr_parts_block(parts, REASON, "%s leaves the quorum first, and is then removed",
                                node->name);
         else if (can_leave(cluster, node) && kafka_kept_by(cluster, node->id) > 0 &&

@@ -2,7 +2,8 @@
 
 /* Code reads these texts, because nothing else crosses their boundary. The writer may be an older
  * release, so they are formats and never change. Each comment names the reader. The installed SDK
- * has three more: MR_LOADING_TEXT, MR_RENEW_LOSING and MR_SECRET_MASK. */
+ * has three more: MR_LOADING_TEXT, MR_RENEW_LOSING and MR_SECRET_MASK. A format that only one
+ * module uses may stay there, with a comment that it never changes. */
 
 /* A protecting annotation and its value, in the message of a refusal. Another operator's CRD keeps
  * no other field of the status. source/refusal.c */

@@ -79,6 +79,7 @@ bool ensemble_is_standalone(const Ensemble *ensemble) {
                (ensemble->plan.asked == 1 || ensemble->plan.hold);
 }
 
+/* The settings of a member store this text, and the checks below compare it. It never changes. */
 const char *ensemble_origin_text(const Ensemble *ensemble, int64_t i) {
         const InheritedMember *member = ensemble_inherited(ensemble, i);
 

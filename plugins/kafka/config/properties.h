@@ -4,7 +4,7 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-/* Begins the digest that stands for a secret value in the settings. */
+/* Begins the digest for a secret value in the stored settings, so it never changes. */
 #define HIDDEN_SETTING "(hidden, "
 
 typedef struct ServerProperties {

@@ -217,6 +217,7 @@ static const char *shown(const MrPairs *fields, const char *field) {
         return value ? value : "not set";
 }
 
+/* The token of FirstSync is a digest over this text, so it and that of shown() never change. */
 static const char *words_of(const Topic *topic, const MrStrings *fields, const MrPairs *from,
                             const MrPairs *to) {
         _cleanup_buf_ MrBuf words = {};

@@ -266,7 +266,7 @@ static int fail_missing(Decoder *decoder, const MrField *fields, const MrField *
         unsigned column, line = mr_tree_key_line(map, i, &column);
         return decoder_fail(decoder,
                             mr_fail(&decoder->err, MR_INVALID, NULL,
-                                    "is required, and there is a %s; correct its name", key),
+                                    "is required; is \"%s\" a misspelling of it?", key),
                             line, column);
 }
 

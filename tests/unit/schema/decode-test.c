@@ -272,7 +272,7 @@ static void all_that_is_wrong_is_told(void **state) {
                  "false\n"
                  "4:43: listeners[2].tls: a route carries only TLS; set tls to true"},
                 {"listeners:\n- {name: a, prot: 9092}\n",
-                 "2:13: listeners[0].port: is required, and there is a prot; correct its name"},
+                 "2:13: listeners[0].port: is required; is \"prot\" a misspelling of it?"},
                 {"replicas: ${N}\n", "1:11: replicas: must be an integer, is a string (\"${N}\") "
                                      "with a placeholder of a template; fill it in first "
                                      "(envsubst, helm template, …)"},

@@ -233,6 +233,15 @@ static void a_start_by_hand_shows_while_each_pass_fails(void **state) {
         check_serves(go(state, "set Kafka/c spec.kafka.version=\"4.3.1\""));
 }
 
+static void a_stop_takes_a_start_back_while_each_pass_fails(void **state) {
+        Sim *sim = go(state, "stop-cluster; set Kafka/c spec.kafka.version=\"3.9.1\"");
+
+        CHECK(sim, prints(sim, "start kafka c", 1, "takes it back"));
+        CHECK(sim, !says(sim, "verdict.state", "Stopped"));
+        CHECK(sim, prints(sim, "stop kafka c", 0, "is asked to stop"));
+        CHECK(sim, says(sim, "verdict.state", "Stopped"));
+}
+
 static void a_start_without_one_host_says_that_clients_are_served(void **state) {
         Sim *sim = go(state, "delete KafkaTopic/single & delete KafkaTopic/pairs; stop-cluster");
 
@@ -426,6 +435,7 @@ int main(void) {
                 ON(a_start_without_one_host_says_that_clients_are_served, "machines-dual"),
                 ON(an_outage_after_a_start_by_hand_is_no_stop, "hosts-dual"),
                 ON(a_start_by_hand_shows_while_each_pass_fails, "hosts-dual"),
+                ON(a_stop_takes_a_start_back_while_each_pass_fails, "hosts-dual"),
                 ON(the_last_combined_node_says_what_it_waits_for, "hosts-dual"),
                 ON(an_old_backup_neither_stops_nor_starts_it, "hosts-dual"),
                 ON(ephemeral_data_counts_after_its_pool_is_deleted, "pods-dual"),

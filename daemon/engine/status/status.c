@@ -86,23 +86,26 @@ static void gather_plan(Draft *draft, const Plan *plan, const MrFacts *facts) {
                 status_tenants_in_need(tracked, desire->parts, TENANT_AWAITS_APPROVAL);
 }
 
-/* A failed pass decides no phase, so only the observation shows a start by hand. */
-static bool has_running_node(const Reporter *reporter, const Tracked *tracked) {
-        const MrTree *nodes = observer_last(reporter->observer)->nodes;
+/* A failed pass decides no phase, so only the observation shows a start by hand. A start that is
+ * taken back restores the verdict, but only if each node is seen to be down without a failure. */
+static bool stays_stopped(const Draft *draft) {
+        const JudgeInput *input = &draft->input;
+        const bool was_stopped = input->last.verdict.kind == VERDICT_STOPPED;
 
+        if (!input->document || !mr_outage_lasts(&input->document->resource, draft->old))
+                return false;
+        const MrTree *nodes = observer_last(draft->reporter->observer)->nodes;
+        bool is_down = input->pass != JUDGE_UNOBSERVED && mr_effects_of_status(draft->old).rests;
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 const MrNodeFact fact = mr_node_read(mr_tree_at(nodes, i)).fact;
-                if (mr_streq(fact.owner, tracked->key) && fact.state == MR_NODE_RUNNING &&
-                    !(fact.object && fact.is_cached))
-                        return true;
+                if (!mr_streq(fact.owner, draft->tracked->key))
+                        continue;
+                if (fact.state == MR_NODE_RUNNING && !(fact.object && fact.is_cached))
+                        return false;
+                is_down &= fact.state == MR_NODE_ABSENT || fact.state == MR_NODE_STOPPED ||
+                           fact.state == MR_NODE_HELD;
         }
-        return false;
-}
-
-static bool stays_stopped(const Draft *draft) {
-        return draft->input.last.verdict.kind == VERDICT_STOPPED && draft->input.document &&
-               mr_outage_lasts(&draft->input.document->resource, draft->old) &&
-               !has_running_node(draft->reporter, draft->tracked);
+        return was_stopped || is_down;
 }
 
 /* --- the result */

@@ -42,5 +42,8 @@ Judgement judge_cluster(const JudgeInput *input) {
                 judge_with_plan(input, &judgement);
         else if (has_verdict && !input->stays_stopped)
                 judge_without_plan(input, &judgement);
+        else if (has_verdict && input->last.verdict.kind != VERDICT_STOPPED)
+                judgement.verdict =
+                        (Verdict){VERDICT_STOPPED, {.message = "the cluster is stopped"}};
         return judgement;
 }

@@ -12,6 +12,7 @@
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/assumed.h"
 #include "sdk/claim.h"
+#include "sdk/quantity.h"
 
 #define REASON "StorageChange"
 
@@ -58,9 +59,9 @@ static void settle_size(Settling *s, Storage *volume, MrClaimFact claim, const c
                 return;
         kafka_block(
                 s->cluster, REASON,
-                "storage %s keeps its size of %" PRIu64 " bytes: a claim cannot shrink; put "
+                "storage %s keeps its size of %s: a claim cannot shrink; put "
                 "that size back, or add a node pool with smaller claims and scale this one to 0",
-                name, had);
+                name, MR_FORMAT_SIZE(had, MR_SIZE_QUANTITY));
         volume->size = had;
 }
 

@@ -55,7 +55,7 @@ static void a_disk_grows_and_does_not_shrink(void **state _unused_) {
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         assert_int_equal(volume_of(parts, "data-0")->size, UINT64_C(2) << 30);
         assert_int_equal(volume_of(parts, "data-1")->size, UINT64_C(3) << 30);
-        assert_true(is_warned(parts, "StorageChange", "data-0-c-a-0 keeps its size"));
+        assert_true(is_warned(parts, "StorageChange", "data-0-c-a-0 keeps its size of 2Gi:"));
 }
 
 static void a_volume_goes_when_no_replica_is_on_it(void **state _unused_) {

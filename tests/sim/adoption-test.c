@@ -265,6 +265,19 @@ static void a_retention_that_is_shortened_midway_stops_the_adoption(void **state
         assert_int_equal(sim_origins_count(slip->sim, "taken"), 3);
 }
 
+/* The KafkaTopic of "orders" asks for 60 days, but the adoption holds that back. So the simulator
+ * reports a loss if the crashed broker starts with one day. */
+static void a_moved_broker_keeps_its_retention_until_the_approval(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert; set Kafka/c spec.kafka.config[\"log.retention.ms\"]=86400000; "
+                        "crash c-dual-2; wait 120");
+        assert_says(slip->sim, "approvals", "older than 1 day are deleted (before: 30 days)");
+        assert_runs(slip->sim, 3, 4);
+        slip_play(slip, ASK("undo"));
+        assert_released(slip->sim, 7);
+}
+
 static const char *adopted_directory(const Sim *sim) {
         return mr_tree_get_string(mr_tree_get(sim->claims, "data-c-dual-1"), "directory");
 }
@@ -365,6 +378,7 @@ int main(void) {
                 TEST(a_node_on_an_unknown_host_counts_for_the_restart_rules),
                 TEST(a_shorter_retention_needs_one_approval_before_any_node_moves),
                 TEST(a_retention_that_is_shortened_midway_stops_the_adoption),
+                TEST(a_moved_broker_keeps_its_retention_until_the_approval),
                 TEST(start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it),
                 TEST(an_undo_waits_until_a_removed_unit_is_restored),
                 TEST(a_node_whose_unit_is_removed_is_not_taken),

@@ -383,8 +383,10 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         int r = check_name(resource, err);
         if (r >= 0)
                 r = refusals_make_cluster(&cluster, err);
-        if (r >= 0)
-                r = add_parts(&cluster, ret->parts, err);
+        if (r < 0)
+                return r;
+        frozen_settle_retention(&cluster, ret);
+        r = add_parts(&cluster, ret->parts, err);
         if (r < 0)
                 return r;
         kafka_health(&cluster, &ret->health);

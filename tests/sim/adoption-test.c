@@ -278,6 +278,18 @@ static void a_moved_broker_keeps_its_retention_until_the_approval(void **state) 
         assert_released(slip->sim, 7);
 }
 
+static void a_shorter_retention_in_hours_takes_effect_after_the_approval(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert; set KafkaTopic/orders spec.config[\"retention.ms\"]; "
+                        "set Kafka/c spec.kafka.config={\"log.retention.hours\":24}; wait 120");
+        _cleanup_free_ char *before = sim_wishes_unmet(slip->sim);
+        assert_non_null(before);
+        approve_first(slip->sim);
+        slip_play(slip, "wait 120");
+        assert_null(sim_wishes_unmet(slip->sim));
+}
+
 static const char *adopted_directory(const Sim *sim) {
         return mr_tree_get_string(mr_tree_get(sim->claims, "data-c-dual-1"), "directory");
 }
@@ -379,6 +391,7 @@ int main(void) {
                 TEST(a_shorter_retention_needs_one_approval_before_any_node_moves),
                 TEST(a_retention_that_is_shortened_midway_stops_the_adoption),
                 TEST(a_moved_broker_keeps_its_retention_until_the_approval),
+                TEST(a_shorter_retention_in_hours_takes_effect_after_the_approval),
                 TEST(start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it),
                 TEST(an_undo_waits_until_a_removed_unit_is_restored),
                 TEST(a_node_whose_unit_is_removed_is_not_taken),

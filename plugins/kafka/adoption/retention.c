@@ -35,46 +35,61 @@ static const char *value_wanted(const KafkaCluster *cluster, const KafkaNode *no
         return retention_in(cluster->arena, option, &file);
 }
 
-/* The value that a broker would lose, or NULL. The record stands in for a failed view, because an
- * approval ends with the first pass that does not ask for it. */
+/* The value that a broker would lose, or NULL. The status remembers it, or else the harmless `to`,
+ * for the time when the broker is not seen. That record leaves out Kafka's defaults. */
 static const char *value_lost(const KafkaCluster *cluster, const KafkaNode *node,
-                              const Retention *option, const char *to) {
-        if (is_seen(cluster, node))
-                return overrides_value_lost(cluster, node, option, to);
-        const MrTree *record = mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
-                                            EFFECT_RECORD "." STATUS_KEY, false);
-        const char *last = mr_tree_get_string(record, option->key);
+                              const Retention *option, const char *to, MrTree *status) {
+        const MrTree *old =
+                mr_tree_get(mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
+                                         EFFECT_RECORD "." STATUS_KEY, false),
+                            node->name);
+        const char *value = is_seen(cluster, node)
+                                    ? overrides_value_lost(cluster, node, option, to) ?: to
+                            : old ? mr_tree_get_string(old, option->key) ?: option->usual
+                                  : NULL;
 
-        return last && retention_loses(option, last, to) ? last : NULL;
+        if (!value)
+                return NULL;
+        MrTree *record = mr_tree_need_map(
+                mr_tree_need_map(mr_tree_need_map(status, EFFECT_RECORD), STATUS_KEY), node->name);
+        if (!mr_streq(value, option->usual))
+                mr_tree_set_string(record, option->key, value);
+        return !mr_streq(value, to) && retention_loses(option, value, to)
+                       ? mr_arena_strdup(cluster->arena, value)
+                       : NULL;
 }
 
 /* The identity has the values of all brokers, so it stays the same while they move. */
 static void ask(KafkaCluster *cluster, const Retention *option, MrDesired *out) {
-        const char *identity = NULL, *loss = NULL, *from = NULL;
+        const char *identity = NULL, *loss = NULL;
         MrArena *arena = cluster->arena;
+        MrPairs lost = {};
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
-                const char *to = node->is_broker ? value_wanted(cluster, node, option) : NULL;
+                const char *to = node->is_broker ? value_wanted(cluster, node, option) : NULL,
+                           *from = to ? value_lost(cluster, node, option, to, out->status) : NULL;
                 identity = list_append(arena, identity, to ?: "");
-                if (!to || from)
+                if (!from)
                         continue;
-                from = value_lost(cluster, node, option, to);
-                if (from)
-                        loss = mr_arena_strf(arena, "in topics without their own %s, %s",
-                                             option->topic_key,
-                                             retention_loss_text(arena, option, from, to));
+                mr_pairs_set(arena, &lost, node->name, from);
+                loss = loss
+                               ?: mr_arena_strf(arena, "in topics without their own %s, %s",
+                                                option->topic_key,
+                                                retention_loss_text(arena, option, from, to));
         }
-        if (!from)
-                return;
-        mr_tree_set_string(
-                mr_tree_need_map(mr_tree_need_map(out->status, EFFECT_RECORD), STATUS_KEY),
-                option->key, from);
-        const char *waits = mr_approval_wait(out->parts, cluster->facts,
-                                             (MrApproval){REASON, option->key, identity, loss});
+        const char *waits =
+                loss ? mr_approval_wait(out->parts, cluster->facts,
+                                        (MrApproval){REASON, option->key, identity, loss})
+                     : NULL;
         if (!waits)
                 return;
-        mr_pairs_set(arena, &cluster->kept_retention, option->key, mr_arena_strdup(arena, from));
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                KafkaNode *node = &cluster->nodes[i];
+                if (mr_pairs_get(&lost, node->name))
+                        mr_pairs_set(arena, &node->kept_retention, option->key,
+                                     mr_pairs_get(&lost, node->name));
+        }
         mr_adoption_refuse(out->parts, "the spec changes %s; put the brokers' value back, or: %s",
                            option->key, waits);
 }
@@ -84,13 +99,15 @@ void frozen_settle_retention(KafkaCluster *cluster, MrDesired *out) {
                 ask(cluster, retention_at(i), out);
 }
 
-void frozen_keep_retention(const KafkaCluster *cluster, MrPairs *file) {
-        for (size_t i = 0; i < cluster->kept_retention.n; i++) {
-                const MrPair *kept = &cluster->kept_retention.items[i];
-                const Retention *option = retention_of_broker(kept->key);
-                const char *to = retention_in(cluster->arena, option, file);
-                if (to && retention_loses(option, kept->value, to))
-                        mr_pairs_set(cluster->arena, file, kept->key, kept->value);
+void frozen_keep_retention(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
+                           MrPairs *restart) {
+        for (size_t i = 0; i < node->kept_retention.n; i++) {
+                const MrPair *kept = &node->kept_retention.items[i];
+                /* Milliseconds hide the spec's hours, which only a restart brings into force. */
+                if (!mr_pairs_get(file, kept->key) &&
+                    retention_is_in(retention_of_broker(kept->key), file))
+                        mr_pairs_set(cluster->arena, restart, kept->key, kept->value);
+                mr_pairs_set(cluster->arena, file, kept->key, kept->value);
         }
 }
 

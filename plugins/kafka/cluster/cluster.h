@@ -37,6 +37,7 @@ typedef struct KafkaNode {
         const Resources *resources;
         const InheritedNode *entry; /* in spec.inherited, or NULL */
         MrPairs inherited;          /* its options from there */
+        MrPairs kept_retention;     /* in place of the spec's values; see frozen.h */
 } KafkaNode;
 
 /* Whether it runs as a KRaft node, with process.roles. */
@@ -92,7 +93,6 @@ typedef struct KafkaCluster {
         const KafkaVersion *stays_on; /* in place of the spec's release, or NULL; see refusals.h */
         const char *image;            /* NULL: the platform's choice */
         const MrTree *kept_tiers;     /* a broker's settings, or NULL; see tiered-change.h */
-        MrPairs kept_retention;       /* in place of the spec's values; see frozen.h */
         /* None of these is NULL. `view` has only an error if the probe's result is missing or
          * unreliable. The options and the cluster id in `raw_view` hold even then. */
         const ClusterView *view, *raw_view;

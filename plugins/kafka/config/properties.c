@@ -426,7 +426,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
 
         set_user_options(&writer, parts);
         inherited_add_options(cluster, node, &writer.pairs);
-        frozen_keep_retention(cluster, &writer.pairs);
+        frozen_keep_retention(cluster, node, &writer.pairs, &result.restart);
         set_log_dirs(&writer);
         set_addresses(&writer, parts);
         if (node->mode != MODE_ZOOKEEPER)

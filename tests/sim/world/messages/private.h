@@ -138,7 +138,8 @@ void wishes_review(SimKafka *kafka);
 bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_stop(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_hold(const SimKafka *kafka, const char *node);
-/* The user has drained a host, and the spec ties the node to it. That holds it down. */
+/* The user has drained a host, and the spec ties the node to it or leaves it no free host. The
+ * manual says that this holds it down. */
 bool wishes_rest(const SimKafka *kafka, const SimProcess *process);
 bool wishes_resize_zookeeper(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_skip_check(const SimKafka *kafka); /* the one before a scale-down */

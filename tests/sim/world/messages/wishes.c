@@ -74,16 +74,29 @@ bool wishes_hold(const SimKafka *kafka, const char *node) {
                mr_tree_element(holds, "node", node);
 }
 
+/* A node is called CLUSTER-POOL-ID. */
+static const MrTree *pool_of(const SimKafka *kafka, const char *node) {
+        const size_t n_owner = strcspn(node, "-");
+        _cleanup_free_ char *owner = mr_strndup(node, n_owner),
+                            *pool = mr_strdup(node + n_owner + 1);
+
+        *strrchr(pool, '-') = '\0';
+        return mr_tree_get(document(kafka, "KafkaNodePool", pool), "spec")
+                       ?: mr_tree_get(mr_tree_get(document(kafka, "Kafka", owner), "spec"), pool);
+}
+
 bool wishes_rest(const SimKafka *kafka, const SimProcess *process) {
         const SimMachine *machine = sim_home_of(kafka->sim, process->name);
 
+        if (!machine || !machine->is_drained)
+                return false;
         TREE_EACH (entry, mr_tree_find(document(kafka, "Kafka", process->owner),
                                        "spec.inherited.nodes", false))
-                if (machine && machine->is_drained &&
-                    mr_tree_get_int(entry, "id", -1) == process->id &&
+                if (mr_tree_get_int(entry, "id", -1) == process->id &&
                     mr_streq(mr_tree_get_string(entry, "host"), machine->name))
                         return true;
-        return false;
+        return mr_tree_get_int(pool_of(kafka, process->name), "replicas", 0) >=
+               (int64_t) kafka->sim->n_machines;
 }
 
 bool wishes_resize_zookeeper(const SimKafka *kafka, const SimCluster *cluster) {
@@ -125,19 +138,6 @@ bool wishes_skip_check(const SimKafka *kafka) {
         return false;
 }
 
-/* A node is called CLUSTER-POOL-ID. */
-static const MrTree *storage_of(const SimKafka *kafka, const char *node) {
-        const size_t n_owner = strcspn(node, "-");
-        _cleanup_free_ char *owner = mr_strndup(node, n_owner),
-                            *pool = mr_strdup(node + n_owner + 1);
-
-        *strrchr(pool, '-') = '\0';
-        const MrTree *spec =
-                mr_tree_get(document(kafka, "KafkaNodePool", pool), "spec")
-                        ?: mr_tree_get(mr_tree_get(document(kafka, "Kafka", owner), "spec"), pool);
-        return mr_tree_get(spec, "storage");
-}
-
 static void note_claim(SimDisk *disk, const MrTree *volume, const char *prefix) {
         _cleanup_free_ char *name = mr_strf("%s-%s", prefix, disk->node);
 
@@ -147,7 +147,7 @@ static void note_claim(SimDisk *disk, const MrTree *volume, const char *prefix) 
 }
 
 static void review_disk(const SimKafka *kafka, SimDisk *disk) {
-        const MrTree *storage = storage_of(kafka, disk->node);
+        const MrTree *storage = mr_tree_get(pool_of(kafka, disk->node), "storage");
 
         note_claim(disk, storage, "data");
         TREE_EACH_IN (volume, storage, "volumes") {

@@ -148,6 +148,8 @@ static bool is_up(const MrNodeFact *fact) {
 const char *loaded_waits(const Loading *loading, const MrFile *file) {
         const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
 
+        if (loading->gone && mr_streq(loading->gone, file->node))
+                return NULL;
         if (fact && fact->state == MR_NODE_UNKNOWN)
                 return mr_arena_strf(loading->arena, "%s cannot be observed", file->node);
         if (is_up(fact))

@@ -14,7 +14,8 @@ typedef struct Loading {
         const MrManifests *wanted;   /* lowered by the platform */
         const MrManifests *observed; /* NULL for an offline plan */
         MrArena *arena;
-        bool is_deleted; /* the resource is being deleted */
+        bool is_deleted;  /* the resource is being deleted */
+        const char *gone; /* a node to treat as if it had left its host; may be NULL */
 } Loading;
 
 /* Why the node does not use the wanted file yet, or NULL if it does. For a node that does not run,

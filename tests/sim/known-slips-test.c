@@ -103,6 +103,11 @@ static const Case cases[] = {
          "hosts-dual; set KafkaTopic/pairs spec.partitions=4"},
         {"an adopted voter moves once the user has made the edits that the status names",
          "machines-adopted; move c-dual-2"},
+        {"an adopted node moves during a change of the CA",
+         "machines-adopted; issuer denies; use-issuer; move c-dual-2; revert"},
+        {"an adopted node moves while all nodes wait for certificates of a new CA",
+         "machines-adopted; use-issuer; issuer down; reissue c-dual-1; set KafkaNodePool/dual "
+         "spec.replicas=4; move c-dual-2; crash c-dual-0; issuer well; revert"},
         {"an adopted voter does not lose the listener of the quorum",
          "hosts-moving; set Kafka/c spec.inherited.nodes[2].config; crash c-dual-2"},
         {"an adopted voter keeps the port that the list of voters names",

@@ -171,14 +171,19 @@ static void mark_waiting(Lowering *lowering, const Leaf *leaf, const Certificate
 }
 
 /* A node gives up its data for a move, so its next certificate is asked for before that. The answer
- * stays in the request until the node has left. Returns what the certificate would wait for. */
+ * stays in the request until the node has left. Returns what the certificate would wait for then.
+ * The node's own restart does not count, because it may be possible only on the new host. */
 static const char *prepare_move(Lowering *lowering, Leaf leaf, MrStrings names,
                                 bool *ret_is_unanswered) {
         CertificateTerms terms = {};
 
+        lowering->loading.gone = leaf.wanted.name;
+        Authority authority = authority_read(&lowering->loading, leaf.authority->name);
+        leaf.authority = &authority;
         leaf.wanted.names = names;
         leaf.is_only_due = false;
         const char *waits = choose_signer(lowering, &leaf, &terms, &(bool){false});
+        lowering->loading.gone = NULL;
         *ret_is_unanswered = terms.is_from_issuer && !terms.answer;
         return waits;
 }
@@ -206,6 +211,10 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
         const MrStrings next = names_after_move(lowering, &leaf.wanted);
         bool is_of_issuer = false;
 
+        /* No key signs before all nodes trust the new one, and this node may have to move first. */
+        if (next.n > 0 && !authority.signer && !leaf.has_ended && !leaf.lacks_name &&
+            authority_leaf(&lowering->loading, certificate))
+                reason = NULL;
         if (terms.is_from_issuer)
                 request_note_lifetime(lowering, &leaf);
         manifest.pending = manifest.pending ?: lower_authority_awaited(lowering, &authority);

@@ -118,10 +118,11 @@ const char *subjects_wait(const Lowering *lowering, const Leaf *leaf, const char
         if (leaf->has_ended || (leaf->present && mr_streq(leaf->present->principal, subject)))
                 return NULL;
         const char *node = mr_parts_subject_awaits(lowering->loading.parts, subject);
-        return node ? mr_arena_strf(lowering->arena,
-                                    "%s has not restarted to accept the new subject %s", node,
-                                    subject)
-                    : NULL;
+        /* This hides no other node, because a move waits for their restarts. */
+        if (!node || mr_streq(node, lowering->loading.gone))
+                return NULL;
+        return mr_arena_strf(lowering->arena, "%s has not restarted to accept the new subject %s",
+                             node, subject);
 }
 
 static void add_line(const Lowering *lowering, MrPairs *lines, const char *secret,

@@ -46,7 +46,7 @@ load_start() { # TOPIC [-X NAME=VALUE]...
         [ -x "$scratch/counter" ] || gcc -std=gnu11 -O2 -o "$scratch/counter" "$MILLRACE_REPOSITORY/tests/stack/counter.c" -lrdkafka || return
         load=("$@")
         : >"$scratch/acked"
-        client sh -c 'echo $$ >"$0" && exec "$@"' "$scratch/load.pid" "$scratch/counter" -r 25 -X enable.idempotence=true \
+        client sh -c 'echo $$ >"$0" && exec "$@"' "$scratch/load.pid" "$scratch/counter" -r 10 -X enable.idempotence=true \
                 -X message.timeout.ms=900000 "${@:2}" "$bootstrap" "$1" >>"$scratch/acked" 2>"$scratch/load.log" &
         load_job=$!
         at_exit '[ -z "$load_job" ] || kill -KILL "$(cat "$scratch/load.pid")"'

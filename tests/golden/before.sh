@@ -49,6 +49,12 @@ cluster >old.yaml
 edit "equal files plan nothing" '' 0 '^Nothing to do'
 edit "the plan states its assumption" '' 0 'assumes a healthy cluster'
 edit "a restart is no loss" 's/config: {/&num.partitions: 2, /' 0 '^restart .*c-b-0'
+verdict "a restart of several brokers is no outage" "$(plan --before old.yaml -f new.yaml | grep outage)"
+cluster | sed 's/replicas: 4/replicas: 1/; s/replicas: 2/replicas: 1/' >old.yaml
+edit "a restart of the only broker is an outage, but no loss" 's/config: {/&num.partitions: 2, /' 0 '^warning  clients have an outage while c-b-0 '
+edit "controllers restart beside the only broker" 's/replicas: 3,/& jvmOptions: {-Xmx: 300m},/' 0 '^restart .*c-v-'
+verdict "a restart of controllers is no outage" "$(plan --before old.yaml -f new.yaml | grep outage)"
+cluster >old.yaml
 edit "a lower minimum of in-sync replicas is a loss" 's/min.insync.replicas: 2//' 1 '^loss .*falls from 2 to 1'
 verdict "a loss fails only with the option" "$(gives 0 '^loss ' --before old.yaml -f new.yaml)"
 verdict "JSON has the loss" "$(plan --before old.yaml -f new.yaml -o json | errors_of jq -e '.plans[0].losses[0].reason == "FaultTolerance"')"

@@ -163,6 +163,7 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *
         worst_find(
                 &(WorstInput){desire, plan, facts, known && review_is_open(engine->review, known)},
                 preview);
+        worst_add_outage(desire, plan, preview);
         /* A procedure has steps only once its record is saved. */
         if (desire->procedure.kind && !desire->procedure.is_blocked)
                 mr_tree_set_string(preview, "procedure", desire->procedure.kind->name);

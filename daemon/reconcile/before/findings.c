@@ -73,6 +73,7 @@ void findings_of_plan(const Pass *pass) {
         mr_tree_set(report, "steps", steps);
         worst_add_losses(desire->parts, report);
         worst_find(&(WorstInput){desire, pass->plan, pass->facts}, report);
+        worst_add_outage(desire, pass->plan, report);
         add_approvals(*approvals_of_parts(desire->parts), report);
         add_approvals(plan_asked(pass->plan), report);
         if (pass->document.resource.is_deleted)

@@ -199,6 +199,23 @@ void worst_find(const WorstInput *input, MrTree *report) {
                 find_deletion(input, plan_at(input->plan, i), report);
 }
 
+void worst_add_outage(const Desire *desire, const Plan *plan, MrTree *report) {
+        _cleanup_(mr_tree_freep) MrTree *serving = mr_tree_new_map();
+
+        PART_EACH (part, desire->parts, MR_PART_ENDPOINT)
+                if (part->endpoint.listener)
+                        mr_tree_set_bool(serving, part->endpoint.node, true);
+        for (size_t i = 0; mr_tree_size(serving) == 1 && i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (step->verb == MR_VERB_RESTART && mr_streq(step->node, mr_tree_key(serving, 0)))
+                        add(report, "warnings", "Outage",
+                            mr_arena_strf(desire->arena,
+                                          "clients have an outage while %s restarts, because no "
+                                          "other node serves them",
+                                          step->node));
+        }
+}
+
 /* --- reading */
 
 void worst_copy(const MrTree *from, MrTree *to) {

@@ -292,6 +292,9 @@ plans "an ephemeral metadata volume beside a claim is a warning" "metadata log i
 plans "ephemeral ZooKeeper beside claims is a warning" "zookeeper.storage is ephemeral" < <(zookeeper "" "storage: {type: ephemeral}")
 plans "a cluster without claims may have ephemeral metadata" '!is on ephemeral' < <(cluster "" "storage: {type: ephemeral}")
 
+platform=openshift plans "a count of routes and services includes those of each broker" " 4 routes, " " 6 services, " \
+        < <(sed '/port: 9093/{n; s/internal/route/}' etc/examples/kraft-persistent.yaml)
+
 windows() { more="maintenanceTimeWindows: [$1]" cluster ""; }
 plans "a maintenance window in a past year is a warning" "never opens again, so certificates" < <(windows "'* * 2 ? * SUN 2024'")
 plans "a maintenance window on 30 February is a warning beside a valid one" "never opens again; correct" < <(windows "'* * 2 30 2 ?', '* * 2 ? * SUN'")

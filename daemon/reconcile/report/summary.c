@@ -93,8 +93,12 @@ static const MrTree *leader_of(const Summary *summary, const MrTree *step) {
         return is_write(step) && at >= 0 ? mr_tree_at(summary->steps, (size_t) at) : step;
 }
 
+static char *key_of(const MrTree *step) {
+        return mr_strf("%s %s", verb_of(step), cause_of(step));
+}
+
 static Line *line_of(Summary *summary, const MrTree *step) {
-        _cleanup_free_ char *key = mr_strf("%s %s", verb_of(step), cause_of(step));
+        _cleanup_free_ char *key = key_of(step);
         size_t at = (size_t) mr_tree_get_int(summary->keys, key, (int64_t) summary->n);
 
         if (at < summary->n)
@@ -145,6 +149,19 @@ static void add_step(Summary *summary, const MrTree *step) {
                 add_once(line->subjects, subject);
         add_once(line->nodes, field(step, "node"));
         line->has_shared |= !*field(step, "node");
+}
+
+/* "1 route" reads as a total, so it must include the routes that are part of a start. */
+static void complete_count(const Summary *summary, const MrTree *step) {
+        const char *subject = field(step, "subject");
+        _cleanup_free_ char *key = key_of(step), *kind = mr_strndup(subject, strcspn(subject, " "));
+        size_t at = (size_t) mr_tree_get_int(summary->keys, key, (int64_t) summary->n);
+
+        if (at >= summary->n || !summary->lines[at].has_shared || leader_of(summary, step) == step)
+                return;
+        MrTree *kinds = summary->lines[at].kinds;
+        if (mr_tree_get(kinds, kind))
+                mr_tree_set_int(kinds, kind, mr_tree_get_int(kinds, kind, 0) + 1);
 }
 
 /* --- printing */
@@ -228,6 +245,8 @@ MrTree *summary_lines(const MrTree *steps) {
                 index_step(&summary, i);
         for (size_t i = 0; i < mr_tree_size(steps); i++)
                 add_step(&summary, mr_tree_at(steps, i));
+        for (size_t i = 0; i < mr_tree_size(steps); i++)
+                complete_count(&summary, mr_tree_at(steps, i));
         for (size_t i = 0; i < summary.n; i++) {
                 Line *line = &summary.lines[i];
                 MrTree *entry = mr_tree_append(lines, mr_tree_new_map());

@@ -184,6 +184,11 @@ static int preview(Ctl *ctl, OfflineFormat format) {
                                mr_tree_copy(documents.items[i]->tree));
         if (r >= 0)
                 r = api_preview(ctl, body, &reply, &err);
+        if (r == -ECONNREFUSED) {
+                (void) ctl_fail(ctl, &err);
+                return ctl_fail_text(ctl, "to plan without a daemon, add --platform NAME, such as "
+                                          "hosts or kubernetes");
+        }
         if (r < 0)
                 return ctl_fail(ctl, &err);
         const MrTree *items = mr_tree_get(reply.body, "items");

@@ -151,6 +151,9 @@ static void an_absent_daemon_is_told_once(void **state) {
         assert_string_equal(fixture->errors,
                             "millctl: cannot reach millraced at /nowhere/api.sock; is it running? "
                             "systemctl status millraced\n");
+        assert_int_equal(type(fixture, "--socket /nowhere/api.sock plan -f @/u.yaml"), CTL_FAILED);
+        assert_says(fixture->errors, "cannot reach millraced");
+        assert_says(fixture->errors, "without a daemon, add --platform NAME");
         assert_int_equal(type(fixture, "--socket /nowhere/api.sock get kafka"), CTL_FAILED);
         assert_int_equal(type(fixture, "--context=/nowhere/api.sock wait kafka/a --timeout 1s"),
                          CTL_TIMEOUT);

@@ -27,7 +27,7 @@ check "without the option, the broker does not fall back to the retention that i
 must "the retention of a month is applied again" settle retain "$month"
 
 before=$(processes)
-must "the roll windows are closed" annotate kafka my-cluster "millrace.io/roll-windows=* * 3 1 1 ?"
+must "the roll windows are closed" annotate kafka my-cluster "millrace.io/roll-windows=* * * * * ? 2199"
 check "millctl apply names no loss for the same retention in minutes" lacks deleted -- retain "$minutes"
 check "the messages stay while the restart waits for its window" eval 'keeps_all && still_run "$before"'
 must "the broker restarts when the windows open" eval 'annotate kafka my-cluster millrace.io/roll-windows- &&

@@ -4,10 +4,13 @@
 # leaves: changed
 
 described() { millctl describe kafka my-cluster | grep -E "$1"; } # REGEX
+logs() { kafka_tool org.apache.kafka.tools.LogDirsCommand --describe --broker-list 1 | grep -o '"partition"' | wc -l; }
 progresses() { metrics | grep '^millrace_resource_progressing{.* 1$'; }
 
 must "two topics are created" eval 'new_topic many 300 2 && new_topic slow 1 2'
 must "their replicas are in sync" partitions_get "many|slow" 'map(.isrs | length) | unique' "[2]"
+# A new replica is in the ISR before its broker has created the log.
+must "the broker has their logs" wait_for 90 "the logs" slowly prints 301 logs
 must "a catch-up is throttled" kafka_tool kafka.admin.ConfigCommand --alter --entity-type brokers --entity-name 1 \
         --add-config follower.replication.throttled.rate=50000
 must "the throttle covers one topic" kafka_tool kafka.admin.ConfigCommand --alter --entity-type topics --entity-name slow \

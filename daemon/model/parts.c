@@ -8,6 +8,7 @@
 #include "alias.h"
 #include "approvals.h"
 #include "aside.h"
+#include "awaited.h"
 #include "core-work.h"
 #include "drains.h"
 #include "issuer.h"
@@ -48,8 +49,9 @@ struct MrParts {
         size_t n_logins, allocated_logins;
         MrIssuer *issuers;
         size_t n_issuers, allocated_issuers;
-        MrPairs awaited;  /* subject → a node that does not accept it yet */
-        MrTree *findings; /* among the trees; NULL: none */
+        MrPairs awaited;     /* subject → a node that does not accept it yet */
+        MrPairs awaited_too; /* subject → a second such node */
+        MrTree *findings;    /* among the trees; NULL: none */
         Asked *asked;
         MrPairs inspections, restarts, refusals, pinned, deferred;
         MrPairs verdicts; /* claim → why it stays, or "" */
@@ -244,11 +246,22 @@ MrPairs mr_subjects_read(MrArena *arena, const char *text) {
 }
 
 void mr_parts_await_subject(MrParts *parts, const char *subject, const char *node) {
+        const char *other = parts_subject_awaits_other(parts, subject, node);
+
+        if (other)
+                mr_pairs_set(parts->arena, &parts->awaited_too, subject, other);
         mr_pairs_set(parts->arena, &parts->awaited, subject, node);
 }
 
 const char *mr_parts_subject_awaits(const MrParts *parts, const char *subject) {
         return mr_pairs_get(&parts->awaited, subject);
+}
+
+const char *parts_subject_awaits_other(const MrParts *parts, const char *subject,
+                                       const char *node) {
+        const char *last = mr_parts_subject_awaits(parts, subject);
+
+        return mr_streq(last, node) ? mr_pairs_get(&parts->awaited_too, subject) : last;
 }
 
 void mr_parts_start_empty(MrParts *parts, MrEmptyStart start) {

@@ -108,6 +108,13 @@ static const Case cases[] = {
         {"an adopted node moves while all nodes wait for certificates of a new CA",
          "machines-adopted; use-issuer; issuer down; reissue c-dual-1; set KafkaNodePool/dual "
          "spec.replicas=4; move c-dual-2; crash c-dual-0; issuer well; revert"},
+        {"a node keeps its data while another one cannot accept its next subject",
+         "machines-adopted; issuer names-hosts; use-issuer; set Kafka/c "
+         "spec.inherited.internalTraffic=\"mtls\"; reassign c-dual-2; set-host c-dual-1 h3; "
+         "set-host c-dual-2 h2; move c-dual-2; expect-running c-dual-2"},
+        {"a node that waits to move during a change of the CA starts under no unproven name",
+         "machines-dual; use-issuer; move c-dual-2; hold c-dual-2; new-ca; readdress c-dual-2; "
+         "release c-dual-2"},
         {"an adopted voter does not lose the listener of the quorum",
          "hosts-moving; set Kafka/c spec.inherited.nodes[2].config; crash c-dual-2"},
         {"an adopted voter keeps the port that the list of voters names",

@@ -207,13 +207,14 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
                 .is_from_issuer = leaf_is_from_issuer(lowering, certificate->name),
                 .done = leaf.requested,
         };
+        const bool expires_soon = leaf.is_urgent;
         const char *reason = reason_of(lowering, certificate, &leaf, &terms);
         const MrStrings next = names_after_move(lowering, &leaf.wanted);
         bool is_of_issuer = false;
 
         /* No key signs before all nodes trust the new one, and this node may have to move first. */
-        if (next.n > 0 && !authority.signer && !leaf.has_ended && !leaf.lacks_name &&
-            authority_leaf(&lowering->loading, certificate))
+        if (next.n > 0 && !authority.signer && !expires_soon && !leaf.lacks_name &&
+            !leaf.lack.name && authority_leaf(&lowering->loading, certificate))
                 reason = NULL;
         if (terms.is_from_issuer)
                 request_note_lifetime(lowering, &leaf);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "authority-private.h"
+#include "model/awaited.h"
 #include "model/facts.h"
 #include "str.h"
 
@@ -117,12 +118,12 @@ const char *subjects_wait(const Lowering *lowering, const Leaf *leaf, const char
                 return mr_arena_strf(lowering->arena, "the certificate of %s", other);
         if (leaf->has_ended || (leaf->present && mr_streq(leaf->present->principal, subject)))
                 return NULL;
-        const char *node = mr_parts_subject_awaits(lowering->loading.parts, subject);
-        /* This hides no other node, because a move waits for their restarts. */
-        if (!node || mr_streq(node, lowering->loading.gone))
-                return NULL;
-        return mr_arena_strf(lowering->arena, "%s has not restarted to accept the new subject %s",
-                             node, subject);
+        const char *node = parts_subject_awaits_other(lowering->loading.parts, subject,
+                                                      lowering->loading.gone);
+        return node ? mr_arena_strf(lowering->arena,
+                                    "%s has not restarted to accept the new subject %s", node,
+                                    subject)
+                    : NULL;
 }
 
 static void add_line(const Lowering *lowering, MrPairs *lines, const char *secret,

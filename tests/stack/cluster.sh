@@ -58,7 +58,7 @@ step_logged() { # LINE: * stands for anything
 
 # --- settled: the resource as it is now is Ready, and a plan is empty
 
-plans() { ctl plan | sed '/^#/d; /^waits  /d; /^warning  /d; /^Nothing to do\( now\)\?\.$/d'; }
+plans() { ctl plan | sed '/^#/d; /^waits  /d; /^warning  /d; /^loss  /d; /^Nothing to do\( now\)\?\.$/d'; }
 unplanned() { prints_nothing plans; }
 is_changing() { [[ $(condition "$1" Reconciling) == True* ]]; }
 is_ready() { condition "${1:-my-cluster}" Ready | contains "True " && is_observed "${1:-my-cluster}" && ! is_changing "${1:-my-cluster}"; }

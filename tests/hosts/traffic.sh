@@ -1,5 +1,5 @@
 #!/bin/bash
-# The daemon's count of writes is within 5% of the broker's own, from JMX: on a plain, a compacted and a short-lived topic.
+# The daemon's count of writes is close to the broker's own, from JMX: on a plain, a compacted and a short-lived topic.
 # millctl top and the metrics show it, with a group that falls behind. The readings end when nobody asks.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
@@ -62,11 +62,11 @@ write() { # SECONDS: 200 keys, with values of 100 to 500 bytes
         done
 }
 has_all_messages() { same "$(theirs "$1" Messages)" "$(ours "$1" messagesWritten)"; } # TOPIC
-is_close() { # TOPIC
+is_close() { # TOPIC PERCENT
         local counted true
         counted=$(ours "$1" bytesWritten) && true=$(theirs "$1" Bytes) && ((true > 0)) || return
         echo "$1: $counted bytes against $true of JMX; $(ours "$1" size) are left" >>"$scratch/figures"
-        ((counted * 100 > true * 95 && counted * 100 < true * 105))
+        ((counted * 100 > true * (100 - $2) && counted * 100 < true * (100 + $2)))
 }
 has_lost_data() { (($(ours "$1" size) * 2 < $(ours "$1" bytesWritten))); } # TOPIC
 
@@ -85,9 +85,11 @@ check "a consumer group reads 100 messages" h1 kcat -q -b h1:9092 -G readers -X 
 check "messages are written for another minute" write 60
 check "the lag of the idle consumer group grows" reports '.groups[0] | .name == "readers" and .lag > 0 and .lagPerSecond > 0'
 ctl top | sed 's/^/# /'
+# Where Kafka deletes, bytes are an estimate. Its error depends on when the readings fall.
+declare -A percent=([plain]=1 [compacted]=10 [brief]=10)
 for name in plain compacted brief; do
         check "topic $name: the count of written messages equals that of JMX" wait_for 60 "the last reading" has_all_messages $name
-        check "topic $name: the count of written bytes is within 5% of that of JMX" is_close $name
+        check "topic $name: the count of written bytes is within ${percent[$name]}% of that of JMX" is_close $name "${percent[$name]}"
 done
 sed 's/^/# /' "$scratch/figures"
 check "the compacted topic holds less than half of what was written" has_lost_data compacted

@@ -241,6 +241,14 @@ int host_config_check(const HostConfig *config, MrError *err) {
         return 0;
 }
 
+int host_config_check_list(const HostConfig *config, const char *entry, MrError *err) {
+        const MrTree *problem = mr_tree_element(config->problems, "entry", entry);
+
+        if (!problem)
+                return 0;
+        return mr_fail(err, MR_INVALID, NULL, "%s", mr_tree_get_string(problem, "message"));
+}
+
 /* In these lists, an invalid entry affects only the nodes that use it. */
 static const struct {
         const char *entry, *name, *version;

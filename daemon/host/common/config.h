@@ -66,6 +66,8 @@ int host_config_read(const char *path, HostConfig **ret, MrError *err) _must_che
 MrTree *host_problem_add(MrTree *problems, const char *entry, const char *name, const MrError *err);
 /* Fails if a problem affects every node. No batch may run then. */
 int host_config_check(const HostConfig *config, MrError *err) _must_check_;
+/* Fails if an item of the list `entry` was skipped. It may be the one that the caller misses. */
+int host_config_check_list(const HostConfig *config, const char *entry, MrError *err) _must_check_;
 HostConfig *host_config_free(HostConfig *config);
 DEFINE_CLEANUP(HostConfig *, host_config_free);
 

@@ -37,6 +37,9 @@ static int bring(const char *class_name, const char *claim, MrError *err) {
         if (r < 0)
                 return r;
         const HostStorageClass *class = host_config_storage_class(config, class_name);
+        r = class ? 0 : host_config_check_list(config, "storage_classes", err);
+        if (r < 0)
+                return r;
         if (!class || class->devices.n == 0)
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is not a storage class with devices; add it to %s", class_name,

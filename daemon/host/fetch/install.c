@@ -293,12 +293,10 @@ int install_run(const InstallRequest *request, MrError *err) {
                 r = host_config_read(HOST_CONFIG_PATH, &config, err);
         if (r >= 0)
                 r = locate(&install, err);
+        if (r >= 0)
+                r = host_config_check_list(config, "distributions", err);
         if (r < 0)
                 return r;
-        /* The broken entry may be this very distribution. */
-        const MrTree *problem = mr_tree_element(config->problems, "entry", "distributions");
-        if (problem)
-                return mr_fail(err, MR_INVALID, NULL, "%s", mr_tree_get_string(problem, "message"));
 
         const HostDistribution *listed =
                 host_config_distribution(config, request->software, request->version);

@@ -62,9 +62,10 @@ int main(int argc, char **argv) {
                 return fail(&err);
         const HostDistribution *distribution = host_config_distribution_by_id(config, argv[1]);
         if (!distribution) {
-                (void) mr_fail(&err, MR_INVALID, NULL,
-                               "%s is not listed; add it to distributions in %s", argv[1],
-                               config_path);
+                if (host_config_check_list(config, "distributions", &err) >= 0)
+                        (void) mr_fail(&err, MR_INVALID, NULL,
+                                       "%s is not listed; add it to distributions in %s", argv[1],
+                                       config_path);
                 return fail(&err);
         }
         fetch_init(&fetch, config, distribution, base);

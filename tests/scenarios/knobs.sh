@@ -86,7 +86,7 @@ test_live() {
                 k.listeners[0] += {configuration: {maxConnections: 77, maxConnectionCreationRate: 66}, networkPolicyPeers: [{ipBlock: {cidr: "10.77.0.0/24"}}]} |
                 k.quotas = {type: "kafka", producerByteRate: 50000000, controllerMutationRate: 2.5} | k.template.pod.terminationGracePeriodSeconds = 77' \
                 "update setting "{"broker/0/$listener.max.connection"{s,.creation.rate},"*log.retention.ms","quota/*producer_byte_rate"}": *alter?" \
-                "update unit $broker: stop timeout sec 300 → 77"
+                "update unit $broker: stop timeout sec 900 → 77"
         read_options
         for option in log.retention.ms=7654321 "$listener.max.connection"{s=77,.creation.rate=66}; do
                 check "the running broker has $option" has_option "$option "

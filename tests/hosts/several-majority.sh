@@ -38,7 +38,8 @@ check "two hosts are added" ctl host add root@h1 root@h2
 volume="type: persistent-claim, size: 1Gi, deleteClaim: true"
 { pool_spec dual 4 "controller, broker" "{type: jbod, volumes: [{id: 0, $volume}, {id: 1, $volume}]}" && kafka_spec 4.3.1; } >"$spec"
 cluster_begin 3
-host down h2
+# A shutdown would fence its brokers, and the recovery would have nothing to wait for.
+host crash h2 && host down h2
 check "the lost host is noticed" wait_for 60 "h2" host_is_down h1 h2 ""
 check "recover refuses while a host may come back" refuses "may have the newest log" on h1 millctl recover my-cluster --lose-data
 check "the host is replaced" ctl host replace h2 root@h3 --lose-data

@@ -43,6 +43,7 @@ library_sources += files(
   'registry.c',
   'resource.c',
   'secret-text.c',
+  'subjects.c',
   'task.c',
   'unfilled.c',
   'verdict.c',

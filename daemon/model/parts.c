@@ -227,24 +227,6 @@ const MrIssuer *mr_parts_issuer(const MrParts *parts, const char *authority) {
         return NULL;
 }
 
-MrPairs mr_subjects_read(MrArena *arena, const char *text) {
-        MrPairs lines = {};
-        size_t most = 1;
-
-        for (const char *c = text; c && *c; c++)
-                most += *c == '\n';
-        lines.items = mr_arena_new_array(arena, MrPair, most);
-        while (text && *text) {
-                size_t size = strcspn(text, "\n"), first = strcspn(text, " \n");
-                if (first < size)
-                        lines.items[lines.n++] = (MrPair){
-                                mr_arena_strndup(arena, text, first),
-                                mr_arena_strndup(arena, text + first + 1, size - first - 1)};
-                text += size + (text[size] == '\n');
-        }
-        return lines;
-}
-
 void mr_parts_await_subject(MrParts *parts, const char *subject, const char *node) {
         const char *other = parts_subject_awaits_other(parts, subject, node);
 

@@ -86,7 +86,7 @@ check "messages are written for another minute" write 60
 check "the lag of the idle consumer group grows" reports '.groups[0] | .name == "readers" and .lag > 0 and .lagPerSecond > 0'
 ctl top | sed 's/^/# /'
 # Where Kafka deletes, bytes are an estimate. Its error depends on when the readings fall.
-declare -A percent=([plain]=1 [compacted]=10 [brief]=10)
+declare -A percent=([plain]=1 [compacted]=10 [brief]=5)
 for name in plain compacted brief; do
         check "topic $name: the count of written messages equals that of JMX" wait_for 60 "the last reading" has_all_messages $name
         check "topic $name: the count of written bytes is within ${percent[$name]}% of that of JMX" is_close $name "${percent[$name]}"

@@ -10,7 +10,10 @@
 
 nodes_up 1 strimzi-3.9.1
 
-explain() { millctl describe kafka my-cluster; }
+explain() {
+        millctl describe kafka my-cluster
+        kubectl logs -l strimzi.io/pool-name=controller --tail=-1 | grep -E "Migration|Registration|ZooKeeper" | tail -n 60
+}
 members() { kubectl get pods -l "strimzi.io/name=my-cluster-zookeeper${1:+,app.kubernetes.io/managed-by=$1}" -o json | jq -er '.items[].status.podIP'; } # MANAGER, or "" for all
 modes() {
         local address

@@ -179,6 +179,31 @@ static void a_migration_survives_the_loss_of_its_record_in_every_phase(void **st
         there_and_back_and_there(*state, lose_record);
 }
 
+static void a_controller_restarts_until_it_has_registered(void **state) {
+        Sim *sim = *state;
+
+        mr_tree_set_int(sim->migration, "timeouts", 2);
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        sim_run(sim, 60 * SIM_SEC);
+        assert_waits(sim, "c-controller-2 has not registered");
+        reach_despite(sim, "KRaftPostMigration", NULL);
+}
+
+static void registered_controllers_keep_running_beside_one_that_is_not(void **state _unused_) {
+        static const char *const names[] = {"c-controller-2", "c-controller-3", "c-controller-4"};
+        _cleanup_(sim_freep) Sim *sim = cluster(1, CONTROLLERS("3"));
+        int before[MR_ELEMENTS(names)], n_restarted = 0;
+
+        mr_tree_set_int(sim->migration, "timeouts", 1);
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                before[i] = sim_node(sim, names[i])->pid;
+        reach_despite(sim, "KRaftPostMigration", NULL);
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                n_restarted += sim_node(sim, names[i])->pid != before[i];
+        assert_int_equal(n_restarted, 1);
+}
+
 static void every_phase_before_the_approval_can_be_cancelled(void **state) {
         static const char *const phases[] = {"Checking", "StartingControllers", "CopyingMetadata",
                                              "SwitchingBrokers", "AwaitingApproval"};
@@ -659,6 +684,8 @@ int main(void) {
                 cmocka_unit_test(the_annotations_lead_through_the_states_of_strimzi),
                 WITH_POOLS(a_migration_survives_crashes_in_every_phase),
                 WITH_POOLS(a_migration_survives_the_loss_of_its_record_in_every_phase),
+                WITH_POOLS(a_controller_restarts_until_it_has_registered),
+                cmocka_unit_test(registered_controllers_keep_running_beside_one_that_is_not),
                 WITH_POOLS(every_phase_before_the_approval_can_be_cancelled),
                 WITH_POOLS(a_restored_status_does_not_bring_zookeeper_back),
                 WITH_POOLS(an_old_spec_is_refused_even_after_a_deletion),

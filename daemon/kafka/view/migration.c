@@ -173,16 +173,29 @@ static void on_quorum(KafkaJob *job, const KafkaAnswer *answer) {
                            "high_watermark");
 }
 
+static void on_registrations(KafkaJob *job, const KafkaAnswer *answer) {
+        const KafkaCensus *census = job->owner;
+
+        if (answer->response)
+                mr_tree_set(census->tree, "controllers", kafka_view_controllers(answer->response));
+}
+
+static KafkaRequest to_controller(size_t index, KafkaRequest request) {
+        request.target = (int32_t) index;
+        request.timeout_usec = CONTROLLER_TIMEOUT_USEC;
+        return request;
+}
+
 static void ask_controllers(KafkaJob *job) {
         const KafkaCensus *census = job->owner;
 
         TREE_EACH (address, census->input) {
-                KafkaRequest versions = kafka_subject_of_scope("feature/")->describe(""),
-                             quorum = kafka_quorum_request();
-                versions.target = quorum.target = (int32_t) address_at;
-                versions.timeout_usec = quorum.timeout_usec = CONTROLLER_TIMEOUT_USEC;
-                kafka_job_ask_with(job, versions, on_versions, mr_tree_get_string(address, "node"));
-                kafka_job_ask(job, quorum, on_quorum);
+                KafkaRequest versions = kafka_subject_of_scope("feature/")->describe("");
+                kafka_job_ask_with(job, to_controller(address_at, versions), on_versions,
+                                   mr_tree_get_string(address, "node"));
+                kafka_job_ask(job, to_controller(address_at, kafka_quorum_request()), on_quorum);
+                kafka_job_ask(job, to_controller(address_at, kafka_controllers_request()),
+                              on_registrations);
         }
 }
 

@@ -314,11 +314,15 @@ static void on_controllers(KafkaJob *job, const KafkaAnswer *answer) {
                 mr_tree_set(view->tree, "controllers", kafka_view_controllers(answer->response));
 }
 
-static void ask_controllers(KafkaJob *job) {
+KafkaRequest kafka_controllers_request(void) {
         MrTree *body = mr_tree_new_map();
 
         mr_tree_set_int(body, "endpoint_type", ENDPOINT_OF_CONTROLLERS);
-        kafka_job_ask(job, (KafkaRequest){KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY, body}, on_controllers);
+        return (KafkaRequest){KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY, body};
+}
+
+static void ask_controllers(KafkaJob *job) {
+        kafka_job_ask(job, kafka_controllers_request(), on_controllers);
 }
 
 /* A broker that has just started knows nothing yet. That is not an empty cluster. */

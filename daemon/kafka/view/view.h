@@ -93,6 +93,8 @@ typedef enum KafkaAsk {
 unsigned kafka_question_flag(const char *question);
 /* DescribeQuorum for the metadata log. A cluster with ZooKeeper gives no response and no error. */
 KafkaRequest kafka_quorum_request(void);
+/* DescribeCluster for the registered controllers. Only a controller answers it. */
+KafkaRequest kafka_controllers_request(void);
 
 /* `client` is borrowed. `also` is a set of KafkaAsk flags. */
 KafkaView *kafka_view_new(KafkaClient *client, unsigned also, KafkaSeen seen, void *userdata);

@@ -1,11 +1,14 @@
-/* The controllers of a migration: how they are asked, and when a rollback gives them up. */
+/* The controllers of a migration: how they are asked, restarted, and given up in a rollback. */
 
 #include "migration.h"
 
 #include "approval.h"
+#include "restart.h"
 #include "retained.h"
 
 #include <string.h>
+
+#define REGISTRATION_SEC 120
 
 /* A controller whose pool is gone has its address in the list of voters: "ID@HOST:PORT,…". */
 static bool add_address(const KafkaCluster *cluster, const KafkaLeftover *leftover,
@@ -51,6 +54,28 @@ void migration_probe_controllers(const KafkaCluster *cluster, MrDesired *out) {
         MrProbe *probe = migration_add_probe(cluster, MIGRATION_PROBE, out);
         probe->endpoint = ENDPOINT_CONTROL;
         probe->nodes = nodes;
+}
+
+/* The copy begins only when all controllers have registered. Kafka 3.9 never retries a registration
+ * that it could not send within five seconds (KAFKA-20247). A restart disturbs no client, because a
+ * broker is still the cluster's controller. */
+const char *migration_await_registrations(const KafkaCluster *cluster, MrDesired *out) {
+        const MrTree *registered = view_tree(cluster->migration_view->controllers, "");
+
+        for (size_t i = 0; registered && i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+                if (!fact || !node->is_controller ||
+                    mr_tree_get(registered, kafka_id_text(cluster, node->id)))
+                        continue;
+                if (mr_facts_now(cluster->facts) - fact->since >= REGISTRATION_SEC)
+                        mr_parts_restart(out->parts, node->name,
+                                         "it has not registered, and Kafka does not retry that");
+                return mr_arena_strf(cluster->arena,
+                                     "%s has not registered with the active controller",
+                                     node->name);
+        }
+        return NULL;
 }
 
 /* Their pool may be gone already. */

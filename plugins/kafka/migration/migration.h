@@ -42,6 +42,8 @@ void migration_probe_external(const KafkaCluster *cluster, MrDesired *out);
 /* --- controllers.c */
 
 void migration_probe_controllers(const KafkaCluster *cluster, MrDesired *out);
+/* Call it only before the copy. Returns what it waits for, or NULL, and may ask for a restart. */
+const char *migration_await_registrations(const KafkaCluster *cluster, MrDesired *out);
 /* Whether the controllers have lost so many disks that their log can never be read again. */
 bool migration_lost_controllers(const KafkaCluster *cluster);
 /* Asks for the approval to remove the controllers unchecked; see mr_approval_wait(). */

@@ -113,12 +113,12 @@ const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out) {
 
         if (waits)
                 return waits;
-        /* The copy never begins if the registration of a controller has timed out (KAFKA-20247). */
+        if (!znodes_have_copy(cluster) && cluster->migration.phase == MIGRATION_REVERTING_BROKERS)
+                return NULL;
         if (!znodes_have_copy(cluster))
-                return cluster->migration.phase == MIGRATION_REVERTING_BROKERS
-                               ? NULL
-                               : "the active controller is copying the metadata; if this lasts, "
-                                 "restart the controllers";
+                return migration_await_registrations(cluster, out)
+                               ?: "the active controller is copying the metadata; if this lasts, "
+                                  "read its log";
         if (end < 0)
                 return await_report(cluster, out);
         return end - offset > LAG_MAX ? "ZooKeeper lacks the latest metadata; if this lasts, "

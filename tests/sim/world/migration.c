@@ -49,9 +49,25 @@ static size_t count(const Sim *sim, const char *role, const char *key) {
         return n;
 }
 
+static const MrTree *unregistered(const Sim *sim) {
+        return mr_tree_get(sim->migration, "unregistered");
+}
+
+static void try_to_register(Sim *sim, const SimNode *node) {
+        MrTree *nodes = mr_tree_need_map(sim->migration, "unregistered");
+        int64_t timeouts = mr_tree_get_int(sim->migration, "timeouts", 0);
+
+        mr_tree_remove(nodes, node->instance);
+        if (timeouts == 0)
+                return;
+        mr_tree_set_bool(nodes, node->instance, true);
+        mr_tree_set_int(sim->migration, "timeouts", timeouts - 1);
+}
+
 static void controller_started(Sim *sim, const SimNode *node) {
         const MrTree *unit = mr_tree_get(mr_tree_get(sim->instances, node->instance), "unit");
 
+        try_to_register(sim, node);
         if (!mr_tree_has_string(mr_tree_get(unit, "prepare_arguments"),
                                 "--cluster-id=" SIM_CLUSTER_ID))
                 sim_violated(sim, "%s has another cluster id than the brokers", node->instance);
@@ -80,7 +96,7 @@ void sim_migration_started(Sim *sim, const SimNode *node) {
 
 /* The copy takes its time. */
 static void copy(Sim *sim) {
-        if (is_copied(sim) || !sim->voters ||
+        if (is_copied(sim) || !sim->voters || mr_tree_size(unregistered(sim)) > 0 ||
             count(sim, "broker", FLAG) < count(sim, "broker", NULL) || sim_chance(sim, 60))
                 return;
         _cleanup_free_ char *claim = mr_strf("{\"kraftControllerEpoch\": %d}", KRAFT_EPOCH),
@@ -109,6 +125,13 @@ void sim_migration_removed(Sim *sim) {
 }
 
 static void see_controllers(const Sim *sim, MrTree *view) {
+        MrTree *registered = mr_tree_need_map(mr_tree_need_map(view, "controllers"), "");
+
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim_node_has_role(sim, sim->nodes[i], "controller") &&
+                    !mr_tree_get(unregistered(sim), sim->nodes[i]->instance))
+                        mr_tree_set_string(registered, strrchr(sim->nodes[i]->instance, '-') + 1,
+                                           "registered");
         sim_quorum_see(sim, view);
         mr_tree_set_int(mr_tree_get(view, "quorum"), "high_watermark",
                         OFFSET + mr_tree_get_int(sim->migration, "lag", 1));

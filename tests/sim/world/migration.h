@@ -7,6 +7,8 @@
  *      topics: {NAME: DIGEST}
  *      final: true     a controller has run without the flag
  *      lag: N          records that ZooKeeper lacks
+ *      timeouts: N     so many starts of controllers end without a registration
+ *      unregistered: {NODE}
  *      origins: {}     turns on messages/origins.h */
 
 #include "sim.h"

@@ -29,6 +29,7 @@ is_refused() { kubectl get kafka my-cluster -o json | contains "cannot go back";
 consume() { group_read counted -f '%p %o\n' "$@" >>"$scratch/group"; } # OPTION...
 clients_go_on() { # WHEN
         check "the producer and the consumer group make progress $1" eval 'load_goes_on && consume -c 100'
+        ! on_hosts || check "no write has failed $1" load_never_failed
         state_is_kept "$1"
 }
 

@@ -142,7 +142,8 @@ test_dynamic() {
         before=$(all_pids)
         mark
         check "a spec with two new dynamic settings is applied" change 's/^      min.insync/      background.threads: 11\n      log.retention.ms: 7200000\n&/'
-        check "a SpecChanged event names the new value of background.threads" tells "Normal SpecChanged *: background.threads: not set → 11*"
+        check "a SpecChanged event names both new values, the retention first" \
+                tells "Normal SpecChanged *: log.retention.ms: not set → 7200000, background.threads: not set → 11*"
         check "the daemon logs the step that sets log.retention.ms" wait_for 180 "the step" step_logged "* update setting broker/*/log.retention.ms: not set → 7200000*"
         calm "the cluster settles with new dynamic settings"
         check "all brokers have the new dynamic settings" brokers_have background.threads=11 log.retention.ms=7200000

@@ -71,6 +71,13 @@ rolled_once() { # NUMBER
         before=$(asked_to_leave)
         roll_begin "$1" && roll_end && settled 300 && same $((before + 3)) "$(asked_to_leave)"
 }
+# The daemon logs a batch when it has ended, and dies at its first line. In a roll, that is an update.
+restarted_once() {
+        local before
+        before=$(asked_to_leave)
+        replaced pod/my-cluster-dual-2-0 kubectl annotate pod my-cluster-dual-2-0 strimzi.io/manual-rolling-update=true &&
+                settled 120 && are_ready 3 && same $((before + 1)) "$(asked_to_leave)"
+}
 damaged() {
         kubectl delete svc/my-cluster-kafka-brokers cm/my-cluster-dual-1 secret/my-cluster-dual-2 pdb/my-cluster-kafka &&
                 kubectl patch sts my-cluster-dual-0 --type=json -p '[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "other"}]' &&
@@ -92,6 +99,7 @@ check "the producer starts" load_begin
 dying "a roll restarts each broker once while the daemon crashes after each step" after_each_step 3 rolled_once 401
 check "messages are acknowledged after a roll with a crash after each step" goes_on
 check "no write waits for a session timeout in a roll with a crash after each step" is_gentle
+dying "a broker restarts once on request while the daemon crashes after each step" after_each_step 1 restarted_once
 dying "a stopped broker is started while the daemon crashes after each step" after_each_step 1 started_again
 before=$(uids)
 dying "damaged objects are repaired while the daemon crashes after each step" after_each_step 2 damaged

@@ -15,7 +15,7 @@ the_kafka() {
                 transaction.state.log.replication.factor: 2, transaction.state.log.min.isr: 1,
                 share.coordinator.state.topic.replication.factor: 2, share.coordinator.state.topic.min.isr: 1,
                 share.coordinator.state.topic.num.partitions: 2, group.share.heartbeat.interval.ms: 1000,
-                group.share.min.heartbeat.interval.ms: 1000" "${tiered_fields[0]}"
+                group.share.min.heartbeat.interval.ms: 1000, rlmm.config.remote.log.metadata.topic.replication.factor: 2" "${tiered_fields[0]}"
 }
 cluster_full() { pool dual 1 "controller, broker" && pool more 1 broker && the_kafka; }
 lose_disk() { # NODE

@@ -41,3 +41,7 @@ check "a batch ends during the slow purge of a disk, and says why" apply_fails t
 h1 rm /opt/fake/slow
 check "the repeated step removes the claim" wait_for 30 "the removal" apply "$purge"
 check "the purged disk is released" lacks data-a-1 -- h1 findmnt -l
+
+sed -i 's/devices:/device:/' "$root/etc/millrace/hostd.yaml"
+check "millrace-disk names the line of a typo in its storage class" \
+        refuses "hostd.yaml:$(wc -l <"$root/etc/millrace/hostd.yaml"):" h1 /usr/libexec/millrace/millrace-disk disks:data-a-2

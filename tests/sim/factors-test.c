@@ -313,6 +313,16 @@ static void offsets_follow_a_higher_factor_but_not_a_lower_one(void **state) {
         assert_ends_with(*state, OFFSETS, 3);
 }
 
+static void a_resource_takes_a_replica_from_the_offsets(void **state) {
+        sim_add_topic(*state, (SimTopic){OFFSETS, 3, 3, MIB});
+        sim_patch(*state, "Kafka", "c",
+                  "spec: {kafka: {config: {offsets.topic.replication.factor: 2}}}");
+        put(*state, TOPIC, "offsets", "topicName: " OFFSETS ", replicas: 3");
+        assert_ends_with(*state, OFFSETS, 3);
+        sim_patch(*state, TOPIC, "offsets", "spec: {replicas: 2}");
+        assert_ends_with(*state, OFFSETS, 2);
+}
+
 static void the_index_of_remote_segments_follows_its_factor(void **state) {
         sim_add_topic(*state, (SimTopic){"__remote_log_metadata", 3, 1, MIB});
         for (int n = 1; n <= 2; n++) {
@@ -346,6 +356,7 @@ int main(void) {
                 TEST_TOPIC(a_batch_removes_the_rates_that_a_direct_change_left),
                 TEST_TOPIC(offsets_get_replicas_with_more_brokers_but_not_with_an_upgrade),
                 TEST_TOPIC(offsets_follow_a_higher_factor_but_not_a_lower_one),
+                TEST_TOPIC(a_resource_takes_a_replica_from_the_offsets),
                 TEST_TOPIC(the_index_of_remote_segments_follows_its_factor),
         };
 

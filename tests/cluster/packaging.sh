@@ -219,7 +219,7 @@ check "the bundle owns the CRDs in their storage version" same "$(cat "$crds"/*.
 examples() {
         {
                 for file in "$MILLRACE_REPOSITORY"/{etc/examples/*,tests/golden/specs/mirror-aliases}.yaml; do documents objects <"$file"; done
-                for file in "$packaging"/doc/{topics,scaling}.md; do sed '1,/^```yaml$/d; /^```$/,$d' "$file" | documents objects; done
+                for file in "$packaging"/doc/{topics,scaling}.md; do sed -n '/^```yaml$/,/^```$/ {s/^```yaml$/---/; /^```/!p}' "$file" | documents objects; done
                 sed -n '/^apiVersion: access/,/^```$/p' "$packaging/doc/users.md" | sed '$d' | documents objects
         } | jq -cS 'del(.apiVersion)'
 }

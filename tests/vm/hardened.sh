@@ -68,6 +68,8 @@ stage_selinux() {
         guest millctl check >"$scratch/findings"
         check "millctl check names the SELinux boolean" contains "setsebool -P allow_execmem on" <"$scratch/findings"
         check "millctl check reports FIPS mode" contains "OpenSSL is in FIPS mode" <"$scratch/findings"
+        check "the bus starts hostd with SELinux enforcing" guest "systemctl stop millrace-hostd &&
+                busctl --timeout=300 call org.millrace.Host1 / org.freedesktop.DBus.Peer Ping"
         check "the cluster is applied" guest "systemctl enable --now millraced && millctl apply -f /opt/parcel/cluster.yaml" || exit
         check "the status says why Java cannot start" eventually guest_says "denied executable memory" "millctl describe kafka c"
         # Without -P, which recompiles the policy.

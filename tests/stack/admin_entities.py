@@ -163,7 +163,8 @@ def test_replicas_move_with_a_throttle_and_can_go_back(kafka):
     kafka.wait("the new replica and both rates", lambda: (now(), rates(kafka)) == (moving, 2))
     same(kafka.set("Topic", "moved", {"replicas": 1}), {**first, "throttled": True})
     same(kafka.set("Topic", "moved", {"throttled": True}), {**first, "throttled": True})
-    same((kafka.set("Topic", "moved", {}), rates(kafka)), (first, 0))
+    same(kafka.set("Topic", "moved", {}), first)
+    kafka.wait("both rates to go", lambda: rates(kafka) == 0)
     for replicas in kafka.count, 1:
         kafka.set("Topic", "moved", {"partitions": 4, "replicas": replicas})
         kafka.wait("the move", lambda: now() == {**first, "partitions": 4, "replicas": replicas})

@@ -14,6 +14,7 @@
 typedef struct Batch Batch;
 typedef struct AnnotationPatch AnnotationPatch;
 typedef struct Olm Olm;
+typedef struct PodWrite PodWrite;
 typedef struct Recorder Recorder;
 
 struct MrPlatform {
@@ -48,6 +49,7 @@ struct MrPlatform {
         sd_event_source *keep_claims;        /* calls kept_claims_look() */
         Batch *batches;                      /* in progress */
         AnnotationPatch *annotation_patches; /* in progress */
+        PodWrite *pod_writes;                /* in progress, the newest first */
         Recorder *recorder;                  /* see events/recorder.h */
         Olm *olm;                            /* see apply/olm.h; may be NULL */
         struct {

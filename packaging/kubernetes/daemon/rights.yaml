@@ -31,6 +31,10 @@ rules:
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
+# Optional. A node keeps running if a quota has no room for its next pod.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 # What a node may use changes while it runs, where the cluster can do that.
 - apiGroups: [""]
   resources: [pods/resize]

@@ -6,14 +6,15 @@
 #include <errno.h>
 #include <string.h>
 
+#include "kubernetes/observe/observe.h"
 #include "kubernetes/observe/owned.h"
+#include "pod-write.h"
 #include "short-names.h"
 
 #define TIMEOUT_SEC 30
 /* An apply always refuses unknown fields. Validation would only add a search for duplicate keys,
  * for which the server parses the body a second time. */
 #define APPLY_QUERY "?fieldManager=" FIELD_MANAGER "&force=true&fieldValidation=Ignore"
-#define CONTAINERS_TYPE "application/strategic-merge-patch+json"
 
 static Cache *cache_of(const Act *act) {
         return &act->batch->platform->cache;
@@ -357,17 +358,6 @@ static int scale(Act *act, int replicas, MrError *err) {
         return 1;
 }
 
-/* Whether the set would create the same pod again. */
-static bool is_as_set(const Object *set, const Object *pod) {
-        const char *image = mr_tree_get_string(mr_tree_get(pod->state, "object"), "image");
-
-        if (set && mr_tree_get(set->state, "without_scc") && mr_tree_get(pod->state, "lacks_ids"))
-                return false;
-        return mr_streq(mr_tree_get_string(pod->state, "fingerprint"),
-                        set ? mr_tree_get_string(set->state, "fingerprint") : NULL) &&
-               (!image || !set || mr_streq(image, mr_tree_get_string(set->state, "image")));
-}
-
 /* A failed pod is replaced if its set has a different template. Otherwise it is only reported. */
 static int start(Act *act, MrError *err) {
         const MrAction *action = action_of(act);
@@ -376,7 +366,7 @@ static int start(Act *act, MrError *err) {
 
         if (!pod || pod->is_deleting || !mr_tree_get_bool(pod->state, "failed", false))
                 return scale(act, 1, err);
-        if (!is_as_set(set, pod))
+        if (!pod_is_as_set(set, pod))
                 return remove_pod(act);
         const char *why = mr_tree_get_string(pod->state, "message");
         return mr_fail(err, MR_TRANSIENT, NULL, "its pod %s does not start: %s", pod->name,
@@ -397,48 +387,29 @@ static void add_tags(const Act *act, const char *key, MrTree *metadata) {
         }
 }
 
-static void tag_pod(Act *act) {
-        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
-        MrTree *metadata = mr_tree_need_map(patch, "metadata");
-
-        add_tags(act, "labels", metadata);
-        add_tags(act, "annotations", metadata);
-        act_send(act, "PATCH", "?fieldManager=" FIELD_MANAGER, MERGE_TYPE, patch, on_written);
-}
-
-/* After a resize, record the new fingerprint on the pod. */
-static void on_resized(void *userdata, int r, const MrError *err, unsigned status _unused_,
-                       MrTree *take_answer) {
-        Act *act = userdata;
-        Object *pod = act_known(act);
-
-        mr_tree_free(take_answer);
-        act->request = NULL;
-        /* If the server rejects the resize, the node restarts instead. A quota would refuse the new
-         * pod too. */
-        if (r < 0 && pod && !act_exceeds_quota(err) &&
-            (r == -ENOENT || mr_error_kind(err, r) != MR_TRANSIENT)) {
-                pod->is_refused = true;
-                cache_touch(cache_of(act), pod);
-        }
-        if (r < 0)
-                act_done(act, r, err);
-        else
-                tag_pod(act);
-}
-
-static void resize(Act *act, const Object *pod, MrTree *take_resources) {
-        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
-        MrTree *container =
-                mr_tree_append(mr_tree_need_list(mr_tree_need_map(patch, "spec"), "containers"),
-                               mr_tree_new_map());
+static MrTree *resize_patch(const Object *pod, MrTree *take_resources) {
+        MrTree *patch = mr_tree_new_map(),
+               *container = mr_tree_append(
+                       mr_tree_need_list(mr_tree_need_map(patch, "spec"), "containers"),
+                       mr_tree_new_map());
 
         mr_tree_set_string(container, "name", mr_tree_get_string(pod->state, "role"));
         mr_tree_set(container, "resources", take_resources);
-        act_send(act, "PATCH", "/resize?fieldManager=" FIELD_MANAGER, CONTAINERS_TYPE, patch,
-                 on_resized);
+        return patch;
 }
 
+static void on_pod_written(void *userdata, int r, const MrError *err, unsigned status _unused_,
+                           MrTree *take_answer) {
+        _cleanup_(mr_tree_freep) MrTree *answer = take_answer;
+        Act *act = userdata;
+
+        act->write = NULL;
+        if (r >= 0)
+                note_written(act, answer);
+        act_done(act, r, err);
+}
+
+/* The tags include the fingerprint, which records new sizes. */
 static int change_pod(Act *act) {
         const MrManifest *manifest = action_of(act)->manifest;
 
@@ -447,11 +418,17 @@ static int change_pod(Act *act) {
         if (!pod || pod->is_deleting)
                 return 0;
         _cleanup_(mr_tree_freep) MrTree *wanted = sizes_resources(manifest->body),
-                                        *has = sizes_resources(mr_tree_get(pod->state, "object"));
-        if (mr_tree_equal(wanted, has))
-                tag_pod(act);
-        else
-                resize(act, pod, TAKE(wanted));
+                                        *has = sizes_resources(mr_tree_get(pod->state, "object")),
+                                        *sizes = NULL, *tags = mr_tree_new_map();
+        if (!mr_tree_equal(wanted, has))
+                sizes = resize_patch(pod, TAKE(wanted));
+        add_tags(act, "labels", mr_tree_need_map(tags, "metadata"));
+        add_tags(act, "annotations", mr_tree_need_map(tags, "metadata"));
+        act->write = pod_write(act->batch->platform, &(PodWriteArgs){.pod = pod,
+                                                                     .sizes = sizes,
+                                                                     .tags = tags,
+                                                                     .done = on_pod_written,
+                                                                     .userdata = act});
         return 1;
 }
 

@@ -14,6 +14,7 @@ typedef struct Act {
         const ApiKind *kind; /* of the target object */
         char *name;
         Request *request; /* NULL: none in flight */
+        PodWrite *write;  /* the same for a patch of a pod */
         bool is_replaced; /* the old object was deleted to be recreated */
         bool is_creation; /* the write fails if the object exists */
         bool is_guarded;  /* it fails if the object has another version */
@@ -21,7 +22,7 @@ typedef struct Act {
         uint64_t version; /* of the object, as last seen */
         unsigned n_looks; /* polls for the end of that deletion */
         unsigned stage;   /* of a step with several requests */
-        char *refusal;    /* what a quota has said of the node's next pod */
+        MrTree *trial;    /* what admission.c has learned about the node's next pod */
 } Act;
 
 struct Batch {

@@ -1,5 +1,7 @@
 /* Before a node that serves is stopped, a dry run asks whether its set may create the next pod.
- * Quotas, policies and webhooks check pods, so the server has accepted the set without them. */
+ * Quotas, policies and webhooks check pods, so the server has accepted the set without them.
+ *
+ * Act.trial has the pods "next" and "old", and the "refusal" of the dry run. */
 
 #include <errno.h>
 #include <string.h>
@@ -58,33 +60,105 @@ static void send_to(Act *act, const char *url, const MrTree *content, ClientDone
                                                      .userdata = act});
 }
 
+/* --- quotas. The dry run counts both pods, and the server names only one quota. */
+
+static const ApiKind quota_kinds[] = {
+        {.kind = "ResourceQuota", .group = "/api/v1", .plural = "resourcequotas"},
+        {.kind = "AppliedClusterResourceQuota",
+         .group = "/apis/quota.openshift.io/v1",
+         .plural = "appliedclusterresourcequotas"},
+};
+
+static void judge_quotas(Act *act);
+
+/* The right to read quotas is optional, and only OpenShift has the second kind. */
+static void on_quotas(void *userdata, int r, const MrError *err, unsigned status,
+                      MrTree *take_answer) {
+        Act *act = userdata;
+        _cleanup_(mr_tree_freep) MrTree *list = take_answer;
+        _cleanup_free_ char *why =
+                quota_objection(mr_tree_get(list, "items"), mr_tree_get(act->trial, "next"),
+                                mr_tree_get(act->trial, "old"));
+
+        act->request = NULL;
+        act->stage++;
+        if (r < 0 && status != 403 && status != 404)
+                act_done(act, r, err);
+        else if (why)
+                keep_running(act, why);
+        else
+                judge_quotas(act);
+}
+
+static void judge_quotas(Act *act) {
+        if (act->stage >= MR_ELEMENTS(quota_kinds))
+                return evict(act);
+        _cleanup_free_ char *path = api_path(&quota_kinds[act->stage], action_of(act)->ns, NULL);
+        send_to(act, path, NULL, on_quotas);
+}
+
 static void on_old_pod(void *userdata, int r, const MrError *err, unsigned status _unused_,
                        MrTree *take_answer) {
         Act *act = userdata;
-        _cleanup_(mr_tree_freep) MrTree *pod = take_answer;
+        const MrTree *pod = mr_tree_set(act->trial, "old", take_answer);
+        const char *refusal = mr_tree_get_string(act->trial, "refusal");
 
         act->request = NULL;
         if (r < 0)
                 act_done(act, r, err);
-        else if (quota_fits_in_place_of(act->refusal, pod))
-                evict(act);
+        else if (quota_fits_in_place_of(refusal, pod))
+                judge_quotas(act);
         else
-                keep_running(act, act->refusal);
+                keep_running(act, refusal);
 }
 
+/* --- the dry run */
+
 /* The server finds the name taken only after admission. */
-static void on_tried(void *userdata, int r, const MrError *err, unsigned status,
-                     MrTree *take_answer) {
+static bool is_admitted(int r, const MrError *err, unsigned status) {
+        return r >= 0 || (status == 409 && says(err, "already exists"));
+}
+
+/* Quotas come last in admission. The next pass takes the pin off the set, and tries again. If the
+ * user has named the SCC, it stays, and so does the refusal. */
+static void on_tried_unpinned(void *userdata, int r, const MrError *err, unsigned status,
+                              MrTree *take_answer) {
         Act *act = userdata;
+        Object *pod = act_known(act);
 
         mr_tree_free(take_answer);
         act->request = NULL;
-        if (r >= 0 || (status == 409 && says(err, "already exists")) ||
-            (status < 500 && is_about_request(err))) {
-                evict(act);
-        } else if (act_exceeds_quota(err)) {
-                act->refusal = mr_strdup(err->message);
+        if (!pod || (!is_admitted(r, err, status) && !act_exceeds_quota(err)))
+                return keep_running(act, mr_tree_get_string(act->trial, "refusal"));
+        pod->is_unpinned = true;
+        cache_touch(&act->batch->platform->cache, pod);
+        act_done(act, -EINPROGRESS, &(MrError){});
+}
+
+static void try_next(Act *act, ClientDone done) {
+        _cleanup_free_ char *path = api_path(act->kind, action_of(act)->ns, NULL),
+                            *url = mr_strf("%s?dryRun=All", path);
+
+        send_to(act, url, mr_tree_get(act->trial, "next"), done);
+}
+
+static void on_tried(void *userdata, int r, const MrError *err, unsigned status,
+                     MrTree *take_answer) {
+        Act *act = userdata;
+        const Object *pod = act_known(act);
+        MrTree *annotations = mr_tree_find(act->trial, "next.metadata.annotations", false);
+
+        mr_tree_free(take_answer);
+        act->request = NULL;
+        if (is_admitted(r, err, status))
+                return evict(act);
+        mr_tree_set_string(act->trial, "refusal", err->message);
+        if (act_exceeds_quota(err) || (status < 500 && is_about_request(err))) {
                 act_send(act, "GET", "", NULL, NULL, on_old_pod);
+        } else if (status >= 400 && status < 500 && pod && !pod->is_unpinned &&
+                   mr_tree_get(annotations, REQUIRED_SCC_ANNOTATION)) {
+                mr_tree_remove(annotations, REQUIRED_SCC_ANNOTATION);
+                try_next(act, on_tried_unpinned);
         } else
                 keep_running(act, err->message);
 }
@@ -117,10 +191,9 @@ static void on_set(void *userdata, int r, const MrError *err, unsigned status _u
         } else if (mr_tree_type(mr_tree_find(set, "spec.template", false)) != MR_TREE_MAP) {
                 evict(act);
         } else {
-                _cleanup_(mr_tree_freep) MrTree *pod = next_pod(act, set);
-                _cleanup_free_ char *path = api_path(act->kind, action_of(act)->ns, NULL),
-                                    *url = mr_strf("%s?dryRun=All", path);
-                send_to(act, url, pod, on_tried);
+                act->trial = mr_tree_new_map();
+                mr_tree_set(act->trial, "next", next_pod(act, set));
+                try_next(act, on_tried);
         }
 }
 

@@ -4,6 +4,7 @@
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
 #include "kubernetes/observe/observe.h"
+#include "pod-write.h"
 #include "short-names.h"
 
 #define TIMEOUT_SEC 30
@@ -15,11 +16,13 @@ struct AnnotationPatch {
         AnnotationPatch *next;
         char *what; /* the object and its annotation */
         Request *request;
+        PodWrite *write;     /* in its place, for a pod */
         uint64_t until_usec; /* after a failure: no retry before this time */
 };
 
 static void pending_free(AnnotationPatch *pending) {
         client_cancel(pending->platform->client, pending->request);
+        pod_write_cancel(pending->write);
         free(pending->what);
         free(pending);
 }
@@ -47,6 +50,7 @@ static void on_answered(void *userdata, int r, const MrError *err _unused_,
 
         mr_tree_free(take_answer);
         pending->request = NULL;
+        pending->write = NULL;
         if (r >= 0)
                 drop(pending);
         else
@@ -58,7 +62,7 @@ static bool is_under_way(MrPlatform *platform, const char *what) {
         for (AnnotationPatch *pending = platform->annotation_patches, *next; pending;
              pending = next) {
                 next = pending->next;
-                if (!pending->request &&
+                if (!pending->request && !pending->write &&
                     pending->until_usec <= pace_now(platform->event, CLOCK_MONOTONIC))
                         drop(pending);
                 else if (mr_streq(pending->what, what))
@@ -84,9 +88,38 @@ static Request *send_patch(AnnotationPatch *pending, const ApiKind *kind, const 
                               });
 }
 
+/* Returns NULL if that patch is under way, or has just failed. */
+static AnnotationPatch *pending_new(MrPlatform *platform, const char *kind, const char *ns,
+                                    const char *name, const char *subject) {
+        _cleanup_free_ char *what = mr_strf("%s/%s/%s %s", kind, ns, name, subject);
+
+        if (is_under_way(platform, what))
+                return NULL;
+        AnnotationPatch *pending = mr_new(AnnotationPatch, 1);
+        *pending = (AnnotationPatch){
+                .platform = platform, .next = platform->annotation_patches, .what = TAKE(what)};
+        platform->annotation_patches = pending;
+        return pending;
+}
+
+/* No node restarts for these patches. While its pod is unwritable, they are dropped. */
+static void patch_pod(MrPlatform *platform, const Object *pod, const char *subject,
+                      const MrTree *patch, bool is_trial) {
+        AnnotationPatch *pending =
+                pod && (is_trial || !pod->unwritable)
+                        ? pending_new(platform, "Pod", pod->ns, pod->name, subject)
+                        : NULL;
+
+        if (pending)
+                pending->write = pod_write(platform, &(PodWriteArgs){.pod = pod,
+                                                                     .tags = patch,
+                                                                     .is_trial = is_trial,
+                                                                     .done = on_answered,
+                                                                     .userdata = pending});
+}
+
 static void begin_patch(MrPlatform *platform, const char *kind, const char *ns, const char *name,
                         const char *subject, const MrTree *patch) {
-        _cleanup_free_ char *what = mr_strf("%s/%s/%s %s", kind, ns, name, subject);
         const Followed *followed =
                 platform->follow ? follow_find_kind(platform->follow, kind) : NULL;
         const ApiKind *api = followed ? &followed->api : NULL;
@@ -94,13 +127,13 @@ static void begin_patch(MrPlatform *platform, const char *kind, const char *ns, 
         for (size_t i = 0; i < api_kinds_size(); i++)
                 if (mr_streq(api_kinds[i].kind, kind))
                         api = &api_kinds[i];
-        if (!api || is_under_way(platform, what))
-                return;
-        AnnotationPatch *pending = mr_new(AnnotationPatch, 1);
-        *pending = (AnnotationPatch){
-                .platform = platform, .next = platform->annotation_patches, .what = TAKE(what)};
-        platform->annotation_patches = pending;
-        pending->request = send_patch(pending, api, ns, name, patch);
+        if (mr_streq(kind, "Pod"))
+                return patch_pod(platform,
+                                 cache_find(&platform->cache, api_kind_of_manifest(kind), ns, name),
+                                 subject, patch, false);
+        AnnotationPatch *pending = api ? pending_new(platform, kind, ns, name, subject) : NULL;
+        if (pending)
+                pending->request = send_patch(pending, api, ns, name, patch);
 }
 
 /* A NULL `value` removes the annotation. */
@@ -114,12 +147,16 @@ static void annotate(MrPlatform *platform, const char *kind, const char *ns, con
 }
 
 /* A template may change without a restart, as for a new launcher. Kubernetes would then report a
- * rollout that never ends, and the stock alert KubeStatefulSetUpdateNotRolledOut would fire. */
+ * rollout that never ends, and the stock alert KubeStatefulSetUpdateNotRolledOut would fire.
+ * An unwritable pod is tried again instead, because the policy may have gone. */
 void revisions_update(MrPlatform *platform) {
         for (size_t i = 0; i < platform->cache.n; i++) {
                 const Object *set = platform->cache.items[i],
                              *pod = set->revision ? cache_pod(&platform->cache, set->ns, set->name)
                                                   : NULL;
+                if (pod && pod->unwritable)
+                        patch_pod(platform, pod, "trial", mr_tree_get(pod->unwritable, "patch"),
+                                  true);
                 if (!pod_lacks_revision(set, pod))
                         continue;
                 _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
@@ -127,7 +164,7 @@ void revisions_update(MrPlatform *platform) {
                 mr_tree_set_string(metadata, "uid", pod->uid);
                 mr_tree_set_string(mr_tree_need_map(metadata, "labels"), REVISION_LABEL,
                                    set->revision);
-                begin_patch(platform, "Pod", pod->ns, pod->name, set->revision, patch);
+                patch_pod(platform, pod, set->revision, patch, false);
         }
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "kubernetes/client/pace.h"
+#include "pod-write.h"
 #include "timer.h"
 
 #define CONTROLLER_USEC (15 * SEC)
@@ -24,8 +25,9 @@ static Batch *batch_free(Batch *batch) {
         unlink_batch(batch);
         for (size_t i = 0; i < batch->n; i++) {
                 client_cancel(batch->platform->client, batch->acts[i].request);
+                pod_write_cancel(batch->acts[i].write);
                 free(batch->acts[i].name);
-                free(batch->acts[i].refusal);
+                mr_tree_free(batch->acts[i].trial);
         }
         free(batch->acts);
         sd_event_source_disable_unref(batch->go);

@@ -13,5 +13,7 @@ kubernetes_sources += files(
   'kept-claims.c',
   'olm.c',
   'orphans.c',
+  'pod-change.c',
+  'pod-write.c',
   'quota.c',
 )

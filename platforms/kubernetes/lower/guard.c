@@ -81,7 +81,8 @@ static const char *label_pods(Lowering *lowering, const MrStrings *nodes) {
                         continue;
                 waits = mr_arena_strf(lowering->arena, "the pod of %s is being checked",
                                       nodes->items[i]);
-                if (fact && fact->object && fact->state == MR_NODE_RUNNING)
+                if (fact && fact->object && fact->state == MR_NODE_RUNNING &&
+                    !mr_tree_get(lower_seen_set(lowering, fact->node), "unwritable"))
                         label_pod(lowering, fact);
         }
         return waits;
@@ -183,14 +184,32 @@ static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drai
 }
 
 /* No daemon would ever open a budget that is printed for a user to apply. */
+static const MrDrain *asked_drain(const Lowering *lowering, const MrGuard *guard) {
+        return mr_environment(lowering->facts)->is_printed
+                       ? NULL
+                       : mr_parts_drain(lowering->parts, guard->group);
+}
+
+static const char *obstacle_of(const Lowering *lowering, const MrGuard *guard) {
+        if (lowering->kube.disruption_budgets.no)
+                return "the daemon is set to make no budgets";
+        return guard->max_unavailable <= 0 ? "maxUnavailable of its podDisruptionBudget is 0"
+                                           : NULL;
+}
+
+bool guard_lacks_label(const Lowering *lowering, const MrWorkload *workload) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+
+        PART_EACH (part, lowering->parts, MR_PART_GUARD)
+                if (mr_streq(part->guard.group, workload->group))
+                        return asked_drain(lowering, &part->guard) &&
+                               !obstacle_of(lowering, &part->guard) && !is_labelled(fact);
+        return false;
+}
+
 static const MrDrain *drain_of(Lowering *lowering, const MrGuard *guard) {
-        const MrDrain *drain = mr_environment(lowering->facts)->is_printed
-                                       ? NULL
-                                       : mr_parts_drain(lowering->parts, guard->group);
-        const char *obstacle =
-                lowering->kube.disruption_budgets.no ? "the daemon is set to make no budgets"
-                : guard->max_unavailable <= 0 ? "maxUnavailable of its podDisruptionBudget is 0"
-                                              : NULL;
+        const MrDrain *drain = asked_drain(lowering, guard);
+        const char *obstacle = obstacle_of(lowering, guard);
 
         if (drain && obstacle)
                 mr_manifests_warn(lowering->out, "SafeDrainIgnored",

@@ -41,6 +41,8 @@
 #define REMOVAL_ANNOTATION "millrace.io/removal-seconds"
 /* On a set on OpenShift: it names a user, because its project has no SCC admission. */
 #define WITHOUT_SCC_ANNOTATION "millrace.io/without-scc"
+/* On a pod template: the only SCC that may admit the pod. No write may add it to a pod. */
+#define REQUIRED_SCC_ANNOTATION "openshift.io/required-scc"
 /* On a set: "NAME=IMAGE", what the tag of an ImageStream stood for. */
 #define RESOLVED_ANNOTATION "millrace.io/resolved-image"
 /* The default grace period of Kubernetes. */
@@ -317,6 +319,8 @@ void lower_service(Lowering *lowering, const MrService *service);
 void service_set_families(const Lowering *lowering, MrTree *spec, const MrService *service);
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall);
 void lower_guard(Lowering *lowering, const MrGuard *guard);
+/* Whether the node's pod needs CAUGHT_UP_LABEL before a drain may go on. */
+bool guard_lacks_label(const Lowering *lowering, const MrWorkload *workload);
 void lower_account(Lowering *lowering, const MrAccount *account);
 void lower_volume(Lowering *lowering, const MrVolume *volume);
 /* Why the pod of the node must not end, and how to save its data; NULL if no claim of it is being
@@ -357,6 +361,8 @@ void user_apply_asked(const MrWorkload *workload, MrTree *spec);
  * first adds what a project of OpenShift needs. The second also adds the owner of image or data. */
 void user_fit_project(const Lowering *lowering, const MrWorkload *workload, MrTree *spec);
 void user_choose(const Lowering *lowering, const MrWorkload *workload, MrTree *spec);
+/* Pins the next pod to the SCC of the running one. That is not in the fingerprint either. */
+void user_pin_scc(const Lowering *lowering, const MrWorkload *workload, MrTree *template);
 /* streams.c: what the node's image stands for if it is the tag of an ImageStream, or NULL. */
 const char *stream_image(Lowering *lowering, const MrWorkload *workload);
 /* Describes the image if only a stream that cannot be read could tell it, or returns NULL. */
@@ -386,6 +392,10 @@ const char *lower_running(Lowering *lowering, const MrWorkload *workload, const 
 /* restart.c: sets a restart reason that the fingerprint does not show. */
 void lower_restart(const Lowering *lowering, const MrWorkload *workload, const MrTree *template,
                    MrNodeWanted *wanted);
+/* Takes back what lower_running() wants of an unwritable pod. If the node needs the change, it
+ * restarts instead. `fingerprint` is that of the set. */
+void lower_unwritable(const Lowering *lowering, const MrWorkload *workload, const char *fingerprint,
+                      MrNodeWanted *wanted);
 /* container.c */
 void lower_warn_once(const Lowering *lowering, const char *reason, const char *text);
 int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;
@@ -404,7 +414,8 @@ MrTree *lower_init_container(Lowering *lowering, const MrWorkload *workload);
 MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload);
 /* The init container that queries the API about the machine. */
 MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload);
-/* workload.c: of the observed set, its annotations as {without_scc, resolved}, and {image,
- * fingerprint} if admission may have chosen that image. NULL if it has none of these. */
+/* workload.c: of the observed set, its annotations as {without_scc, resolved, scc}, and {image,
+ * fingerprint} if admission may have chosen that image. Of its pod, what dry runs have shown as
+ * {unwritable, stays_unwritable, unpinned}. NULL if it has none of these. */
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

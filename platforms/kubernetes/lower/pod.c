@@ -337,6 +337,7 @@ void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *tem
         mr_tree_set_string(mr_tree_at(mr_tree_get(spec, "containers"), 0), "image",
                            container_image(lowering, workload));
         user_choose(lowering, workload, spec);
+        user_pin_scc(lowering, workload, template);
         sizes_add(lowering, workload, mr_tree_at(mr_tree_get(spec, "containers"), 0));
         container_add_liveness(lowering, workload, mr_tree_at(mr_tree_get(spec, "containers"), 0));
         aliases_tell_launcher(lowering, mr_tree_at(mr_tree_get(spec, "containers"), 0));

@@ -5,6 +5,7 @@
 #include "build.h"
 #include "claim-fact.h"
 #include "lower.h"
+#include "short-names.h"
 
 /* An online file system resize finishes within this time. */
 #define GROWTH_SEC 60
@@ -65,4 +66,63 @@ void lower_restart(const Lowering *lowering, const MrWorkload *workload, const M
                 wanted->restart =
                         mr_arena_strf(lowering->arena, "its machine cannot resize it in place: %s",
                                       fact->unresized);
+}
+
+/* --- unwritable pods; see apply/pod-change.h */
+
+/* Services, policies and budgets select a pod by its labels. A pod of an earlier release has run
+ * without the new ones, so they are not worth a restart. Returns the first that is, or NULL. */
+static const char *lost_label(const MrNodeFact *fact, const MrManifest *pod) {
+        const MrTree *wanted = pod ? mr_tree_get(pod->body, "labels") : NULL,
+                     *seen = mr_tree_get(fact->object, "labels");
+        const char *own = mr_tree_get_string(mr_tree_get(fact->object, "annotations"),
+                                             FINGERPRINT_ANNOTATION);
+
+        if (own && !mr_streq(own, fact->fingerprint))
+                return NULL;
+        for (size_t i = 0; i < mr_tree_size(wanted); i++)
+                if (!mr_tree_equal(mr_tree_at(wanted, i),
+                                   mr_tree_get(seen, mr_tree_key(wanted, i))))
+                        return mr_tree_key(wanted, i);
+        return NULL;
+}
+
+/* If the pod before it was unwritable too, the next one would be, and the restarts would not end.
+ */
+static void restart_for_label(const Lowering *lowering, const MrTree *seen, const char *label,
+                              MrNodeWanted *wanted) {
+        const char *why = mr_tree_get_string(seen, "unwritable");
+
+        if (mr_tree_get(seen, "stays_unwritable"))
+                return mr_manifests_warn(
+                        lowering->out, "PodUnwritable",
+                        "the pod %s lacks the label %s, because %s; let that policy "
+                        "skip updates of pods",
+                        mr_pod_name(wanted->node).text, label, why);
+        wanted->restart = mr_arena_strf(lowering->arena,
+                                        "its pod cannot get the label %s in place: %s", label, why);
+        wanted->restart_sec = 0;
+}
+
+void lower_unwritable(const Lowering *lowering, const MrWorkload *workload, const char *fingerprint,
+                      MrNodeWanted *wanted) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+        const MrTree *seen = lower_seen_set(lowering, workload->node);
+        const char *why = mr_tree_get_string(seen, "unwritable");
+
+        if (!fact || !why)
+                return;
+        const MrShortName pod = mr_pod_name(workload->node);
+        const char *label = guard_lacks_label(lowering, workload)
+                                    ? CAUGHT_UP_LABEL
+                                    : lost_label(fact, mr_manifests_find(lowering->out, "Pod",
+                                                                         lowering->ns, pod.text));
+        /* New sizes then come with an ordinary restart. */
+        wanted->fingerprint = fingerprint;
+        if (label)
+                restart_for_label(lowering, seen, label, wanted);
+        mr_manifests_hint(lowering->out,
+                          mr_arena_strf(lowering->arena, "the pod %s is not changed in place: %s",
+                                        pod.text, why));
+        mr_manifests_remove(lowering->out, "Pod", lowering->ns, pod.text);
 }

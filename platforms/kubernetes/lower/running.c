@@ -15,7 +15,8 @@ static void add_tags(const MrTree *template, MrTree *pod) {
                 mr_tree_set(mr_tree_need_map(pod, "labels"), mr_tree_key(labels, i),
                             mr_tree_copy(mr_tree_at(labels, i)));
         for (size_t i = 0; i < mr_tree_size(annotations); i++)
-                if (!mr_tree_get(own, mr_tree_key(annotations, i)))
+                if (!mr_tree_get(own, mr_tree_key(annotations, i)) &&
+                    !mr_streq(mr_tree_key(annotations, i), REQUIRED_SCC_ANNOTATION))
                         mr_tree_set(own, mr_tree_key(annotations, i),
                                     mr_tree_copy(mr_tree_at(annotations, i)));
 }

@@ -10,6 +10,7 @@
 /* Admission puts it on each pod. */
 #define SCC_ANNOTATION "openshift.io/scc"
 #define SCC_REFUSAL "security context constraint"
+#define SCC_MISSING "the required SCC"
 
 static const char *const system_projects[] = {"default",   "kube-public",     "kube-system",
                                               "openshift", "openshift-infra", "openshift-node"};
@@ -108,4 +109,31 @@ void user_choose(const Lowering *lowering, const MrWorkload *workload, MrTree *s
                 return;
         take_image_user(workload, spec);
         reader_keep_owner(lowering, workload, spec);
+}
+
+/* A pod that has not started proves nothing of its SCC. Then, and between two pods, the set
+ * remembers the pin, until admission refuses its pod. */
+static const char *scc_to_keep(const Lowering *lowering, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+        const MrTree *seen = lower_seen_set(lowering, node);
+
+        if (!fact || mr_tree_get(seen, "unpinned"))
+                return NULL;
+        if (fact->object && fact->state == MR_NODE_RUNNING)
+                return mr_tree_get_string(mr_tree_get(fact->object, "annotations"), SCC_ANNOTATION);
+        if (!fact->object && fact->message &&
+            (strstr(fact->message, SCC_REFUSAL) || strstr(fact->message, SCC_MISSING)))
+                return NULL;
+        return mr_tree_get_string(seen, "scc");
+}
+
+/* Another SCC with a priority would take the next pod, and give it another user or none. */
+void user_pin_scc(const Lowering *lowering, const MrWorkload *workload, MrTree *template) {
+        const char *scc = scc_to_keep(lowering, workload->node);
+        MrTree *metadata = mr_tree_need_map(template, "metadata");
+
+        if (!mr_is_empty(scc) &&
+            !mr_tree_get(mr_tree_get(metadata, "annotations"), REQUIRED_SCC_ANNOTATION))
+                mr_tree_set_string(mr_tree_need_map(metadata, "annotations"),
+                                   REQUIRED_SCC_ANNOTATION, scc);
 }

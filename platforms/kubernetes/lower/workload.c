@@ -312,8 +312,10 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 node.restart_sec = lower_disk_warning_delay(lowering, workload->node);
         if (lower_built(lowering, workload).recheck_sec > 0)
                 node.restart_sec = lower_built(lowering, workload).recheck_sec;
-        if (!files.pending)
+        if (!files.pending) {
                 node.fingerprint = lower_running(lowering, workload, pod, fingerprint);
+                lower_unwritable(lowering, workload, fingerprint, &node);
+        }
         mr_manifests_add_node(lowering->out, node);
         return 0;
 }

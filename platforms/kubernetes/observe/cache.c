@@ -21,6 +21,8 @@ static Object *object_free(Object *object) {
         free(object->node);
         free(object->resource);
         free(object->revision);
+        mr_tree_free(object->unwritable);
+        free(object->first_unwritable);
         free(object);
         return NULL;
 }
@@ -297,7 +299,8 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         if (!mr_streq(object->uid, mr_tree_get_string(metadata, "uid"))) {
                 free(object->uid);
                 object->uid = mr_strdup(mr_tree_get_string(metadata, "uid"));
-                object->is_refused = false;
+                object->is_refused = object->is_unpinned = false;
+                object->unwritable = mr_tree_free(object->unwritable);
                 is_changed = true;
         }
         return is_changed || was_deleting != object->is_deleting;

@@ -31,6 +31,10 @@ typedef struct Object {
         char *revision;
         int64_t killed;  /* of a set: see MR_KILLED_KEY */
         bool is_refused; /* the server rejected the last change */
+        /* Of a pod: {why, patch} while a write would change its containers; see pod-change.h. */
+        MrTree *unwritable;
+        char *first_unwritable; /* of a set: the uid of the first such pod since the last write */
+        bool is_unpinned;       /* of a pod: its successor is admitted only under another SCC */
         Refusals refusals;
         char texts[]; /* of `ns` and `name` */
 } Object;

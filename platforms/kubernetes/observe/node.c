@@ -33,11 +33,40 @@ static bool is_of_revision(const Object *set, const Object *pod) {
         return revision && mr_streq(revision, mr_tree_get_string(labels, REVISION_LABEL));
 }
 
+/* A pod that may yet be replaced for its template keeps its revision; see pod_is_as_set(). */
+static bool keeps_revision(const Object *pod) {
+        return !mr_tree_get_bool(pod->state, "serves", false) &&
+               (mr_tree_get_bool(pod->state, "failed", false) ||
+                mr_tree_get(pod->state, "ephemeral"));
+}
+
 bool pod_lacks_revision(const Object *set, const Object *pod) {
         const char *own = pod ? mr_tree_get_string(pod->state, "fingerprint") : NULL;
 
         return own && set->revision && !pod->is_deleting && !is_of_revision(set, pod) &&
-               mr_streq(own, mr_tree_get_string(set->state, "fingerprint"));
+               !keeps_revision(pod) && mr_streq(own, mr_tree_get_string(set->state, "fingerprint"));
+}
+
+/* The revision covers all of the template, and admission cannot change it. So the successor of a
+ * replaced pod always passes. A pod that has served since the change keeps its ephemeral data. */
+static bool is_of_older_template(const Object *set, const Object *pod) {
+        const MrTree *labels = mr_tree_get(mr_tree_get(pod->state, "object"), "labels");
+
+        if (!set->revision || !mr_tree_get(labels, REVISION_LABEL))
+                return false;
+        return !is_of_revision(set, pod) ||
+               (mr_tree_get(pod->state, "relabelled") && !mr_tree_get(pod->state, "ephemeral"));
+}
+
+bool pod_is_as_set(const Object *set, const Object *pod) {
+        const char *image = mr_tree_get_string(mr_tree_get(pod->state, "object"), "image");
+
+        if (set && (is_of_older_template(set, pod) || (mr_tree_get(set->state, "without_scc") &&
+                                                       mr_tree_get(pod->state, "lacks_ids"))))
+                return false;
+        return mr_streq(mr_tree_get_string(pod->state, "fingerprint"),
+                        set ? mr_tree_get_string(set->state, "fingerprint") : NULL) &&
+               (!image || !set || mr_streq(image, mr_tree_get_string(set->state, "image")));
 }
 
 /* The fingerprint of the running pod. A rejected resize or an unknown fingerprint gives a value
@@ -181,15 +210,28 @@ static bool may_be_resolved(const Seen *seen, const char *ns, const char *image)
         return strchr(image, '@') || strstr(image, mr_arena_strf(seen->arena, "/%s/", ns));
 }
 
+static void note_pod(MrTree *entry, const Object *set, const Object *pod) {
+        copy_field(entry, "unwritable", pod->unwritable, "why");
+        if (pod->unwritable && set && set->first_unwritable &&
+            !mr_streq(set->first_unwritable, pod->uid))
+                mr_tree_set_bool(entry, "stays_unwritable", true);
+        if (pod->is_unpinned)
+                mr_tree_set_bool(entry, "unpinned", true);
+}
+
 /* See lower_seen_set(). Most sets have no entry. `set` may be NULL. */
 static void note_set(Seen *seen, const char *ns, const char *node, const Object *set) {
         MrTree *sets = mr_tree_get(seen->out->host, KUBE_KEY(sets));
         const MrTree *state = set ? set->state : NULL;
+        const Object *pod = cache_pod(seen->cache, ns, node);
         const char *key = seen_key(seen, ns, node), *image = mr_tree_get_string(state, "image");
         _cleanup_(mr_tree_freep) MrTree *entry = mr_tree_new_map();
 
         copy_field(entry, "without_scc", state, "without_scc");
         copy_field(entry, "resolved", state, "resolved");
+        copy_field(entry, "scc", state, "scc");
+        if (pod)
+                note_pod(entry, set, pod);
         if (image && may_be_resolved(seen, ns, image)) {
                 copy_field(entry, "image", state, "image");
                 copy_field(entry, "fingerprint", state, "fingerprint");

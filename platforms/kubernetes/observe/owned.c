@@ -98,6 +98,18 @@ bool owned_image_is_changed(const MrTree *pod, const char *container) {
         return false;
 }
 
+bool owned_label_is_changed(const MrTree *pod, const char *label) {
+        const MrTree *managers = mr_tree_get(mr_tree_get(pod, "metadata"), "managedFields");
+        _cleanup_free_ char *key = mr_strf("f:%s", label);
+
+        for (size_t i = 0; i < mr_tree_size(managers); i++) {
+                const MrTree *fields = mr_tree_get(mr_tree_at(managers, i), "fieldsV1");
+                if (mr_tree_get(mr_tree_get(mr_tree_get(fields, "f:metadata"), "f:labels"), key))
+                        return !mr_tree_get(fields, "f:spec");
+        }
+        return false;
+}
+
 bool owned_is_binary(const char *key) {
         return mr_ends_with(key, ".p12");
 }

@@ -15,6 +15,8 @@ bool owned_is_applied(const MrTree *object);
 /* Whether the container's image was edited after the pod's creation. A change by an admission
  * webhook at creation does not count. */
 bool owned_image_is_changed(const MrTree *pod, const char *container);
+/* The same for a label. */
+bool owned_label_is_changed(const MrTree *pod, const char *label);
 /* Whether the core already stores this key's value as base64. */
 bool owned_is_binary(const char *key);
 /* The part of an object that we have set, as we sent it. Of a secret's values only digests are

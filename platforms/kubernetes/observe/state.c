@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "kubernetes/lower/aliases.h"
+#include "observe.h"
 #include "owned.h"
 #include "spelling.h"
 #include "unready.h"
@@ -278,6 +279,8 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
         if (!mr_tree_find(pod, "spec.securityContext.runAsUser", false) ||
             !mr_tree_find(pod, "spec.securityContext.fsGroup", false))
                 mr_tree_set_bool(state, "lacks_ids", true);
+        if (owned_label_is_changed(pod, REVISION_LABEL))
+                mr_tree_set_bool(state, "relabelled", true);
         mr_tree_set_bool(state, "ready", is_ready);
         if (mr_tree_find(pod, "spec.volumes", false))
                 mr_tree_set(state, "claims", claims_of(mr_tree_get(pod, "spec")));
@@ -325,6 +328,9 @@ static void state_of_set(MrTree *state, const MrTree *set) {
         mr_tree_set_string(state, "without_scc",
                            mr_tree_get_string(annotations, WITHOUT_SCC_ANNOTATION));
         mr_tree_set_string(state, "resolved", mr_tree_get_string(annotations, RESOLVED_ANNOTATION));
+        mr_tree_set_string(state, "scc",
+                           mr_tree_get_string(mr_tree_find(template, "metadata.annotations", false),
+                                              REQUIRED_SCC_ANNOTATION));
         mr_tree_set_string(state, "aliases", mr_tree_get_string(annotations, ALIASES_ANNOTATION));
         mr_tree_set_int(state, "replicas", mr_tree_get_int(spec, "replicas", 1));
         mr_tree_set_bool(state, "collected",

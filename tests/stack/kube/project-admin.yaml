@@ -9,6 +9,7 @@ rules:
 - {apiGroups: [build.openshift.io], resources: [buildconfigs, builds], verbs: &all [get, list, watch, create, update, patch, delete, deletecollection]}
 - {apiGroups: [build.openshift.io], resources: [builds/docker], verbs: [create]}
 - {apiGroups: [image.openshift.io], resources: [imagestreams], verbs: *all}
+- {apiGroups: [quota.openshift.io], resources: [appliedclusterresourcequotas], verbs: [get, list, watch]}
 - {apiGroups: [route.openshift.io], resources: [routes], verbs: *all}
 - {apiGroups: [route.openshift.io], resources: [routes/custom-host], verbs: [create]}
 - {apiGroups: [route.openshift.io], resources: [routes/status], verbs: [get, list, watch, update]}

@@ -4,6 +4,7 @@ unit_tests += [
   'platforms/kubernetes/apply/apply',
   'platforms/kubernetes/apply/evict',
   'platforms/kubernetes/apply/orphans',
+  'platforms/kubernetes/apply/pod-write',
   'platforms/kubernetes/client/client',
   'platforms/kubernetes/client/cost',
   'platforms/kubernetes/client/credential',

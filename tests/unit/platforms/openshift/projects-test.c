@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "kubernetes/apply/pod-change.h"
 #include "kubernetes/live.h"
 #include "unit/platforms/kubernetes/lower/fixture.h"
 #include "unreadable.h"
@@ -175,6 +176,93 @@ static void a_node_keeps_the_user_that_wrote_its_data(void **state _unused_) {
         }
 }
 
+#define PIN "spec.template.metadata.annotations[\"openshift.io/required-scc\"]"
+
+/* As the controller and admission make it of the wanted set. */
+static Object *run_pod(Project *p, const char *uid, const char *lost_label) {
+        MrTree *pod = mr_tree_copy(mr_tree_find(wanted_set(p), "spec.template", false)),
+               *metadata = mr_tree_get(pod, "metadata");
+
+        mr_tree_set_string(metadata, "uid", uid);
+        mr_tree_set(
+                metadata, "ownerReferences",
+                kube_json("[{\"kind\": \"StatefulSet\", \"name\": \"n\", \"controller\": true}]"));
+        mr_tree_set_string(mr_tree_get(metadata, "annotations"), "openshift.io/scc",
+                           "restricted-v2");
+        mr_tree_remove(mr_tree_get(metadata, "labels"), lost_label);
+        mr_tree_set(pod, "status",
+                    kube_json("{\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}"));
+        put(p, "Pod", "n-0", pod);
+        return cache_find(&p->cache, api_kind_of_manifest("Pod"), p->ns, "n-0");
+}
+
+static void the_next_pod_is_pinned_to_the_scc_of_the_running_one(void **state _unused_) {
+        _cleanup_(project_done) Project p = project("shop", NULL);
+        _cleanup_free_ char *before = fingerprint_of(&p);
+
+        write_set(&p);
+        put_pod(&p, ADMITTED, false);
+        assert_null(text_of(&p, PIN));
+        run_pod(&p, "1", "");
+        assert_string_equal(text_of(&p, PIN), "restricted-v2");
+        assert_null(mr_manifests_find(p.w.out, "Pod", p.ns, "n-0"));
+        assert_false(rolls_from(&p, before));
+        write_set(&p);
+        drop(&p, "Pod", "n-0");
+        assert_string_equal(text_of(&p, PIN), "restricted-v2");
+        put(&p, "Event", "e",
+            kube_json("{\"regarding\": {\"name\": \"n\"}, \"note\": \"pods n-0 is forbidden: "
+                      "failed to retrieve the required SCC\"}"));
+        assert_null(text_of(&p, PIN));
+}
+
+static void the_pin_yields_to_the_user_and_to_a_dry_run(void **state _unused_) {
+        _cleanup_(project_done) Project p = project("shop", NULL);
+        _cleanup_(mr_tree_freep) MrTree *named = kube_json(
+                "{\"metadata\": {\"annotations\": {\"openshift.io/required-scc\": \"own\"}}}");
+
+        write_set(&p);
+        Object *pod = run_pod(&p, "1", "");
+        mr_parts_edit(p.w.parts, 0)->workload.pod_tags.template = named;
+        assert_string_equal(text_of(&p, PIN), "own");
+        mr_parts_edit(p.w.parts, 0)->workload.pod_tags.template = NULL;
+        pod->is_unpinned = true;
+        cache_touch(&p.cache, pod);
+        assert_null(text_of(&p, PIN));
+}
+
+static const MrNodeWanted *with_unwritable_pod(Project *p, const Object *pod) {
+        pod_mark(&p->cache, pod, NULL, "a policy");
+        (void) wanted_set(p);
+        assert_null(mr_manifests_find(p->w.out, "Pod", p->ns, "n-0"));
+        return mr_manifests_node_at(p->w.out, 0);
+}
+
+static void an_unwritable_pod_restarts_once_for_a_label(void **state _unused_) {
+        _cleanup_(project_done) Project p = project("shop", NULL);
+
+        write_set(&p);
+        assert_non_null(with_unwritable_pod(&p, run_pod(&p, "1", MANAGED_BY))->restart);
+        assert_int_equal(mr_manifests_warnings(p.w.out), 0);
+        assert_null(with_unwritable_pod(&p, run_pod(&p, "2", MANAGED_BY))->restart);
+        assert_int_equal(mr_manifests_warnings(p.w.out), 1);
+}
+
+static void an_unwritable_pod_keeps_running_without_an_annotation(void **state _unused_) {
+        _cleanup_(project_done) Project p = project("shop", NULL);
+        _cleanup_free_ char *before = fingerprint_of(&p);
+
+        write_set(&p);
+        const Object *pod = run_pod(&p, "1", "");
+        mr_tree_remove(mr_tree_find(pod->state, "object.annotations", false), VERSION_ANNOTATION);
+        mr_tree_remove(mr_tree_find(pod->state, "object.annotations", false), SETTINGS_ANNOTATION);
+        (void) wanted_set(&p);
+        assert_non_null(mr_manifests_find(p.w.out, "Pod", p.ns, "n-0"));
+        const MrNodeWanted *node = with_unwritable_pod(&p, pod);
+        assert_null(node->restart);
+        assert_string_equal(node->fingerprint, before);
+}
+
 #define LOCAL "\"lookupPolicy\": {\"local\": true}"
 #define THROUGH ", \"tags\": [{\"name\": \"1\", \"referencePolicy\": {\"type\": \"Local\"}}]"
 
@@ -291,6 +379,10 @@ int main(void) {
                 cmocka_unit_test(only_system_projects_get_a_user),
                 cmocka_unit_test(a_pod_without_admission_gives_the_next_one_a_user),
                 cmocka_unit_test(a_node_keeps_the_user_that_wrote_its_data),
+                cmocka_unit_test(the_next_pod_is_pinned_to_the_scc_of_the_running_one),
+                cmocka_unit_test(the_pin_yields_to_the_user_and_to_a_dry_run),
+                cmocka_unit_test(an_unwritable_pod_restarts_once_for_a_label),
+                cmocka_unit_test(an_unwritable_pod_keeps_running_without_an_annotation),
                 cmocka_unit_test(names_are_resolved_as_admission_resolves_them),
                 cmocka_unit_test(a_moved_tag_is_a_roll_and_a_deleted_one_is_not),
                 cmocka_unit_test(only_an_unknown_tag_waits_for_unreadable_streams),

@@ -33,6 +33,10 @@ static void update(World *w, const char *kind, const char *name, const char *bod
         "\"name\": \"n-0\", \"uid\": \"u\", \"resourceVersion\": \"2\"}, \"spec\": "               \
         "{\"containers\": [{\"name\": \"fish\"}]}}"
 
+static void admit_writes(World *w) {
+        fake_api_answer(w->api, (FakeAnswer){.request = "/pods/n-0", .body = POD, .repeats = true});
+}
+
 static void resize(World *w) {
         update(w, "Pod", "n-0",
                "{\"cpu_request\": \"1\", \"memory_limit\": \"3Gi\", \"annotations\": "
@@ -44,12 +48,15 @@ static void a_pod_gets_other_sizes_and_a_note_of_them(void **state) {
         World *w = *state;
 
         (void) put(w, "Pod", POD);
-        fake_api_answer(w->api, (FakeAnswer){.request = "/resize?", .body = POD});
-        fake_api_answer(w->api, (FakeAnswer){.request = "PATCH /api/v1/namespaces/d/pods/n-0?",
-                                             .body = POD});
+        admit_writes(w);
+        fake_api_answer(
+                w->api,
+                (FakeAnswer){.request = "/resize?dryRun=All",
+                             .body = "{\"spec\": {\"containers\": [{\"name\": \"fish\", "
+                                     "\"resources\": {\"limits\": {\"memory\": \"3Gi\"}}}]}}"});
         resize(w);
         assert_int_equal(w->r, 0);
-        const char *resized = fake_api_last(w->api, "PATCH /api/v1/namespaces/d/pods/n-0/resize?");
+        const char *resized = fake_api_last(w->api, "PATCH /api/v1/namespaces/d/pods/n-0/resize?f");
         assert_non_null(strstr(resized, "application/strategic-merge-patch+json"));
         assert_non_null(strstr(resized, "{\"containers\":[{\"name\":\"fish\",\"resources\":"
                                         "{\"limits\":{\"memory\":\"3Gi\"},\"requests\":"
@@ -69,16 +76,22 @@ static void a_pod_gets_back_what_it_has_lost(void **state) {
                 "{\"a\": "
                 "\"1\", \"b\": \"2\"}, \"annotations\": {\"millrace.io/fingerprint\": \"digest "
                 "memory_limit=3Gi\"}}}");
-        fake_api_answer(w->api, (FakeAnswer){.request = "PATCH", .body = POD});
+        admit_writes(w);
         update(w, "Pod", "n-0",
                "{\"memory_limit\": \"3Gi\", \"labels\": {\"a\": \"1\", \"b\": \"3\", \"c\": "
                "\"4\"}, "
                "\"annotations\": {\"millrace.io/fingerprint\": \"digest memory_limit=3Gi\"}}",
                NULL);
         assert_int_equal(w->r, 0);
-        assert_int_equal(fake_api_heard(w->api, ""), 1);
+        assert_int_equal(fake_api_heard(w->api, "n-0?fieldManager"), 1);
         assert_non_null(strstr(fake_api_last(w->api, "PATCH /api/v1/namespaces/d/pods/n-0?"),
                                "{\"metadata\":{\"labels\":{\"b\":\"3\",\"c\":\"4\"}}}"));
+}
+
+/* The dry run, and then the write. */
+static void refuse_resize(World *w, const char *status, const char *body) {
+        for (size_t i = 0; i < 2; i++)
+                fake_api_answer(w->api, (FakeAnswer){"/resize?", status, body});
 }
 
 static void one_that_may_not_is_left_as_it_is(void **state) {
@@ -86,16 +99,15 @@ static void one_that_may_not_is_left_as_it_is(void **state) {
         World *w = *state;
         Object *pod = put(w, "Pod", POD);
 
+        admit_writes(w);
         for (size_t i = 0; i < MR_ELEMENTS(refusals); i++) {
                 pod->is_refused = false;
-                fake_api_answer(w->api, (FakeAnswer){.request = "/resize?",
-                                                     .status = refusals[i],
-                                                     .body = "{\"message\": \"no\"}"});
+                refuse_resize(w, refusals[i], "{\"message\": \"no\"}");
                 resize(w);
                 assert_true(w->r < 0);
                 assert_true(pod->is_refused);
         }
-        assert_int_equal(fake_api_heard(w->api, "PATCH"), MR_ELEMENTS(refusals));
+        assert_int_equal(fake_api_heard(w->api, "n-0?fieldManager"), 0);
         /* A server that is not well says nothing of the pod. */
         pod->is_refused = false;
         fake_api_answer(w->api, (FakeAnswer){.request = "/resize?", .status = "500 No"});
@@ -107,11 +119,13 @@ static void one_that_may_not_is_left_as_it_is(void **state) {
 static void one_that_goes_on_is_noted_as_if_it_were_new(void **state) {
         World *w = *state;
 
+        (void) put(w, "Pod", POD);
+        admit_writes(w);
         /* Each observation that does not show it yet asks for it. */
         kubernetes_count_as(&w->platform, "d", "n", "digest a=1");
         kubernetes_count_as(&w->platform, "d", "n", "digest a=1");
-        fake_api_wait(w->api, "PATCH", 1);
-        assert_int_equal(fake_api_heard(w->api, ""), 1);
+        fake_api_wait(w->api, "n-0?fieldManager", 1);
+        assert_int_equal(fake_api_heard(w->api, "GET"), 1);
         assert_non_null(strstr(fake_api_last(w->api, "PATCH /api/v1/namespaces/d/pods/n-0"),
                                "{\"metadata\":{\"annotations\":"
                                "{\"millrace.io/fingerprint\":\"digest a=1\"}}}"));
@@ -369,9 +383,8 @@ static void a_resize_that_a_quota_refuses_leads_to_no_restart(void **state) {
         World *w = *state;
         const Object *pod = put(w, "Pod", POD);
 
-        fake_api_answer(w->api, (FakeAnswer){.request = "/resize?",
-                                             .status = "403 Forbidden",
-                                             .body = "{\"message\": \"exceeded quota: q\"}"});
+        admit_writes(w);
+        refuse_resize(w, "403 Forbidden", "{\"message\": \"exceeded quota: q\"}");
         resize(w);
         assert_true(w->r < 0);
         assert_false(pod->is_refused);

@@ -345,6 +345,78 @@ static void a_node_stops_only_if_its_next_pod_is_admitted(void **state) {
         assert_non_null(strstr(fake_api_last(w->api, TRIAL), "\"image\":\"next\""));
 }
 
+#define QUOTAS(spec, key, used, hard)                                                              \
+        "{\"items\": [{\"metadata\": {\"name\": \"second\"}, \"spec\": {" spec "}, \"status\": "   \
+        "{\"used\": {\"" key "\": \"" used "\"}, \"hard\": {\"" key "\": \"" hard "\"}}}]}"
+#define CLASS(test)                                                                                \
+        "\"scopeSelector\": {\"matchExpressions\": [{\"scopeName\": \"PriorityClass\", "           \
+        "\"operator\": \"" test "\", \"values\": [\"high\"]}]}"
+#define READY_SERVING_POD                                                                          \
+        SERVING_POD("\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]")
+
+static void put_template(World *w, const char *set) {
+        cache_drop(&w->platform.cache, api_kind_of_manifest("Pod"), "d", "n-0");
+        (void) put(w, "Pod", READY_SERVING_POD);
+        fake_api_answer(w->api, (FakeAnswer){.request = "/statefulsets/n", .body = set});
+}
+
+/* The server names a quota that has room. The pod grows by 1Gi, and its sidecar is injected. */
+static void a_node_stops_only_if_every_quota_has_room(void **state) {
+        static const struct {
+                const char *status, *body;
+                bool stops;
+                const char *request;
+        } cases[] = {
+                {NULL, QUOTAS("", "limits.memory", "9Gi", "10Gi"), true},
+                {NULL, QUOTAS("", "limits.memory", "9500Mi", "10Gi"), false},
+                {NULL, QUOTAS("", "memory", "9Gi", "10Gi"), false},
+                {NULL, QUOTAS("", "count/pods", "3", "3"), true},
+                {NULL, QUOTAS("", "pods", "3", "2"), false},
+                {NULL, QUOTAS("", "services", "3", "2"), true},
+                {NULL, QUOTAS("\"scopes\": [\"Terminating\"]", "pods", "3", "2"), true},
+                {NULL, QUOTAS("\"scopes\": [\"NotBestEffort\"]", "pods", "3", "2"), false},
+                {NULL, QUOTAS(CLASS("In"), "pods", "3", "3"), false},
+                {NULL, QUOTAS(CLASS("NotIn"), "pods", "3", "2"), true},
+                {"403 No", "{}", true},
+                {"500 No", "{}", false},
+                {NULL,
+                 "{\"items\": [{\"status\": {\"total\": {\"used\": {\"pods\": \"3\"}, \"hard\": "
+                 "{\"pods\": \"2\"}}}}]}",
+                 false, "/appliedclusterresourcequotas"},
+        };
+        World *w = *state;
+
+        fake_api_answer(w->api, (FakeAnswer){.request = "GET /api/v1/namespaces/d/pods/n-0",
+                                             .body = READY_SERVING_POD,
+                                             .repeats = true});
+        fake_api_answer(w->api,
+                        (FakeAnswer){TRIAL, "403 No", "{\"message\": \"" QUOTA("4Gi", "9Gi") "\"}",
+                                     .repeats = true});
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                put_template(w, "{\"spec\": {\"template\": {\"spec\": {\"priorityClassName\": "
+                                "\"high\", \"containers\": "
+                                "[{\"name\": \"fish\", \"resources\": {\"limits\": {\"memory\": "
+                                "\"3Gi\"}}}]}}}}");
+                fake_api_answer(w->api, (FakeAnswer){cases[i].request ?: "/resourcequotas",
+                                                     cases[i].status, cases[i].body});
+                assert_restart(w, cases[i].stops ? "201 Created" : NULL, cases[i].stops, 0);
+        }
+}
+
+static void the_pin_of_an_scc_goes_if_the_next_pod_passes_only_without_it(void **state) {
+        World *w = *state;
+
+        for (int passes = 0; passes < 2; passes++) {
+                put_template(w, "{\"spec\": {\"template\": {\"metadata\": {\"annotations\": "
+                                "{\"openshift.io/required-scc\": \"a\"}}}}}");
+                fake_api_answer(w->api, (FakeAnswer){"required-scc", "403 No", "{}"});
+                fake_api_answer(w->api, (FakeAnswer){TRIAL, passes ? NULL : "403 No", "{}"});
+                assert_restart(w, NULL, 0, 0);
+                assert_int_equal(w->r, passes ? -EINPROGRESS : -EAGAIN);
+                assert_int_equal(cache_pod(&w->platform.cache, "d", "n")->is_unpinned, passes);
+        }
+}
+
 static void a_node_that_is_down_restarts_without_a_trial_of_its_next_pod(void **state) {
         World *w = *state;
 
@@ -361,6 +433,8 @@ int main(void) {
                 TEST(an_evicted_pod_is_observed_again),
                 TEST(a_node_that_serves_beside_a_broken_sidecar_is_evicted),
                 TEST(a_node_stops_only_if_its_next_pod_is_admitted),
+                TEST(a_node_stops_only_if_every_quota_has_room),
+                TEST(the_pin_of_an_scc_goes_if_the_next_pod_passes_only_without_it),
                 TEST(a_node_that_is_down_restarts_without_a_trial_of_its_next_pod),
                 TEST(a_node_that_runs_restarts_when_its_budget_allows_it),
                 TEST(it_has_the_time_a_restart_may_take),

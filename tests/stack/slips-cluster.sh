@@ -8,7 +8,7 @@ declare -A named
 # An input that a step changes or deletes is there from the start, which saves a rolling restart.
 cluster_begin() {
         local input
-        brokers=3 heap=256 queue=500 threads=8 node_port='' serial=0 named=()
+        brokers=3 heap=256 queue=500 threads=8 probe=10 node_port='' serial=0 named=()
         for input in "${inputs[@]}"; do
                 [[ ! ${steps[*]} =~ (changed|deleted|emptied|garbled)\ $input ]] || { input_name "$input" && input_write "$input"; } || return
         done
@@ -61,7 +61,7 @@ spec_listeners() {
 spec_references() {
         with logging "logging: {type: external, valueFrom: {configMapKeyRef: {name: NAME, key: text}}}"
         with metrics "metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: NAME, key: text}}}"
-        echo "template: {pod: {volumes: ["
+        echo "livenessProbe: {periodSeconds: $probe}, template: {pod: {volumes: ["
         with secret-volume "{name: own-secret, secret: {secretName: NAME}}"
         with configmap-volume "{name: own-map, configMap: {name: NAME}}"
         echo "]}, kafkaContainer: {volumeMounts: ["
@@ -85,7 +85,7 @@ spec_kafka() {
         ! has_zookeeper || older="replicas: 3, $node," zookeeper=", zookeeper: {replicas: 1, $node}"
         resource Kafka my-cluster "kafka: {version: $release, $older listeners: [$(spec_listeners | xargs)], $(spec_references | xargs),
                 config: {auto.create.topics.enable: false, log.retention.ms: 2592000000, log.cleaner.dedupe.buffer.size: 4194304,
-                queued.max.requests: $queue, num.io.threads: $threads}}$zookeeper"
+                log.retention.check.interval.ms: 1000, queued.max.requests: $queue, num.io.threads: $threads}}$zookeeper"
 }
 spec_one() { resource KafkaTopic one "partitions: 1, replicas: 1"; }
 spec_two() { resource KafkaTopic two "partitions: 3, replicas: 2"; }
@@ -94,7 +94,7 @@ spec() { spec_brokers && spec_voter && spec_kafka && spec_one && spec_two && spe
 
 # --- what Kafka says
 
-is_in_sync() { partitions_have '.*' 'length == 7 and all(.leader >= 0 and (.isrs | length) == (.replicas | length))' true; }
+is_in_sync() { partitions_have 'one|two|three' 'length == 7 and all(.leader >= 0 and (.isrs | length) == (.replicas | length))' true; }
 broker_nodes() { partitions '.*' '[.[].replicas[]] | unique[] | "my-cluster-brokers-\(.)"' 2>/dev/null; }
 
 # It asks each leader of the topic three. With TLS, it trusts only the certificate that was stored last.

@@ -22,6 +22,36 @@ has_ended() { same 0 "$(property "$(unit_of "$1")" MainPID)"; } # NODE
 end_node() { h1 systemctl stop "$(unit_of "$1")"; wait_for 120 "the end of $1" has_ended "$1"; } # NODE
 cut_power() { host crash h1 && host boot h1; }
 
+daemon_stop() { h1 systemctl stop millraced; }
+daemon_start() { h1 systemctl reset-failed millraced; h1 systemctl start millraced && wait_for 60 "the daemon" ctl get kafka; }
+
+# A node's unit is started once the node answers.
+node_events() {
+        h1 journalctl -q -o cat -t systemd | sed -nE 's/^Started (kafka|zookeeper)@(.*)\.service.*/\2 up/p
+                s/^(Stopping )?(kafka|zookeeper)@(.*)\.service( - .*\.\.\.|: (Main process exited|Scheduled restart).*)$/\3 down/p'
+}
+
+state_copy() { daemon_stop && h1 sh -c 'rm -rf /var/lib/copy && cp -a /var/lib/millrace /var/lib/copy' && daemon_start; }
+state_restore() { daemon_stop && h1 sh -c 'rm -rf /var/lib/millrace && mv /var/lib/copy /var/lib/millrace' && daemon_start; }
+accept_review() {
+        local code
+        code=$({ ctl review --timeout 3m || :; } | tee /dev/stderr | awk '/^To carry out all/ {print $NF}')
+        [ -z "$code" ] || ctl review accept "$code"
+}
+
+# A hardening script takes rights away. The user repairs nothing. Of a claim, only the top folder changes.
+slip_files() { # chmod|chown nodes|claims
+        local change="chown root:root" paths="-R /etc/millrace/nodes"
+        [ "$1" = chown ] || change="chmod go-rwx"
+        [ "$2" = nodes ] || paths="$data/* $data/*/data"
+        h1 sh -c "$change $paths"
+}
+draw_platform_slip() { # sets $step
+        pick ch{mod,own}\ {nodes,claims} && step="files $picked"
+        draw 20
+        pick "$step + comes_back $drawn" "$step + "{"edit queue","verb restart"} && step=$picked
+}
+
 take_port() { h1 systemd-run --unit "other-$1" --socket-property "ListenStream=$1" sleep infinity; } # PORT
 free_port() { h1 systemctl stop "other-$1.*"; } # PORT
 

@@ -6,6 +6,8 @@ faults_prepare() {
         rm -rf "$scratch"/{down,unplugged} && mkdir -p "$scratch"/{bin,down,unplugged} || return
         # A step that failed on the last cluster may have left the clock wrong.
         [ ! -L "$scratch/skew" ] || daemon_clock 0 || return
+        : >"$scratch/pod-states"
+        in_background bash -c "$(declare -f watch_pods); watch_pods" >>"$scratch/pod-states" 2>/dev/null
         install /dev/stdin "$scratch/bin/kubectl" <<-SH
 		#!/bin/bash
 		case "\$*" in
@@ -51,6 +53,64 @@ permit_all_but() { # NODE
 kill_node() { signal_node KILL "$1"; [ ! -e "$scratch/down/$1" ] || end_node "$1"; } # NODE
 end_node() { kubectl delete pod "$1-0" --ignore-not-found --timeout 8m; } # NODE
 cut_power() { node kill 1 && node start 1; }
+
+daemon_stop() { daemon_down; }
+daemon_start() { daemon_up; }
+
+# Prints "NODE CONTAINER READY" at each change. CONTAINER is "-" if none runs, or if the pod is being deleted.
+watch_pods() {
+        while sleep 1; do
+                kubectl get pods -l app.kubernetes.io/managed-by=millrace --watch -o json | jq --unbuffered -r '.status.containerStatuses[0] as $it |
+                        [(.metadata.name | rtrimstr("-0")), if $it.state.running and (.metadata.deletionTimestamp | not) then $it.containerID else "-" end,
+                        $it.ready == true] | join(" ")'
+        done
+}
+node_events() {
+        awk 'up[$1] != "" && up[$1] != $2 { print $1, "down"; up[$1] = "" }
+                up[$1] == "" && $2 != "-" && $3 == "true" { print $1, "up"; up[$1] = $2 }' "$scratch/pod-states"
+}
+
+state_copy() { "$kube/kube" backup "$MILLRACE_STACK" "$scratch/etcd"; }
+state_restore() { daemon_stop && "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && daemon_start; }
+accept_review() { :; }
+
+# At each write of a pod, a policy gives its containers the same image from a mirror.
+slip_policy() {
+        local image=millrace/kafka:$release
+        remedy kubectl delete mutatingadmissionpolicy,mutatingadmissionpolicybinding mirror
+        node exec 1 ctr -n k8s.io images tag --force "localhost/$image" "localhost/mirror/$image" && kubectl apply -f - <<-YAML &&
+		apiVersion: admissionregistration.k8s.io/v1beta1
+		kind: MutatingAdmissionPolicy
+		metadata: {name: mirror}
+		spec:
+		  reinvocationPolicy: Never
+		  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}]}
+		  matchConditions: [{name: kafka, expression: "object.spec.containers[0].image == 'localhost/$image'"}]
+		  mutations:
+		  - patchType: JSONPatch
+		    jsonPatch: {expression: "[JSONPatch{op: 'replace', path: '/spec/containers/0/image', value: 'localhost/mirror/$image'}]"}
+		---
+		apiVersion: admissionregistration.k8s.io/v1beta1
+		kind: MutatingAdmissionPolicyBinding
+		metadata: {name: mirror}
+		spec: {policyName: mirror}
+	YAML
+                wait_for 30 "the policy" says /mirror/ kubectl run try --image "localhost/$image" --dry-run=server -o yaml
+}
+
+# Two quotas are full. The first has room for a pod that is replaced, and the second has none.
+slip_quota() {
+        local pods
+        pods=$(kubectl get pods -o name | wc -l)
+        remedy kubectl delete quota a-full b-exceeded
+        kubectl create quota a-full --hard "pods=$pods" && kubectl create quota b-exceeded --hard "pods=$((pods - 1))" &&
+                kubectl wait quota --all --for "jsonpath={.status.used.pods}=$pods"
+}
+slip_all_run() { linger && wait_for 30 "the nodes" are_up "${running[@]}"; }
+
+draw_platform_slip() { # sets $step
+        pick "policy + edit "{probe,probe,queue} "quota + "{"edit queue","verb restart"}" + all_run" && step=$picked
+}
 
 take_port() { kubectl create service nodeport "other-$1" --tcp 80 --node-port "$1"; } # PORT
 free_port() { kubectl delete service "other-$1"; } # PORT

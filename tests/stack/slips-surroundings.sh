@@ -11,8 +11,8 @@ slip_deleted() { remedy input_write "$1" && try ctl delete --no-wait "$(input_ki
 slip_emptied() { remedy input_write "$1" && try input_write "$1" '{typo: .text}'; } # INPUT
 slip_garbled() { remedy input_write "$1" && try input_write "$1" '.text |= .[:24]'; } # INPUT
 
-# A valid edit, which stays. Only "threads" needs no restart.
-slip_edit() { # heap|queue|threads
+# A valid edit, which stays. "threads" and "probe" need no restart.
+slip_edit() { # heap|queue|threads|probe
         printf -v "$1" %d $((${!1} + 1)) && try apply spec
 }
 
@@ -28,7 +28,7 @@ slip_refused() { # port|version
 # The user gives the opposite verb after the spec is corrected, unless "undo" has succeeded before. A restart has none.
 slip_verb() { # stop|pause|hold|restart
         case $1 in
-        stop) opposite=(ctl start kafka my-cluster --no-wait) && allow_gap && try ctl stop kafka my-cluster --timeout 30s ;;
+        stop) opposite=(ctl start kafka my-cluster --no-wait) && allow_gap && exempt all && try ctl stop kafka my-cluster --timeout 30s ;;
         pause) opposite=(ctl resume kafka my-cluster) && try ctl pause kafka my-cluster ;;
         hold) opposite=(try ctl release "${running[0]}") && try ctl hold "${running[0]}" ;;
         restart) try ctl restart kafka my-cluster ;;
@@ -52,11 +52,12 @@ slip_taken_port() { # NUMBER: the first, second or third broker
 
 draw_surroundings() { # sets $step
         local verb
-        pick input input input input verb verb clock port
+        pick input input input input verb verb clock port platform platform
         case $picked in
         input) pick late late missing changed deleted emptied garbled && step=$picked && pick certificate "${inputs[@]}" && step+=" $picked" ;;
         clock) pick {,-}{1,48,9600} 9600 && step="clock $picked" ;;
         port) pick 1 2 3 && step="taken_port $picked" ;;
+        platform) draw_platform_slip && return ;;
         verb)
                 pick stop stop pause hold restart && verb="verb $picked" && pick port version
                 pick "refused $picked + $verb"{," + undo"} "$verb + refused $picked + undo" && step=$picked

@@ -1,9 +1,9 @@
 # The slips of a user with disks, pools and fields, for slips.sh. None destroys a disk that has the only copy of a message.
 
-crash() { allow_gap; kill_node "$1" || :; } # NODE
+crash() { allow_gap; exempt "$1"; kill_node "$1" || :; } # NODE
 stop() { # NODE
         [[ $1 == *-brokers-* && ! -e $scratch/stopped ]] || allow_gap
-        touch "$scratch/stopped"
+        touch "$scratch/stopped" && exempt "$1"
         forbid "$1" && end_node "$1"
 }
 
@@ -65,7 +65,10 @@ slip_rename_pools() { # POOL...
         lose_a_broker
 }
 
-slip_power_cut() { allow_gap && cut_power; }
+slip_power_cut() { allow_gap && exempt all && cut_power; }
+
+# Kafka cannot start or serve with this limit.
+slip_low_limit() { slip_change brokers 's/storage:/resources: {limits: {cpu: 20m}}, &/' && sleep 60; }
 
 # It is no slip, so it is not taken back. A fault meets it while it runs.
 slip_resize() {
@@ -84,7 +87,7 @@ user_slips() {
         local ephemeral="persistent-claim[^}]*/ephemeral"
         printf '%s\n' {discard,renew}\ {holder,other}\ {running,stopped,crashed,last} "discard voter "{running,stopped} \
                 "annotate "{holder,other}\ {running,stopped} "discard_then holder "{stopped,crashed} discard_all \
-                "lose_disk "{holder,other,voter}" running" "lose_disk_and_renew "{running,crashed,last} power_cut \
+                "lose_disk "{holder,other,voter}" running" "lose_disk_and_renew "{running,crashed,last} power_cut low_limit \
                 {delete_pools,rename_pools,mislabel_pool}" brokers" \
                 "change brokers s/"{"$ephemeral","$claim/type: jbod, volumes: [{id: 0, &}]",1Gi/1Mi,"1Gi/&, class: typo"}/ \
                 "change brokers s/"{"replicas: ./replicas: "{0,1},"\[broker/[controller","Xmx: [0-9]*/Xmx: 300"}/ \

@@ -3,7 +3,7 @@
 # A step is one or more actions, such as "late certificate + edit heap + crash 2". Each action is a function slip_NAME of
 # slips-user.sh or slips-surroundings.sh. After the actions, the user removes the causes, and never approves a loss. The cluster must
 # then recover by itself, with every acknowledged message. Clients must be served all the time, unless a step crashes a node,
-# or stops a voter or a second broker.
+# or stops a voter or a second broker. slips-checks.sh has three more checks.
 #
 #   MILLRACE_SLIPS_MINUTES=N          draws steps for so long. A new cluster follows a failure, or twelve steps
 #   MILLRACE_SLIPS=N                  draws so many steps instead
@@ -18,7 +18,7 @@ release=${KAFKA_VERSION:-4.3.1} quorum=kraft
 export KAFKA_VERSION=$release MILLRACE_VERSIONS=$release
 
 . "$worlds/$world.sh"
-for part in "$world" cluster clients user surroundings; do
+for part in "$world" cluster clients checks user surroundings; do
         . "$stack/slips-$part.sh"
 done
 
@@ -42,6 +42,11 @@ draw_steps() { # NUMBER: sets $shape and $steps
                 esac
                 draw 20
                 pick "" "" "" " + kill_daemon" " + crash $drawn"
+                step+=$picked
+                draw 20
+                pick "" "" "" "" " + comes_back $drawn"{,,} " + go_back"
+                # Disks and pods that a user's slip has removed are missing for an older state, which then needs the user.
+                [[ $picked != *go_back || $shape:$i == dedicated:*[13579] ]] || step="copy + $step"
                 steps+=("$step$picked")
         done
 }
@@ -89,9 +94,9 @@ recovers() {
 }
 
 step() { # NUMBER STEP
-        local start=$SECONDS failed_before=$tests_failed
+        local start=$SECONDS failed_before=$tests_failed afterwards=() i
         log_start=$(daemon_log | wc -l)
-        begin_service
+        begin_service && begin_restarts
         check "step $1 is played: $2" play "$2" || return
         cp "$scratch/check" "$scratch/played"
         grep -aE '^(status|refused): |disk( back)?$' "$scratch/played" | cut -c1-240 | sed 's/^/# /'
@@ -103,6 +108,10 @@ step() { # NUMBER STEP
                 check "step $1: a topic that can spare a broker took writes all the time" had_no_gap
                 check "step $1: new clients were served all the time" served_newcomers
         fi
+        check "step $1: the nodes restarted one at a time" restarted_in_turns
+        for ((i = 0; i < ${#afterwards[@]} && tests_failed == failed_before; i += 2)); do
+                "${afterwards[@]:i:2}"
+        done
         [ "$tests_failed" = "$failed_before" ]
 }
 
@@ -121,6 +130,7 @@ report() {
                 section "its annotations" 1 as_stored '.metadata.annotations | del(.["kubectl.kubernetes.io/last-applied-configuration"])'
                 section "the plan" 30 millctl plan
                 section "the partitions" 20 kcat -L -m 5
+                section "the restarts" 30 node_events
                 section "the daemon" 80 eval 'daemon_log | tail -n "+$((log_start + 1))" | uniq'
                 report_nodes
         } | cut -c1-400 | sed 's/^/# /'
@@ -139,6 +149,7 @@ round() {
         local text
         log_start=0
         clients_stop
+        rm -f "$scratch/copied"
         world_up
         set_up "the faults" faults_prepare
         check "a cluster with $shape nodes becomes ready, and takes writes" eval 'cluster_begin && clients_start && recovers' ||

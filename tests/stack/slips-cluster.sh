@@ -8,7 +8,7 @@ declare -A named
 # An input that a step changes or deletes is there from the start, which saves a rolling restart.
 cluster_begin() {
         local input
-        brokers=3 heap=256 queue=500 threads=8 probe=10 node_port='' serial=0 named=()
+        brokers=3 heap=256 queue=500 threads=8 probe=10 node_port='' short_lives='' serial=0 named=()
         for input in "${inputs[@]}"; do
                 [[ ! ${steps[*]} =~ (changed|deleted|emptied|garbled)\ $input ]] || { input_name "$input" && input_write "$input"; } || return
         done
@@ -55,6 +55,7 @@ spec_listeners() {
         echo "$plain_listener,"
         with certificate "{name: own, port: 9094, type: internal, tls: true,
                 configuration: {brokerCertChainAndKey: {secretName: NAME, certificate: text, key: key}}}"
+        [ -z "$short_lives" ] || echo "{name: tls, port: 9093, type: internal, tls: true},"
         [ -z "$node_port" ] || echo "{name: outer, port: 9095, type: nodeport, tls: false, configuration: {brokers: [{$node_port}]}}"
 }
 
@@ -85,7 +86,7 @@ spec_kafka() {
         ! has_zookeeper || older="replicas: 3, $node," zookeeper=", zookeeper: {replicas: 1, $node}"
         resource Kafka my-cluster "kafka: {version: $release, $older listeners: [$(spec_listeners | xargs)], $(spec_references | xargs),
                 config: {auto.create.topics.enable: false, log.retention.ms: 2592000000, log.cleaner.dedupe.buffer.size: 4194304,
-                log.retention.check.interval.ms: 1000, queued.max.requests: $queue, num.io.threads: $threads}}$zookeeper"
+                log.retention.check.interval.ms: 1000, queued.max.requests: $queue, num.io.threads: $threads}}$zookeeper$short_lives"
 }
 spec_one() { resource KafkaTopic one "partitions: 1, replicas: 1"; }
 spec_two() { resource KafkaTopic two "partitions: 3, replicas: 2"; }

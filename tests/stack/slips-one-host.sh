@@ -24,6 +24,7 @@ cut_power() { host crash h1 && host boot h1; }
 
 daemon_stop() { h1 systemctl stop millraced; }
 daemon_start() { h1 systemctl reset-failed millraced; h1 systemctl start millraced && wait_for 60 "the daemon" ctl get kafka; }
+daemon_settings() { echo "$(root_of h1)/etc/millrace/millraced.yaml"; }
 
 # A node's unit is started once the node answers.
 node_events() {

@@ -56,6 +56,7 @@ cut_power() { node kill 1 && node start 1; }
 
 daemon_stop() { daemon_down; }
 daemon_start() { daemon_up; }
+daemon_settings() { echo "$scratch/millraced.yaml"; }
 
 # Prints "NODE CONTAINER READY" at each change. CONTAINER is "-" if none runs, or if the pod is being deleted.
 watch_pods() {

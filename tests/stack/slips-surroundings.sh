@@ -39,6 +39,42 @@ slip_undo() {
         if ${command#try }; then opposite=(); else echo "refused: $command"; fi
 }
 
+# --- a wait outlasts the certificates
+
+day_lasts() { # SECONDS
+        sed -i '/^certificate_day_seconds/d' "$(daemon_settings)" && echo "certificate_day_seconds: $1" >>"$(daemon_settings)" &&
+                daemon_stop && daemon_start
+}
+
+# The nodes get certificates for eight minutes. Those are due after three, and half of renewalDays is left after five and a half.
+slip_short_lives() {
+        short_lives=", clusterCa: {validityDays: 24, renewalDays: 15}"
+        remedy day_lasts 86400
+        day_lasts 20 && apply jq -n --arg serial $((++serial)) '{apiVersion: "v1", kind: "Secret",
+                metadata: {name: "my-cluster-cluster-ca-cert", annotations: {"strimzi.io/force-renew": $serial}}}' && settle apply spec
+}
+slip_closed_window() {
+        remedy annotate kafka my-cluster millrace.io/roll-windows-
+        annotate kafka my-cluster "millrace.io/roll-windows=* * * 1 1 ? 2099"
+}
+
+# Prints when the certificate of each broker that answers ends, in seconds.
+served_ends() {
+        local address
+        for address in $(status 'listeners[] | select(.name == "tls").bootstrapServers' | tr , ' '); do
+                client timeout 10 openssl s_client -connect "$address" </dev/null 2>/dev/null | openssl x509 -noout -enddate 2>/dev/null |
+                        cut -d= -f2 | date -f - +%s
+        done | sort -n | grep .
+}
+slip_outlast() {
+        local last ends
+        last=$(served_ends | tail -n 1) && [ "$last" -lt $((EPOCHSECONDS + 600)) ] || { echo "no broker has a short certificate"; return 1; }
+        while [ "$EPOCHSECONDS" -lt $((last + 20)) ] && sleep 10; do
+                ends=$(served_ends) || continue
+                [ "${ends%%$'\n'*}" -gt "$EPOCHSECONDS" ] || { echo "a broker has an expired certificate"; return 1; }
+        done
+}
+
 # --- the clock and the ports
 
 slip_clock() { remedy daemon_clock 0 && daemon_clock $(($1 * 3600)); } # HOURS
@@ -52,6 +88,9 @@ slip_taken_port() { # NUMBER: the first, second or third broker
 
 draw_surroundings() { # sets $step
         local verb
+        # This step takes ten minutes, so it is rare.
+        draw 40
+        [ "$drawn" != 0 ] || { pick "late certificate" closed_window && step="short_lives + $picked + outlast" && return; }
         pick input input input input verb verb clock port platform platform
         case $picked in
         input) pick late late missing changed deleted emptied garbled && step=$picked && pick certificate "${inputs[@]}" && step+=" $picked" ;;

@@ -212,6 +212,12 @@ static const Case cases[] = {
          "machines-dual; stop-cluster & start-by-hand 1"},
         {"brokers that are started by hand keep their old ZooKeeper",
          "pods-zookeeper; stop-cluster & start-by-hand 1"},
+        {"an upgrade of millrace restarts no pod under a policy that rewrites images",
+         "pods-dual; mirror; upgrade & expect-no-stop c-dual-2 40"},
+        {"pods that need a label restart in turn under a policy that rewrites images",
+         "pods-dual; mirror; " SLIP_SAFE_DRAIN "; expect-recovery"},
+        {"a pod is not evicted while a second quota admits no successor",
+         "pods-dual; full-quota & quota; restart; wait 40; expect-served"},
 };
 
 typedef struct Result {

@@ -54,6 +54,23 @@ static void jump_and_return(Slip *slip, const char *days, char *rest _unused_) {
                 sim_violated(sim, "Progress: a wrong clock has cost the key of a CA");
 }
 
+/* No clock is wrong. The daemon gets its turn only afterwards, so a story must stop on the days
+ * when something is due. */
+static void pass_days(Slip *slip, const char *days, char *rest _unused_) {
+        Sim *sim = slip->sim;
+
+        sim->now += (uint64_t) seconds_of(days) * SIM_SEC;
+        sim->kafka->served_usec = sim->now;
+        model_changed(sim->kafka, "%s days have passed", days);
+        RUNNING_EACH (process, sim->kafka) {
+                names_review(sim->kafka, process);
+                if (process->is_refused || process->fails_clients)
+                        sim_violated(sim, "Names: a certificate of %s has expired", process->name);
+        }
+        sim_run(sim, WRONG_USEC);
+        (void) slip_calm(sim, true);
+}
+
 static void expect_warning(Slip *slip, const char *answer, char *rest _unused_) {
         sim_run(slip->sim, 40 * SIM_SEC);
 
@@ -69,6 +86,7 @@ const SlipStep slip_clocks[] = {
         {"clock", set_daemon_clock},     /* DAYS: only the daemon's is so far ahead */
         {"shared-clock", share_clock},   /* DAYS: the platform confirms it, and the nodes do not */
         {"all-clocks", jump_and_return}, /* DAYS: as on a single host, for a while */
+        {"days", pass_days},             /* DAYS: they pass at once */
         {"expect-clock-warning", expect_warning}, /* yes or no */
         {},
 };

@@ -4,6 +4,7 @@
 
 #include "sim/world/machines.h"
 #include "sim/world/messages/origins.h"
+#include "sim/world/messages/private.h"
 #include "slips.h"
 
 #define CLAIM(more) "type: persistent-claim, size: 1Gi" more
@@ -116,8 +117,23 @@ static void settle(Sim *sim) {
                 sim_violated(sim, "the cluster does not come up");
 }
 
-/* A cluster has a past: its options were set while it ran. */
-static void create(Slip *slip) {
+/* The topic "orders" kept its messages for an hour, and the others for the brokers' default. */
+static void live_past(Slip *slip) {
+        slip_play(slip, "set KafkaTopic/orders spec.config[\"retention.ms\"]=3600000 & "
+                        "set KafkaTopic/pairs & set KafkaTopic/single & add-user former; "
+                        "snapshot & delete KafkaUser/former; expect-passwords former 0 1");
+        slip->edits = mr_tree_free(slip->edits);
+}
+
+/* The messages come after the past, so its short retentions excuse no loss. */
+static void end_past(SimKafka *kafka) {
+        SIM_EACH (topic, kafka->clusters.items[0]->topics)
+                topic->wished_ms = FOREVER;
+        model_changed(kafka, "the past is over");
+}
+
+/* Its options were set while it ran. */
+static void create(Slip *slip, bool has_past) {
         _cleanup_(mr_tree_freep) MrTree *first =
                 mr_tree_copy(mr_tree_get(slip->original, "Kafka/c"));
 
@@ -127,10 +143,14 @@ static void create(Slip *slip) {
         slip_put(first, "spec.kafka.config", NULL);
         slip_apply(slip, first);
         settle(slip->sim);
+        if (has_past)
+                live_past(slip);
         TREE_EACH (document, slip->original) {
                 slip_apply(slip, document);
                 settle(slip->sim);
         }
+        if (has_past)
+                end_past(slip->sim->kafka);
 }
 
 static void fill(Sim *sim) {
@@ -150,6 +170,8 @@ static void fill(Sim *sim) {
 static void start(Sim *sim, SimPlatform platform, size_t n_machines) {
         sim_kafka_init(sim, platform);
         sim->kafka->has_producer = false;
+        if (platform != SIM_HOSTS)
+                sim_kubernetes_allow_resizes(sim);
         for (size_t i = 0; i < n_machines; i++)
                 sim_machine_add(sim);
         sim_start(sim);
@@ -203,7 +225,7 @@ void slip_adopt(Slip *slip, size_t n_nodes) {
                 sim_run(sim, 30 * SIM_SEC);
 }
 
-Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
+static Slip set_up(const SlipCluster *cluster, uint64_t seed, bool has_past) {
         if (cluster->n_adopted > 0) {
                 Slip foreign = set_up_foreign(seed, cluster->yaml, cluster->n_machines);
                 slip_adopt(&foreign, cluster->n_adopted);
@@ -215,12 +237,26 @@ Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
         Sim *sim = slip.sim;
 
         start(sim, cluster->platform, cluster->n_machines);
-        create(&slip);
+        create(&slip, has_past);
         fill(sim);
         return slip;
 }
 
+Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
+        return set_up(cluster, seed, false);
+}
+
+Slip slip_set_up_with_past(const SlipCluster *cluster, uint64_t seed) {
+        Slip slip = set_up(cluster, seed, true);
+
+        if (!slip.snapshot)
+                slip_state_take(slip.sim, &slip.snapshot);
+        return slip;
+}
+
 void slip_done(Slip *slip) {
+        slip_state_free(slip->snapshot);
+        slip_state_free(slip->earlier);
         store_free(slip->backup);
         certificate_memo_free(slip->memo);
         sim_free(slip->sim);

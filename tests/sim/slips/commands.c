@@ -159,18 +159,10 @@ static void undelete(Slip *slip, const char *name, char *rest _unused_) {
         is_accepted(slip, sim_undelete(slip->sim, name, NULL));
 }
 
-static void copy_database(const Store *from, Store *to) {
-        sqlite3_backup *backup = sqlite3_backup_init(to->db, "main", from->db, "main");
-
-        if (sqlite3_backup_step(backup, -1) != SQLITE_DONE ||
-            sqlite3_backup_finish(backup) != SQLITE_OK)
-                abort();
-}
-
 static void back_up(Slip *slip, const char *first _unused_, char *rest _unused_) {
         if (!slip->backup && store_open(STORE_IN_MEMORY, &slip->backup, NULL) < 0)
                 abort();
-        copy_database(slip->sim->store, slip->backup);
+        slip_copy_store(slip->sim->store, slip->backup);
 }
 
 /* The user's wishes stay as they are: an old backup is no wish for a loss. */
@@ -180,7 +172,7 @@ static void restore(Slip *slip, const char *first _unused_, char *rest _unused_)
         if (!slip->backup)
                 return sim_violated(sim, "the slip restores, and has no backup");
         sim_stop(sim);
-        copy_database(slip->backup, sim->store);
+        slip_copy_store(slip->backup, sim->store);
         is_accepted(slip, store_mark_restored(sim->store, 1, NULL));
         sim_start(sim);
 }

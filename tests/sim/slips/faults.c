@@ -95,7 +95,42 @@ static void misname(Slip *slip, const char *node, char *other) {
         sim_kafka_misname(slip->sim, node, other);
 }
 
+static void close_files(Slip *slip, const char *node, char *rest _unused_) {
+        sim_hosts_lock_out(slip->sim, node, "its files", true);
+}
+
+static void take_claim(Slip *slip, const char *node, char *rest _unused_) {
+        sim_hosts_lock_out(slip->sim, node, "the top folder of its claim", true);
+}
+
+static void take_data(Slip *slip, const char *node, char *rest _unused_) {
+        sim_hosts_lock_out(slip->sim, node, "its logs", false);
+}
+
+/* The new daemon has another launcher, and generates the same otherwise. */
+static void upgrade(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        Sim *sim = slip->sim;
+
+        sim_stop(sim);
+        if (store_remember(sim->store, "version", "0.0.1+earlier", NULL) < 0)
+                abort();
+        if (sim->kafka->kubernetes)
+                sim_kubernetes_set_launcher(sim, "example.com/millrace:99.0.0");
+        sim_start(sim);
+}
+
 /* --- neighbours */
+
+static void mirror(Slip *slip, const char *node, char *rest _unused_) {
+        const uint64_t fault_usec = slip->sim->kafka->fault_usec;
+
+        sim_kubernetes_add_neighbour(slip->sim, "mirror", node);
+        slip->sim->kafka->fault_usec = fault_usec; /* it harms nothing by itself */
+}
+
+static void full_quota(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "full-quota", node);
+}
 
 static void sidecar(Slip *slip, const char *node, char *rest _unused_) {
         sim_kubernetes_add_neighbour(slip->sim, "sidecar", node);
@@ -174,9 +209,13 @@ const SlipStep slip_faults[] = {
         {"misname", misname},       /* NODE OTHER: its process presents the other's certificate */
         {"stale", make_stale},      /* NODE: its metadata stays as it is */
         {"expire", expire},         /* NODE: the same, and it loses its session */
+        {"chmod", close_files},     /* NODE: on hosts, its user cannot read its files */
+        {"chown", take_claim},      /* NODE: the top folder of its claim belongs to root */
+        {"chown-data", take_data},  /* NODE: so does all below it, until the node is healed */
         {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */
         {"prune", prune},           /* Argo CD prunes */
         {"daemon", restart_daemon},
+        {"upgrade", upgrade},               /* of millrace */
         {"no-daemon", stop_daemon},         /* SECONDS */
         {"evict", evict},                   /* NODE: kubectl drain begins on its machine */
         {"expect-evicted", expect_evicted}, /* all drains end */
@@ -186,6 +225,8 @@ const SlipStep slip_faults[] = {
         {"sidecar", sidecar}, /* [NODE], as the rest: see sim_kubernetes_add_neighbour() */
         {"gate", gate},
         {"quota", quota},
+        {"full-quota", full_quota},
+        {"mirror", mirror},
         {"webhook", webhook},
         {"throttle", throttle},
         {"router", router},

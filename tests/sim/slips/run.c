@@ -36,6 +36,7 @@ static int play(Slip *slip, const char *text, SlipOptions options) {
         sim_run(sim, 3 * SIM_SEC);
         sim->kafka->served_usec = sim->now;
         sim->kafka->checks_service = sim->kafka->checks_truth = true;
+        slip->line = text;
         slip_play(slip, strchr(text, ';') + 1);
         if (mr_ends_with(text, "; revert"))
                 slip_check_progress(slip);
@@ -75,7 +76,7 @@ static void run_on(const SlipCluster *cluster, const MrTree *slips, SlipOptions 
                 if (!mr_starts_with(mr_tree_string(item), prefix))
                         continue;
                 if (!slip.sim) {
-                        slip = slip_set_up(cluster, options.seed);
+                        slip = slip_set_up_with_past(cluster, options.seed);
                         freeze(&slip);
                 }
                 if (slip.sim->violation)

@@ -4,8 +4,8 @@
  *
  *      hosts-dual; down c-dual-2; discard c-dual-2; revert
  *
- * clusters.c has the clusters. The steps are in steps.c, faults.c, commands.c, issuers.c,
- * names.c and patience.c. After each step the world runs until it is calm. A slip fails if it
+ * clusters.c has the clusters. The steps are in the tables of steps.c and of the files
+ * that it names. After each step the world runs until it is calm. A slip fails if it
  * breaks an invariant of tests/README.md, or if the cluster in the end neither is ready nor says
  * what it waits for. */
 
@@ -33,6 +33,8 @@ typedef struct SlipCluster {
 
 extern const SlipCluster slip_clusters[]; /* up to one without a name */
 
+typedef struct SlipState SlipState; /* see past.c */
+
 /* A running cluster, and its user. */
 typedef struct Slip {
         Sim *sim;
@@ -40,6 +42,11 @@ typedef struct Slip {
         MrTree *edits;         /* the documents that the user has edited, in turn; may be NULL */
         Store *backup;         /* may be NULL */
         CertificateMemo *memo; /* of the daemon before a fork; may be NULL */
+        SlipState *snapshot;   /* may be NULL */
+        /* For doubts.c: */
+        const char *line;   /* NULL: no experiments */
+        size_t n_steps;     /* that have settled */
+        SlipState *earlier; /* may be NULL */
 } Slip;
 
 /* `first` is the first word after the name. Both may be NULL. */
@@ -51,11 +58,13 @@ typedef struct SlipStep {
 /* Each ends with a step without a name. */
 extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_inputs[], slip_issuers[],
         slip_names[], slip_sizes[], slip_stops[];
-extern const SlipStep slip_ports[];
+extern const SlipStep slip_doubts[], slip_past[], slip_ports[];
 
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);
 Slip slip_set_up(const SlipCluster *cluster, uint64_t seed);
+/* It has a snapshot too. Unless it is adopted, that has shorter retentions and a deleted user. */
+Slip slip_set_up_with_past(const SlipCluster *cluster, uint64_t seed);
 /* A cluster in the user's own units. Its documents, which start an adoption, are not applied. */
 Slip slip_set_up_foreign(uint64_t seed);
 /* Applies them, and runs until millrace has started so many nodes. */
@@ -82,6 +91,15 @@ void slip_play(Slip *slip, const char *steps);
  * Even a cluster that is well has warnings, so only their commands count. */
 char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits);
 bool advice_is_beyond_model(const char *text); /* it names a tool that is not simulated */
+
+/* past.c. The daemon must be stopped while a state is put back. */
+void slip_copy_store(const Store *from, Store *to);
+void slip_state_take(const Sim *sim, SlipState **state); /* replaces it */
+void slip_state_put_back(Sim *sim, const SlipState *state);
+SlipState *slip_state_free(SlipState *state);
+
+/* doubts.c. Call it when a step has settled. */
+void slip_doubt(Slip *slip);
 
 /* patience.c. The times depend on the profile. */
 int slip_patience_sec(const Sim *sim);

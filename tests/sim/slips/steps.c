@@ -44,6 +44,11 @@ bool slip_is_admitted(const Registry *registry, const MrTree *document, MrError 
                document_admit(registry, read, err) >= 0;
 }
 
+static void note_user(Sim *sim, bool is_writing) {
+        if (sim->kafka)
+                sim->kafka->is_user_writing = is_writing;
+}
+
 /* A resource that is still being deleted keeps its name, so the user tries again for a while. */
 static void edit_spec(Sim *sim, const MrTree *document) {
         _cleanup_resource_ StoreResource stored = {};
@@ -71,11 +76,13 @@ void slip_apply(Slip *slip, const MrTree *document) {
                         break;
                 sim_run(sim, 5 * SIM_SEC);
         }
-        if (store_apply(sim->store, document, NULL, &err) < 0) {
-                if (strstr(err.message, "'millctl edit'"))
-                        edit_spec(sim, document);
+        note_user(sim, true);
+        int r = store_apply(sim->store, document, NULL, &err);
+        if (r < 0 && strstr(err.message, "'millctl edit'"))
+                edit_spec(sim, document);
+        note_user(sim, false);
+        if (r < 0)
                 return sim_note(sim, "%s is refused: %s", key, err.message);
-        }
         mr_tree_set(slip->documents, key, mr_tree_copy(document));
 }
 
@@ -137,7 +144,9 @@ static void delete_resource(Slip *slip, const char *key, char *rest _unused_) {
         char *name = kind;
 
         (void) strsep(&name, "/");
+        note_user(slip->sim, true);
         (void) store_delete(slip->sim->store, kind, "default", name, NULL);
+        note_user(slip->sim, false);
         mr_tree_remove(slip->documents, copy);
 }
 
@@ -228,8 +237,8 @@ static void run_step(Slip *slip, const SlipStep *row, bool is_request, const cha
 
 void slip_step(Slip *slip, char *step) {
         static const SlipStep *const tables[] = {
-                own_steps,    slip_clocks, slip_faults, slip_commands, slip_inputs,
-                slip_issuers, slip_names,  slip_ports,  slip_sizes,    slip_stops};
+                own_steps,  slip_clocks, slip_faults, slip_commands, slip_inputs, slip_issuers,
+                slip_names, slip_ports,  slip_sizes,  slip_stops,    slip_past,   slip_doubts};
 
         sim_note(slip->sim, "=== %s", step);
 
@@ -294,6 +303,8 @@ void slip_play(Slip *slip, const char *steps) {
                         slip_step(slip, step);
                 }
                 is_calm = slip_calm(sim, !rest);
+                if (is_calm)
+                        slip_doubt(slip);
         }
         if (!is_calm)
                 sim_violated(sim, "the cluster does not come to rest");

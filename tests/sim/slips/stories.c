@@ -39,10 +39,12 @@ enum {
 #define CLOCK(days, steps)                                                                         \
         "clock " days " & " steps "; expect-clock-warning yes; clock 0; expect-clock-warning no"
 #define UNMOVED "expect-no-stop $A 90"
+/* Certificates last 365 days. They are due after 335, and overdue after 350. */
+#define OUTLAST "days 340; days 12; days 15"
 #define BY_HOST(steps) "issuer names-hosts; use-issuer; " steps "; follow-advice"
 
 /* $A is the node, and $B and $C are its peers. $R is a request that stops $A. $S sets the number of
- * brokers, and $D deletes the cluster. */
+ * brokers, $P.FIELD sets another of their fields, and $D deletes the cluster. */
 static const struct {
         unsigned needs;
         const char *steps;
@@ -123,6 +125,16 @@ static const struct {
         {ONE_HOST, "set-aside; discard $A; " APPROVE "; undelete $A"},
         {ONCE | ONE_HOST,
          "set-aside; $S=4; create-topic fresh 1; " SKIP " & $S=3; " APPROVE "; $S=4"},
+        /* A policy or a quota comes after the pods. */
+        {PODS | ONCE, "mirror; upgrade; wait 70"},
+        {PODS | ONCE, "mirror; " SAFE "wait 70"},
+        {PODS, "mirror; $R; upgrade"},
+        {PODS, SAFE "mirror; $R"},
+        {PODS | ONCE, "full-quota; restart; expect-recovery"},
+        {PODS | ONCE, "full-quota & quota; restart; wait 40; expect-served"},
+        {ONCE, "upgrade; expect-no-stop $A 40"},
+        /* The certificates become due. */
+        {NATIVE | HOSTS | ONCE, OUTLAST},
         /* Neighbours. A roll of pods pauses for half a minute after each. */
         {ONCE | PODS, "sidecar; wait 130; restart; wait 70"},
         {ONCE | PODS, "gate; wait 130; restart; wait 70"},
@@ -231,14 +243,14 @@ typedef struct Cast {
         size_t node, request;
 } Cast;
 
-static void put_resize(const Cast *cast, MrBuf *out) {
+static void put_pool(const Cast *cast, MrBuf *out) {
         const char *node = cast->cluster->brokers[0];
         _cleanup_free_ char *pool = mr_strf("KafkaNodePool/%.*s", (int) strlen(node) - 4, node + 2);
 
         if (mr_tree_get(cast->documents, pool))
-                mr_buf_printf(out, "set %s spec.replicas", pool);
+                mr_buf_printf(out, "set %s spec", pool);
         else
-                mr_buf_puts(out, "set Kafka/c spec.kafka.replicas");
+                mr_buf_puts(out, "set Kafka/c spec.kafka");
 }
 
 static void tell(const Cast *cast, const char *steps, MrBuf *out) {
@@ -247,8 +259,9 @@ static void tell(const Cast *cast, const char *steps, MrBuf *out) {
                         mr_buf_putc(out, *p);
                 } else if (*++p == 'R') {
                         tell(cast, requests[cast->request], out);
-                } else if (*p == 'S') {
-                        put_resize(cast, out);
+                } else if (*p == 'S' || *p == 'P') {
+                        put_pool(cast, out);
+                        mr_buf_puts(out, *p == 'S' ? ".replicas" : "");
                 } else if (*p == 'D') {
                         _cleanup_free_ char *deletion = slip_deletion(cast->documents);
                         mr_buf_puts(out, deletion);

@@ -82,7 +82,8 @@ void sim_kafka_freeze(Sim *sim, const char *node) {
 void process_heal(SimKafka *kafka, SimProcess *process) {
         if (!process || !(process->is_frozen || process->stale))
                 return;
-        process->is_frozen = process->is_cut_off = false;
+        process->is_frozen = process->is_starved;
+        process->is_cut_off = false;
         process->stale = cluster_free(process->stale);
         model_changed(kafka, "%s works again", process->name);
 }

@@ -34,7 +34,7 @@ static bool lacks(const SimKafka *kafka, const char *kind, const MrTree *source)
 /* The image needs its login once. From then on, the machines have it. */
 static bool fails_to_pull(const SimKafka *kafka, const MrTree *spec) {
         TREE_EACH_IN (login, spec, "imagePullSecrets") {
-                MrTree *pulled = objects_of(kafka, "Image");
+                MrTree *pulled = objects_of(kafka, PULLED);
                 const char *name = mr_tree_get_string(login, "name");
                 if (!mr_tree_get(pulled, name) && lacks(kafka, "Secret", login))
                         return true;

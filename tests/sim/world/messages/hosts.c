@@ -4,6 +4,8 @@
 #include "objects.h"
 #include "origins.h"
 
+#define START_FAULTS "start_faults"
+
 static SimDisk *disk_of(SimKafka *kafka, const char *name, MrTree *claim) {
         if (!mr_tree_get(claim, "disk")) {
                 mr_tree_set_int(claim, "disk", (int64_t) kafka->disks.n);
@@ -54,6 +56,14 @@ void sim_hosts_review(SimKafka *kafka) {
                                       is_gone ? "gone" : "back");
                 disk->is_gone = is_gone;
         }
+        /* systemd gives a running unit its new CPUQuota at once. */
+        RUNNING_EACH (process, kafka)
+                if (!process_is_in_pod(process))
+                        process_limit(
+                                kafka, process,
+                                mr_tree_int(mr_tree_find(mr_tree_get(sim->instances, process->name),
+                                                         "unit.cpu_limit", false),
+                                            0));
         RUNNING_EACH (process, kafka)
                 if (process->failure && !process_is_in_pod(process))
                         sim_node_down(sim, sim_node(sim, process->name), SIM_FAILED);
@@ -75,7 +85,8 @@ static SimProcess *launch(Sim *sim, const SimNode *node) {
         };
 
         sim_hosts_review(sim->kafka);
-        if (!files_suffice_on_host(sim, node, launch.properties))
+        if (!files_suffice_on_host(sim, node, launch.properties) ||
+            tree_count(mr_tree_get(sim->instances, node->instance), START_FAULTS) > 0)
                 return NULL;
         TREE_EACH_IN (volume, node->running, "volumes") {
                 const char *name = mr_tree_get_string(volume, "claim");
@@ -151,6 +162,25 @@ void hosts_take_down(Sim *sim, const char *name, bool is_clean) {
         sim_node_down(sim, node, is_clean ? SIM_DOWN : SIM_FAILED);
 }
 
+void sim_hosts_lock_out(Sim *sim, const char *node, const char *what, bool is_repairable) {
+        MrTree *instance = mr_tree_get(sim->instances, node);
+        _cleanup_free_ char *message = mr_strf("the user kafka has no right to %s", what);
+
+        if (!mr_tree_get(instance, "unit"))
+                return;
+        mr_tree_set_bool(tree_add_named(instance, START_FAULTS, "message", message), "repairable",
+                         is_repairable);
+        model_fault(sim->kafka, "%s: %s", node, message);
+}
+
+static void let_in(Sim *sim, const char *node) {
+        MrTree *faults = mr_tree_get(mr_tree_get(sim->instances, node), START_FAULTS);
+
+        for (size_t i = mr_tree_size(faults); i-- > 0;)
+                if (!mr_tree_get_bool(mr_tree_at(faults, i), "repairable", false))
+                        mr_tree_remove_at(faults, i);
+}
+
 /* The service manager starts it again. */
 void hosts_heal(Sim *sim, const char *name) {
         SimNode *node = sim_node(sim, name);
@@ -159,6 +189,7 @@ void hosts_heal(Sim *sim, const char *name) {
         if (!node)
                 return;
         node->is_broken = false;
+        let_in(sim, name);
         if (sim->is_large && node->state == SIM_STARTING && !process_find(sim->kafka, name))
                 sim_node_restart(sim, node, 0); /* without the delay after a failure */
         if (node->state == SIM_FAILED || (node->state == SIM_DOWN && sim_origin_running(sim, name)))

@@ -57,6 +57,7 @@ static void tick(Sim *sim, void *data _unused_) {
                 }
         }
         ledger_check(kafka);
+        restarts_review(kafka);
         service_review(kafka);
         truth_review(kafka);
         load_review(kafka);
@@ -188,6 +189,7 @@ SimCluster *cluster_free(SimCluster *cluster) {
         mr_tree_free(cluster->features);
         mr_tree_free(cluster->configs);
         mr_tree_free(cluster->quotas);
+        mr_tree_free(cluster->users);
         free(cluster->owner);
         free(cluster);
         return NULL;

@@ -6,9 +6,9 @@
  * In such a world one invariant replaces the rules about steps: no acknowledged message disappears
  * through a step of millrace or a start that it allowed, unless the user asked for that loss by
  * name. ledger.c checks it, and wishes.c and consent.c say what counts as asking. A test can also
- * turn on the invariants of service.c and truth.c.
+ * turn on the invariants of restarts.c, service.c and truth.c.
  *
- * Not modelled: the migration from ZooKeeper, users, the page cache, and retention by size.
+ * Not modelled: the migration from ZooKeeper, ACLs, the page cache, and retention by size.
  * The name of a cluster must have no dash. */
 
 #include "election.h"
@@ -149,6 +149,9 @@ struct SimProcess {
         SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
         uint64_t lost_files_usec; /* 0: it has them */
         int lost_files_epoch;
+        /* See restarts.c: */
+        bool is_starved;     /* by its limit of CPU time; it is frozen too */
+        bool is_interrupted; /* it has ended or starves, and its node is not back */
         /* In the large profile, a stopping broker serves no client until it exits: */
         uint64_t ended_usec, exits_usec;
         bool is_killed;          /* at the timeout of its stop */
@@ -176,6 +179,7 @@ struct SimCluster {
         MrTree *features;        /* NAME → level */
         MrTree *configs;         /* ID → {KEY: VALUE}; "" is for all brokers */
         MrTree *quotas;          /* of the default user */
+        MrTree *users;           /* see users.c; may be NULL */
         size_t n_working_voters; /* before the step; see quorum_count_if_working() */
         SIM_ARRAY(SimBroker) brokers;
         SIM_ARRAY(SimKafkaTopic) topics;
@@ -195,6 +199,8 @@ struct SimKafka {
         MrTree *taken_ports;       /* PORT → the text of its refusal; may be NULL */
         bool fails_own_units;      /* no process starts in a unit of millrace */
         StoreSubscription *subscription;
+        /* After the state has gone back, only what the user writes anew is a wish: */
+        bool has_old_documents, is_user_writing;
         bool is_slow;      /* no new replica catches up, nor any that its leader throttles */
         bool has_producer; /* it sends to every partition after each change */
         uint64_t n_changes, changed_usec;
@@ -258,6 +264,10 @@ char *sim_wishes_unmet(const Sim *sim);
 /* truth.c: `millctl wait` has just succeeded. */
 void sim_truth_of_wait(Sim *sim);
 
+/* hosts.c. The node's user loses the right to what it needs at a start. What hostd cannot repair
+ * ends with sim_kafka_heal(). */
+void sim_hosts_lock_out(Sim *sim, const char *node, const char *what, bool is_repairable);
+
 /* aside.c. From now on the only host sets removed data aside. */
 void sim_aside_begin(Sim *sim);
 
@@ -280,11 +290,18 @@ void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
  *      sidecar   another container of the pod crashes
  *      gate      a readiness gate of the pod is not met
  *      quota     no new pod is admitted
+ *      full-quota  a new pod is admitted only in place of another
+ *      mirror    a policy rewrites the images of a pod at each write
  *      webhook   the pod may not be evicted
  *      throttle  every second request about the node is refused
  *      noise     the node catches up with no partition
  *      router    only a second router admits the node's Route */
 void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node);
+void sim_kubernetes_allow_resizes(Sim *sim);
+void sim_kubernetes_set_launcher(Sim *sim, const char *image); /* of the next daemon */
+/* etcd.c. The resources are in the daemon's store, and not in the snapshot. */
+MrTree *sim_kubernetes_snapshot(const Sim *sim);
+void sim_kubernetes_restore(Sim *sim, const MrTree *snapshot);
 /* evictions.c. A drain of the node's machine goes on until its pod is evicted, or it is healed. */
 void sim_kubernetes_drain(Sim *sim, const char *node);
 const char *sim_kubernetes_held_drain(const Sim *sim); /* a node whose drain waits, or NULL */

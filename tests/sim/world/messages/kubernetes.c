@@ -1,5 +1,6 @@
 /* An API server in memory, as the platform of the daemon. Lowering and observation are the real
- * platform's. Its requests are imitated here, and the resources stay in the daemon's store. */
+ * platform's, and so are its steps on pods, which server.c answers. Its other requests are imitated
+ * here, and the resources stay in the daemon's store. */
 
 #include <time.h>
 
@@ -121,6 +122,14 @@ void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation)
         object_changed(sim->kafka, SET, set, NULL);
 }
 
+void sim_kubernetes_allow_resizes(Sim *sim) {
+        sim_watch_allow_resizes(sim->kafka->kubernetes->watch);
+}
+
+void sim_kubernetes_set_launcher(Sim *sim, const char *image) {
+        sim_watch_set_launcher(sim->kafka->kubernetes->watch, image);
+}
+
 /* Argo CD prunes what has its label, is not in Git and has no owner. */
 void sim_kubernetes_prune(Sim *sim) {
         TREE_EACH (claim, objects_of(sim->kafka, CLAIM)) {
@@ -165,6 +174,15 @@ static bool is_started(const Call *call, const char *node) {
         return false;
 }
 
+/* The set's controller is never late. */
+static void note_revision(MrTree *set) {
+        char digest[MR_DIGEST_MAX];
+
+        mr_tree_digest(mr_tree_find(set, "spec.template", false), digest);
+        digest[10] = '\0';
+        mr_tree_set_string(mr_tree_need_map(set, "status"), "updateRevision", digest);
+}
+
 static const char *write_object(SimKafka *kafka, const Call *call, const MrManifest *manifest) {
         const MrTree *former = mr_tree_get(objects_of(kafka, manifest->kind), manifest->name);
 
@@ -185,6 +203,8 @@ static const char *write_object(SimKafka *kafka, const Call *call, const MrManif
         tree_carry(mr_tree_get(object, "spec"), "volumeName", mr_tree_get(former, "spec"),
                    "volumeName");
         tree_carry(object, "status", former, "status");
+        if (mr_streq(manifest->kind, SET))
+                note_revision(object);
         tree_carry(object, "sim", former, "sim");
         tree_carry(metadata, "uid", mr_tree_get(former, "metadata"), "uid");
         tree_carry(metadata, "creationTimestamp", mr_tree_get(former, "metadata"),
@@ -194,17 +214,6 @@ static const char *write_object(SimKafka *kafka, const Call *call, const MrManif
         else
                 object_add(kafka, manifest->kind, object);
         object_changed(kafka, manifest->kind, object, manifest->body);
-        return NULL;
-}
-
-static const char *tag_pod(SimKafka *kafka, const MrManifest *manifest) {
-        MrTree *pod = mr_tree_get(objects_of(kafka, POD), manifest->name);
-
-        if (!pod)
-                return NULL;
-        tree_carry(mr_tree_get(pod, "metadata"), "labels", manifest->body, "labels");
-        tree_carry(mr_tree_get(pod, "metadata"), "annotations", manifest->body, "annotations");
-        object_changed(kafka, POD, pod, NULL);
         return NULL;
 }
 
@@ -218,45 +227,7 @@ static const char *scale(SimKafka *kafka, const char *node, int replicas) {
         return NULL;
 }
 
-/* A failed pod is replaced only if its set has another template. */
-static const char *start(SimKafka *kafka, const char *node) {
-        const MrTree *pod = pod_of(kafka, node), *set = mr_tree_get(objects_of(kafka, SET), node);
-
-        if (!pod || object_is_deleted(pod) || !pod_has_failed(pod))
-                return scale(kafka, node, 1);
-        if (mr_tree_equal(
-                    mr_tree_find(pod, "metadata.annotations[\"millrace.io/fingerprint\"]", false),
-                    mr_tree_find(set,
-                                 "spec.template.metadata.annotations[\"millrace.io/fingerprint\"]",
-                                 false)))
-                return mr_tree_string(mr_tree_find(
-                               pod, "status.containerStatuses[0].lastState.terminated.message",
-                               false))
-                               ?: "its pod does not start";
-        object_delete(kafka, POD, object_name(pod));
-        return NULL;
-}
-
-/* The daemon's request has the grace period that it has noted on the set. */
-static void restart(SimKafka *kafka, const char *node) {
-        MrTree *pod = pod_of(kafka, node);
-        const char *grace =
-                mr_tree_get_string(mr_tree_find(mr_tree_get(objects_of(kafka, SET), node),
-                                                "metadata.annotations", false),
-                                   "millrace.io/stop-seconds");
-
-        if (pod && grace && !object_is_deleted(pod))
-                mr_tree_set_int(mr_tree_get(pod, "metadata"), "deletionGracePeriodSeconds",
-                                atoi(grace));
-        object_delete(kafka, POD, object_name(pod) ?: "");
-}
-
-/* Returns why it fails, or NULL. */
-static const char *act(SimKafka *kafka, const Call *call, const MrAction *action) {
-        const MrManifest *manifest = action->manifest;
-
-        sim_note(kafka->sim, "%s %s %s", mr_verb_name(action->verb),
-                 manifest ? manifest->kind : "node", manifest ? manifest->name : action->node);
+static const char *obstacle_of(SimKafka *kafka, const MrAction *action) {
         if (has_neighbour(kafka, action->node, "throttle") && sim_chance(kafka->sim, 50))
                 return "too many requests, please try again later";
         if (action->verb == MR_VERB_RESTART && has_neighbour(kafka, action->node, "webhook"))
@@ -264,31 +235,61 @@ static const char *act(SimKafka *kafka, const Call *call, const MrAction *action
         if (action->verb == MR_VERB_RESTART &&
             evictions_refuse_restart(kafka, pod_of(kafka, action->node)))
                 return "Cannot evict pod as it would violate the pod's disruption budget.";
-        kafka->sim->n_actions++;
-        if (action->verb == MR_VERB_START)
-                return start(kafka, action->node);
-        if (action->verb == MR_VERB_STOP)
-                return scale(kafka, action->node, 0);
-        if (!manifest)
-                restart(kafka, action->node);
-        else if (action->verb == MR_VERB_REMOVE)
-                object_delete(kafka, manifest->kind, manifest->name);
-        else if (mr_streq(manifest->kind, POD) &&
-                 (manifest->node || action->verb == MR_VERB_UPDATE))
-                return tag_pod(kafka, manifest);
-        else
-                return write_object(kafka, call, manifest);
         return NULL;
 }
 
+static bool is_on_pod(const MrAction *action) {
+        const MrManifest *manifest = action->manifest;
+
+        if (action->verb == MR_VERB_CREATE || action->verb == MR_VERB_UPDATE)
+                return mr_streq(manifest->kind, POD) &&
+                       (manifest->node || action->verb == MR_VERB_UPDATE);
+        return action->verb == MR_VERB_START || action->verb == MR_VERB_RESTART;
+}
+
+/* Returns why it fails, or NULL. */
+static const char *imitate(SimKafka *kafka, const Call *call, const MrAction *action) {
+        if (action->verb == MR_VERB_STOP)
+                return scale(kafka, action->node, 0);
+        if (action->verb != MR_VERB_REMOVE)
+                return write_object(kafka, call, action->manifest);
+        object_delete(kafka, action->manifest->kind, action->manifest->name);
+        return NULL;
+}
+
+static int act_next(SimKafka *kafka, const Call *call, size_t *n_done, MrError *err) {
+        const MrAction *action = &call->actions[*n_done];
+        const MrManifest *manifest = action->manifest;
+
+        sim_note(kafka->sim, "%s %s %s", mr_verb_name(action->verb),
+                 manifest ? manifest->kind : "node", manifest ? manifest->name : action->node);
+
+        const char *why = obstacle_of(kafka, action);
+        kafka->sim->n_actions += !why;
+        if (!why && is_on_pod(action))
+                return sim_watch_act(kafka->kubernetes->watch, action, n_done, err);
+        why = why ?: imitate(kafka, call, action);
+        *n_done += !why;
+        return why ? mr_fail(err, MR_TRANSIENT, NULL, "%s", why) : 0;
+}
+
 /* --- the platform */
+
+static void serve_rest(Sim *sim, void *data _unused_) {
+        sim_watch_serve(sim->kafka->kubernetes->watch);
+}
+
+static void serve_soon(Sim *sim) {
+        if (sim_watch_has_requests(sim->kafka->kubernetes->watch))
+                sim_at(sim, 2 * SIM_MSEC, serve_rest, NULL);
+}
 
 static void end_call(Sim *sim, void *data) {
         _cleanup_free_ Call *call = data;
         _cleanup_error_ MrError err = {};
         MrObservation observation = {};
-        const char *why = NULL;
         size_t n = 0;
+        int r = 0;
 
         if (call->client->is_gone)
                 return;
@@ -297,12 +298,12 @@ static void end_call(Sim *sim, void *data) {
                                   &observation);
                 mr_tree_set_int(observation.host, "clock_sec",
                                 sim_clocks.world - sim_clocks.daemon);
+                serve_soon(sim);
                 return call->observed(call->userdata, 0, &err, &observation);
         }
-        while (n < call->n && !(why = act(sim->kafka, call, &call->actions[n])))
-                n++;
-        call->applied(call->userdata, why ? mr_fail(&err, MR_TRANSIENT, NULL, "%s", why) : 0, &err,
-                      mr_results_after(n));
+        while (n < call->n && r >= 0)
+                r = act_next(sim->kafka, call, &n, &err);
+        call->applied(call->userdata, r, &err, mr_results_after(n));
 }
 
 static int begin_call(Call call) {
@@ -333,11 +334,18 @@ static void answer(MrPlatform *platform _unused_, const char *kind, const char *
         object_changed(sim_now->kafka, kind, object, NULL);
 }
 
+static void count_as(MrPlatform *platform _unused_, const char *ns _unused_, const char *node,
+                     const char *fingerprint) {
+        sim_watch_count_as(sim_now->kafka->kubernetes->watch, node, fingerprint);
+        serve_soon(sim_now);
+}
+
 static int open_client(const MrPlatformOps *ops _unused_, const MrPlatformArgs *args,
                        MrPlatform **ret, MrError *err _unused_) {
         SimClient *client = sim_now->kafka->kubernetes->client = mr_new(SimClient, 1);
 
         client->args = *args;
+        sim_watch_open(sim_now->kafka->kubernetes->watch, args, server_serve);
         *ret = (MrPlatform *) client;
         return 0;
 }
@@ -348,6 +356,7 @@ static void free_client(Sim *sim _unused_, void *data) {
 
 /* Calls under way still refer to it. */
 static void close_client(MrPlatform *platform) {
+        sim_watch_close(sim_now->kafka->kubernetes->watch);
         sim_now->kafka->kubernetes->client = NULL;
         ((SimClient *) platform)->is_gone = true;
         sim_at(sim_now, SIM_SEC, free_client, platform);
@@ -377,6 +386,7 @@ void kubernetes_init(Sim *sim, const char *platform) {
                 .observe = observe,
                 .apply = apply,
                 .answer = answer,
+                .count_as = count_as,
         };
         sim->plugin = *plugin;
         sim->plugin.platform = &sim->ops;

@@ -9,6 +9,7 @@
 #define SET "StatefulSet"
 #define POD "Pod"
 #define ROUTE "Route"
+#define PULLED "Image" /* no objects, but the logins that the machines have pulled with */
 #define ROUTER_DOMAIN ".apps.example.com"
 
 /* An object has the key "sim" for what only the simulation knows of it. */
@@ -57,3 +58,8 @@ const char *routers_service(const SimKafka *kafka,
 /* pods.c */
 MrTree *pod_of(const SimKafka *kafka, const char *node);
 bool pod_has_failed(const MrTree *pod);
+void pod_end(SimKafka *kafka, const MrTree *pod);
+
+/* server.c */
+void server_admit(const SimKafka *kafka, const char *node, MrTree *pod); /* at each write */
+unsigned server_serve(const char *method, const char *path, const MrTree *content, MrTree **ret);

@@ -119,6 +119,9 @@ static void create_pod(SimKafka *kafka, const MrTree *set) {
         mr_tree_set_string(owner, "name", object_name(set));
         mr_tree_set_bool(owner, "controller", true);
         mr_tree_set_string(hidden(pod), "node", object_name(set));
+        tree_carry(mr_tree_get(metadata, "labels"), "controller-revision-hash",
+                   mr_tree_get(set, "status"), "updateRevision");
+        server_admit(kafka, object_name(set), pod);
         object_changed(kafka, POD, object_add(kafka, POD, pod), NULL);
 }
 
@@ -309,15 +312,37 @@ static void run_worker(SimKafka *kafka, MrTree *pod) {
         report(kafka, pod, find(pod, "sim.works"), !find(pod, "sim.works"));
 }
 
+/* The kubelet restarts a container whose image has changed, and resizes one in place. */
+static void follow_spec(SimKafka *kafka, MrTree *pod) {
+        const MrTree *container = find(pod, "spec.containers[0]");
+        const char *image = mr_tree_string(find(pod, "sim.image")),
+                   *limit = mr_tree_string(find(container, "resources.limits.cpu"));
+        uint64_t milli = 0;
+
+        if (!mr_streq(image, mr_tree_get_string(container, "image"))) {
+                if (image)
+                        model_changed(kafka, "%s has another image", object_name(pod));
+                process_end(kafka, image ? process_find(kafka, node_of(pod)) : NULL, true);
+                tree_carry(hidden(pod), "image", container, "image");
+        }
+        if (limit && mr_parse_milli(limit, &milli) < 0)
+                abort();
+        process_limit(kafka, process_find(kafka, node_of(pod)), (int64_t) milli);
+}
+
 static void run_node(SimKafka *kafka, MrTree *pod) {
         SimProcess *process = process_find(kafka, node_of(pod));
 
         if (!mr_streq(mr_tree_string(find(pod, "metadata.labels[\"strimzi.io/kind\"]")), "Kafka"))
                 return run_worker(kafka, pod);
-        if (process && process->failure) {
+        follow_spec(kafka, pod);
+        if (process && process->has_ended) {
+                report(kafka, pod, false, 0);
+        } else if (process && process->failure) {
                 process_end(kafka, process, false);
                 report(kafka, pod, false, 1);
-        } else if (process && process->is_ready && !files_pass_probe(kafka, process))
+        } else if (process && process->is_ready &&
+                   (process->is_starved || !files_pass_probe(kafka, process)))
                 report_failed_probe(kafka, pod);
         else if (process)
                 report(kafka, pod, process->is_ready, 0);
@@ -343,7 +368,7 @@ static void run_reader(SimKafka *kafka, MrTree *pod) {
         set_status(kafka, pod, status);
 }
 
-static void end_pod(SimKafka *kafka, const MrTree *pod) {
+void pod_end(SimKafka *kafka, const MrTree *pod) {
         const MrTree *disks = find(pod, "sim.disks");
 
         process_end(kafka, process_find(kafka, node_of(pod)), true);
@@ -372,7 +397,7 @@ static void terminate(SimKafka *kafka, MrTree *pod) {
                 report(kafka, pod, false, 0);
         }
         if ((int64_t) kafka->sim->now >= mr_tree_get_int(hidden(pod), "exits", 0))
-                end_pod(kafka, pod);
+                pod_end(kafka, pod);
 }
 
 static void review_pod(SimKafka *kafka, MrTree *pod) {

@@ -102,8 +102,15 @@ void options_describe(SimOptions options, const MrTree *resource, bool with_syno
 void service_before(SimKafka *kafka);
 void service_after(SimKafka *kafka, const SimProcess *stopped, const char *step);
 void service_review(SimKafka *kafka);
+bool node_is_to_run(const SimKafka *kafka, const char *name);
 size_t partition_count_copies(const SimPartition *partition); /* that are in sync and alive */
 SimService partition_service(const SimPartition *partition);  /* once Kafka knows who is alive */
+
+/* restarts.c */
+bool process_serves(const SimProcess *process); /* no fault has touched it */
+void process_limit(SimKafka *kafka, SimProcess *process, int64_t milli); /* of CPU; 0: none */
+void restarts_note(const SimKafka *kafka, SimProcess *process);          /* it is about to end */
+void restarts_review(SimKafka *kafka);
 
 /* load.c */
 void load_begin(SimKafka *kafka);
@@ -137,6 +144,8 @@ void wishes_follow(void *userdata, const StoreEvent *event);
 void wishes_review(SimKafka *kafka);
 bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_stop(const SimKafka *kafka, const SimCluster *cluster);
+bool wishes_batches(const SimKafka *kafka, const SimCluster *cluster);
+bool wishes_no_user(const SimKafka *kafka, const char *name); /* its resource was deleted */
 bool wishes_hold(const SimKafka *kafka, const char *node);
 /* The user has drained a host, and the spec ties the node to it or leaves it no free host. The
  * manual says that this holds it down. */
@@ -157,6 +166,9 @@ typedef struct SimRequest {
 typedef void (*SimHandler)(const SimRequest *request);
 SimHandler reads_handler(KafkaApi api);
 SimHandler writes_handler(KafkaApi api);
+/* users.c */
+void users_describe(const SimRequest *r);
+void users_alter(const SimRequest *r);
 MrTree *ids_tree(const SimIds *ids);
 
 /* hosts.c and kubernetes.c */

@@ -289,6 +289,7 @@ static void end(SimKafka *kafka, SimProcess *process, bool is_clean) {
 void process_end(SimKafka *kafka, SimProcess *process, bool is_clean) {
         if (!process)
                 return;
+        restarts_note(kafka, process);
         if (!is_clean || process->failure || kafka->sim->is_fault || kafka->sim->is_ending)
                 return end(kafka, process, is_clean);
         _cleanup_free_ char *step = mr_strf("the stop of %s", process->name);

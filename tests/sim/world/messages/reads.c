@@ -273,7 +273,7 @@ SimHandler reads_handler(KafkaApi api) {
                 [KAFKA_DESCRIBE_LOG_DIRS] = describe_log_dirs,
                 [KAFKA_DESCRIBE_QUORUM] = describe_quorum,
                 [KAFKA_DESCRIBE_TOPIC_PARTITIONS] = add_topics,
-                [KAFKA_DESCRIBE_USER_SCRAM_CREDENTIALS] = list_nothing,
+                [KAFKA_DESCRIBE_USER_SCRAM_CREDENTIALS] = users_describe,
                 [KAFKA_LIST_OFFSETS] = list_offsets,
                 [KAFKA_LIST_PARTITION_REASSIGNMENTS] = list_reassignments,
                 [KAFKA_METADATA] = metadata,

@@ -119,7 +119,7 @@ void service_after(SimKafka *kafka, const SimProcess *stopped, const char *step)
 
 /* --- afterwards */
 
-static bool is_to_run(const SimKafka *kafka, const char *name) {
+bool node_is_to_run(const SimKafka *kafka, const char *name) {
         const SimNode *node = sim_node(kafka->sim, name);
 
         if (sim_origin_has_vanished(kafka->sim, name))
@@ -135,8 +135,8 @@ static void review_partition(SimKafka *kafka, SimPartition *partition) {
                 partition->stopped_usec = kafka->sim->now;
                 return;
         }
-        if (is_to_run(kafka, name) || partition->is_given_up || partition->topic->is_given_up ||
-            partition_service(partition) == SIM_SERVES_WRITES ||
+        if (node_is_to_run(kafka, name) || partition->is_given_up ||
+            partition->topic->is_given_up || partition_service(partition) == SIM_SERVES_WRITES ||
             wishes_delete(kafka, partition->topic->cluster) || wishes_hold(kafka, name)) {
                 partition->stopped = NULL;
                 return;

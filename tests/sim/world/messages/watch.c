@@ -4,28 +4,37 @@
 #include "kubernetes/observe/owned.h"
 
 struct SimWatch {
-        Cache cache;
-        MrTree *host;
+        MrPlatform platform;
+        SimServe serve;
 };
 
 SimWatch *sim_watch_new(const MrPlatformOps *ops) {
         SimWatch *watch = mr_new(SimWatch, 1);
 
-        watch->host = mr_tree_new_map();
-        if (ops->settings(ops, NULL, watch->host, NULL) < 0)
+        watch->platform.host = mr_tree_new_map();
+        watch->platform.flavor = ops->flavor;
+        if (ops->settings(ops, NULL, watch->platform.host, NULL) < 0)
                 abort();
-        mr_tree_set_bool(watch->host, KUBE_KEY(binds), true);
+        mr_tree_set_bool(watch->platform.host, KUBE_KEY(binds), true);
         return watch;
 }
 
 void sim_watch_free(SimWatch *watch) {
-        cache_done(&watch->cache);
-        mr_tree_free(watch->host);
+        cache_done(&watch->platform.cache);
+        mr_tree_free(watch->platform.host);
         free(watch);
 }
 
 void sim_watch_allow_hand_back(SimWatch *watch) {
-        mr_tree_need_map(watch->host, "foreign");
+        mr_tree_need_map(watch->platform.host, "foreign");
+}
+
+void sim_watch_allow_resizes(SimWatch *watch) {
+        mr_tree_set_bool(watch->platform.host, KUBE_KEY(resizes), true);
+}
+
+void sim_watch_set_launcher(SimWatch *watch, const char *image) {
+        mr_tree_set_string(watch->platform.host, KUBE_KEY(launcher_image), image);
 }
 
 MrTree *sim_watch_object(const MrManifest *manifest, const MrTree *former) {
@@ -38,11 +47,11 @@ MrTree *sim_watch_object(const MrManifest *manifest, const MrTree *former) {
 }
 
 void sim_watch_put(SimWatch *watch, const char *kind, const MrTree *object, const MrTree *sent) {
-        cache_written(&watch->cache, api_kind_of_manifest(kind), object, sent);
+        cache_written(&watch->platform.cache, api_kind_of_manifest(kind), object, sent);
 }
 
 void sim_watch_drop(SimWatch *watch, const char *kind, const char *name) {
-        cache_drop(&watch->cache, api_kind_of_manifest(kind), "default", name);
+        cache_drop(&watch->platform.cache, api_kind_of_manifest(kind), "default", name);
 }
 
 void sim_watch_observe(SimWatch *watch, MrObservation *last, MrObservation *ret) {
@@ -51,5 +60,68 @@ void sim_watch_observe(SimWatch *watch, MrObservation *last, MrObservation *ret)
                                        .nodes = TAKE(last->nodes),
                                        .claims = TAKE(last->claims),
                                        .host = TAKE(last->host)};
-        observation_update(&watch->cache, watch->host, ret);
+        observation_update(&watch->platform.cache, watch->platform.host, ret);
+        if (watch->platform.client)
+                revisions_update(&watch->platform);
+}
+
+/* --- steps. They have a loop of their own, which runs only during these calls. */
+
+void sim_watch_open(SimWatch *watch, const MrPlatformArgs *args, SimServe serve) {
+        if (sd_event_new(&watch->platform.event) < 0)
+                abort();
+        watch->platform.client = sim_requests_new();
+        watch->platform.changed = args->changed;
+        watch->platform.warned = args->warned;
+        watch->platform.userdata = args->userdata;
+        watch->serve = serve;
+}
+
+void sim_watch_close(SimWatch *watch) {
+        annotation_patches_done(&watch->platform);
+        batches_done(&watch->platform);
+        watch->platform.client = client_free(watch->platform.client);
+        watch->platform.event = sd_event_unref(watch->platform.event);
+}
+
+bool sim_watch_has_requests(const SimWatch *watch) {
+        return sim_requests_wait(watch->platform.client);
+}
+
+void sim_watch_serve(SimWatch *watch) {
+        while (watch->platform.client && (sd_event_run(watch->platform.event, 0) > 0 ||
+                                          sim_requests_serve(watch->platform.client, watch->serve)))
+                ;
+}
+
+typedef struct Outcome {
+        int r; /* 1: the step has not ended */
+        MrError *err;
+        size_t n_done;
+} Outcome;
+
+static void on_applied(void *userdata, int r, const MrError *err, MrResults results) {
+        Outcome *outcome = userdata;
+
+        if (r < 0 && err->message)
+                (void) mr_fail(outcome->err, mr_error_kind(err, r), NULL, "%s", err->message);
+        outcome->n_done = results.n_done;
+        outcome->r = r < 0 ? r : 0;
+}
+
+int sim_watch_act(SimWatch *watch, const MrAction *action, size_t *n_done, MrError *err) {
+        Outcome outcome = {1, err};
+
+        int r = kubernetes_apply(&watch->platform, action, 1, on_applied, &outcome, err);
+        if (r < 0)
+                return r;
+        sim_watch_serve(watch);
+        if (outcome.r > 0)
+                abort(); /* it waits for a real timer */
+        *n_done += outcome.n_done;
+        return outcome.r;
+}
+
+void sim_watch_count_as(SimWatch *watch, const char *node, const char *fingerprint) {
+        kubernetes_count_as(&watch->platform, "default", node, fingerprint);
 }

@@ -1,8 +1,9 @@
 #pragma once
 
-/* The Kubernetes platform's own cache and observation. They have a file of their own, because their
- * types have the same names as the engine's. */
+/* The Kubernetes platform's own cache, observation and steps on pods. They have a file of their
+ * own, because their types have the same names as the engine's. */
 
+#include "requests.h"
 #include "sdk/platform.h"
 
 typedef struct SimWatch SimWatch;
@@ -12,6 +13,8 @@ void sim_watch_free(SimWatch *watch);
 /* The platform says that Strimzi could run here. So a hand-back stops the nodes; its later steps
  * are not imitated. */
 void sim_watch_allow_hand_back(SimWatch *watch);
+void sim_watch_allow_resizes(SimWatch *watch);
+void sim_watch_set_launcher(SimWatch *watch, const char *image);
 /* The object that an apply of the manifest sends. */
 MrTree *sim_watch_object(const MrManifest *manifest, const MrTree *former);
 /* `kind` is that of a manifest. `sent` is the body whose write gave the object, or NULL. */
@@ -19,3 +22,13 @@ void sim_watch_put(SimWatch *watch, const char *kind, const MrTree *object, cons
 void sim_watch_drop(SimWatch *watch, const char *kind, const char *name);
 /* `last` is as in MrPlatformArgs. */
 void sim_watch_observe(SimWatch *watch, MrObservation *last, MrObservation *ret);
+
+/* For one life of the daemon. */
+void sim_watch_open(SimWatch *watch, const MrPlatformArgs *args, SimServe serve);
+void sim_watch_close(SimWatch *watch);
+/* Carries out a step with all its requests, and counts it in `n_done` if it is done. */
+int sim_watch_act(SimWatch *watch, const MrAction *action, size_t *n_done, MrError *err);
+void sim_watch_count_as(SimWatch *watch, const char *node, const char *fingerprint);
+/* That call and an observation may leave requests behind. */
+bool sim_watch_has_requests(const SimWatch *watch);
+void sim_watch_serve(SimWatch *watch);

@@ -67,6 +67,20 @@ bool wishes_stop(const SimKafka *kafka, const SimCluster *cluster) {
                (asks_to_stop(kafka) || kafka->sim->now < kafka->stops_until_usec);
 }
 
+bool wishes_batches(const SimKafka *kafka, const SimCluster *cluster) {
+        const MrTree *annotations = mr_tree_find(document(kafka, "Kafka", cluster->owner),
+                                                 "metadata.annotations", false);
+
+        for (size_t i = 0; i < mr_tree_size(annotations); i++)
+                if (mr_starts_with(mr_tree_key(annotations, i), "millrace.io/roll-batch"))
+                        return true;
+        return false;
+}
+
+bool wishes_no_user(const SimKafka *kafka, const char *name) {
+        return is_deleted(document(kafka, "KafkaUser", name));
+}
+
 bool wishes_hold(const SimKafka *kafka, const char *node) {
         _cleanup_(mr_tree_freep) MrTree *holds = NULL;
 
@@ -208,7 +222,7 @@ void wishes_follow(void *userdata, const StoreEvent *event) {
         if (mr_streq(event->kind, "Kafka"))
                 kafka->status = mr_tree_free(kafka->status);
         if (!event->json || event->is_status_only || event->change == STORE_DELETED ||
-            kafka->sim->is_ending)
+            kafka->sim->is_ending || (kafka->has_old_documents && !kafka->is_user_writing))
                 return;
         /* A pod whose stop has begun ends a moment later, even if the user starts the cluster. */
         if (asks_to_stop(kafka))

@@ -370,6 +370,7 @@ SimHandler writes_handler(KafkaApi api) {
                 [KAFKA_ALTER_CLIENT_QUOTAS] = alter_quotas,
                 [KAFKA_ALTER_PARTITION_REASSIGNMENTS] = alter_reassignments,
                 [KAFKA_ALTER_REPLICA_LOG_DIRS] = alter_log_dirs,
+                [KAFKA_ALTER_USER_SCRAM_CREDENTIALS] = users_alter,
                 [KAFKA_CREATE_PARTITIONS] = create_partitions,
                 [KAFKA_CREATE_TOPICS] = create_topics,
                 [KAFKA_DELETE_TOPICS] = delete_topics,

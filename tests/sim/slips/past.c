@@ -1,0 +1,96 @@
+/* The daemon's state goes back in time. The table at the end lists the steps. */
+
+#include "sim/world/messages/private.h"
+#include "slips.h"
+#include "store/private.h"
+
+struct SlipState {
+        Store *store;
+        MrTree *objects; /* of Kubernetes; NULL on hosts */
+};
+
+void slip_copy_store(const Store *from, Store *to) {
+        sqlite3_backup *backup = sqlite3_backup_init(to->db, "main", from->db, "main");
+
+        if (sqlite3_backup_step(backup, -1) != SQLITE_DONE ||
+            sqlite3_backup_finish(backup) != SQLITE_OK)
+                abort();
+}
+
+SlipState *slip_state_free(SlipState *state) {
+        if (state) {
+                store_free(state->store);
+                mr_tree_free(state->objects);
+        }
+        free(state);
+        return NULL;
+}
+
+void slip_state_take(const Sim *sim, SlipState **state) {
+        slip_state_free(*state);
+        *state = mr_new(SlipState, 1);
+        if (store_open(STORE_IN_MEMORY, &(*state)->store, NULL) < 0)
+                abort();
+        slip_copy_store(sim->store, (*state)->store);
+        (*state)->objects = sim->kafka->kubernetes ? sim_kubernetes_snapshot(sim) : NULL;
+}
+
+/* Nothing tells the daemon. The user's wishes stay as they are. */
+void slip_state_put_back(Sim *sim, const SlipState *state) {
+        SimKafka *kafka = sim->kafka;
+
+        model_fault(kafka, "the state goes back");
+        slip_copy_store(state->store, sim->store);
+        if (state->objects)
+                sim_kubernetes_restore(sim, state->objects);
+        kafka->has_old_documents = true;
+        kafka->status = mr_tree_free(kafka->status);
+}
+
+static void snapshot(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        slip_state_take(slip->sim, &slip->snapshot);
+}
+
+static void go_back(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        if (!slip->snapshot)
+                return sim_violated(slip->sim, "the slip goes back, and has no snapshot");
+        sim_stop(slip->sim);
+        slip_state_put_back(slip->sim, slip->snapshot);
+        sim_start(slip->sim);
+}
+
+static void add_user(Slip *slip, const char *name, char *rest _unused_) {
+        _cleanup_free_ char *json = mr_strf(
+                "{\"apiVersion\": \"kafka.strimzi.io/v1\", \"kind\": \"KafkaUser\", \"metadata\": "
+                "{\"name\": \"%s\", \"labels\": {\"strimzi.io/cluster\": \"c\"}}, \"spec\": "
+                "{\"authentication\": {\"type\": \"scram-sha-512\"}}}",
+                name);
+        _cleanup_(mr_tree_freep) MrTree *document = mr_json_parse(json);
+
+        slip_apply(slip, document);
+}
+
+static void new_password(Slip *slip, const char *name, char *rest _unused_) {
+        sim_lose_secret(slip->sim, name);
+        sim_kick(slip->sim);
+}
+
+static void expect_passwords(Slip *slip, const char *name, char *counts) {
+        const SimKafka *kafka = slip->sim->kafka;
+        const MrTree *user = mr_tree_get(kafka->clusters.items[kafka->clusters.n - 1]->users, name);
+        _cleanup_free_ char *has =
+                mr_strf("%d %zu", !!mr_tree_get(user, "password"), tree_count(user, "former"));
+
+        if (!mr_streq(has, counts))
+                sim_violated(slip->sim, "Progress: the present and former passwords of %s are %s",
+                             name, has);
+}
+
+const SlipStep slip_past[] = {
+        {"snapshot", snapshot},
+        {"go-back", go_back},   /* to the last snapshot, or else to the past of clusters.c */
+        {"add-user", add_user}, /* NAME */
+        {"new-password", new_password},         /* NAME: its Secret is deleted */
+        {"expect-passwords", expect_passwords}, /* NAME PRESENT FORMER: how many it has */
+        {},
+};

@@ -8,6 +8,7 @@
 #include "protocols/access.h"
 #include "reconcile/readiness.h"
 #include "sdk/adoption.h"
+#include "sdk/drift.h"
 #include "sdk/effects.h"
 #include "sdk/environment.h"
 #include "sdk/relocation.h"
@@ -194,6 +195,9 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
                     mr_parts_relocation(desire->parts)->tenants_wait);
         meter_note_transfer(cluster, system->custody == CUSTODY_MOVING);
         system->sweep_ms = desire->sweep_ms;
+        const MrTree *defaults = mr_tree_find(desire->status, MR_DEFAULTS_PATH, false);
+        mr_tree_free(system->defaults);
+        system->defaults = defaults ? mr_tree_copy(defaults) : NULL;
         system_connect(system, access, down);
         follow_creation(system, desire);
         system_retry_own(system);

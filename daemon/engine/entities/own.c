@@ -6,6 +6,7 @@
 
 #include "model/facts.h"
 #include "private.h"
+#include "sdk/drift.h"
 
 #define RETRY_USEC (10 * SEC)
 
@@ -76,12 +77,14 @@ static void add_entity(const Entry *entry, MrTree *entities) {
 
 void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *facts) {
         const MrOperandOps *operand = registry_operand_of(tenants->args->registry, resource->kind);
+        const Tracked *known =
+                cache_get(tenants->cache, resource->kind->name, resource->ns, resource->name);
 
+        if (known && review_is_open(tenants->review, known))
+                facts_remember(facts, MR_REVIEW_FACT, "true");
         if (resource->kind->about_kind)
                 return;
         tenants_add_facts(tenants, resource, facts);
-        const Tracked *known =
-                cache_get(tenants->cache, resource->kind->name, resource->ns, resource->name);
         System *system = known ? known->system : NULL;
         if (system)
                 system_add_written(system, facts);

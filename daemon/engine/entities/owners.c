@@ -7,6 +7,7 @@
 #include "model/annotations.h"
 #include "model/facts.h"
 #include "private.h"
+#include "sdk/drift.h"
 #include "sdk/no-cluster.h"
 #include "sdk/state-user.h"
 
@@ -180,6 +181,8 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         mr_tree_set_string(view, "id", system->id);
         mr_tree_set_bool(view, "read_only", known && known->tenant->is_read_only);
         mr_tree_set_string(view, "common_name", standalone_common_name(system));
+        if (system->defaults)
+                mr_tree_set(view, MR_DEFAULTS, mr_tree_copy(system->defaults));
         if (!cluster)
                 mr_tree_remove(
                         mr_tree_set(view, "standalone", mr_tree_copy(tenants->args->standalone)),

@@ -82,10 +82,11 @@ struct System {
         int64_t sweep_ms;      /* see MrDesired */
         MrTree *bursts;        /* see deletions.c */
         bool has_new_strays;
-        char *strays;    /* the warning about them; NULL: none */
-        MrTree *pruning; /* {identity, loss, approved} while their removal waits; else NULL */
-        MrTree *written; /* see MR_WRITTEN_ENTITIES; may be NULL */
-        MrTree *own;     /* a list: changes of the cluster itself that wait to be sent */
+        char *strays;     /* the warning about them; NULL: none */
+        MrTree *pruning;  /* {identity, loss, approved} while their removal waits; else NULL */
+        MrTree *written;  /* see MR_WRITTEN_ENTITIES; may be NULL */
+        MrTree *defaults; /* see MR_DEFAULTS; may be NULL */
+        MrTree *own;      /* a list: changes of the cluster itself that wait to be sent */
 };
 
 struct Tenants {

@@ -53,6 +53,7 @@ void system_free(System *system) {
         mr_tree_free(system->bursts);
         mr_tree_free(system->written);
         mr_tree_free(system->pruning);
+        mr_tree_free(system->defaults);
         mr_tree_free(system->own);
         free(system->left_alone);
         free(system->down);

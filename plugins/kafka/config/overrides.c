@@ -3,7 +3,9 @@
  *
  * - An override is removed only if what lies beneath keeps as much as the spec does, and all nodes
  *   run with their current files. Until then it has the spec's value.
- * - An override that the spec never had, and that keeps more, changes only after an approval. */
+ * - A value that the status never recorded, and that keeps more, changes only after an approval. It
+ *   was set by hand, or by a newer spec; see sdk/drift.h. If it is in a broker's file, it becomes
+ * an override meanwhile, which outlasts a restart. */
 
 #include "overrides.h"
 
@@ -12,10 +14,12 @@
 #include "claim-fact.h"
 #include "entity.h"
 #include "options.h"
+#include "plugins/common/effect.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/health/look.h"
 #include "retention.h"
 #include "sdk/approval.h"
+#include "sdk/drift.h"
 #include "sdk/interim.h"
 #include "sdk/loss.h"
 #include "sdk/stored.h"
@@ -67,6 +71,16 @@ static bool is_seen(const Override *o, const KafkaNode *node) {
         return node->is_broker && view_tree(o->cluster->raw_view->configs, id_of(o, node));
 }
 
+static bool can_be_told(const KafkaCluster *cluster, const KafkaNode *node) {
+        return node->is_broker &&
+               (!mr_facts_node(cluster->facts, node->name) || look_node_runs(cluster, node));
+}
+
+/* A view may be older than the broker's stop. */
+static bool is_running(const Override *o, const KafkaNode *node) {
+        return is_seen(o, node) && can_be_told(o->cluster, node);
+}
+
 /* The value in the file that the broker started with. */
 static const char *file_value(const Override *o, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(o->cluster->facts, node->name);
@@ -113,22 +127,75 @@ static bool keeps_enough(const Override *o, const char *value) {
         return o->goal && !retention_loses(o->option, o->goal, value);
 }
 
-/* What a change of this override waits for, or NULL. */
+/* A status without a record stands for Kafka's default. */
+static bool is_in_doubt(const Override *o, const char *value) {
+        return value && o->goal && retention_loses(o->option, value, o->goal) &&
+               !(o->had.n > 0 ? mr_strings_has(&o->had, value)
+                              : mr_streq(value, o->option->usual)) &&
+               !mr_is_under_review(o->cluster->facts);
+}
+
+/* What a change of this value waits for, or NULL. */
 static const char *consent(const Override *o, const char *value, MrParts *parts) {
         MrArena *arena = o->cluster->arena;
 
-        if (!value || !o->goal || mr_strings_has(&o->had, value) ||
-            !retention_loses(o->option, value, o->goal))
+        if (!is_in_doubt(o, value))
                 return NULL;
         return mr_approval_wait(
                 parts, o->cluster->facts,
                 (MrApproval){"RetentionOverride", o->option->key,
                              mr_arena_strf(arena, "%s %s", value, o->goal),
                              mr_arena_strf(arena,
-                                           "brokers have the override %s=%s, which is not in "
+                                           "brokers run with %s=%s, which is not in "
                                            "spec.kafka.config; without it %s",
                                            o->option->key, value,
                                            retention_loss_text(arena, o->option, value, o->goal))});
+}
+
+/* An adoption has an approval of its own. */
+static bool guards_files(const Override *o) {
+        return !o->cluster->is_adopting && !o->cluster->resource->is_deleted &&
+               !inherited_keeps(o->cluster, o->option->key);
+}
+
+/* The value in the file of a running broker, if it is in force and must stay. Otherwise NULL. */
+static const char *value_held(const Override *o, const KafkaNode *node, MrParts *parts) {
+        const char *now = guards_files(o) && is_running(o, node) && !top_value(o, node)
+                                  ? value_now(o, node)
+                                  : NULL;
+
+        return consent(o, now, parts) ? mr_arena_strdup(o->cluster->arena, now) : NULL;
+}
+
+/* A broker that is down shows only its static options. So a value that replaces a time in hours or
+ * minutes becomes one of them. */
+static void keep_in_file(const Override *o, const KafkaNode *node, MrPairs *file,
+                         MrPairs *restart) {
+        const KafkaCluster *cluster = o->cluster;
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        MrPairs told = mr_pairs_of(cluster->arena, fact ? mr_node_told(fact) : NULL);
+        bool may_be_static = mr_streq(o->option->key, RETENTION_TIME) && !o->asked,
+             was_static = may_be_static && retention_is_in(o->option, &told);
+        const char *value = value_held(o, node, cluster->parts),
+                   *last = was_static ? retention_in(cluster->arena, o->option, &told) : NULL;
+
+        if (!is_running(o, node) && guards_files(o) && is_in_doubt(o, last))
+                value = mr_arena_strdup(cluster->arena, last);
+        if (!value)
+                return;
+        if (was_static || (may_be_static && retention_is_in(o->option, file)))
+                mr_pairs_set(cluster->arena, restart, o->option->key, value);
+        mr_pairs_set(cluster->arena, file, o->option->key, value);
+}
+
+void overrides_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
+                            MrPairs *restart) {
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+
+        for (size_t i = 0; node->is_broker && retention_at(i); i++) {
+                Override o = override_of(cluster, retention_at(i), status);
+                keep_in_file(&o, node, file, restart);
+        }
 }
 
 /* `value` NULL removes the override. */
@@ -168,9 +235,12 @@ static void retire(const Override *o, const char *id, bool may_go, MrParts *part
 static void add_of_broker(const Override *o, const KafkaNode *node, MrParts *parts) {
         const char *id = id_of(o, node),
                    *seen = mr_tree_get_string(view_tree(o->cluster->raw_view->configs, id),
-                                              o->option->key);
+                                              o->option->key),
+                   *held = value_held(o, node, parts);
 
-        if (o->asked)
+        if (held)
+                add(o, id, held, NULL, NULL, parts);
+        else if (o->asked)
                 add(o, id, option_as_reported(o->cluster->arena, o->option->key, o->asked, seen),
                     seen, consent(o, top_value(o, node), parts), parts);
         else
@@ -178,11 +248,6 @@ static void add_of_broker(const Override *o, const KafkaNode *node, MrParts *par
                        keeps_enough(o, file_value(o, node)) &&
                                (!o->shared || keeps_enough(o, o->shared)),
                        parts);
-}
-
-static bool can_be_told(const KafkaCluster *cluster, const KafkaNode *node) {
-        return node->is_broker &&
-               (!mr_facts_node(cluster->facts, node->name) || look_node_runs(cluster, node));
 }
 
 static void add_settings(const Override *o, MrParts *parts) {
@@ -277,27 +342,62 @@ void overrides_add_settings(const KafkaCluster *cluster, MrParts *parts) {
         }
 }
 
+static void note(const Override *o, MrStrings *values, const char *value) {
+        if (value && values->n < RECORDED_MAX && !mr_strings_has(values, value))
+                mr_strings_add(o->cluster->arena, values, value);
+}
+
+/* Notes what a broker has, unless that waits for an approval. */
+static void note_broker(const Override *o, const KafkaNode *node, MrStrings *values) {
+        const char *top = top_value(o, node);
+
+        if (!is_running(o, node)) {
+                if (o->had.n == 0 && mr_facts_node(o->cluster->facts, node->name))
+                        note(o, values, o->option->usual);
+                return;
+        }
+        if (top ? !guards_files(o) || consent(o, top, o->cluster->parts)
+                : !!value_held(o, node, o->cluster->parts))
+                return;
+        note(o, values, value_now(o, node));
+        /* It applies again once the override is gone. */
+        if (top && !o->asked)
+                note(o, values, file_value(o, node));
+}
+
+static void set_list(MrTree *map, const char *key, const MrStrings *values) {
+        MrTree *list = mr_tree_need_list(map, key);
+
+        for (size_t i = 0; i < values->n; i++)
+                mr_tree_append(list, mr_tree_new_string(values->items[i]));
+}
+
 /* The newest value comes first. Older ones are forgotten once all brokers have it, so that the same
  * value counts as foreign if an administrator sets it again. */
 static void record(const Override *o, MrTree *status) {
         bool is_used = retention_is_in(o->option, &o->cluster->spec->kafka->config) || o->shared,
              is_settled = true;
+        MrStrings values = {}, others = {};
 
+        note(o, &values, o->goal);
         for (size_t i = 0; i < o->cluster->n_nodes; i++) {
                 const KafkaNode *node = &o->cluster->nodes[i];
-                is_used = is_used || (node->is_broker && top_value(o, node));
-                if (node->is_broker && !(is_seen(o, node) && mr_streq(value_now(o, node), o->goal)))
-                        is_settled = false;
+                if (!node->is_broker)
+                        continue;
+                is_used = is_used || top_value(o, node);
+                note_broker(o, node, &values);
+                if (is_seen(o, node) && mr_streq(value_now(o, node), o->goal))
+                        continue;
+                is_settled = false;
+                note(o, &others, is_running(o, node) ? value_now(o, node) : NULL);
         }
-        if (!is_used && (is_settled || o->had.n == 0))
-                return;
-        MrTree *list =
-                mr_tree_need_list(mr_tree_need_map(status, OVERRIDES_STATUS_KEY), o->option->key);
-        if (o->goal)
-                mr_tree_append(list, mr_tree_new_string(o->goal));
-        for (size_t i = 0; !is_settled && i < o->had.n && mr_tree_size(list) < RECORDED_MAX; i++)
-                if (!mr_streq(o->had.items[i], o->goal))
-                        mr_tree_append(list, mr_tree_new_string(o->had.items[i]));
+        for (size_t i = 0; !is_settled && i < o->had.n; i++)
+                note(o, &values, o->had.items[i]);
+        if (is_used || values.n > 1)
+                set_list(mr_tree_need_map(status, OVERRIDES_STATUS_KEY), o->option->key, &values);
+        if (others.n > 0)
+                set_list(mr_tree_need_map(mr_tree_need_map(status, EFFECT_RECORD), MR_DEFAULTS),
+                         o->option->topic_key, &others);
 }
 
 void overrides_record(const KafkaCluster *cluster, MrTree *status) {

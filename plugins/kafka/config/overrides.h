@@ -10,6 +10,10 @@
 
 /* Adds the settings for the options of retention.h, and states what they lose. */
 void overrides_add_settings(const KafkaCluster *cluster, MrParts *parts);
+/* Keeps a value in a broker's next file while its change waits for an approval. `restart` has the
+ * node's static settings. */
+void overrides_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
+                            MrPairs *restart);
 /* Records the values that the spec has had, for as long as a broker may use them. */
 void overrides_record(const KafkaCluster *cluster, MrTree *status);
 /* The value in the file of a running broker, if `next` keeps less than that and than any override.

@@ -8,6 +8,7 @@
 #include "authorization.h"
 #include "metrics.h"
 #include "options.h"
+#include "overrides.h"
 #include "plugins/common/java/properties.h"
 #include "plugins/kafka/adoption/frozen.h"
 #include "plugins/kafka/adoption/inherited.h"
@@ -427,6 +428,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         set_user_options(&writer, parts);
         inherited_add_options(cluster, node, &writer.pairs);
         frozen_keep_retention(cluster, node, &writer.pairs, &result.restart);
+        overrides_keep_in_file(cluster, node, &writer.pairs, &result.restart);
         set_log_dirs(&writer);
         set_addresses(&writer, parts);
         if (node->mode != MODE_ZOOKEEPER)

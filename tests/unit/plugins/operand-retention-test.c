@@ -21,7 +21,7 @@
 
 typedef struct Broker {
         MrTree *file, *own, *shared, *status;
-        bool asks; /* for an approval */
+        bool asks, has_asked; /* for an approval: in the last pass, and in any */
         /* Kafka 3.8.0 ignores minutes and hours from its first dynamic change on. */
         bool is_3_8_0, ignores_synonyms;
 } Broker;
@@ -82,6 +82,7 @@ static void pass(Broker *b, const char *config, bool is_rolling, int64_t least) 
         see(world, b);
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         b->asks = *approvals_of_parts(parts);
+        b->has_asked = b->has_asked || b->asks;
         for (size_t i = mr_parts_size(parts); i-- > 0;) {
                 const MrPart *part = mr_parts_at(parts, i);
                 const char *key = setting_field(part, "key");
@@ -113,6 +114,11 @@ static void apply(Broker *b, const char *config, bool is_rolling) {
                 pass(b, config, is_rolling, least);
 }
 
+static void restart(Broker *b, const char *config) {
+        mr_tree_free(b->file);
+        b->file = mr_json_parse(config);
+}
+
 static const char *const specs[] = {
         "{}",
         "{\"" MS "\": \"60000\"}",
@@ -129,9 +135,8 @@ static void follow(const char *first, const char *second, const char *third) {
         pass(&b, first, false, 0);
         apply(&b, second, true);
         apply(&b, third, false);
-        assert_false(b.asks);
-        mr_tree_free(b.file);
-        b.file = mr_json_parse(third);
+        assert_false(b.has_asked);
+        restart(&b, third);
         apply(&b, third, false);
         assert_int_equal(lifetime(&b), lifetime(&fresh));
         assert_true(!mr_tree_get(b.own, MS) || mr_tree_get(b.file, MS));
@@ -179,6 +184,33 @@ static void a_former_value_of_the_spec_is_foreign(void **state _unused_) {
         assert_int_equal(lifetime(&b), 30 * DAY);
 }
 
+/* The broker has restarted with a newer spec. Then the spec and the status go back. */
+static void an_old_spec_shortens_no_retention_in_a_file(void **state _unused_) {
+        static const char *const cases[][2] = {
+                {"{}", "{\"" MS "\": \"2592000000\"}"},
+                {"{}", "{\"log.retention.hours\": \"-1\"}"},
+                {"{}", "{\"" POLICY "\": \"compact\"}"},
+                {"{\"" MS "\": \"60000\"}", "{}"},
+                {"{\"" MS "\": \"60000\"}", "{\"" MS "\": \"-1\"}"},
+                {"{\"log.retention.hours\": \"1\"}", "{}"},
+                {"{\"log.retention.hours\": \"1\"}", "{\"log.retention.minutes\": \"43200\"}"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(broker_done) Broker b = start(cases[i][0]);
+                apply(&b, cases[i][0], false);
+                restart(&b, cases[i][1]);
+                int64_t newer = lifetime(&b);
+                for (int n = 0; n < 4; n++) {
+                        pass(&b, cases[i][0], n == 0, newer);
+                        assert_true(b.asks);
+                        if (n == 1)
+                                restart(&b, cases[i][0]);
+                        assert_int_equal(lifetime(&b), newer);
+                }
+        }
+}
+
 static void kafka_3_8_0_keeps_a_retention_in_hours(void **state _unused_) {
         const char *hours = "{\"log.retention.hours\": \"720\"}";
         _cleanup_(broker_done) Broker b = start("{}");
@@ -186,8 +218,7 @@ static void kafka_3_8_0_keeps_a_retention_in_hours(void **state _unused_) {
         b.is_3_8_0 = true;
         apply(&b, "{\"" MS "\": \"2592000000\"}", false);
         apply(&b, hours, true);
-        mr_tree_free(b.file);
-        b.file = mr_json_parse(hours);
+        restart(&b, hours);
         apply(&b, hours, false);
         assert_int_equal(lifetime(&b), 30 * DAY);
         assert_false(b.asks);
@@ -199,6 +230,7 @@ int main(void) {
                 cmocka_unit_test(no_change_deletes_what_both_specs_keep),
                 cmocka_unit_test(an_override_stays_during_a_roll),
                 cmocka_unit_test(a_foreign_override_waits_only_if_it_keeps_more),
+                cmocka_unit_test(an_old_spec_shortens_no_retention_in_a_file),
                 cmocka_unit_test(a_former_value_of_the_spec_is_foreign),
         };
 

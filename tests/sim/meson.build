@@ -11,6 +11,7 @@ sim_tests += [
   'crash',
   'deletions',
   'disks',
+  'drift',
   'effects',
   'elections',
   'empty',

@@ -20,7 +20,8 @@
  *      {rules: [{type, operation, resource, pattern, name, host}]} in Strimzi's spelling and in any
  *      order. The cluster's name is "kafka-cluster". A principal without rules does not exist.
  * Password, by user name
- *      The SCRAM-SHA-512 credential: found {iterations}, wanted {password}.
+ *      The SCRAM-SHA-512 credential: found {iterations}, wanted {password, iterations}. Without
+ *      `iterations`, a wanted one gets Kafka's minimum.
  * Quota, by user name ("CN=ann"); never the default user
  *      {producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate}
  * Setting, by "SCOPE/KEY"; read from a view, and not read back after a change

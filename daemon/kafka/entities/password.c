@@ -8,6 +8,7 @@
 #include "kafka/entities/private.h"
 
 #define MECHANISM_SHA_512 2
+#define ITERATIONS_MAX 16384
 #define SALT_SIZE 32
 /* One hash takes a few milliseconds. Other tasks of the worker or the loop run between chunks. */
 #define CHUNK_IN_WORKER 16U
@@ -19,6 +20,7 @@ typedef struct Hash {
         EntityChange *change; /* for the loop only */
         char *password;
         uint8_t salt[SALT_SIZE], salted[SCRAM_SIZE_MAX];
+        int iterations;
         bool is_made;
 } Hash;
 
@@ -64,8 +66,12 @@ static int prepare(EntityChange *change, MrError *err) {
                 return 0;
         if (mr_is_empty(mr_tree_get_string(change->wanted, "password")))
                 return mr_fail(err, MR_INVALID, NULL, "the password is empty");
+        int64_t iterations = mr_tree_get_int(change->wanted, "iterations", SCRAM_ITERATIONS_MIN);
+        if (iterations < SCRAM_ITERATIONS_MIN || iterations > ITERATIONS_MAX)
+                return mr_fail(err, MR_INVALID, "iterations", "Kafka takes %d to %d",
+                               SCRAM_ITERATIONS_MIN, ITERATIONS_MAX);
         change->now = mr_tree_new_map();
-        mr_tree_set_int(change->now, "iterations", SCRAM_ITERATIONS_MIN);
+        mr_tree_set_int(change->now, "iterations", iterations);
         return 0;
 }
 
@@ -76,7 +82,7 @@ static void chunk_work(void *data) {
                 hash->is_made =
                         RAND_bytes(hash->salt, SALT_SIZE) == 1 &&
                         scram_salted_password(SCRAM_SHA_512, hash->password, hash->salt, SALT_SIZE,
-                                              SCRAM_ITERATIONS_MIN, hash->salted, NULL) >= 0;
+                                              hash->iterations, hash->salted, NULL) >= 0;
 }
 
 static void chunk_drop(void *data) {
@@ -125,6 +131,7 @@ static Chunk *chunk_next(KafkaEntities *operation, size_t max) {
                 chunk->hashes[chunk->n++] = (Hash){
                         .change = change,
                         .password = mr_strdup(mr_tree_get_string(change->wanted, "password")),
+                        .iterations = (int) mr_tree_get_int(change->now, "iterations", 0),
                 };
         }
         return chunk;

@@ -286,7 +286,7 @@ spec:
                   type: object
                 type: array
               manages:
-                description: What the resource manages in Kafka (acls, scram, quotas), and under which name.
+                description: What the resource manages in Kafka (acls, scram, quotas), and under which name. Further keys record what Kafka last had.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               observedGeneration:
@@ -576,7 +576,7 @@ spec:
                   type: object
                 type: array
               manages:
-                description: What the resource manages in Kafka (acls, scram, quotas), and under which name.
+                description: What the resource manages in Kafka (acls, scram, quotas), and under which name. Further keys record what Kafka last had.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               observedGeneration:
@@ -866,7 +866,7 @@ spec:
                   type: object
                 type: array
               manages:
-                description: What the resource manages in Kafka (acls, scram, quotas), and under which name.
+                description: What the resource manages in Kafka (acls, scram, quotas), and under which name. Further keys record what Kafka last had.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               observedGeneration:
@@ -1156,7 +1156,7 @@ spec:
                   type: object
                 type: array
               manages:
-                description: What the resource manages in Kafka (acls, scram, quotas), and under which name.
+                description: What the resource manages in Kafka (acls, scram, quotas), and under which name. Further keys record what Kafka last had.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               observedGeneration:

@@ -184,3 +184,21 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
         if (!found)
                 check_name(resource, facts, parts);
 }
+
+void topic_warn_of_options(const MrTree *spec, const KafkaPolicy *policy, MrParts *parts) {
+        const MrTree *config = mr_tree_get(spec, "config");
+
+        for (size_t i = 0; i < mr_tree_size(config); i++) {
+                const char *option = mr_tree_key(config, i);
+                if (topic_is_throttle(option))
+                        mr_parts_warn(parts, "NotConfigurable",
+                                      "%s is ignored, because reassignments set it; remove it from "
+                                      "spec.config",
+                                      option);
+                else if (!policy_may_alter(policy, option))
+                        mr_parts_warn(parts, "NotConfigurable",
+                                      "%s is set only when the topic is created; to change it, add "
+                                      "it to the daemon's alterable_topic_config",
+                                      option);
+        }
+}

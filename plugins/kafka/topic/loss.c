@@ -9,6 +9,7 @@
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/config/retention.h"
 #include "sdk/assumed.h"
+#include "sdk/drift.h"
 #include "sdk/loss.h"
 #include "sdk/own-topics.h"
 
@@ -42,6 +43,27 @@ static const char *in_force(MrArena *arena, const KafkaPolicy *policy, const Opt
                 return NULL;
         return retention ? retention_in(arena, retention, topic_broker_options(policy))
                          : mr_pairs_get(topic_broker_options(policy), shared->key) ?: option->effect.usual;
+}
+
+/* Brokers may have other defaults than their spec. A change goes from the one that keeps most to
+ * the one that keeps least. */
+static const char *at_worst(const TopicChange *change, const Option *option, bool is_before,
+                            MrArena *arena) {
+        const char *own = mr_pairs_get(is_before ? &change->merge->kafka : &change->merge->target,
+                                       option->key),
+                   *worst = in_force(arena, change->policy, option, own);
+        const Retention *retention = retention_of_topic(option->key);
+        const MrTree *others =
+                mr_tree_get(mr_tree_get(mr_facts_view(change->facts, MR_SYSTEM_VIEW), MR_DEFAULTS),
+                            option->key);
+
+        for (size_t i = 0; retention && !own && worst && i < mr_tree_size(others); i++) {
+                const char *other = mr_tree_string(mr_tree_at(others, i));
+                if (is_before ? retention_loses(retention, other, worst)
+                              : retention_loses(retention, worst, other))
+                        worst = other;
+        }
+        return worst;
 }
 
 bool topic_is_compacted(const TopicChange *change, MrArena *arena) {
@@ -93,9 +115,8 @@ static EffectKind state_option(const TopicChange *change, const char *key, MrPar
                 return EFFECT_NONE;
         if (is_harmless(change, key, arena) || keeps_tiers(change, key, parts))
                 return EFFECT_NONE;
-        const char *from =
-                in_force(arena, change->policy, option, mr_pairs_get(&change->merge->kafka, key));
-        to = in_force(arena, change->policy, option, to);
+        const char *from = at_worst(change, option, true, arena);
+        to = at_worst(change, option, false, arena);
         if (!retention)
                 return effect_state(parts, &option->effect,
                                     mr_arena_strf(arena, "%s of topic %s", key, change->name),

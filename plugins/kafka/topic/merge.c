@@ -142,11 +142,10 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
         const char *base = merge->is_resizing && mr_streq(field, TOPIC_REPLICAS)
                                    ? kafka
                                    : base_of(last, field, spec, kafka);
-        bool kafka_changed = merge->is_two_way && !is_same(kafka, base);
+        bool has_drifted = !is_same(kafka, base), kafka_changed = merge->is_two_way && has_drifted;
         bool spec_changed = !is_same(spec, base);
         bool shrinks = mr_streq(field, TOPIC_PARTITIONS) && count_of(spec) < count_of(kafka);
 
-        set(arena, &merge->agreed, field, base);
         if (kafka_changed && spec_changed)
                 mr_strings_add(arena, &merge->conflicts, field);
         if (kafka_changed && (!spec_changed || shrinks)) {
@@ -157,7 +156,11 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
         } else {
                 mr_strings_add(arena, &merge->sending, field);
                 set(arena, &merge->target, field, spec);
+                base = merge->is_under_review ? kafka : base;
         }
+        if (has_drifted && !merge->is_under_review)
+                mr_strings_add(arena, &merge->drifted, field);
+        set(arena, &merge->agreed, field, base);
 }
 
 void topic_merge(TopicMerge *merge, const MrTree *last, MrArena *arena) {
@@ -185,4 +188,20 @@ void topic_merge_record(const TopicMerge *merge, MrTree *record) {
 const char *topic_value_after(const TopicMerge *merge, const char *field) {
         return mr_pairs_get(mr_strings_has(&merge->sending, field) ? &merge->target : &merge->kafka,
                             field);
+}
+
+const char *topic_shown(const MrPairs *fields, const char *field) {
+        return mr_pairs_get(fields, field) ?: "not set";
+}
+
+const char *topic_words(const MrStrings *fields, const MrPairs *from, const MrPairs *to,
+                        MrArena *arena) {
+        _cleanup_buf_ MrBuf words = {};
+
+        for (size_t i = 0; i < fields->n; i++) {
+                const char *field = fields->items[i];
+                mr_buf_printf(&words, "%s%s: %s → %s", i > 0 ? ", " : "", field,
+                              topic_shown(from, field), topic_shown(to, field));
+        }
+        return mr_arena_strdup(arena, mr_buf_text(&words));
 }

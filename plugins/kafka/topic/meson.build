@@ -1,5 +1,6 @@
 kafka_sources += files(
   'check.c',
+  'drift.c',
   'import.c',
   'loss.c',
   'merge.c',

@@ -8,13 +8,16 @@
 #include "sdk/adoption.h"
 #include "sdk/approval.h"
 #include "sdk/assumed.h"
+#include "sdk/drift.h"
 #include "sdk/own-topics.h"
+#include "sdk/state-user.h"
 
 #define MANAGED_ANNOTATION "strimzi.io/managed"
 #define ID_ANNOTATION "millrace.io/topic-id"
 #define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
 #define DELETION_ANNOTATION "millrace.io/confirm-deletion"
 #define OFFLINE_RECHECK_SEC 5
+#define DEFAULTS_RECHECK_SEC 60
 
 typedef struct Topic {
         const MrResource *resource;
@@ -129,6 +132,27 @@ static void note_recreation(const Topic *topic) {
                       "%s, or annotate the resource with " ID_ANNOTATION "=%s", waits, id);
 }
 
+/* The record of a creation is no base: another client may have created the topic first. */
+static bool has_base(const Topic *topic) {
+        const MrTree *sync = mr_tree_get(topic->old, "sync");
+
+        return sync && is_known(topic) &&
+               (mr_tree_get(topic->old, "topicId") ||
+                mr_tree_size(mr_tree_get(sync, "agreed")) > 0);
+}
+
+/* A minimum that a batch has lowered is not a change to take or revert. The topic is read until it
+ * is back, so that no stale reading outlasts the record. */
+static MrPairs fields_in_kafka(const Topic *topic) {
+        const MrTree *found = topic->fact.found;
+
+        if (has_base(topic))
+                found = throttle_hide(topic->facts, topic->name, found, topic->out->parts);
+        if (found != topic->fact.found)
+                topic->out->recheck_sec = 1;
+        return alterable(topic, topic_fields(found, topic->arena));
+}
+
 static void keep_status(const Topic *topic) {
         desired_keep_status(topic->out, topic->resource);
 }
@@ -156,23 +180,42 @@ static bool is_unrecorded(const Topic *topic) {
                                   topic_kind.finalizer);
 }
 
-/* A restored or copied resource looks the same, and may name another's topic. So the user decides.
- * This is the approval that the core asks for in a mass deletion, so one answer serves both. */
-static bool may_delete_unrecorded(const Topic *topic) {
-        if (!spec_agrees_with(topic, topic_fields(topic->fact.found, topic->arena)))
-                return false;
+/* This is the approval that the core asks for in a mass deletion, so one answer serves both. */
+static bool is_confirmed(const Topic *topic, const char *doubt) {
         if (mr_streq(mr_pairs_get(&topic->resource->annotations, DELETION_ANNOTATION), "true"))
                 return true;
-        const char *loss = mr_arena_strf(
-                topic->arena,
-                "topic %s would be deleted, but no status shows that this resource has managed it; "
-                "the annotation " DELETION_ANNOTATION "=false keeps the topic",
-                topic->name);
+        const char *loss = mr_arena_strf(topic->arena,
+                                         "topic %s would be deleted, but %s; the "
+                                         "annotation " DELETION_ANNOTATION "=false keeps the topic",
+                                         topic->name, doubt);
         const char *waits = mr_approval_wait(
                 topic->out->parts, topic->facts,
                 (MrApproval){"DeleteInCluster", topic->resource->name, .loss = loss});
         desired_lacks(topic->out, "UnconfirmedDeletion", waits);
         return !waits;
+}
+
+/* A restored or copied resource looks the same, and may name another's topic. So the user decides.
+ */
+static bool may_delete_unrecorded(const Topic *topic) {
+        return spec_agrees_with(topic, topic_fields(topic->fact.found, topic->arena)) &&
+               is_confirmed(topic, "no status shows that this resource has managed it");
+}
+
+/* An old state may have a deletion that was declined later. For a topic with state, which has
+ * options beside the record, the core asks anyway. */
+static bool may_delete_known(const Topic *topic) {
+        const MrTree *sync = mr_tree_get(topic->old, "sync");
+
+        if (!has_base(topic) || mr_facts_remembered(topic->facts, MR_STATE_USER_FACT))
+                return true;
+        MrPairs agreed = mr_pairs_of(topic->arena, mr_tree_get(sync, "agreed"));
+        const char *drift = topic_drift(
+                (TopicMerge){alterable(topic, agreed), fields_in_kafka(topic)}, sync, topic->arena);
+        return !drift ||
+               is_confirmed(topic,
+                            mr_arena_strf(topic->arena,
+                                          "it has changed since this resource saw it (%s)", drift));
 }
 
 static void delete_topic(const Topic *topic) {
@@ -188,8 +231,9 @@ static void delete_topic(const Topic *topic) {
         if (!topic->fact.found || own_topic_find(topic->name) ||
             mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
                 return;
-        if (is_unrecorded(topic) ? may_delete_unrecorded(topic)
-                                 : is_known(topic) && !is_recreated(topic))
+        if (is_unrecorded(topic)
+                    ? may_delete_unrecorded(topic)
+                    : is_known(topic) && !is_recreated(topic) && may_delete_known(topic))
                 add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
 }
 
@@ -210,25 +254,6 @@ static void delete_resource(const Topic *topic) {
 }
 
 /* --- changes, in both directions */
-
-static const char *shown(const MrPairs *fields, const char *field) {
-        const char *value = mr_pairs_get(fields, field);
-
-        return value ? value : "not set";
-}
-
-/* The token of FirstSync is a digest over this text, so it and that of shown() never change. */
-static const char *words_of(const Topic *topic, const MrStrings *fields, const MrPairs *from,
-                            const MrPairs *to) {
-        _cleanup_buf_ MrBuf words = {};
-
-        for (size_t i = 0; i < fields->n; i++) {
-                const char *field = fields->items[i];
-                mr_buf_printf(&words, "%s%s: %s → %s", i > 0 ? ", " : "", field, shown(from, field),
-                              shown(to, field));
-        }
-        return mr_arena_strdup(topic->arena, mr_buf_text(&words));
-}
 
 static const char *minimum_is_held(const Topic *topic, const TopicMerge *merge) {
         const char *value = mr_pairs_get(&merge->target, MINIMUM_OPTION);
@@ -271,7 +296,8 @@ static void send_changes(const Topic *topic, TopicMerge *merge) {
         const MrTree *found = topic->fact.found;
         MrTree *wanted =
                 mr_parts_own(topic->out->parts, found ? mr_tree_copy(found) : mr_tree_new_map());
-        const char *words = words_of(topic, &merge->sending, &merge->kafka, &merge->target);
+        const char *words =
+                topic_words(&merge->sending, &merge->kafka, &merge->target, topic->arena);
 
         for (size_t i = 0; i < merge->sending.n; i++)
                 topic_set_field(wanted, merge->sending.items[i],
@@ -296,7 +322,7 @@ static void send_changes(const Topic *topic, TopicMerge *merge) {
 
 static void take_changes(const Topic *topic, const TopicMerge *merge) {
         MrTree *wanted = mr_parts_own(topic->out->parts, mr_tree_copy(topic->spec));
-        const char *words = words_of(topic, &merge->taking, &merge->spec, &merge->target);
+        const char *words = topic_words(&merge->taking, &merge->spec, &merge->target, topic->arena);
 
         for (size_t i = 0; i < merge->taking.n; i++)
                 topic_take_field(wanted, merge->taking.items[i],
@@ -307,24 +333,6 @@ static void take_changes(const Topic *topic, const TopicMerge *merge) {
                        .reason = mr_arena_strf(topic->arena, "changed in Kafka: %s", words)});
 }
 
-static void warn_of_options(const Topic *topic) {
-        const MrTree *config = mr_tree_get(topic->spec, "config");
-
-        for (size_t i = 0; i < mr_tree_size(config); i++) {
-                const char *option = mr_tree_key(config, i);
-                if (topic_is_throttle(option))
-                        mr_parts_warn(topic->out->parts, "NotConfigurable",
-                                      "%s is ignored, because reassignments set it; remove it from "
-                                      "spec.config",
-                                      option);
-                else if (!policy_may_alter(&topic->policy, option))
-                        mr_parts_warn(topic->out->parts, "NotConfigurable",
-                                      "%s is set only when the topic is created; to change it, add "
-                                      "it to the daemon's alterable_topic_config",
-                                      option);
-        }
-}
-
 static void warn(const Topic *topic, const TopicMerge *merge) {
         for (size_t i = 0; i < merge->conflicts.n; i++) {
                 const char *field = merge->conflicts.items[i];
@@ -333,28 +341,19 @@ static void warn(const Topic *topic, const TopicMerge *merge) {
                         continue;
                 mr_parts_warn(topic->out->parts, "ConflictingChanges",
                               "%s is %s in the resource and %s in Kafka; %s", field,
-                              shown(&merge->spec, field), shown(&merge->kafka, field),
+                              topic_shown(&merge->spec, field), topic_shown(&merge->kafka, field),
                               mr_strings_has(&merge->taking, field)
                                       ? "Kafka wins, because it cannot remove partitions"
                                       : "the resource wins");
         }
-        warn_of_options(topic);
+        topic_warn_of_options(topic->spec, &topic->policy, topic->out->parts);
         if (merge->shrinks)
                 desired_lacks(
                         topic->out, REASON_NOT_SUPPORTED,
                         mr_arena_strf(
                                 topic->arena,
                                 "Kafka cannot remove partitions; set spec.partitions to %s or more",
-                                shown(&merge->kafka, TOPIC_PARTITIONS)));
-}
-
-/* The record of a creation is no base: another client may have created the topic first. */
-static bool has_base(const Topic *topic) {
-        const MrTree *sync = mr_tree_get(topic->old, "sync");
-
-        return sync && is_known(topic) &&
-               (mr_tree_get(topic->old, "topicId") ||
-                mr_tree_size(mr_tree_get(sync, "agreed")) > 0);
+                                topic_shown(&merge->kafka, TOPIC_PARTITIONS)));
 }
 
 /* Without a base, nothing shows that the author of the spec knew the topic's values. An adoption
@@ -368,7 +367,7 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge, MrSt
                 return false;
         if (losses.n == 0)
                 return false;
-        const char *words = words_of(topic, &losses, &merge->kafka, &merge->target);
+        const char *words = topic_words(&losses, &merge->kafka, &merge->target, topic->arena);
         MrApproval approval = {
                 "FirstSync", topic->name,
                 mr_arena_strf(topic->arena, "%s %s",
@@ -383,16 +382,14 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge, MrSt
         return waits;
 }
 
-/* A minimum that a batch has lowered is not a change to take or revert. The topic is read until it
- * is back, so that no stale reading outlasts the record. */
-static MrPairs fields_in_kafka(const Topic *topic) {
-        const MrTree *found = topic->fact.found;
+static void hold_drift(const Topic *topic, const TopicChange *change, const MrStrings *losing) {
+        const char *waits = topic_guard_drift(
+                change, losing, mr_tree_get_string(topic->fact.found, "id"), topic->out->parts);
 
-        if (has_base(topic))
-                found = throttle_hide(topic->facts, topic->name, found, topic->out->parts);
-        if (found != topic->fact.found)
-                topic->out->recheck_sec = 1;
-        return alterable(topic, topic_fields(found, topic->arena));
+        desired_lacks(topic->out, "UnconfirmedChange", waits);
+        /* A longer default of the brokers may end the loss. */
+        if (waits && topic->out->recheck_sec == 0)
+                topic->out->recheck_sec = DEFAULTS_RECHECK_SEC;
 }
 
 static void synchronize(const Topic *topic) {
@@ -401,7 +398,8 @@ static void synchronize(const Topic *topic) {
         TopicMerge merge = {.spec = merged_fields(topic, spec, !topic->fact.found),
                             .kafka = fields_in_kafka(topic),
                             .is_two_way = topic->is_two_way,
-                            .is_resizing = topic_is_in_procedure(topic->old)};
+                            .is_resizing = topic_is_in_procedure(topic->old),
+                            .is_under_review = mr_is_under_review(topic->facts)};
         const TopicChange change = {&topic->policy, topic->name, &merge, topic->facts};
         MrStrings losing = {};
 
@@ -415,6 +413,8 @@ static void synchronize(const Topic *topic) {
         /* Nothing is recorded, so the next pass has no base either. */
         if (needs_confirmation(topic, &merge, losing))
                 return keep_status(topic);
+        if (has_base(topic))
+                hold_drift(topic, &change, &losing);
         topic_merge_record(&merge, mr_tree_need_map(status, "sync"));
         mr_tree_set_string(status, "topicName", topic->name);
         mr_tree_set_string(status, "topicId", mr_tree_get_string(topic->fact.found, "id"));

@@ -28,6 +28,8 @@ const char *topic_name_in_spec(const MrResource *resource);
 /* check.c: warns about what Kafka would refuse. `found` is the topic in Kafka, or NULL. */
 void topic_check(const MrResource *resource, const KafkaPolicy *policy, const MrFacts *facts,
                  const MrTree *found, MrParts *parts);
+/* Warns about the options of a spec that are never altered. */
+void topic_warn_of_options(const MrTree *spec, const KafkaPolicy *policy, MrParts *parts);
 /* The release of the cluster. NULL: unknown. */
 const KafkaVersion *topic_version(const KafkaPolicy *policy);
 /* Whether Kafka 4 removed this option, and the cluster has that release. */
@@ -66,11 +68,13 @@ typedef struct TopicMerge {
         MrPairs spec, kafka;
         bool is_two_way;
         bool is_resizing; /* its replicas are changing, so their number is no change by a user */
+        bool is_under_review; /* see sdk/drift.h */
         /* Results: */
         MrPairs target;            /* new values of the fields that change */
         MrPairs agreed;            /* the base of the next merge */
         MrStrings sending, taking; /* fields that change in Kafka, and in the resource */
         MrStrings conflicts;       /* fields that both sides changed to different values */
+        MrStrings drifted;         /* fields where Kafka has neither the spec nor the base */
         bool shrinks;              /* the spec asks for fewer partitions than there are */
 } TopicMerge;
 
@@ -79,6 +83,12 @@ void topic_merge(TopicMerge *merge, const MrTree *last, MrArena *arena);
 void topic_merge_record(const TopicMerge *merge, MrTree *record);
 /* Kafka's value once the changes are sent, or NULL. */
 const char *topic_value_after(const TopicMerge *merge, const char *field);
+
+/* A value for people. */
+const char *topic_shown(const MrPairs *fields, const char *field);
+/* "FIELD: FROM → TO, …". Tokens of approvals are digests over it, so it never changes. */
+const char *topic_words(const MrStrings *fields, const MrPairs *from, const MrPairs *to,
+                        MrArena *arena);
 
 /* The merge of one topic. */
 typedef struct TopicChange {
@@ -97,6 +107,14 @@ void topic_foresee(const KafkaPolicy *policy, const char *name, TopicMerge merge
 bool topic_is_compacted(const TopicChange *change, MrArena *arena);
 /* The policy must have a Kafka. */
 const MrPairs *topic_broker_options(const KafkaPolicy *policy);
+
+/* drift.c: takes out of `sending` what would lose messages over a value that was never recorded.
+ * Returns what that waits for, or NULL. `id` is that of the topic. */
+const char *topic_guard_drift(const TopicChange *change, const MrStrings *losing, const char *id,
+                              MrParts *parts);
+/* The options in which Kafka differs from the record `last`, in words, or NULL. `merge` has the
+ * agreed values in place of a spec. */
+const char *topic_drift(TopicMerge merge, const MrTree *last, MrArena *arena);
 
 /* state.c: takes out of the merge what would break the state of Kafka or Connect, and warns. */
 void topic_guard_state(const TopicChange *change, MrParts *parts);

@@ -8,6 +8,7 @@
 #include "ca-keys.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/assumed.h"
 #include "secret-notes.h"
 
@@ -168,6 +169,7 @@ static void read_password(User *user, const char *name, const char *key) {
         if (!secret && mr_assumed(user->facts) && !mr_streq(name, user->secret))
                 password = mr_arena_strf(user->arena, "%s/%s", name, key);
         user->password = mr_is_empty(password) ? NULL : password;
+        user->chosen = user_secret_is_written(secret) ? secret : NULL;
         user->salt = secret ? secret->uid : user->resource->uid;
 }
 
@@ -322,7 +324,7 @@ static bool may_be_in_kafka(const User *user) {
 static bool awaits_hand_over(const User *user) {
         const MrResource *kafka = user->policy.kafka;
 
-        return kafka && mr_pairs_get(&kafka->annotations, "millrace.io/join") &&
+        return kafka && mr_pairs_get(&kafka->annotations, JOIN_ANNOTATION) &&
                mr_facts_secret_keys(
                        user->facts,
                        mr_arena_strf(user->arena, "%s-cluster-operator-certs", kafka->name),
@@ -330,14 +332,31 @@ static bool awaits_hand_over(const User *user) {
                                .n == 0;
 }
 
-/* A restore keeps our finalizer and drops the status. It skips a Secret that exists, so a new one
- * would lock the clients out. A failure adds no user name to the status, so the wait lasts. */
+/* A restore keeps our finalizer and drops the status. */
+static bool is_restored(const User *user) {
+        return !mr_tree_get(user->old, "username") &&
+               mr_tree_has_string(mr_tree_find(user->resource->tree, "metadata.finalizers", false),
+                                  user->resource->kind->finalizer);
+}
+
+/* A hand-over looks like a restore, but brings the newest passwords. */
+bool user_has_restored_password(const User *user) {
+        const MrResource *kafka = user->policy.kafka;
+
+        if (!is_restored(user) || !user_has_type(user->spec, USER_SCRAM_SHA_512) ||
+            (kafka && mr_pairs_get(&kafka->annotations, JOIN_ANNOTATION)))
+                return false;
+        return user->spec->authentication->password ||
+               (mr_facts_secret_keys(user->facts, user->secret, user->arena).n > 0 &&
+                !mr_streq(mr_pairs_get(&user->resource->annotations, MR_NEW_SECRETS), "true"));
+}
+
+/* A restore skips a Secret that exists, so a new one would lock the clients out. A failure adds no
+ * user name to the status, so the wait lasts. */
 static int check_restored(const User *user, MrError *err) {
         const MrResource *resource = user->resource;
 
-        if (mr_tree_get(user->old, "username") ||
-            !mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
-                                resource->kind->finalizer) ||
+        if (!is_restored(user) ||
             mr_tree_find(resource->tree, "spec.authentication.password", false) ||
             mr_streq(mr_pairs_get(&resource->annotations, MR_NEW_SECRETS), "true") ||
             mr_facts_secret_keys(user->facts, user->secret, user->arena).n > 0 ||

@@ -123,7 +123,7 @@ static const MrField user_status_fields[] = {
         MR_STRING("secret", MrUnread, text, .doc = "Secret that holds the credentials."),
         MR_MAP("manages", MrUnread, pairs,
                .doc = "What the resource manages in Kafka (acls, scram, quotas), and under which "
-                      "name."),
+                      "name. Further keys record what Kafka last had."),
         MR_STRING("scramRevision", MrUnread, text,
                   .doc = "A salted digest of the password that was last written to Kafka."),
         {},

@@ -29,13 +29,16 @@ static const char *password_revision(const User *user) {
         return mr_arena_strndup(user->arena, digest, REVISION_LENGTH);
 }
 
+bool user_was_ready(const User *user) {
+        return mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].status", false)),
+                        "True");
+}
+
 /* Strimzi writes the Secret and Kafka together, and then reports the user as ready. Outside an
  * adoption, such a status may be old. */
 static bool has_adopted_password(const User *user) {
         return mr_adoption_phase(user->facts) != MR_ADOPTION_NONE && user_is_inherited(user) &&
-               mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].status", false)),
-                        "True") &&
-               user_has_published_password(user);
+               user_was_ready(user) && user_has_published_password(user);
 }
 
 static void want_password(const User *user, MrEntity *entity) {
@@ -47,13 +50,16 @@ static void want_password(const User *user, MrEntity *entity) {
         mr_tree_remove(user->out->status, "scramRevision");
         entity->wanted = wanted;
         entity->reason = "the password has changed";
+        user_take_password(user, entity->found);
         if (!user->password) {
                 entity->pending = mr_arena_strf(user->arena, "secret %s", user->secret);
                 return;
         }
         const char *revision = password_revision(user);
         mr_tree_set_string(wanted, MR_ENTITY_REVISION, revision);
-        if (entity->found && (written ? mr_streq(written, revision) : has_adopted_password(user))) {
+        mr_tree_set_int(wanted, ITERATIONS_KEY, user_iterations(user));
+        if (entity->found && (written ? mr_streq(written, revision) : has_adopted_password(user)) &&
+            user_keeps_password(user, entity)) {
                 entity->found = wanted;
                 mr_tree_set_string(user->out->status, "scramRevision", revision);
                 return;
@@ -61,6 +67,7 @@ static void want_password(const User *user, MrEntity *entity) {
         MrTree *secrets = mr_parts_own(parts, mr_tree_new_map());
         mr_tree_set_string(secrets, "password", user->password);
         entity->secrets = secrets;
+        entity->pending = user_guard_password(user, entity);
 }
 
 static void want_quotas(const User *user, MrEntity *entity) {
@@ -109,6 +116,10 @@ static const Section sections[] = {
         {},
 };
 
+static bool gives_access(const Section *section) {
+        return !mr_streq(section->kind, QUOTA_ENTITY);
+}
+
 static const char *name_of(const MrResource *resource, MrArena *arena) {
         const char *chosen = mr_pairs_get(&resource->annotations, USERNAME_ANNOTATION);
         const UserSpec *spec = resource->spec;
@@ -151,12 +162,16 @@ bool user_is_inherited(const User *user) {
 }
 
 static void add(const User *user, const Section *section, MrEntity entity) {
-        if (entity.found && !entity.wanted && !entity.pending &&
-            !mr_streq(section->kind, QUOTA_ENTITY) && !user->resource->is_deleted)
+        if (entity.found && !entity.wanted && !entity.pending && gives_access(section) &&
+            !user->resource->is_deleted)
                 mr_remark(user->facts, MR_UNKNOWN,
                           "clients that still rely on the %s of %s are locked out",
                           mr_streq(section->kind, ACL_ENTITY) ? "ACLs" : "password", entity.name);
         mr_tree_set_string(mr_tree_get(user->out->status, "manages"), section->key, entity.name);
+        if (gives_access(section) && !(user->is_gone && entity.wanted))
+                user_note_seen(user, section->key, entity.found && entity.wanted);
+        if (!entity.found && !entity.pending)
+                entity.pending = user->held;
         mr_parts_add(user->out->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
@@ -240,12 +255,39 @@ static void desire_section(const User *user, const Section *section) {
                 if (withdraw(user, section, managed))
                         return;
                 mr_tree_remove(mr_tree_get(user->out->status, "manages"), section->key);
+                user_note_seen(user, section->key, false);
+                if (mr_streq(section->kind, PASSWORD_ENTITY))
+                        user_forget_password(user);
         }
         if (asked && !is_deleted)
                 grant(user, section, asked);
         /* The status may not have reached an API server before the daemon restarted. */
         else if (asked && mr_facts_entity(user->facts, section->kind, asked).found)
                 (void) withdraw(user, section, asked);
+}
+
+/* Whether the user has managed this section before, and would create its entity again. */
+static bool is_continued(const User *user, const Section *section) {
+        const char *asked = asked_entity(section, user->resource, user->arena);
+
+        if (!gives_access(section) || !asked ||
+            !mr_streq(asked, managed_entity(section, user->resource)))
+                return false;
+        return !mr_streq(section->kind, ACL_ENTITY) ||
+               (user->spec->authorization->acls.n > 0 && !user_why_no_acls(user));
+}
+
+static void compare_with_record(User *user) {
+        UserTraces traces = {};
+
+        for (const Section *section = sections; section->kind; section++) {
+                if (mr_streq(section->kind, PASSWORD_ENTITY))
+                        user_begin_record(user, section->key);
+                if (is_continued(user, section))
+                        user_count_section(user, section->key, section->kind, &traces);
+        }
+        user->is_gone = traces.lost && !traces.is_found;
+        user->held = user->policy.missing ? NULL : user_guard_creation(user, &traces);
 }
 
 int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
@@ -286,6 +328,8 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
         if (r < 0 || (user_is_inherited(&user) && (ret->health.n > 0 || leaves_entries)))
                 return r;
         mr_tree_need_map(ret->status, "manages");
+        if (!resource->is_deleted)
+                compare_with_record(&user);
         for (const Section *section = sections; section->kind && !user.policy.missing; section++)
                 desire_section(&user, section);
         if (!asks_for_password(user.spec))

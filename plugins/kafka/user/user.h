@@ -8,6 +8,7 @@
 #define PASSWORD_ENTITY "Password"
 #define QUOTA_ENTITY "Quota"
 #define PASSWORD_KEY "password"
+#define ITERATIONS_KEY "iterations" /* in the body of a password */
 #define PASSWORD_REFERENCE "spec.authentication.password.valueFrom.secretKeyRef"
 #define JAAS_KEY "sasl.jaas.config"
 #define JAAS_LINE                                                                                  \
@@ -71,7 +72,10 @@ typedef struct User {
         const char *password; /* NULL: none, or not made yet */
         const char *salt;     /* known only to readers of the password; see password_revision() */
         const char *source, *copied_key; /* notes of its Secret; see sdk/secret-notes.h */
+        const MrResource *chosen; /* the Secret in which a person has put the password, or NULL */
+        const char *held;         /* what each creation in Kafka waits for; may be NULL */
         bool names_ca_key;
+        bool is_gone; /* Kafka shows nothing of what it had, so the record of that stays */
 } User;
 
 /* spec.c */
@@ -89,6 +93,35 @@ bool user_is_reserved(const char *name);
  * administrator of an adopted cluster has set those. */
 bool user_is_inherited(const User *user);
 
+bool user_was_ready(const User *user);
+
+/* drift.c. A `section` is a key of status.manages, which must exist in the new status. */
+typedef struct UserTraces {
+        const char *lost;    /* what Kafka had, in words; NULL: nothing */
+        const char *unknown; /* why some of that cannot be read */
+        bool is_found;       /* some of it is still there */
+} UserTraces;
+
+void user_note_seen(const User *user, const char *section, bool is_seen);
+/* Adds a section that the user has managed and still asks for. */
+void user_count_section(const User *user, const char *section, const char *kind, UserTraces *sum);
+/* What a creation waits for, or NULL. */
+const char *user_guard_creation(const User *user, const UserTraces *sum);
+/* The SCRAM iterations for user->password. */
+int64_t user_iterations(const User *user);
+/* Fills in the record of the password for a status of 0.6, or for a lost status. */
+void user_begin_record(const User *user, const char *section);
+/* A user without that record takes the password in Kafka as its own. `found` may be NULL. */
+void user_take_password(const User *user, const MrTree *found);
+void user_forget_password(const User *user);
+/* For a password that was written before: whether Kafka still has it. */
+bool user_keeps_password(const User *user, const MrEntity *entity);
+/* What the write of a password waits for, or NULL. */
+const char *user_guard_password(const User *user, const MrEntity *entity);
+
+/* secret.c: whether the resource has come from a backup without a status, and so has its password.
+ */
+bool user_has_restored_password(const User *user);
 /* secret.c: whether its Secret already has the JAAS line for user->password. */
 bool user_has_published_password(const User *user);
 /* secret.c: adds the Secret, and sets user->password. */

@@ -1,0 +1,64 @@
+/* A value in Kafka that the status never recorded may come from a newer spec than the one that the
+ * daemon has. So it is not reverted unasked if that loses messages. See sdk/drift.h. */
+
+#include "topic.h"
+
+#include "plugins/kafka/config/retention.h"
+#include "sdk/approval.h"
+
+/* A move into the resource, or the daemon's own, changes the counts before the record follows. */
+static bool is_option(const char *field) {
+        return !mr_streq(field, TOPIC_PARTITIONS) && !mr_streq(field, TOPIC_REPLICAS);
+}
+
+static bool is_foreign_loss(const TopicMerge *merge, const MrStrings *losing, const char *field) {
+        return is_option(field) && mr_strings_has(losing, field) &&
+               mr_strings_has(&merge->drifted, field);
+}
+
+/* A short retention may be harmless only together with the new cleanup policy. */
+static bool is_held(const TopicMerge *merge, const MrStrings *losing, const char *field) {
+        const Retention *retention = retention_of_topic(field);
+
+        return is_foreign_loss(merge, losing, field) ||
+               (retention && is_foreign_loss(merge, losing, TOPIC_POLICY) &&
+                retention_loses(retention, mr_pairs_get(&merge->kafka, field),
+                                mr_pairs_get(&merge->target, field)));
+}
+
+const char *topic_guard_drift(const TopicChange *change, const MrStrings *losing, const char *id,
+                              MrParts *parts) {
+        MrArena *arena = mr_parts_arena(parts);
+        TopicMerge *merge = change->merge;
+        MrStrings held = {}, others = {};
+
+        for (size_t i = 0; i < merge->sending.n; i++)
+                mr_strings_add(arena,
+                               is_held(merge, losing, merge->sending.items[i]) ? &held : &others,
+                               merge->sending.items[i]);
+        if (held.n == 0)
+                return NULL;
+        const char *words = topic_words(&held, &merge->kafka, &merge->target, arena);
+        const char *waits = mr_approval_wait(
+                parts, change->facts,
+                (MrApproval){"KafkaDiffers", change->name,
+                             mr_arena_strf(arena, "%s %s", id ?: "", words),
+                             mr_arena_strf(arena,
+                                           "the topic was changed in Kafka, or this resource is "
+                                           "an older copy, and the spec could lose its messages "
+                                           "(%s); put Kafka's values in the spec to keep them",
+                                           words)});
+        if (waits)
+                merge->sending = others;
+        return waits;
+}
+
+const char *topic_drift(TopicMerge merge, const MrTree *last, MrArena *arena) {
+        MrStrings options = {};
+
+        topic_merge(&merge, last, arena);
+        for (size_t i = 0; i < merge.drifted.n; i++)
+                if (is_option(merge.drifted.items[i]))
+                        mr_strings_add(arena, &options, merge.drifted.items[i]);
+        return options.n > 0 ? topic_words(&options, &merge.spec, &merge.kafka, arena) : NULL;
+}

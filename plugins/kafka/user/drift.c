@@ -1,0 +1,200 @@
+/* What a user last had in Kafka, so that an old status revives no user and replaces no newer
+ * password. See sdk/drift.h.
+ *
+ * The record is a part of status.manages, because only that outlasts a CRD which lacks our fields.
+ *
+ * Of a password, Kafka returns only the number of iterations. So each password gets a number of its
+ * own, and another number means another password. */
+
+#include "user.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sdk/approval.h"
+#include "sdk/drift.h"
+
+/* Keys of the record. SECTION_SEEN has the id of the cluster that had the section's entity. */
+#define SEEN "%sSeenIn"
+#define KNOWN "scramIterations"          /* Kafka's number, and during a write also the next one */
+#define REFUSED "scramIterationsRefused" /* of the Secret's password, when its wait began */
+
+#define ANY_CLUSTER "unknown"
+#define NONE_KNOWN "none"
+/* Kafka's minimum, which its tools, Strimzi and millrace up to 0.6 use. */
+#define USUAL_ITERATIONS 4096
+#define USUAL_TEXT "4096"
+#define NUMBERS 512U
+#define LONG_PASSWORD 20U
+
+static MrTree *record_of(const User *user) {
+        return mr_tree_get(user->out->status, "manages");
+}
+
+static const char *recorded(const User *user, const char *key) {
+        return mr_tree_get_string(record_of(user), key);
+}
+
+static const char *seen_key(const User *user, const char *section) {
+        return mr_arena_strf(user->arena, SEEN, section);
+}
+
+static const char *cluster_id(const User *user) {
+        return mr_tree_get_string(mr_facts_view(user->facts, MR_SYSTEM_VIEW), "id");
+}
+
+static const char *ask(const User *user, const char *identity, const char *loss) {
+        const char *waits = mr_approval_wait(
+                user->out->parts, user->facts,
+                (MrApproval){"KafkaDiffers", user->resource->name, identity, loss});
+
+        desired_lacks(user->out, "UnconfirmedChange", waits);
+        return waits;
+}
+
+/* --- a user that is gone */
+
+void user_note_seen(const User *user, const char *section, bool is_seen) {
+        mr_tree_remove(record_of(user), seen_key(user, section));
+        if (is_seen)
+                mr_tree_set_string(record_of(user), seen_key(user, section), cluster_id(user));
+}
+
+/* Up to 0.6, only these fields showed it. The next status may lack them. */
+static bool was_in_force(const User *user, const char *kind) {
+        return (mr_streq(kind, PASSWORD_ENTITY) && mr_tree_get(user->old, "scramRevision")) ||
+               (user_was_ready(user) &&
+                mr_tree_get_int(user->old, "observedGeneration", -1) == user->resource->generation);
+}
+
+void user_count_section(const User *user, const char *section, const char *kind, UserTraces *sum) {
+        const char *key = seen_key(user, section);
+        MrEntityFact fact = mr_facts_entity(user->facts, kind, recorded(user, section));
+
+        if (mr_is_under_review(user->facts))
+                return user_note_seen(user, section, false);
+        if (!recorded(user, key) && was_in_force(user, kind))
+                mr_tree_set_string(record_of(user), key, ANY_CLUSTER);
+        const char *id = recorded(user, key);
+        if (!id || !(mr_streq(id, ANY_CLUSTER) || mr_streq(id, cluster_id(user))))
+                return;
+        sum->is_found = sum->is_found || fact.found || fact.owner;
+        sum->unknown = sum->unknown ?: fact.unknown;
+        sum->lost = sum->lost                         ? "password and ACLs"
+                    : mr_streq(kind, PASSWORD_ENTITY) ? "password"
+                                                      : "ACLs";
+}
+
+const char *user_guard_creation(const User *user, const UserTraces *sum) {
+        if (!sum->lost || sum->is_found)
+                return NULL;
+        if (sum->unknown)
+                return sum->unknown;
+        return ask(user, mr_arena_strf(user->arena, "gone %" PRId64, user->resource->generation),
+                   mr_arena_strf(user->arena,
+                                 "Kafka no longer has the %s of %s, so this resource may be an old "
+                                 "copy of a deleted user; delete it, or else the user gets its "
+                                 "access back",
+                                 sum->lost, user->name));
+}
+
+/* --- a newer password */
+
+/* Anyone can ask a broker for the number, and it tells nine bits about the password. A short one
+ * cannot spare those, so it is salted. A long one keeps its number when its Secret is copied. */
+int64_t user_iterations(const User *user) {
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
+        char digest[MR_DIGEST_MAX];
+
+        mr_buf_netstring(&text, user->name);
+        mr_buf_netstring(&text, strlen(user->password) < LONG_PASSWORD ? user->salt : "");
+        mr_buf_netstring(&text, user->password);
+        mr_digest(text.data, text.size, digest);
+        digest[4] = '\0';
+        return USUAL_ITERATIONS + 1 + (int64_t) (strtoul(digest, NULL, 16) % NUMBERS);
+}
+
+static const char *number_text(const User *user, int64_t number) {
+        return mr_arena_strf(user->arena, "%" PRId64, number);
+}
+
+static const char *number_in(const User *user, const MrTree *body) {
+        return number_text(user, mr_tree_get_int(body, ITERATIONS_KEY, USUAL_ITERATIONS));
+}
+
+static void set_known(const User *user, const char *numbers) {
+        mr_tree_set_string(record_of(user), KNOWN, numbers);
+        mr_tree_remove(record_of(user), REFUSED);
+}
+
+void user_forget_password(const User *user) {
+        mr_tree_remove(record_of(user), KNOWN);
+        mr_tree_remove(record_of(user), REFUSED);
+}
+
+void user_begin_record(const User *user, const char *section) {
+        if (recorded(user, KNOWN))
+                return;
+        if (recorded(user, section))
+                set_known(user, USUAL_TEXT);
+        else if (user_has_restored_password(user))
+                set_known(user, NONE_KNOWN);
+}
+
+void user_take_password(const User *user, const MrTree *found) {
+        if (!recorded(user, KNOWN))
+                set_known(user, found ? number_in(user, found) : NONE_KNOWN);
+}
+
+static bool is_known(const User *user, const char *number) {
+        return strstr(mr_arena_strf(user->arena, " %s ", recorded(user, KNOWN)),
+                      mr_arena_strf(user->arena, " %s ", number));
+}
+
+bool user_keeps_password(const User *user, const MrEntity *entity) {
+        const char *found = number_in(user, entity->found);
+
+        if (!mr_streq(found, number_in(user, entity->wanted)) && !is_known(user, found))
+                return false;
+        set_known(user, found);
+        return true;
+}
+
+static const char *newer_text(const User *user) {
+        return mr_arena_strf(
+                user->arena,
+                "the Secret's password would replace another one that %s has in Kafka, which may "
+                "be newer, and lock out its clients; %s",
+                user->name,
+                user->chosen
+                        ? mr_arena_strf(user->arena, "put that one or a new one into the Secret %s",
+                                        user->chosen->name)
+                        : mr_arena_strf(user->arena,
+                                        "name that one in spec.authentication.password, or "
+                                        "delete the Secret %s for a new one",
+                                        user->secret));
+}
+
+const char *user_guard_password(const User *user, const MrEntity *entity) {
+        const char *found = number_in(user, entity->found), *next = number_in(user, entity->wanted);
+        bool is_restored =
+                user->chosen && mr_pairs_get(&user->chosen->annotations, MR_RESTORED_ANNOTATION);
+
+        if (!entity->found || mr_streq(found, next)) {
+                set_known(user, next);
+                return NULL;
+        }
+        if (is_restored) {
+                set_known(user, NONE_KNOWN);
+        } else if (is_known(user, found)) {
+                set_known(user, mr_arena_strf(user->arena, "%s %s", found, next));
+                return NULL;
+        }
+        /* A password that came after the wait began is the user's answer. */
+        if (!mr_streq(recorded(user, REFUSED) ?: next, next))
+                return NULL;
+        mr_tree_set_string(record_of(user), REFUSED, next);
+        return ask(user, mr_arena_strf(user->arena, "password %s %s", found, next),
+                   newer_text(user));
+}

@@ -5,6 +5,7 @@ daemon_sources += files(
   'protect.c',
   'refusal.c',
   'resources.c',
+  'restored.c',
   'reword.c',
   'source.c',
   'takeover.c',

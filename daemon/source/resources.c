@@ -14,6 +14,7 @@
 #include "model/protections.h"
 #include "protect.h"
 #include "refusal.h"
+#include "restored.h"
 #include "sdk/binding.h"
 #include "sdk/str.h"
 #include "sdk/take-over.h"
@@ -219,11 +220,11 @@ static void take_status(Resources *resources, const MrKind *kind, const MrTree *
 }
 
 static void accepted(Resources *resources, const MrKind *kind, const char *key,
-                     const MrTree *resource, bool is_new) {
+                     const MrTree *resource, bool is_new, bool is_old) {
         if (is_new && !kind->is_data && !is_foreign(resource))
                 log_notice(NULL, MSG_RESOURCE_ACCEPTED, "Accepted %s from the API server.", key);
         mr_tree_remove(resources->refusals, key);
-        if (!resources->is_active)
+        if (!resources->is_active || is_old)
                 take_status(resources, kind, resource);
         write_status(resources, kind, namespace_of(resource),
                      mr_tree_get_string(metadata_of(resource), "name"));
@@ -241,6 +242,7 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
                 refuse(resources, kind, key, resource, &err);
                 return;
         }
+        bool is_old = restored_is_older(resources->store, kind, namespace_of(resource), resource);
         r = store_put_platform_resource(resources->store, resource, NULL, &err);
         if (r == -ESTALE)
                 wait_for_former(resources, kind, key, resource);
@@ -249,7 +251,7 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
                         mr_tree_set(resources->waiting, key, mr_tree_copy(resource));
                 refuse(resources, kind, key, resource, &err);
         } else
-                accepted(resources, kind, key, resource, r > 0);
+                accepted(resources, kind, key, resource, r > 0, is_old);
 }
 
 /* A finalizer may keep the resource for us. Its objects must go even if this process has never
@@ -287,6 +289,8 @@ static void on_gone(void *userdata, const MrKind *kind, const char *ns, const ch
         _cleanup_free_ char *key = mr_resource_key(kind->name, ns, name);
 
         forget(resources, key);
+        if (restored_has_vanished(resources->store, kind, ns, name))
+                (void) delete_stored(resources, kind, ns, name, "has vanished");
         decline_deletion(resources, kind, ns, name);
         (void) delete_stored(resources, kind, ns, name, "was deleted");
 }

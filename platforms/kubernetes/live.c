@@ -135,7 +135,9 @@ static void on_seen(void *userdata, const Object *object, const MrTree *whole) {
         if (!platform->kept || !mr_streq(object->kind->kind, "Secret"))
                 return;
         _cleanup_(mr_tree_freep) MrTree *kept = whole ? keep_read(whole) : NULL;
-        keep_note_arrival(kept, whole, object->uid, platform->has_observed);
+        /* A restore of etcd brings back a Secret whose successor we know. Our values are newer. */
+        if (cache_version_of(whole) >= object->version)
+                keep_note_arrival(kept, whole, object->uid, platform->has_observed);
         if (kept || !whole)
                 platform->kept(platform->userdata, object->ns, object->name, kept);
 }

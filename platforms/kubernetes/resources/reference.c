@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "binding.h"
+#include "drift.h"
 #include "kubernetes/observe/keep.h"
 #include "kubernetes/observe/owned.h"
 #include "str.h"
@@ -58,8 +59,8 @@ static void on_put(void *userdata, MrTree *object) {
         uint64_t number = cache_version_of(object);
 
         /* A fresh list wins even with a lower version, as after an etcd restore. */
-        bool is_changed =
-                number > reference->number || (number < reference->number && !reference->is_seen);
+        bool is_restored = number < reference->number && !reference->is_seen,
+             is_changed = number > reference->number || is_restored;
 
         reference->is_seen = true;
         if (!is_changed)
@@ -76,6 +77,9 @@ static void on_put(void *userdata, MrTree *object) {
         mr_tree_remove(metadata, "deletionTimestamp");
         mr_tree_remove(metadata, "deletionGracePeriodSeconds");
         keep_only_consent(metadata);
+        if (is_restored)
+                mr_tree_set_string(mr_tree_need_map(metadata, "annotations"),
+                                   MR_RESTORED_ANNOTATION, "true");
         if (!is_of_task(reference, metadata))
                 mr_tree_remove(metadata, "ownerReferences");
         reference->is_reported = true;

@@ -564,9 +564,49 @@ static void what_it_manages_outlasts_pruning_and_a_refusal(void **state) {
         assert_null(mr_tree_find(stored.tree, "status.conditions[Manages]", false));
 }
 
+static void a_lower_generation_brings_its_own_status(void **state) {
+        static const struct { int generation, scales; } steps[] = {{5, 5}, {6, 5}, {4, 4}};
+
+        for (size_t i = 0; i < MR_ELEMENTS(steps); i++) {
+                _cleanup_free_ char *status =
+                        mr_strf("},\"status\":{\"scales\":%d", steps[i].generation);
+                _cleanup_resource_ StoreResource stored = {};
+                see(*state, "u-1", steps[i].generation, "red", status);
+                assert_true(is_stored(*state, &stored));
+                assert_int_equal(mr_tree_get_int(mr_tree_get(stored.tree, "status"), "scales", 0),
+                                 steps[i].scales);
+        }
+}
+
+static void a_tenant_that_vanishes_with_its_finalizer_keeps_its_entities(void **state) {
+        Fixture *fixture = *state;
+        const MrFollowing *following = resources_following(fixture->resources);
+        MrKind tenant = fish_kind;
+
+        tenant.finalizer = "example.com/net";
+        for (int has_finalizer = 0; has_finalizer < 2; has_finalizer++) {
+                _cleanup_resource_ StoreResource stored = {};
+                see(fixture, "u-1", 1, "red",
+                    has_finalizer ? ",\"finalizers\":[\"example.com/net\"]" : "");
+                following->gone(following->userdata, &tenant, "sea", "nemo");
+                assert_true(is_stored(fixture, &stored) && stored.is_deleting);
+                const MrTree *annotations =
+                        mr_tree_find(stored.tree, "metadata.annotations", false);
+                assert_int_equal(
+                        mr_streq(mr_tree_get_string(annotations, ANNOTATION_CONFIRM), "false"),
+                        has_finalizer);
+                assert_true(store_remove(fixture->store, "Fish", "sea", "nemo", NULL) >= 0);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(it_is_what_it_is_there, set_up, tear_down),
+                cmocka_unit_test_setup_teardown(a_lower_generation_brings_its_own_status, set_up,
+                                                tear_down),
+                cmocka_unit_test_setup_teardown(
+                        a_tenant_that_vanishes_with_its_finalizer_keeps_its_entities, set_up,
+                        tear_down),
                 cmocka_unit_test_setup_teardown(its_status_goes_back, set_up, tear_down),
                 cmocka_unit_test_setup_teardown(what_is_not_valid_leaves_what_was, set_up,
                                                 tear_down),

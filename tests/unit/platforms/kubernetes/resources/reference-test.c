@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "drift.h"
 #include "kubernetes/client/pace.h"
 #include "kubernetes/resources/reference.h"
 #include "unit/platforms/kubernetes/fake-client.h"
@@ -31,7 +32,7 @@ typedef struct World {
         MrFollowing following;
         Follow *follow;
         MrTree *known; /* map: name → resourceVersion */
-        size_t n_losses;
+        size_t n_losses, n_restored;
 } World;
 
 static void on_seen(void *userdata, const MrKind *kind _unused_, const MrTree *resource) {
@@ -39,6 +40,8 @@ static void on_seen(void *userdata, const MrKind *kind _unused_, const MrTree *r
 
         /* The core would take it down. */
         assert_null(mr_tree_get(metadata, "deletionTimestamp"));
+        ((World *) userdata)->n_restored +=
+                !!mr_tree_get(mr_tree_get(metadata, "annotations"), MR_RESTORED_ANNOTATION);
         mr_tree_set_string(((World *) userdata)->known, mr_tree_get_string(metadata, "name"),
                            mr_tree_get_string(metadata, "resourceVersion"));
 }
@@ -176,6 +179,19 @@ static void a_new_list_shows_what_was_deleted(void **state) {
         assert_int_equal(w->n_losses, 1);
 }
 
+static void an_object_that_a_list_shows_older_is_marked(void **state) {
+        World *w = *state;
+
+        answer(w, SHARED "limit", LIST(PEARL("p40", "2") ", " PEARL("p41", "2")));
+        answer(w, "/pearls/p40 ", PEARL("p40", "2"));
+        answer(w, "/pearls/p41 ", PEARL("p41", "2"));
+        refer_to_all(w);
+        answer(w, SHARED "limit", LIST(PEARL("p40", "3") ", " PEARL("p41", "1")));
+        fake_api_answer(w->fake.api, (FakeAnswer){.request = SHARED "watch", .status = "410 Gone"});
+        RUN_UNTIL(w, has(w, "p41", "1") && has(w, "p40", "3"));
+        assert_int_equal(w->n_restored, 1);
+}
+
 static void the_last_referrer_ends_all_watches(void **state) {
         World *w = *state;
 
@@ -218,6 +234,7 @@ int main(void) {
                 TEST(further_objects_get_no_watch_of_their_own),
                 TEST(a_later_reference_outlives_older_events),
                 TEST(a_new_list_shows_what_was_deleted),
+                TEST(an_object_that_a_list_shows_older_is_marked),
                 TEST(the_last_referrer_ends_all_watches),
         };
 

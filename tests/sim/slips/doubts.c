@@ -36,20 +36,22 @@ static void start_daemon(Sim *sim) {
         sim_start(sim);
 }
 
-/* The reasons of the warnings that say that a node would not start again. */
-static bool says_it_cannot(Sim *sim) {
-        static const char *const reasons[] = {"CannotStart"};
+/* A pod mounts the user's own objects. If the user has deleted one, the status must name it. One
+ * that never existed is no excuse, because no running pod can need it. */
+static bool says_it_cannot(const Slip *slip) {
+        Sim *sim = slip->sim;
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        bool says = false;
 
-        TREE_EACH_IN (condition, status, "conditions")
-                sim_note(sim, "%s is %s: %s: %s", mr_tree_get_string(condition, "type"),
-                         mr_tree_get_string(condition, "status"),
-                         mr_tree_get_string(condition, "reason") ?: "",
-                         mr_tree_get_string(condition, "message") ?: "");
-        for (size_t i = 0; i < MR_ELEMENTS(reasons); i++)
-                if (mr_tree_element(mr_tree_get(status, "conditions"), "reason", reasons[i]))
-                        return true;
-        return false;
+        TREE_EACH_IN (condition, status, "conditions") {
+                const char *reason = mr_tree_get_string(condition, "reason") ?: "",
+                           *message = mr_tree_get_string(condition, "message") ?: "";
+                sim_note(sim, "the user reads: %s: %s", reason, message);
+                says |= mr_streq(reason, "CannotStart") ||
+                        (sim->kafka->kubernetes && slip->has_lost_inputs &&
+                         strstr(message, " input"));
+        }
+        return says;
 }
 
 /* systemd or the kubelet starts it again. */
@@ -84,7 +86,7 @@ static void try_return(Slip *slip, const Experiment *experiment) {
                 sim_stop(sim);
         }
         const SimProcess *process = process_find(sim->kafka, experiment->node);
-        if (!process || !process_serves(process) || says_it_cannot(sim))
+        if (!process || !process_serves(process) || says_it_cannot(slip))
                 return;
         const bool had_quorum = process->cluster->leader;
 

@@ -150,6 +150,7 @@ static void write_inputs(Slip *slip, const char *ca, char *rest _unused_) {
                                              " subjectAltName=DNS:*.example.com,DNS:localhost"});
         const char *text = mr_arena_strf(arena, "time: %" PRIu64, slip->sim->now);
 
+        slip->has_lost_inputs &= !!ca;
         if (ca)
                 return write_ca(slip->sim, &pki, ca);
         for (size_t i = 0; i < MR_ELEMENTS(secrets); i++) {
@@ -166,6 +167,7 @@ static void write_inputs(Slip *slip, const char *ca, char *rest _unused_) {
 static void delete_inputs(Slip *slip, const char *ca, char *rest _unused_) {
         _cleanup_free_ char *public = mr_strf("%s-cert", ca ?: "");
 
+        slip->has_lost_inputs |= !ca;
         if (ca)
                 sim_delete(slip->sim, "Secret", ca);
         if (ca && sim_is_stored(slip->sim, "Secret", public))

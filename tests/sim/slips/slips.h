@@ -44,9 +44,10 @@ typedef struct Slip {
         CertificateMemo *memo; /* of the daemon before a fork; may be NULL */
         SlipState *snapshot;   /* may be NULL */
         /* For doubts.c: */
-        const char *line;   /* NULL: no experiments */
-        size_t n_steps;     /* that have settled */
-        SlipState *earlier; /* may be NULL */
+        const char *line;     /* NULL: no experiments */
+        size_t n_steps;       /* that have settled */
+        bool has_lost_inputs; /* the user has deleted them */
+        SlipState *earlier;   /* may be NULL */
 } Slip;
 
 /* `first` is the first word after the name. Both may be NULL. */

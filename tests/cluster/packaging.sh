@@ -167,6 +167,20 @@ check "Helm upgrades the release" helm upgrade millrace "$archive" --namespace m
 check "helm uninstall removes the release's objects" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
 check "the CRDs are established after helm uninstall" established "$crds"/*.yaml
 
+# --- what pods need outlasts the daemon
+
+leaves_role() { kubectl get clusterrole millrace-machine-reader && is_absent kubectl get clusterrole millrace-machines && is_absent kubectl -n millrace get deployment millrace; }
+helm_comes_and_goes() { # RELEASE
+        helm install "$1" "$archive" --namespace millrace --set scope=cluster-wide && helm upgrade "$1" "$archive" --namespace millrace --reuse-values &&
+                helm uninstall "$1" --namespace millrace && leaves_role
+}
+check "helm uninstall keeps the role by which pods read their machine" helm_comes_and_goes millrace
+check "the same release can be installed over that role" helm_comes_and_goes millrace
+check "a release of another name can be installed over that role" helm_comes_and_goes other
+check "the manual's command for an overlay keeps that role" eval 'kubectl delete clusterrole millrace-machine-reader &&
+        kubectl apply --server-side -k "$packaging/kubernetes/cluster-wide" &&
+        kubectl delete -k "$packaging/kubernetes/cluster-wide" -l app.kubernetes.io/name=millrace && leaves_role'
+
 # --- the bundle
 
 bundle() { bundle=$("$packaging/build" --olm "$scratch/$1" | tail -n 1) && [ -d "$bundle" ]; } # DIRECTORY
@@ -257,6 +271,7 @@ done
 check "kubectl apply -f installs the single-file manifest" installs
 check "the daemon and the launcher use the image set in the single-file manifest" same "registry.example.com/millraced:mine registry.example.com/millraced:mine" \
         "$(kubectl -n millrace get deployment millrace -o 'jsonpath={.spec.template.spec.containers[0].image} {.spec.template.spec.containers[0].env[0].value}')"
+check "the manual's command for the manifest keeps the role of pods" eval 'kubectl delete -f "$file" -l app.kubernetes.io/name=millrace && leaves_role'
 
 # --- versions, and what the Prometheus Operator reads
 

@@ -5,9 +5,6 @@ kind: Kustomization
 resources:
 - ../daemon
 - machines.yaml
-labels:
-- pairs:
-    app.kubernetes.io/name: millrace
 patches:
 - target:
     kind: Role

@@ -4,6 +4,9 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: millrace-machine-reader
+  # Nodes need this role to start, so it outlasts the daemon: Helm keeps it, and it lacks the label by which the rest is deleted.
+  annotations:
+    helm.sh/resource-policy: keep
 rules:
 - apiGroups: [""]
   resources: [nodes]
@@ -13,6 +16,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: millrace-machines
+  labels:
+    app.kubernetes.io/name: millrace
 rules:
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [clusterrolebindings]
@@ -26,6 +31,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: millrace-machines
+  labels:
+    app.kubernetes.io/name: millrace
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole

@@ -13,6 +13,8 @@
 
 /* A server prefers this version to any alpha or beta version. */
 #define STABLE "v1"
+/* A control plane is upgraded or rolled back while the daemon runs. */
+#define RELEASE_SEC 60
 
 typedef struct Query {
         Discovery *discovery;
@@ -28,13 +30,17 @@ struct Discovery {
         DiscoveryArgs args;
         Query *queries;
         MrTree *stored;
-        sd_event_source *again;
+        sd_event_source *again, *later;
 };
 
-/* If the server hides its version, assume a current one. */
+/* If the server hides its version, assume a current one. A server that emulates an earlier version
+ * has the features of that one. */
 static void note_release(MrTree *host, const MrTree *answer) {
-        variable_note_release(host, mr_tree_get_string(answer, "major"),
-                              mr_tree_get_string(answer, "minor"));
+        const bool emulates = !mr_is_empty(mr_tree_get_string(answer, "emulationMinor"));
+
+        variable_note_release(host,
+                              mr_tree_get_string(answer, emulates ? "emulationMajor" : "major"),
+                              mr_tree_get_string(answer, emulates ? "emulationMinor" : "minor"));
 }
 
 static void note_stable_kinds(MrTree *host, const MrTree *answer) {
@@ -85,22 +91,40 @@ static void on_answer(void *userdata, int r, const MrError *err, unsigned status
                 timer_after(discovery->again, SEC);
                 return;
         }
+        _cleanup_(mr_tree_freep) MrTree *before =
+                query->is_done ? mr_tree_copy(discovery->args.host) : NULL;
         query->note(discovery->args.host, answer);
         note_stored_kinds(query, answer);
         query->is_done = true;
-        discovery->args.answered(discovery->args.userdata);
+        if (!mr_tree_equal(before, discovery->args.host))
+                discovery->args.answered(discovery->args.userdata);
+}
+
+static void send_request(Query *query) {
+        RequestArgs args = {.method = "GET",
+                            .path = query->path,
+                            .timeout_sec = 30,
+                            .done = on_answer,
+                            .userdata = query};
+
+        if (!query->request)
+                query->request = client_request(query->discovery->args.client, &args);
 }
 
 static void send_requests(const Discovery *discovery) {
-        for (Query *query = discovery->queries; query; query = query->next) {
-                RequestArgs args = {.method = "GET",
-                                    .path = query->path,
-                                    .timeout_sec = 30,
-                                    .done = on_answer,
-                                    .userdata = query};
-                if (!query->is_done && !query->request)
-                        query->request = client_request(discovery->args.client, &args);
-        }
+        for (Query *query = discovery->queries; query; query = query->next)
+                if (!query->is_done)
+                        send_request(query);
+}
+
+static int on_later(sd_event_source *source, uint64_t usec _unused_, void *userdata) {
+        const Discovery *discovery = userdata;
+
+        for (Query *query = discovery->queries; query; query = query->next)
+                if (query->note == note_release)
+                        send_request(query);
+        timer_after(source, RELEASE_SEC * SEC);
+        return 0;
 }
 
 static int on_time(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
@@ -125,8 +149,11 @@ int discovery_new(const DiscoveryArgs *args, Discovery **ret, MrError *err) {
         discovery->args = *args;
         discovery->stored = mr_tree_new_map();
         int r = timer_add_off(args->event, &discovery->again, 0, on_time, discovery);
+        if (r >= 0)
+                r = timer_add_off(args->event, &discovery->later, 0, on_later, discovery);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot set up the event loop");
+        timer_after(discovery->later, RELEASE_SEC * SEC);
         if (!mr_tree_get(args->host, KUBE_KEY(tells_labels)))
                 add_query(discovery, "/version", note_release);
         for (const MrKind *const *kind = args->kinds; kind && *kind; kind++) {
@@ -148,6 +175,7 @@ Discovery *discovery_free(Discovery *discovery) {
                 free(query);
         }
         sd_event_source_disable_unref(discovery->again);
+        sd_event_source_disable_unref(discovery->later);
         mr_tree_free(discovery->stored);
         free(discovery);
         return NULL;

@@ -23,7 +23,7 @@ static const MrKind fish = {.group = "example.com", .versions = versions, .name 
 static void on_answered(void *userdata _unused_) {
 }
 
-/* Returns the host facts. `n` is the expected number of requests for the group. */
+/* Returns the host facts. `n` is the expected number of requests like the first answer's. */
 static MrTree *discover(const FakeAnswer *answers, size_t n) {
         FakeClient fake = {};
         Discovery *discovery;
@@ -39,7 +39,7 @@ static MrTree *discover(const FakeAnswer *answers, size_t n) {
         assert_int_equal(discovery_new(&args, &discovery, NULL), 0);
         while (!discovery_is_done(discovery))
                 assert_true(sd_event_run(fake.event, 20 * SEC) > 0);
-        assert_int_equal(fake_api_heard(fake.api, GROUP), n);
+        assert_int_equal(fake_api_heard(fake.api, answers[0].request), n);
         assert_int_equal(fake_api_heard(fake.api, "GET /version"), 1);
         discovery_free(discovery);
         fake_client_end(&fake);
@@ -66,10 +66,24 @@ static void a_missing_or_forbidden_version_is_not_waited_for(void **state _unuse
         }
 }
 
+static void the_features_are_those_of_the_emulated_version(void **state _unused_) {
+        static const char *const bodies[] = {
+                "{\"major\": \"1\", \"minor\": \"35\", \"emulationMajor\": \"1\", "
+                "\"emulationMinor\": \"34\"}",
+                "{\"major\": \"1\", \"minor\": \"35+\"}"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(bodies); i++) {
+                _cleanup_(mr_tree_freep) MrTree *host =
+                        discover(&(FakeAnswer){.request = "GET /version", .body = bodies[i]}, 1);
+                assert_int_equal(mr_tree_get_bool(host, KUBE_KEY(tells_labels), !i), i);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(only_served_kinds_prefer_v1_and_errors_are_retried),
                 cmocka_unit_test(a_missing_or_forbidden_version_is_not_waited_for),
+                cmocka_unit_test(the_features_are_those_of_the_emulated_version),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -108,9 +108,19 @@ static int needed_check(const Launch *launch, Failure *failure) {
         return 0;
 }
 
+/* A pod that is the first to run millrace-place may have a description that was written for the pod
+ * before it, and does not name the file. */
+static int place_load(const char *run_directory, const Launch *launch, Failure *failure) {
+        _cleanup_(text_free) char *usual = text_format("%s/place", run_directory);
+
+        if (launch->place)
+                return place_read(launch->place, failure);
+        return launch->needed.n > 0 && access(usual, F_OK) == 0 ? place_read(usual, failure) : 0;
+}
+
 int files_fill(const char *node_directory, const char *run_directory, const Launch *launch,
                Failure *failure) {
-        if (launch->place && place_read(launch->place, failure) < 0)
+        if (place_load(run_directory, launch, failure) < 0)
                 return -1;
         if (needed_check(launch, failure) < 0)
                 return -1;

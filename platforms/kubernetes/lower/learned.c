@@ -12,10 +12,38 @@
 
 #define POD_LABELS "metadata.labels["
 
+static bool is_pod_label(const Learned *learned) {
+        return learned->field && mr_starts_with(learned->field, POD_LABELS);
+}
+
+bool place_is_told(const Lowering *lowering, const char *node, const Learned *learned) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        return fact && is_pod_label(learned) &&
+               mr_tree_get(mr_tree_get(fact->object, "labels"), learned->label);
+}
+
+/* A pod from before an upgrade of Kubernetes never gets the label, and the version does not prove
+ * that the next one will. So a node goes on asking until one of its pods has the label. A pod that
+ * has failed without an answer has nothing to lose. */
+static bool still_asks(const Lowering *lowering, const char *node, const Learned *learned) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+        const MrTree *seen = lower_seen_set(lowering, node);
+        const char *argument =
+                mr_arena_strf(lowering->arena, "%s=label:%s", learned->variable, learned->label);
+
+        if (place_is_told(lowering, node, learned) ||
+            (fact && fact->state == MR_NODE_FAILED && !fact->learned))
+                return false;
+        return mr_tree_has_string(mr_tree_get(seen, "set_place"), argument) ||
+               mr_tree_has_string(mr_tree_get(seen, "pod_place"), argument);
+}
+
 /* Before 1.35 the variable is still declared, and the fetched value overrides it. So the main
  * container does not change when Kubernetes is upgraded. */
-static Learned with_api_fallback(const Lowering *lowering, Learned learned) {
-        if (mr_starts_with(learned.field, POD_LABELS) && lowering->kube.tells_labels.no)
+static Learned with_api_fallback(const Lowering *lowering, const char *node, Learned learned) {
+        if (is_pod_label(&learned) &&
+            (lowering->kube.tells_labels.no || still_asks(lowering, node, &learned)))
                 learned.asked = mr_arena_strf(lowering->arena, "label:%s", learned.label);
         return learned;
 }
@@ -30,7 +58,7 @@ Learned place_label(const Lowering *lowering, const char *key) {
 
         for (size_t i = 0; i < MR_ELEMENTS(downward); i++)
                 if (mr_streq(downward[i].label, key))
-                        return with_api_fallback(lowering, downward[i]);
+                        return downward[i];
         char *variable = mr_arena_strf(lowering->arena, "MILLRACE_LABEL_%s", key);
         for (char *c = variable; *c; c++)
                 *c = isalnum((unsigned char) *c) ? (char) toupper((unsigned char) *c) : '_';
@@ -70,7 +98,7 @@ static Learned learned_host(Lowering *lowering, const char *node, const char *ar
 static Learned learned_of(Lowering *lowering, const char *node, const char *what,
                           const char *argument) {
         if (mr_streq(what, "label"))
-                return place_label(lowering, argument);
+                return with_api_fallback(lowering, node, place_label(lowering, argument));
         if (mr_streq(what, "variable"))
                 return (Learned){.variable = mr_arena_strdup(lowering->arena, argument)};
         return mr_streq(what, "host") ? learned_host(lowering, node, argument) : (Learned){};

@@ -261,6 +261,8 @@ typedef struct Place {
 /* Computed once per node. */
 const Place *place_get(Lowering *lowering, const char *node);
 Learned place_label(const Lowering *lowering, const char *key);
+/* Whether the node's present pod has the value as a label of its own. */
+bool place_is_told(const Lowering *lowering, const char *node, const Learned *learned);
 /* The machine's address of the preferred type; NULL means no preference. */
 Learned place_address(const char *type);
 
@@ -326,6 +328,8 @@ void lower_volume(Lowering *lowering, const MrVolume *volume);
 /* Why the pod of the node must not end, and how to save its data; NULL if no claim of it is being
  * deleted. */
 const char *lower_terminating(const Lowering *lowering, const char *node);
+/* Why the operand does not let a new node have an empty claim, or NULL. */
+const char *lower_held_back(const Lowering *lowering, const char *node);
 /* Seconds until a NoDisk warning is due for this node; 0 if none is ahead. */
 int64_t lower_disk_warning_delay(const Lowering *lowering, const char *node);
 /* files.c */
@@ -416,6 +420,7 @@ MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload);
 MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload);
 /* workload.c: of the observed set, its annotations as {without_scc, resolved, scc}, and {image,
  * fingerprint} if admission may have chosen that image. Of its pod, what dry runs have shown as
- * {unwritable, stays_unwritable, unpinned}. NULL if it has none of these. */
+ * {unwritable, stays_unwritable, unpinned}. If the set or its pod has the place container,
+ * {account} and its command as {set_place, pod_place}. NULL if it has none of these. */
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

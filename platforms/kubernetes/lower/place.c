@@ -41,6 +41,19 @@ static void add_need(const Learned *learned, MrBuf *out) {
                                  "template\n");
 }
 
+/* The launcher of an earlier release fails without a file that its description names. So a pod that
+ * does without the place container gets no such line. The next pod finds the file by itself. */
+static bool names_place_file(Lowering *lowering, const char *node) {
+        const Place *place = place_get(lowering, node);
+        const bool has_file = mr_tree_get(lower_seen_set(lowering, node), "pod_place");
+
+        for (size_t i = 0; i < place->n; i++)
+                if (place->items[i].asked &&
+                    (has_file || !place_is_told(lowering, node, &place->items[i])))
+                        return true;
+        return false;
+}
+
 void place_add_lines(Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
         const Place *place = place_get(lowering, workload->node);
 
@@ -54,7 +67,7 @@ void place_add_lines(Lowering *lowering, const MrWorkload *workload, MrBuf *out)
                 mr_buf_printf(out, "jar %s\n", place->jars.items[i]);
         if (place->jars.n > 0)
                 mr_buf_puts(out, "jars-below " SOFTWARE_DIRECTORY "\n");
-        if (place_asks(lowering, workload->node))
+        if (names_place_file(lowering, workload->node))
                 mr_buf_puts(out, "place " PLACE_FILE "\n");
 }
 

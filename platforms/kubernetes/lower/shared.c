@@ -11,12 +11,24 @@ static void add_shared(Lowering *lowering, const char *kind, const char *name, M
                                                      .body = body});
 }
 
+/* A pod runs its init containers again when its machine restarts. So the right lasts as long as any
+ * pod or set asks, also one of a node that has left the spec. */
+static bool has_asking_pod(const Lowering *lowering, const MrAccount *account) {
+        const MrTree *sets = lowering->kube.sets;
+
+        for (size_t i = mr_tree_place(sets, mr_arena_strf(lowering->arena, "%s/", lowering->ns));
+             i < mr_tree_size(sets) && mr_below(mr_tree_key(sets, i), lowering->ns); i++)
+                if (mr_streq(mr_tree_get_string(mr_tree_at(sets, i), "account"), account->name))
+                        return true;
+        return false;
+}
+
 static bool has_asking_node(Lowering *lowering, const MrAccount *account) {
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
                 if (mr_streq(part->workload.account, account->name) &&
                     place_asks(lowering, part->workload.node))
                         return true;
-        return false;
+        return has_asking_pod(lowering, account);
 }
 
 /* Reading Nodes needs a ClusterRoleBinding. A namespaced resource cannot own that, so an annotation

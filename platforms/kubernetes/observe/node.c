@@ -219,6 +219,13 @@ static void note_pod(MrTree *entry, const Object *set, const Object *pod) {
                 mr_tree_set_bool(entry, "unpinned", true);
 }
 
+static void note_place(MrTree *entry, const char *key, const Object *object) {
+        if (!object)
+                return;
+        copy_field(entry, key, object->state, "place");
+        copy_field(entry, "account", object->state, "account");
+}
+
 /* See lower_seen_set(). Most sets have no entry. `set` may be NULL. */
 static void note_set(Seen *seen, const char *ns, const char *node, const Object *set) {
         MrTree *sets = mr_tree_get(seen->out->host, KUBE_KEY(sets));
@@ -232,6 +239,8 @@ static void note_set(Seen *seen, const char *ns, const char *node, const Object 
         copy_field(entry, "scc", state, "scc");
         if (pod)
                 note_pod(entry, set, pod);
+        note_place(entry, "set_place", set);
+        note_place(entry, "pod_place", pod);
         if (image && may_be_resolved(seen, ns, image)) {
                 copy_field(entry, "image", state, "image");
                 copy_field(entry, "fingerprint", state, "fingerprint");

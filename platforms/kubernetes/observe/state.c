@@ -119,6 +119,18 @@ static void note_learned(MrTree *state, const MrTree *status) {
         }
 }
 
+/* What the place container of a pod or a template asks for, and as whom. */
+static void note_place(MrTree *state, const MrTree *pod_spec) {
+        const MrTree *command = mr_tree_get(
+                mr_tree_element(mr_tree_get(pod_spec, "initContainers"), "name", PLACE_CONTAINER),
+                "command");
+
+        if (!command)
+                return;
+        mr_tree_set(state, "place", mr_tree_copy(command));
+        mr_tree_set_string(state, "account", mr_tree_get_string(pod_spec, "serviceAccountName"));
+}
+
 /* Deleting a pod deletes its log. So a node that starts again reports why it last exited. */
 static void note_last_end(MrTree *state, const MrTree *status) {
         const char *cause = mr_tree_get_string(last_end(status), "message");
@@ -303,6 +315,7 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
         note_ephemeral(state, mr_tree_find(pod, "spec.volumes", false));
         note_stop(state, pod);
         note_learned(state, status);
+        note_place(state, mr_tree_get(pod, "spec"));
         note_settings(state, metadata);
         if (mr_streq(phase, "Failed")) {
                 mr_tree_set_bool(state, "failed", true);
@@ -343,6 +356,7 @@ static void state_of_set(MrTree *state, const MrTree *set) {
         mr_tree_set_string(state, "fingerprint", fingerprint_of(mr_tree_get(template, "metadata")));
         note_settings(state, mr_tree_get(template, "metadata"));
         mr_tree_set(state, "claims", claims_of(mr_tree_get(template, "spec")));
+        note_place(state, mr_tree_get(template, "spec"));
 }
 
 static void state_of_files(MrTree *state, const MrTree *files) {

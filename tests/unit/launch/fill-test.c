@@ -97,6 +97,21 @@ static void what_was_found_out_before_is_as_good_as_a_variable(void **state) {
         p->launch.place = NULL;
 }
 
+static void a_needed_value_is_found_without_the_line_that_names_its_file(void **state) {
+        Place *p = *state;
+        _cleanup_(failure_done) Failure missing = {};
+        _cleanup_(text_free) char *path = text_format("%s/place", p->run);
+
+        words_add(&p->launch.needed, "FILL_ABSENT why");
+        assert_int_equal(fill(p, "x", &missing), -1);
+        assert_string_equal(missing.text, "FILL_ABSENT has no value: why");
+        p->launch.place = path;
+        write_place(p, "FILL_ABSENT=north\n");
+        p->launch.place = NULL;
+        check(p, "@{variable:FILL_ABSENT}", "north");
+        assert_int_equal(unlink(path), 0);
+}
+
 static void only_the_named_variables_are_filled_in(void **state) {
         const Place *p = *state;
 
@@ -166,6 +181,9 @@ static void what_cannot_be_read_or_written_is_told(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test_setup_teardown(
+                        a_needed_value_is_found_without_the_line_that_names_its_file, setup,
+                        teardown),
                 cmocka_unit_test_setup_teardown(what_was_found_out_before_is_as_good_as_a_variable,
                                                 setup, teardown),
                 cmocka_unit_test_setup_teardown(only_the_named_variables_are_filled_in, setup,

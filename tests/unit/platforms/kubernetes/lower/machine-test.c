@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "fixture.h"
+#include "str.h"
 
 static void labels_of_the_machine_reach_the_pod(void **state _unused_) {
         _cleanup_world_ w = kube_world("kubernetes");
@@ -114,6 +115,72 @@ static void labels_an_older_cluster_does_not_tell_are_asked_for(void **state _un
                                "\nneeded MILLRACE_ZONE "));
 }
 
+#define ZONE "topology.kubernetes.io/zone"
+#define ASKED "[\"millrace-place\", \"/run/millrace/place\", \"MILLRACE_ZONE=label:" ZONE "\"]"
+#define SET_ASKS "\"account\": \"c\", \"set_place\": " ASKED
+#define POD_ASKS "\"account\": \"c\", \"pod_place\": " ASKED
+#define BOTH_ASK SET_ASKS ", \"pod_place\": " ASKED
+#define NO_POD "{\"state\": \"starting\"}"
+#define POD(state, labels) "{\"state\": \"" state "\", \"object\": {\"labels\": {" labels "}}}"
+#define UNTOLD POD("running", "")
+#define TOLD POD("running", "\"" ZONE "\": \"a\"")
+
+static void see(KubeWorld *w, bool tells, const char *set, const char *node) {
+        _cleanup_free_ char *host = mr_strf("{\"tells_labels\": %s, \"sets\": {\"ns/n\": {%s}}}",
+                                            tells ? "true" : "false", set);
+
+        kube_see_host(w, host);
+        facts_add_node(w->facts, "n", w->node = kube_json(node));
+        kube_must_lower(w);
+}
+
+static void a_pod_keeps_what_it_needs_when_the_version_changes(void **state _unused_) {
+        static const struct {
+                const char *set, *node;
+                bool tells, has_line, has_container, has_binding;
+        } cases[] = {
+                {BOTH_ASK, UNTOLD, true, true, true, true},
+                {SET_ASKS, NO_POD, true, true, true, true},
+                /* Release 0.6 has taken it away. */
+                {POD_ASKS, UNTOLD, true, true, true, true},
+                {BOTH_ASK, TOLD, true, false, false, true},
+                {POD_ASKS, TOLD, true, false, false, true},
+                {"", TOLD, true, false, false, false},
+                {BOTH_ASK, POD("failed", ""), true, false, false, true},
+                /* A rollback. */
+                {"", TOLD, false, false, true, true},
+                {SET_ASKS, NO_POD, false, true, true, true},
+                {BOTH_ASK, UNTOLD, false, true, true, true},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ w = kube_world("kubernetes");
+                kube_add_node(&w, "n");
+                add_account(&w);
+                kube_add_file(&w, "f", "@{label:" ZONE "}", MR_EFFECT_RESTART);
+                see(&w, cases[i].tells, cases[i].set, cases[i].node);
+                const bool has_line =
+                        strstr(kube_text_at(&w, "ConfigMap", "n", "data.launch"), "\nplace ");
+                if (has_line != cases[i].has_line ||
+                    mr_streq(kube_text_at(&w, "StatefulSet", "n", INIT "name"), "place") !=
+                            cases[i].has_container ||
+                    !kube_find(&w, BINDING) == cases[i].has_binding)
+                        fail_msg("case %zu", i);
+        }
+}
+
+static void the_binding_outlasts_the_rack_and_the_node_of_a_pod_that_asks(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        add_account(&w);
+        see(&w, true, POD_ASKS, UNTOLD);
+        assert_non_null(kube_find(&w, BINDING));
+        kube_see_host(&w,
+                      "{\"sets\": {\"ns/m\": {\"account\": \"d\"}, \"ns2/n\": {" POD_ASKS "}}}");
+        kube_must_lower(&w);
+        assert_null(kube_find(&w, BINDING));
+}
+
 /* They are on the way of the pod, and a namespace with a quota wants to know of each. */
 static void what_runs_before_has_as_much_as_the_process(void **state _unused_) {
         _cleanup_world_ w = kube_world("kubernetes");
@@ -190,6 +257,8 @@ int main(void) {
                 cmocka_unit_test(labels_of_the_machine_reach_the_pod),
                 cmocka_unit_test(labels_no_pod_is_told_are_asked_for),
                 cmocka_unit_test(labels_an_older_cluster_does_not_tell_are_asked_for),
+                cmocka_unit_test(a_pod_keeps_what_it_needs_when_the_version_changes),
+                cmocka_unit_test(the_binding_outlasts_the_rack_and_the_node_of_a_pod_that_asks),
                 cmocka_unit_test(what_runs_before_has_as_much_as_the_process),
                 cmocka_unit_test(ports_of_machines_are_reached_at_the_machine),
                 cmocka_unit_test(where_another_node_is_only_that_node_learns),

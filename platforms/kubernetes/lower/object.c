@@ -127,6 +127,7 @@ void object_fill(const Lowering *lowering, MrTree *body, const char *api_version
         mr_tree_set_string(metadata, "name", name);
         mr_tree_set_string(metadata, "namespace", lowering->ns);
         object_set_tags(lowering, metadata, tags);
+        tracking_exclude_from_backup(lowering, metadata, tags);
         object_set_common(metadata, tags,
                           tags->owner && mr_kind_is_binding(tags->owner->kind) ? COMMON_ALL
                                                                                : common_of(kind));

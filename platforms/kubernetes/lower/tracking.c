@@ -5,6 +5,7 @@
 #include "user-pattern.h"
 
 #define ARGO "argocd.argoproj.io/"
+#define VELERO "velero.io/"
 
 bool tracking_inherited_before(const char *label) {
         return !mr_starts_with(label, "app.kubernetes.io/") &&
@@ -38,12 +39,26 @@ bool tracking_inherits(const Lowering *lowering, const char *label) {
                 "objectset.rio.cattle.io/", /* Fleet */
                 "qbec.io/",
                 "tanka.dev/",
+                VELERO, /* each restore sets new values */
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(prefixes); i++)
                 if (mr_starts_with(label, prefixes[i]))
                         return false;
         return tracking_inherited_before(label) && is_excluded(lowering, label, NULL) <= 0;
+}
+
+bool tracking_is_of_backup(const Lowering *lowering, const char *label) {
+        return mr_starts_with(label, VELERO) && is_excluded(lowering, label, NULL) <= 0;
+}
+
+void tracking_exclude_from_backup(const Lowering *lowering, MrTree *metadata, const MrTags *tags) {
+        static const char key[] = VELERO "exclude-from-backup";
+        const char *value = tags->owner ? mr_pairs_get(&tags->owner->labels, key) : NULL;
+        MrTree *labels = mr_tree_get(metadata, "labels");
+
+        if (value && tracking_is_of_backup(lowering, key) && !mr_tree_get(labels, key))
+                mr_tree_set_string(labels, key, value);
 }
 
 /* Argo CD 2 tracks by app.kubernetes.io/instance unless it is told otherwise. Our objects have the

@@ -58,33 +58,44 @@ static const char *digest_of(const Lowering *lowering, const MrTree *pod, const 
         return mr_arena_strdup(lowering->arena, digest);
 }
 
-/* The digest with the labels that earlier releases inherited, or NULL if those are the same. */
-static const char *former_digest(const Lowering *lowering, const MrResource *owner,
-                                 const MrTree *pod, const NodeFiles *files) {
+/* The digest with those of `labels` that an earlier release inherited, if the node runs with it.
+ * Releases from 0.3 to 0.6 differ from this one only by the labels of backups. */
+static const char *former_digest(const Lowering *lowering, const MrNodeFact *fact,
+                                 const MrTree *labels, bool only_of_backup, const MrTree *pod,
+                                 const NodeFiles *files) {
         _cleanup_(mr_tree_freep) MrTree *former = NULL;
 
-        for (size_t i = 0; owner && i < owner->labels.n; i++) {
-                const MrPair *label = &owner->labels.items[i];
-                if (!tracking_inherited_before(label->key) ||
-                    mr_tree_get(mr_tree_find(pod, "metadata.labels", false), label->key))
+        for (size_t i = 0; i < mr_tree_size(labels); i++) {
+                const char *key = mr_tree_key(labels, i);
+                if (!(only_of_backup ? tracking_is_of_backup(lowering, key)
+                                     : tracking_inherited_before(key)) ||
+                    mr_tree_get(mr_tree_find(pod, "metadata.labels", false), key))
                         continue;
                 former = former ? former : mr_tree_copy(pod);
-                mr_tree_set_string(mr_tree_get(mr_tree_get(former, "metadata"), "labels"),
-                                   label->key, label->value);
+                object_copy(mr_tree_find(former, "metadata.labels", false), labels, key);
         }
-        return former ? digest_of(lowering, former, files) : NULL;
+        const char *digest = former ? digest_of(lowering, former, files) : NULL;
+        return digest && mr_starts_with(fact->fingerprint, digest) ? digest : NULL;
 }
 
-/* A pod does not restart only to lose a label that is no longer inherited. */
+/* A pod does not restart only to lose a label that is no longer inherited. Its resource may have
+ * lost that label since, and a pod that its set has made since lacks it. */
 static const char *fingerprint_of(const Lowering *lowering, const MrWorkload *workload,
                                   const MrTree *pod, const NodeFiles *files) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
-        const char *former = former_digest(lowering, workload->pod_tags.owner, pod, files);
-        bool is_former =
-                former && fact && fact->fingerprint && mr_starts_with(fact->fingerprint, former);
+        const MrResource *owner = workload->pod_tags.owner;
+        _cleanup_(mr_tree_freep) MrTree *metadata = mr_tree_new_map();
+        const char *former = NULL;
 
-        return sizes_fingerprint(lowering, workload,
-                                 is_former ? former : digest_of(lowering, pod, files));
+        if (owner && fact && fact->fingerprint) {
+                object_set_labels(metadata, "labels", &owner->labels);
+                const MrTree *labels = mr_tree_get(metadata, "labels"),
+                             *of_pod = mr_tree_get(fact->object, "labels");
+                former = former_digest(lowering, fact, labels, false, pod, files);
+                former = former ?: former_digest(lowering, fact, labels, true, pod, files);
+                former = former ?: former_digest(lowering, fact, of_pod, true, pod, files);
+        }
+        return sizes_fingerprint(lowering, workload, former ?: digest_of(lowering, pod, files));
 }
 
 /* The image of an ImageStream is in the fingerprint in place of its name. */
@@ -279,6 +290,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         if (image && !kept)
                 fingerprint = fingerprint_with(lowering, workload, image, pod, &files);
         lower_pod_start(lowering, workload, pod);
+        tracking_exclude_from_backup(lowering, mr_tree_get(pod, "metadata"), &workload->pod_tags);
         annotate_pod(workload, &files, fingerprint, pod);
         assume_node(lowering, workload, &files, fingerprint);
         MrTree *set = set_body(lowering, workload, pod);

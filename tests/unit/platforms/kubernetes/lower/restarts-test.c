@@ -292,8 +292,44 @@ static void the_long_default_for_a_stop_restarts_no_pod(void **state _unused_) {
         assert_int_equal(mr_tree_get_int(pod, "terminationGracePeriodSeconds", 0), 900);
 }
 
+#define RESTORED "velero.io/restore-name"
+#define LABEL(key) "spec.template.metadata.labels[\"" key "\"]"
+
+static void the_labels_of_a_backup_restart_no_node(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+        MrResource owner = {};
+        MrArena *arena = mr_parts_arena(w.parts);
+
+        kube_add_node(&w, "n");
+        MrTags *tags = &mr_parts_edit(w.parts, 0)->workload.pod_tags;
+        /* As release 0.6 has labelled the pod. */
+        mr_pairs_set(arena, &tags->labels, RESTORED, "first");
+        kube_must_lower(&w);
+        _cleanup_free_ char *former = mr_strdup(kube_fingerprint(&w));
+        *tags = (MrTags){.owner = &owner};
+        kube_must_lower(&w);
+        _cleanup_free_ char *plain = mr_strdup(kube_fingerprint(&w));
+        assert_string_not_equal(former, plain);
+
+        see_pod(&w, former, kube_json("{\"labels\": {\"" RESTORED "\": \"first\"}}"), NULL);
+        kube_must_lower(&w);
+        assert_string_equal(wanted_fingerprint(&w), former);
+        mr_pairs_set(arena, &owner.labels, RESTORED, "first");
+        mr_pairs_set(arena, &owner.labels, "argocd.argoproj.io/instance", "a");
+        (void) see_running(&w, former);
+        assert_string_equal(wanted_fingerprint(&w), former);
+
+        mr_pairs_set(arena, &owner.labels, "velero.io/exclude-from-backup", "true");
+        (void) see_running(&w, plain);
+        assert_string_equal(wanted_fingerprint(&w), plain);
+        assert_null(kube_text_at(&w, "StatefulSet", "n", LABEL(RESTORED)));
+        assert_non_null(
+                kube_text_at(&w, "StatefulSet", "n", LABEL("velero.io/exclude-from-backup")));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(the_labels_of_a_backup_restart_no_node),
                 cmocka_unit_test(the_long_default_for_a_stop_restarts_no_pod),
                 cmocka_unit_test(a_running_pod_is_marked_for_the_autoscaler_without_a_restart),
                 cmocka_unit_test(other_sizes_are_no_reason_to_restart),

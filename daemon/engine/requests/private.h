@@ -9,7 +9,7 @@ struct Requests {
         WorkQueue *queue;
         NodeRecords *records;
         MrTree *seen_triggers; /* map: handled annotation → whether it is a valid request */
-        MrTree *pod_requests;  /* list of maps {key, annotation, ns, node, uid}: those on pods */
+        MrTree *withdrawable;  /* list of maps {key, annotation, ns, node, pod}; see triggers.c */
 };
 
 /* Deletes a request that was not carried out, and takes back the approvals about its node. */
@@ -19,6 +19,6 @@ int requests_end(Requests *requests, MrRecordType type, const char *ns, const ch
 int requests_withdraw_annotation(Requests *requests, const char *annotation, const char *ns,
                                  const char *node, MrError *err);
 
-/* Removes the request annotations from the sets of these nodes. Returns false until they are
- * gone. */
+/* Removes the request annotations from the sets of these nodes, except a discard that can still be
+ * withdrawn. Returns false until they are gone. */
 bool requests_answer_nodes(Requests *requests, const MrTree *list);

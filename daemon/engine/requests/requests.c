@@ -18,7 +18,7 @@ Requests *requests_new(const EngineArgs *args, ResourceCache *cache, Observer *o
 
 void requests_free(Requests *requests) {
         mr_tree_free(requests->seen_triggers);
-        mr_tree_free(requests->pod_requests);
+        mr_tree_free(requests->withdrawable);
         free(requests);
 }
 

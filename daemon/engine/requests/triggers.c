@@ -1,7 +1,8 @@
 /* Triggers: annotations on platform objects that request an action. Restart and discard requests
- * are stored. A set's annotation is removed before the action; a pod's goes with the pod. A
- * certificate request becomes a placeholder Secret without values, next to the generated one, until
- * the certificate is reissued. */
+ * are stored. A set's annotation is removed before the node starts again; a pod's goes with the
+ * pod. One that asks for a discard stays as long as the data, so that its removal can withdraw it.
+ * A certificate request becomes a placeholder Secret without values, next to the generated one,
+ * until the certificate is reissued. */
 
 #include "model/annotations.h"
 #include "model/core-kinds.h"
@@ -47,6 +48,30 @@ static char *key_of(const Trigger *trigger, const char *annotation) {
                        mr_tree_get_string(trigger->annotations, annotation));
 }
 
+static bool has_data(const Requests *requests, const char *ns, const char *node) {
+        const MrManifests *all = observer_last(requests->observer)->found;
+        const MrManifest *found;
+
+        for (size_t i = 0; all && (found = mr_manifests_at(all, i)); i++)
+                if (mr_streq(found->ns, ns) && mr_streq(found->node, node) &&
+                    mr_claim_has_data(observer_claim(requests->observer, ns, found->name)))
+                        return true;
+        return false;
+}
+
+static bool is_discard_of_set(const Trigger *trigger, const char *annotation) {
+        return trigger->target == MR_ASK_NODE && mr_streq(annotation, ANNOTATION_DISCARD);
+}
+
+/* Whether the node has a pending discard that came from the annotation. */
+static bool is_pending(const Trigger *trigger) {
+        _cleanup_free_ char *value = NULL;
+
+        return store_record_get(trigger->requests->args->store, MR_RECORD_DISCARD, trigger->ns,
+                                trigger->node, &value, NULL) >= 0 &&
+               value && request_is_of_annotation(value, ANNOTATION_DISCARD);
+}
+
 /* No annotation renews a node, so this one does if the node is down without its disk. */
 static int discard(const Trigger *trigger, MrError *err) {
         static const char reason[] = FROZEN_ANNOTATION ANNOTATION_DISCARD;
@@ -68,8 +93,14 @@ static void read_node_trigger(const Trigger *trigger, const char *annotation, Mr
         if (!mr_tree_get(trigger->annotations, annotation) || !trigger->node)
                 return;
         _cleanup_free_ char *key = key_of(trigger, annotation);
-        if (mr_tree_get(trigger->requests->seen_triggers, key)) {
-                bool is_request = mr_tree_get_bool(trigger->requests->seen_triggers, key, false);
+        /* It may have been withdrawn by a command, or recovered from the status. */
+        const bool lasts = is_discard_of_set(trigger, annotation),
+                   is_stored = lasts && is_pending(trigger);
+        if (mr_tree_get(trigger->requests->seen_triggers, key) ||
+            (is_stored && has_data(trigger->requests, trigger->ns, trigger->node))) {
+                bool is_request =
+                        lasts ? is_stored
+                              : mr_tree_get_bool(trigger->requests->seen_triggers, key, false);
                 mr_tree_set_bool(still, key, is_request);
                 if (!is_request)
                         answer(trigger, annotation);
@@ -92,9 +123,11 @@ static void read_node_trigger(const Trigger *trigger, const char *annotation, Mr
                 answer(trigger, annotation);
 }
 
-static void note_pod_request(const Trigger *trigger, const char *annotation, MrTree *list) {
-        if (trigger->target != MR_ASK_PROCESS || !mr_tree_get(trigger->annotations, annotation) ||
-            !trigger->node)
+/* Notes an annotation whose removal withdraws its request. */
+static void note_request(const Trigger *trigger, const char *annotation, MrTree *list) {
+        if (!mr_tree_get(trigger->annotations, annotation) || !trigger->node ||
+            (trigger->target != MR_ASK_PROCESS &&
+             !(is_discard_of_set(trigger, annotation) && is_pending(trigger))))
                 return;
         _cleanup_free_ char *key = mr_strf("%s %s", trigger->uid, annotation);
         MrTree *entry = mr_tree_append(list, mr_tree_new_map());
@@ -102,24 +135,31 @@ static void note_pod_request(const Trigger *trigger, const char *annotation, MrT
         mr_tree_set_string(entry, "annotation", annotation);
         mr_tree_set_string(entry, "ns", trigger->ns);
         mr_tree_set_string(entry, "node", trigger->node);
-        mr_tree_set_string(entry, "uid", trigger->uid);
+        mr_tree_set_string(entry, "pod", trigger->target == MR_ASK_PROCESS ? trigger->uid : NULL);
 }
 
-/* An annotation also vanishes when its pod is being deleted, and that withdraws nothing. */
+/* An annotation also vanishes with its pod, or from a set when the data is gone. That withdraws
+ * nothing. */
+static bool is_removed_by_user(const Requests *requests, const char *ns, const char *name,
+                               const char *pod) {
+        MrObservedNode node = observer_node(requests->observer, ns, name);
+
+        return pod ? mr_streq(node.run, pod) && node.fact.state != MR_NODE_STOPPING
+                   : has_data(requests, ns, name);
+}
+
 static void withdraw_removed(Requests *requests, MrTree *take_list) {
-        for (size_t i = 0; i < mr_tree_size(requests->pod_requests); i++) {
-                const MrTree *old = mr_tree_at(requests->pod_requests, i);
+        for (size_t i = 0; i < mr_tree_size(requests->withdrawable); i++) {
+                const MrTree *old = mr_tree_at(requests->withdrawable, i);
                 const char *ns = mr_tree_get_string(old, "ns"),
                            *name = mr_tree_get_string(old, "node");
-                MrObservedNode node = observer_node(requests->observer, ns, name);
                 if (!mr_tree_element(take_list, "key", mr_tree_get_string(old, "key")) &&
-                    mr_streq(node.run, mr_tree_get_string(old, "uid")) &&
-                    node.fact.state != MR_NODE_STOPPING)
+                    is_removed_by_user(requests, ns, name, mr_tree_get_string(old, "pod")))
                         (void) requests_withdraw_annotation(
                                 requests, mr_tree_get_string(old, "annotation"), ns, name, NULL);
         }
-        mr_tree_free(requests->pod_requests);
-        requests->pod_requests = take_list;
+        mr_tree_free(requests->withdrawable);
+        requests->withdrawable = take_list;
 }
 
 static bool answer_node(const Trigger *trigger, const char *annotation) {
@@ -137,7 +177,9 @@ bool requests_answer_nodes(Requests *requests, const MrTree *list) {
                 if (trigger.target != MR_ASK_NODE || !mr_tree_element(list, "node", trigger.node))
                         continue;
                 bool rolls = answer_node(&trigger, ANNOTATION_ROLL),
-                     discards = answer_node(&trigger, ANNOTATION_DISCARD);
+                     discards = !(is_pending(&trigger) &&
+                                  has_data(requests, trigger.ns, trigger.node)) &&
+                                answer_node(&trigger, ANNOTATION_DISCARD);
                 is_done = is_done && !rolls && !discards;
         }
         return is_done;
@@ -221,7 +263,7 @@ static void forget_others(Requests *requests) {
 void requests_read_triggers(Requests *requests) {
         if (!requests->args->platform->platform->answer)
                 return;
-        MrTree *still = mr_tree_new_map(), *of_pods = mr_tree_new_list();
+        MrTree *still = mr_tree_new_map(), *noted = mr_tree_new_list();
         for (size_t i = 0; i < mr_tree_size(observer_last(requests->observer)->asks); i++) {
                 Trigger trigger = trigger_at(requests, i);
                 if (trigger.target == MR_ASK_SECRET)
@@ -229,12 +271,12 @@ void requests_read_triggers(Requests *requests) {
                 else if (trigger.target == MR_ASK_PROCESS || trigger.target == MR_ASK_NODE) {
                         read_node_trigger(&trigger, ANNOTATION_ROLL, still);
                         read_node_trigger(&trigger, ANNOTATION_DISCARD, still);
-                        note_pod_request(&trigger, ANNOTATION_ROLL, of_pods);
-                        note_pod_request(&trigger, ANNOTATION_DISCARD, of_pods);
+                        note_request(&trigger, ANNOTATION_ROLL, noted);
+                        note_request(&trigger, ANNOTATION_DISCARD, noted);
                 }
         }
         mr_tree_free(requests->seen_triggers);
         requests->seen_triggers = still;
-        withdraw_removed(requests, of_pods);
+        withdraw_removed(requests, noted);
         forget_others(requests);
 }

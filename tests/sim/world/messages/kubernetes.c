@@ -160,6 +160,8 @@ static void note_manager(MrTree *object) {
         MrTree *fields = fields_of(object), *metadata = mr_tree_get(object, "metadata");
 
         mr_tree_set(fields, "f:metadata", fields_of(metadata));
+        mr_tree_set(mr_tree_get(fields, "f:metadata"), "f:annotations",
+                    fields_of(mr_tree_get(metadata, "annotations")));
         mr_tree_set(fields, "f:spec", fields_of(mr_tree_get(object, "spec")));
 
         MrTree *manager = tree_add_named(metadata, "managedFields", "manager", "millrace");
@@ -198,6 +200,9 @@ static const char *write_object(SimKafka *kafka, const Call *call, const MrManif
                                 mr_tree_get_int(mr_tree_get(former, "spec"), "replicas",
                                                 is_started(call, manifest->name)));
         note_manager(object);
+        tree_carry(mr_tree_get(metadata, "annotations"), "strimzi.io/delete-pod-and-pvc",
+                   mr_tree_find(former, "metadata.annotations", false),
+                   "strimzi.io/delete-pod-and-pvc");
         if (mr_streq(manifest->kind, ROUTE))
                 routers_generate_host(object);
         tree_carry(mr_tree_get(object, "spec"), "volumeName", mr_tree_get(former, "spec"),

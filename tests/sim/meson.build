@@ -45,6 +45,7 @@ sim_tests += [
   'moves',
   'namesakes',
   'old-controllers',
+  'old-volumes',
   'option-effects',
   'outages',
   'overrides',

@@ -66,10 +66,10 @@ int records_may_renew(NodeRecords *records, const char *ns, const char *node, Mr
 
         if (r == 0)
                 r = awaits_empty_start(records, ns, node, err);
-        /* A node that was removed and is wanted again has no record of its data. */
+        /* A node that is wanted again has no record of its data, after its removal or in a state
+         * from before its time. */
         return r != 0 ? r
-                      : records_may_have_aside(records, ns, node) &&
-                                records_is_gone(records, ns, node, NULL) == 0 &&
+                      : records_is_gone(records, ns, node, NULL) == 0 &&
                                 !observer_has_node(records->observer, ns, node);
 }
 

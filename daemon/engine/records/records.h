@@ -89,8 +89,6 @@ int records_undelete(NodeRecords *records, const char *ns, const char *name, MrA
 /* Adds the manifests of the entries of that list with this id. Fails for the name of their node. */
 int records_take_aside(NodeRecords *records, const char *ns, const char *id, MrManifests *out,
                        MrError *err);
-/* Whether that list has data of the node, or may lack it. */
-bool records_may_have_aside(NodeRecords *records, const char *ns, const char *node);
 
 /* Removes a deleted resource whose plan is empty, which frees `tracked`. Fails
  * while a problem of the host may hide some of its objects. */

@@ -88,14 +88,6 @@ int records_take_aside(NodeRecords *records, const char *ns, const char *id, MrM
         return r;
 }
 
-bool records_may_have_aside(NodeRecords *records, const char *ns, const char *node) {
-        _cleanup_(mr_tree_freep) MrTree *all = NULL;
-
-        return records_list_aside(records, ns, &all, NULL) >= 0 &&
-               (mr_tree_element(all, "node", node) ||
-                observer_environment(records->observer)->is_aside_partial);
-}
-
 /* Whether an earlier undelete has brought back the cluster that this data belongs to. */
 static bool is_missed(const NodeRecords *records, const MrTree *entry) {
         _cleanup_free_ char *record = NULL;

@@ -248,7 +248,9 @@ int lower_files(Lowering *lowering, const MrWorkload *workload, NodeFiles *ret, 
         /* New options may need the new image, and a pod can restart at any time. */
         ret->pending = writer.pending = lower_built(lowering, workload).pending;
         if (!ret->pending)
-                ret->pending = writer.pending = reader_awaited(lowering, workload->node);
+                ret->pending = writer.pending =
+                        reader_awaited(lowering, workload->node)
+                                ?: lower_held_back(lowering, workload->node);
         int r = collect(&writer, err);
         if (r >= 0) {
                 mr_digest(mr_buf_text(&writer.restarting), writer.restarting.size, ret->digest);

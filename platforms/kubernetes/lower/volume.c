@@ -4,6 +4,7 @@
  * claim that was never bound is recreated (apply/act-claim.c), because its class, size or selector
  * may be what prevents binding. */
 
+#include "aside.h"
 #include "assumed.h"
 #include "claim.h"
 #include "kubernetes/observe/reader.h"
@@ -179,6 +180,21 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
         return NULL;
 }
 
+/* A set would make the node count as one that exists, so all its objects wait with the claim. */
+const char *lower_held_back(const Lowering *lowering, const char *node) {
+        if (mr_facts_node(lowering->facts, node))
+                return NULL;
+        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
+                const char *claim = part->volume.claim;
+                const char *waits = mr_streq(part->volume.node, node)
+                                            ? mr_parts_claim_verdict(lowering->parts, claim).waits
+                                            : NULL;
+                if (waits && !mr_claim_may_have_data(mr_claim_fact(lowering->facts, claim)))
+                        return waits;
+        }
+        return NULL;
+}
+
 /* The advice names the set, because a node without its claim may have no pod. */
 static const char *loss_of(const Lowering *lowering, const MrVolume *volume) {
         const char *terminating = mr_claim_fact(lowering->facts, volume->claim).is_seen
@@ -221,7 +237,8 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
         MrTree *spec = mr_tree_need_map(body, "spec");
         MrTree *requests = mr_tree_need_map(mr_tree_need_map(spec, "resources"), "requests");
         const MrTree *selector = selector_for_now(lowering, volume, found);
-        const char *waits = reader_awaited(lowering, volume->node);
+        const char *waits =
+                reader_awaited(lowering, volume->node) ?: lower_held_back(lowering, volume->node);
 
         set_identity(lowering, body, volume, found);
         tracking_protect(body, &volume->tags);

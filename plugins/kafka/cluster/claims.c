@@ -264,5 +264,5 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
                 mr_parts_judge_claim(out->parts, c.name, judge(&c));
         }
         carry_unseen(cluster, out, stored);
-        set_aside_guard(cluster, out->parts);
+        set_aside_guard(cluster, out);
 }

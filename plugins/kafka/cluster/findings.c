@@ -43,7 +43,8 @@ static const char *removed_broker_text(const KafkaCluster *cluster, const MrTree
                 relocation_work(cluster)
                         ? "it is on the other side of the relocation, so check the link, and that "
                           "it runs"
-                        : "it is in no pool, so start it where it runs, or put it back";
+                        : "it is in no pool, so start it where it runs, or restore its old volume "
+                          "and then put the broker back";
         int64_t id;
 
         MR_EACH (broker, hosted)

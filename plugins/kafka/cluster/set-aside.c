@@ -1,13 +1,20 @@
-/* Data that a platform has set aside is purged after a while, so users must hear of it. An empty
- * broker under its id would take over its partitions, and show them as empty. */
+/* A broker that is new to the daemon may have run before: its data is set aside, or the daemon's
+ * state is older than the broker. An empty broker under its id would take over its partitions, and
+ * show them as empty. Data that is set aside is purged after a while, so users must hear of it. */
 
 #include "set-aside.h"
+
+#include <stdlib.h>
 
 #include "claim.h"
 #include "environment.h"
 #include "sdk/aside.h"
+#include "sdk/assumed.h"
 #include "sdk/owner.h"
 #include "sdk/records.h"
+
+/* A broker that has bound its ports answers within this time. */
+#define ANSWER_SEC 30
 
 static bool has_our_name(const KafkaCluster *cluster, MrSetAside entry) {
         return mr_streq(entry.identity.role, "kafka") &&
@@ -46,11 +53,19 @@ static bool is_new(const KafkaCluster *cluster, const KafkaNode *node) {
                mr_home_record_read(cluster->arena, home).state == MR_HOME_NORMAL;
 }
 
-static bool has_any_claim(const KafkaCluster *cluster, const KafkaNode *node) {
+static bool would_be_empty(const KafkaCluster *cluster, const KafkaNode *node, size_t volume) {
+        MrClaimFact claim = mr_claim_fact(cluster->facts, kafka_claim(cluster, node, volume));
+
+        return storage_volume_at(node->storage, volume)->type != STORAGE_EPHEMERAL &&
+               (!claim.is_seen || claim.is_empty);
+}
+
+/* The first persistent claim that the node would get empty, or NULL. */
+static const char *empty_claim(const KafkaCluster *cluster, const KafkaNode *node) {
         for (size_t i = 0; i < storage_volumes(node->storage); i++)
-                if (mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i)).is_seen)
-                        return true;
-        return false;
+                if (would_be_empty(cluster, node, i))
+                        return kafka_claim(cluster, node, i);
+        return NULL;
 }
 
 /* -1: unknown. */
@@ -61,15 +76,51 @@ static int64_t only_here(const KafkaCluster *cluster, const KafkaNode *node) {
                                       -1);
 }
 
+static bool has_had_data(const KafkaCluster *cluster, const KafkaNode *node) {
+        for (size_t i = 0; i < storage_volumes(node->storage); i++)
+                if (mr_claim_is_known(cluster->facts, cluster->resource->ns,
+                                      &(MrVolume){.claim = kafka_claim(cluster, node, i),
+                                                  .cluster_id = cluster->id}))
+                        return true;
+        return false;
+}
+
+static bool is_coming_up(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        if (fact && fact->state == MR_NODE_RUNNING)
+                return llabs(mr_facts_now(cluster->facts) - fact->since) < ANSWER_SEC;
+        return fact && (fact->state == MR_NODE_STOPPED || fact->state == MR_NODE_STARTING);
+}
+
+/* Whether a broker with data is about to show the partitions. New brokers may be the repair of a
+ * cluster that stays unreadable, and the others may need the vote of a controller to come up. */
+static bool is_view_near(const KafkaCluster *cluster, const KafkaNode *node) {
+        for (size_t i = 0; !mr_assumed(cluster->facts) && i < cluster->n_nodes; i++) {
+                const KafkaNode *other = &cluster->nodes[i];
+                if (other->is_broker && has_had_data(cluster, other) &&
+                    (!cluster->view->is_asked ||
+                     (!node->is_controller && is_coming_up(cluster, other))))
+                        return true;
+        }
+        return false;
+}
+
 bool set_aside_is_missed(const KafkaCluster *cluster, const KafkaNode *node) {
         if (!node->is_broker || !is_new(cluster, node) || only_here(cluster, node) == 0)
                 return false;
-        return is_listed(cluster, node) ||
-               (mr_environment(cluster->facts)->is_aside_partial && only_here(cluster, node) > 0 &&
-                !has_any_claim(cluster, node));
+        if (is_listed(cluster, node))
+                return true;
+        /* An adoption brings the data of its nodes. A claim that is known to be lost has its own
+         * guard. */
+        if (!empty_claim(cluster, node) || has_had_data(cluster, node) ||
+            (cluster->is_adopting && kafka_is_adopted(cluster, node)))
+                return false;
+        return only_here(cluster, node) > 0 || is_view_near(cluster, node);
 }
 
-static void hold_back(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
+static const char *block_for_aside(const KafkaCluster *cluster, const KafkaNode *node,
+                                   MrParts *parts) {
         const char *waits = mr_arena_strf(
                 cluster->arena,
                 "%s %s the only replica of some partitions, and its data %s; bring it back with "
@@ -78,10 +129,45 @@ static void hold_back(const KafkaCluster *cluster, const KafkaNode *node, MrPart
                 is_listed(cluster, node) ? "is set aside" : "may be on a host that is not ready",
                 node->name, node->name);
 
-        for (size_t i = 0; i < storage_volumes(node->storage); i++)
-                if (!mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i)).is_seen)
-                        mr_parts_judge_claim(parts, kafka_claim(cluster, node, i), waits);
         mr_parts_block(parts, "DataSetAside", "%s", waits);
+        return waits;
+}
+
+static const char *block_for_volume(const KafkaCluster *cluster, const KafkaNode *node,
+                                    MrParts *parts) {
+        const char *waits = mr_arena_strf(
+                cluster->arena,
+                "%s is new, but its id has the only replica of some partitions; its old volume may "
+                "still exist, so bring that back as the claim %s, or give up its messages with "
+                "'millctl start-empty %s'",
+                node->name, empty_claim(cluster, node), node->name);
+
+        mr_parts_block(parts, "VolumesMissing", "%s", waits);
+        return waits;
+}
+
+static const char *await_view(const KafkaCluster *cluster, const KafkaNode *node, MrDesired *out) {
+        if (out->recheck_sec == 0 || out->recheck_sec > ANSWER_SEC / 3)
+                out->recheck_sec = ANSWER_SEC / 3;
+        return mr_arena_strf(
+                cluster->arena,
+                "the other brokers must show first that the id of %s has no partitions",
+                node->name);
+}
+
+static void hold_back(const KafkaCluster *cluster, const KafkaNode *node, MrDesired *out) {
+        MrParts *parts = out->parts;
+        const char *waits;
+
+        if (!is_listed(cluster, node) && only_here(cluster, node) < 0)
+                waits = await_view(cluster, node, out);
+        else if (is_listed(cluster, node) || mr_environment(cluster->facts)->is_aside_partial)
+                waits = block_for_aside(cluster, node, parts);
+        else
+                waits = block_for_volume(cluster, node, parts);
+        for (size_t i = 0; i < storage_volumes(node->storage); i++)
+                if (would_be_empty(cluster, node, i))
+                        mr_parts_judge_claim(parts, kafka_claim(cluster, node, i), waits);
 }
 
 static bool is_wanted(const MrParts *parts, const char *claim) {
@@ -116,11 +202,11 @@ static void warn(const KafkaCluster *cluster, MrParts *parts) {
                               predecessor.id);
 }
 
-void set_aside_guard(const KafkaCluster *cluster, MrParts *parts) {
+void set_aside_guard(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (set_aside_is_missed(cluster, &cluster->nodes[i]) &&
                     !mr_record_get(cluster->facts, MR_RECORD_RENEW, cluster->resource->ns,
                                    cluster->nodes[i].name))
-                        hold_back(cluster, &cluster->nodes[i], parts);
-        warn(cluster, parts);
+                        hold_back(cluster, &cluster->nodes[i], out);
+        warn(cluster, out->parts);
 }

@@ -1,6 +1,7 @@
 #include "survivors.h"
 
 #include "claim.h"
+#include "plugins/kafka/cluster/set-aside.h"
 #include "plugins/kafka/config/entity.h"
 #include "probe.h"
 #include "records.h"
@@ -17,7 +18,8 @@ bool survivor_may_have_data(const KafkaCluster *cluster, const KafkaNode *node) 
         const char *ns = cluster->resource->ns;
         bool is_given_up = mr_record_get(cluster->facts, MR_RECORD_RENEW, ns, node->name);
 
-        if (fact && fact->state == MR_NODE_UNKNOWN)
+        if ((fact && fact->state == MR_NODE_UNKNOWN) ||
+            (!is_given_up && set_aside_is_missed(cluster, node)))
                 return true;
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
                 MrVolume volume = {.node = node->name, .claim = kafka_claim(cluster, node, i)};

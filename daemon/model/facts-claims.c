@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "claim-twin.h"
 #include "claim.h"
 #include "facts-private.h"
 #include "lost-log.h"
@@ -189,6 +190,22 @@ size_t mr_claim_cursor(const MrFacts *facts, const char *name) {
         _cleanup_free_ char *key = mr_strf("%s/%s", facts->ns ? facts->ns : "default", name);
 
         return mr_tree_place(facts->claims, key) - facts->first_claim;
+}
+
+/* It looks at one claim in each namespace. '0' follows '/', so that key is past the namespace. */
+char *facts_claim_twin(const MrFacts *facts, const char *claim, const char *cluster_id) {
+        for (size_t i = 0; i < mr_tree_size(facts->claims);) {
+                const char *first = mr_tree_key(facts->claims, i);
+                _cleanup_free_ char *ns = mr_strndup(first, strcspn(first, "/")),
+                                    *key = mr_strf("%s/%s", ns, claim), *end = mr_strf("%s0", ns);
+                const MrTree *map =
+                        mr_streq(ns, facts->ns) ? NULL : mr_tree_get(facts->claims, key);
+                MrClaimFact other = map ? mr_claim_read(map) : (MrClaimFact){};
+                if (other.node && mr_streq(other.identity.cluster_id, cluster_id))
+                        return TAKE(ns);
+                i = mr_tree_place(facts->claims, end);
+        }
+        return NULL;
 }
 
 bool mr_claim_lacks_log(const MrFacts *facts, const char *claim) {

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "model/claim-twin.h"
 #include "model/manifests.h"
 #include "str.h"
 
@@ -128,4 +129,23 @@ int identity_check(const MrManifests *wanted, const MrManifests *observed, const
                         return r;
         }
         return 0;
+}
+
+/* A copy has the claims' names of its original. */
+void identity_warn_of_twin(const MrParts *parts, const MrFacts *facts, MrManifests *wanted) {
+        PART_EACH (part, parts, MR_PART_VOLUME) {
+                const MrVolume *volume = &part->volume;
+                _cleanup_free_ char *ns =
+                        volume->cluster_id
+                                ? facts_claim_twin(facts, volume->claim, volume->cluster_id)
+                                : NULL;
+                if (ns)
+                        return mr_manifests_warn(
+                                wanted, "SameClusterId",
+                                "a cluster in the namespace %s has the id %s too, so one is a copy "
+                                "of the other; give the copy no address of the original, and "
+                                "delete "
+                                "it when it is no longer needed",
+                                ns, volume->cluster_id);
+        }
 }

@@ -84,6 +84,7 @@ check "the cluster still waits when a CA's key is restored without its certifica
 check "the cluster gets its StatefulSet once the CAs' keys and certificates are back" eval 'restore "Secret/.*-ca-cert" && soon k get sts "$node"'
 check "the users' Secrets are restored last" restore Secret/ann Secret/bob
 check "Secrets that come after their resources are used" is_restored
+check "a copy with the id of a live cluster gets a warning" soon eval 'k get kafka/my-cluster -o "jsonpath={.status.conditions}" | contains "in the namespace kafka has the id"'
 
 enter first
 jq '.items[].metadata.labels["velero.io/restore-name"] = "r"' "$scratch/all.json" >"$scratch/labelled" && mv "$scratch/labelled" "$scratch/all.json"
@@ -91,6 +92,7 @@ check "a cluster with Velero's label waits even before its claim is restored" ev
         soon status_says kafka/my-cluster "this cluster comes from a backup"'
 check "the claim and the Secrets are restored after the cluster" restore PersistentVolumeClaim Secret
 check "a cluster that was restored first uses its Secrets" is_restored
+check "the StatefulSet and its template inherit no label of Velero" lacks velero.io -- k get sts "$node" -o json
 check "a user's Secret that loses its label keeps its password" eval 'k label secret ann app.kubernetes.io/managed-by- &&
         soon eval "k get secrets -l app.kubernetes.io/managed-by=millrace -o name | contains secret/ann" && is_restored'
 

@@ -249,6 +249,9 @@ int existing_check(const MrResource *resource, const MrFacts *facts, const MrMan
 
         if (r >= 0)
                 r = identity_check(desire->wanted, observed, desire->owner, err);
+        /* The two sides of a relocation are one cluster. */
+        if (!mr_parts_relocation(desire->parts)->shared)
+                identity_warn_of_twin(desire->parts, facts, desire->wanted);
         return r < 0 ? r : check_authorities(resource, facts, observed, desire, err);
 }
 

@@ -23,7 +23,7 @@ returns() { # RACK CMD...
 asks() { kubectl get "$1" -o 'jsonpath={..initContainers[*].name}' | contains place; } # OBJECT
 end_pod() { kubectl delete pod "$only-0" --timeout=90s; }
 
-must "the machine gets a zone" kubectl label node node1 "$zone=a"
+must "the machine gets a zone" kubectl label --overwrite node node1 "$zone=a"
 cluster_up racked
 running=$(processes)
 

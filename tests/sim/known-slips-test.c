@@ -69,6 +69,9 @@ static const Case cases[] = {
          "all-clocks -340"},
         {"a wrong clock that the platform confirms takes one node at a time",
          "hosts-dual; shared-clock 400; wait 100; shared-clock 0"},
+        {"a broker that a restore of etcd has forgotten starts empty only on request",
+         "pods-dual; snapshot; set KafkaNodePool/dual spec.replicas=4; create-topic fresh 1; "
+         "go-back; set KafkaNodePool/dual spec.replicas=4"},
         {"Argo CD finds no claims to prune", "pods-zookeeper; " ARGO "; prune; delete Kafka/c"},
         {"a pod whose claim is being deleted is not restarted",
          "pods-dual; terminate c-dual-2; restart c-dual-2"},

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "private.h"
+#include "objects.h"
 
 static bool is_on(const SimPartition *partition, const char *node) {
         return sim_ids_has(&partition->assignment.replicas, atoi(strrchr(node, '-') + 1));
@@ -52,9 +52,16 @@ void sim_consent_approve(Sim *sim, const MrTree *approval) {
                                                                 mr_streq(disk->node, subject));
 }
 
+/* A restore of etcd leaves such disks. */
+static bool has_no_claim(const SimKafka *kafka, const SimDisk *disk) {
+        return kafka->kubernetes && disk->is_in_pod && !disk->is_ephemeral && !disk->is_gone &&
+               !mr_tree_get(objects_of(kafka, CLAIM), disk->name);
+}
+
 void sim_consent_start_empty(Sim *sim, const char *node, bool loses_data) {
         SIM_EACH (disk, sim->kafka->disks)
-                disk->is_given_up |= disk->is_aside && mr_streq(disk->node, node);
+                disk->is_given_up |= (disk->is_aside || has_no_claim(sim->kafka, disk)) &&
+                                     mr_streq(disk->node, node);
         if (loses_data)
                 give_up_partitions(sim->kafka, node, NULL);
 }

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 
 #include "facts-private.h"
+#include "limits.h"
 #include "node-version.h"
 #include "owner.h"
 
@@ -28,8 +29,9 @@ void mr_assume_node(const MrFacts *facts, const MrWorkload *workload, MrObserved
         node.fact.role = workload->role;
         node.fact.version = workload->version;
         node.fact.order = workload->order;
-        mr_tree_set(facts->assumed->nodes, workload->node,
-                    mr_node_set_applied_version(mr_node_write(&node), workload->version));
+        MrTree *map = mr_node_set_applied_version(mr_node_write(&node), workload->version);
+        limits_write(limits_of_workload(workload), mr_tree_need_map(map, MR_LIMITS_KEY));
+        mr_tree_set(facts->assumed->nodes, workload->node, map);
 }
 
 void mr_assume_claim(const MrFacts *facts, const MrVolume *volume, MrClaimFact claim) {

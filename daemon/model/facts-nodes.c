@@ -9,6 +9,7 @@
 #include "facts-private.h"
 #include "facts-unready.h"
 #include "latest-time.h"
+#include "limits.h"
 #include "lost-log.h"
 #include "node-began.h"
 #include "node-fact.h"
@@ -236,6 +237,18 @@ int64_t facts_node_killed(const MrFacts *facts, const char *node) {
                        ? mr_tree_get_int(facts->nodes[place_of(facts, node)].observed,
                                          MR_KILLED_KEY, 0)
                        : 0;
+}
+
+const MrTree *facts_node_limits(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get(facts->nodes[place_of(facts, node)].observed, MR_LIMITS_KEY)
+                       : NULL;
+}
+
+bool mr_node_has_fixed_limits(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node) &&
+               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_FIXED_LIMITS_KEY,
+                                false);
 }
 
 bool mr_node_fails_check(const MrFacts *facts, const char *node) {

@@ -30,6 +30,7 @@ library_sources += files(
   'inline-secrets.c',
   'java-properties.c',
   'kind-names.c',
+  'limits.c',
   'manifests.c',
   'misplaced.c',
   'owner.c',

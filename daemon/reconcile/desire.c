@@ -194,6 +194,8 @@ static void add_unready(const MrFacts *facts, MrArena *arena, MrHealth *health) 
                 if (!why ||
                     (!item->is_ready && mr_facts_node(facts, item->node)->state == MR_NODE_RUNNING))
                         continue;
+                if (item->is_ready && !item->reason)
+                        item->reason = HEALTH_WORKS_UNREADY;
                 item->is_ready = false;
                 item->waits = mr_arena_strdup(arena, why);
         }

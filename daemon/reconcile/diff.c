@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "model/limits.h"
 #include "node-notes.h"
 #include "reconcile/report/words.h"
 #include "str.h"
@@ -12,6 +13,7 @@
 
 struct Diff {
         const MrParts *parts; /* may be NULL */
+        const MrFacts *facts;
         Change *changes;
         size_t n, allocated;
 };
@@ -83,6 +85,8 @@ static void note_limit(const char *path, const MrTree *a, const MrTree *b, void 
 
         (void) a;
         (void) b;
+        /* In the template of a pod. */
+        *is_limit = *is_limit || (strstr(path, ".containers[") && strstr(path, "].resources"));
         for (size_t i = 0; i < MR_ELEMENTS(limits); i++)
                 *is_limit = *is_limit || mr_ends_with(path, limits[i]);
 }
@@ -178,6 +182,7 @@ int diff_make(MrArena *arena, const PlanInput *input, Diff **ret, MrError *err) 
 
         (void) err;
         diff->parts = input->parts;
+        diff->facts = input->facts;
         for (size_t i = 0, k = 0; i < mr_manifests_size(wanted) || k < mr_manifests_size(found);) {
                 const MrManifest *a = mr_manifests_at(wanted, i), *b = mr_manifests_at(found, k);
                 int order = compare_keys(a, b);
@@ -213,6 +218,14 @@ static const char *with_version(MrArena *arena, const Diff *diff, const MrNodeFa
         return reason;
 }
 
+static bool has_other_limits(const Diff *diff, const char *node) {
+        const MrTree *in_force = facts_node_limits(diff->facts, node);
+        const MrPart *part =
+                in_force && diff->parts ? mr_parts_find_workload(diff->parts, node) : NULL;
+
+        return part && !limits_equal(limits_read(in_force), limits_of_workload(&part->workload));
+}
+
 const char *diff_restart_reason(MrArena *arena, const Diff *diff, const MrNodeWanted *wanted,
                                 const MrNodeFact *fact) {
         _cleanup_(mr_tree_freep) MrTree *before = without_notes(fact->settings),
@@ -230,5 +243,6 @@ const char *diff_restart_reason(MrArena *arena, const Diff *diff, const MrNodeWa
                                        : mr_arena_strf(arena, "%s: %s", change->subject,
                                                        change->reason);
         }
-        return "it runs with an older configuration";
+        return has_other_limits(diff, wanted->node) ? "its CPU or memory cannot change in place"
+                                                    : "it runs with an older configuration";
 }

@@ -14,7 +14,7 @@ typedef struct Change {
         const char *pending;
         bool is_repair;
         bool is_memory; /* only millrace's own bookkeeping differs */
-        bool is_limit;  /* the differences include a limit that changes in place */
+        bool is_limit;  /* the differences include a limit or request */
 } Change;
 
 typedef struct Diff Diff;

@@ -168,7 +168,7 @@ test_limits() {
         mark
         check "a spec with memory and CPU limits is applied" change '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi, cpu: "1500m"}}\n&/'
         check "the daemon logs the step that sets the memory limit" wait_for 180 "the step" step_logged "* update unit my-cluster-kafka-0: *memory limit*"
-        calm "the cluster settles with memory and CPU limits"
+        check "the brokers get the limits in turn, and a second pass plans nothing" settles 360
         check "the broker's unit has the new memory and CPU limits" eval 'same "943718400 1.500000s" "$(property $(kafka 0) MemoryMax) $(property $(kafka 0) CPUQuotaPerSecUSec)"'
         check "the broker's cgroup has the new memory limit" same 943718400 "$(memory_limit "$(kafka 0)")"
         check "new resource limits restart no node" kept_running "$before"

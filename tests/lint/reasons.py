@@ -17,6 +17,7 @@ INTERNAL = {"Concerns"}
 INTERNAL |= {"Copies", "Messages", "Trust"}
 # Only the order of steps reads these reasons of a node's health.
 INTERNAL |= {"CatchingUp", "Damaged", "Impaired", "Lagging", "Needed", "Readdressed", "Resuming", "Unchecked", "Unfollowed"}
+INTERNAL |= {"WorksUnready"}
 
 
 def arguments(text, start):

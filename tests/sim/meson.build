@@ -34,6 +34,7 @@ sim_tests += [
   'lag',
   'leaders',
   'leftovers',
+  'limits',
   'listeners',
   'machines',
   'lost-logs',
@@ -101,7 +102,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
   'listeners', 'preview_losses', 'topics', 'users']
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
 sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
-  'before', 'inputs', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops']
+  'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops']
 sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',

@@ -318,6 +318,7 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
                 facts_remember(facts, MR_STANDALONE_CA_FACT, authority);
         planner_add_approvals(planner, tracked, facts);
         planner_add_users(tracked, facts);
+        planner_add_proven(tracked, facts);
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))
                 views_add_facts(monitor_views(tracked), facts);

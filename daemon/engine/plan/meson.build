@@ -6,5 +6,6 @@ core_sources += files(
   'follow.c',
   'kept-claims.c',
   'plan.c',
+  'trials.c',
   'users.c',
 )

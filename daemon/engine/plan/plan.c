@@ -95,6 +95,7 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                         planner, tracked, facts, ret_desire, err);
         if (r <= 0)
                 return r;
+        planner_note_trials(tracked, *ret_desire, facts);
         const char *waits = tracked->instead ? NULL
                                              : requests_note(planner->requests, tracked, &requested,
                                                              (*ret_desire)->wanted);
@@ -144,5 +145,7 @@ void planner_forget(Tracked *tracked) {
         free(tracked->planning->cluster);
         mr_tree_free(tracked->planning->read);
         mr_tree_free(tracked->planning->users);
+        mr_tree_free(tracked->planning->trials);
+        mr_tree_free(tracked->planning->proven);
         free(TAKE(tracked->planning));
 }

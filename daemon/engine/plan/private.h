@@ -3,8 +3,9 @@
 #include "plan.h"
 
 typedef struct PlanState {
-        char *planned_spec; /* JSON; see change.c */
-        MrTree *users;      /* USERS_FACT, until a secret changes; may be NULL */
+        char *planned_spec;      /* JSON; see change.c */
+        MrTree *users;           /* USERS_FACT, until a secret changes; may be NULL */
+        MrTree *trials, *proven; /* see trials.c; may be NULL */
         /* Of a binding; see bindings.c. */
         char *cluster; /* its key */
         MrTree *read;  /* set of the keys that passes over this spec have looked up */
@@ -45,6 +46,11 @@ int planner_add_kept_claims(Planner *planner, const Tracked *tracked, MrFacts *f
 
 /* approvals.c */
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts);
+
+/* trials.c */
+void planner_note_trials(Tracked *tracked, const Desire *desire, const MrFacts *facts);
+/* Adds PROVEN_LIMITS_FACT, as of the last pass. */
+void planner_add_proven(const Tracked *tracked, MrFacts *facts);
 
 /* users.c */
 /* Adds what an earlier pass has read. */

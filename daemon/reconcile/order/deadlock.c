@@ -5,6 +5,7 @@
 #include "naming.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/advice.h"
+#include "resize.h"
 #include "sdk/restart.h"
 #include "str.h"
 
@@ -12,6 +13,7 @@
 static const char *way_out(Order *order, const Step *step, const MrNodeWanted *wanted) {
         const PlanInput *input = order->input;
         const Wait *unready = step_wait(step, "NodeNotReady");
+        const MrNodeHealth *health = gates_health(input, wanted->node);
         MrArena *arena = plan_arena(order->plan);
 
         if (naming_needs_roll(input, wanted->node) &&
@@ -24,6 +26,12 @@ static const char *way_out(Order *order, const Step *step, const MrNodeWanted *w
                 return mr_arena_strf(arena, "if no node can catch up with %s, %s", wanted->node,
                                      advice_to_force(arena, input->platform, step->ns,
                                                      mr_facts_node(input->facts, wanted->node)));
+        if (mr_streq(wanted->node, step->node) && resize_ends_starving(input, step->node) &&
+            health && !health->is_ready && !health->may_stop)
+                return mr_arena_strf(arena, "if its CPU limit keeps %s from serving, %s",
+                                     step->node,
+                                     advice_to_force(arena, input->platform, step->ns,
+                                                     mr_facts_node(input->facts, step->node)));
         return NULL;
 }
 

@@ -2,20 +2,18 @@
 
 #include "gates.h"
 
-#include "claim-fact.h"
 #include "model/facts-unready.h"
 #include "model/request-record.h"
 #include "naming.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
-#include "reconcile/secrets/withhold.h"
 #include "records.h"
+#include "resize.h"
 #include "sdk/adoption.h"
 #include "sdk/effects.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "str.h"
-#include "unreadable.h"
 
 /* A starting node is not restarted, because log recovery can take any time. A misconfigured node
  * exits and reads the corrected files at its next start. After this time a user can force the
@@ -23,6 +21,9 @@
 #define STARTING_PATIENCE_SEC 120
 /* A node that takes longer may itself be waiting for an expired or unready node. */
 #define LATE_PATIENCE_SEC 30
+/* The end of a node's minute with new limits causes no event. */
+#define TRIAL_RECHECK_SEC 5
+#define WAIT_MOVING "MovingData"
 #define STARTING_WAITS "it is still starting, and may be recovering its storage"
 
 const MrNodeHealth *gates_health(const PlanInput *input, const char *node) {
@@ -84,69 +85,6 @@ const Wait *gates_after(Plan *plan, const char *node, const char *does) {
         return plan_waitf(plan, (Wait){WAIT_STEP, "OtherNode", node}, "%s %s first", node, does);
 }
 
-/* A node that is held before it exists is provisioned, but not started. */
-static bool provisions(const PlanInput *input, const Step *step) {
-        const MrNodeFact *fact = mr_facts_node(input->facts, step->node);
-
-        return step->verb == MR_VERB_CREATE && (!fact || fact->state == MR_NODE_ABSENT);
-}
-
-/* Whether the step tells a claim to outlive its cluster. No hold or pause delays that, because a
- * deletion would come first: on Kubernetes the garbage collector does not ask. */
-static bool protects_data(const PlanInput *input, const Step *step) {
-        const MrManifest *wanted = step->manifest;
-
-        if (step->verb != MR_VERB_UPDATE || !wanted->keep ||
-            !mr_claim_fact(input->facts, wanted->name).is_seen)
-                return false;
-        const MrManifest *found =
-                mr_manifests_find(input->found, wanted->kind, wanted->ns, wanted->name);
-        return found && !found->keep && mr_streq(found->owner, input->owner);
-}
-
-void gates_keep_paused(const PlanInput *input, Plan *plan) {
-        const Wait *waits = plan_wait(plan, (Wait){WAIT_HOLD, "Paused", .message = input->paused});
-
-        if (!waits)
-                return;
-        for (size_t i = 0; i < plan_size(plan); i++)
-                if (!protects_data(input, plan_at(plan, i)) &&
-                    !(input->parts && !input->is_deleted &&
-                      withhold_removes_copy(input->parts, input->facts,
-                                            plan_at(plan, i)->manifest)))
-                        plan_hold_step(plan, i, waits);
-        plan_set_recheck(plan, 0);
-}
-
-static void keep_unreadable(const PlanInput *input, Plan *plan, size_t i) {
-        const MrManifest *manifest = plan_at(plan, i)->manifest;
-        const char *why =
-                manifest ? mr_facts_unreadable(input->facts, manifest->kind, manifest->ns) : NULL;
-
-        if (why)
-                plan_hold_step(plan, i,
-                               plan_wait(plan, (Wait){WAIT_DEPENDENCY, "Unreadable", manifest->kind,
-                                                      why}));
-}
-
-void gates_keep_held(const PlanInput *input, Plan *plan) {
-        for (size_t i = 0; i < plan_size(plan); i++) {
-                const Step *step = plan_at(plan, i);
-                bool expires = step->manifest && step->manifest->expires;
-                const Wait *hold = step->node && !expires && !input->is_deleted
-                                           ? gates_held(input, plan, step->node)
-                                           : NULL;
-                const char *unseen = step->node ? gates_unseen(input, step->node) : NULL;
-                keep_unreadable(input, plan, i);
-                if (unseen)
-                        plan_hold_step(plan, i,
-                                       plan_wait(plan, (Wait){WAIT_HEALTH, "Offline", step->node,
-                                                              unseen}));
-                if (hold && !provisions(input, step) && !protects_data(input, step))
-                        plan_hold_step(plan, i, hold);
-        }
-}
-
 bool gates_has_expired(const PlanInput *input, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
 
@@ -204,11 +142,29 @@ static bool is_postponed(const PlanInput *input, const char *node) {
 
 /* Whether the node does its work, and only its platform calls it unready. */
 static bool works_unready(const PlanInput *input, const char *node) {
-        const MrNodeHealth *health = gates_health(input, node);
-        const char *why = facts_node_unready(input->facts, node);
-
-        return why && health && mr_streq(health->waits, why) &&
+        return gates_has_reason(input, node, HEALTH_WORKS_UNREADY) &&
                gates_state(input, node) == MR_NODE_RUNNING;
+}
+
+static bool is_ready(const PlanInput *input, const char *node) {
+        const MrNodeHealth *health = gates_health(input, node);
+
+        return gates_state(input, node) == MR_NODE_RUNNING && (!health || health->is_ready);
+}
+
+static const char *why_not_ready(const PlanInput *input, const char *node) {
+        const MrNodeHealth *health = gates_health(input, node);
+
+        return health && health->waits ? health->waits
+                                       : mr_node_state_name(gates_state(input, node));
+}
+
+/* Whether no step on `waiter` waits for this node to be ready. Both may have the same broken
+ * sidecar, which only a restart replaces. */
+static bool is_excused(const PlanInput *input, const char *node, const char *waiter) {
+        return mr_streq(node, waiter) || gates_hold(input, node) || is_postponed(input, node) ||
+               naming_excuses(input, node) || gates_has_reason(input, node, MR_HEALTH_IMPAIRED) ||
+               (works_unready(input, node) && facts_node_unready(input->facts, waiter));
 }
 
 /* Which unready nodes a step does not wait for. Each value includes those before it. */
@@ -220,18 +176,9 @@ static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
         const char *node;
 
         for (size_t i = 0; (node = next_counted(input, &i));) {
-                const MrNodeHealth *health = gates_health(input, node);
                 MrNodeState state = gates_state(input, node);
-                if (mr_streq(node, except) || gates_hold(input, node) ||
-                    is_postponed(input, node) || naming_excuses(input, node))
-                        continue;
-                if (gates_has_reason(input, node, MR_HEALTH_IMPAIRED) ||
+                if (is_ready(input, node) || is_excused(input, node, except) ||
                     (skip >= SKIP_LAGGING && gates_has_reason(input, node, MR_HEALTH_LAGGING)))
-                        continue;
-                if (state == MR_NODE_RUNNING && (!health || health->is_ready))
-                        continue;
-                /* Both may have the same broken sidecar, which only a restart replaces. */
-                if (works_unready(input, node) && facts_node_unready(input->facts, except))
                         continue;
                 Wait wait = {WAIT_HEALTH, "NodeNotReady", node};
                 /* It may run, so even an urgent restart could break a quorum. */
@@ -249,10 +196,38 @@ static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                                 node);
                 if (skip < SKIP_LATE || is_given_time(input, plan, node))
                         return plan_waitf(plan, wait, "%s is not ready: %s", node,
-                                          health && health->waits ? health->waits
-                                                                  : mr_node_state_name(state));
+                                          why_not_ready(input, node));
         }
         return NULL;
+}
+
+/* Even lag counts here, because that is how a node with too little CPU fails first. */
+const Wait *gates_trial(const PlanInput *input, Plan *plan, const char *waiter) {
+        const char *node, *unproven = NULL;
+
+        for (size_t i = 0; (node = next_counted(input, &i));) {
+                if (!resize_is_unproven(input, node) || is_excused(input, node, waiter))
+                        continue;
+                if (!is_ready(input, node) && resize_is_done(input, node) &&
+                    !gates_unseen(input, node))
+                        return plan_waitf(plan, (Wait){WAIT_HEALTH, "NodeNotReady", node},
+                                          "%s is not ready: %s; if its limits are too low, put the "
+                                          "former ones back",
+                                          node, why_not_ready(input, node));
+                if (!unproven || !is_ready(input, node))
+                        unproven = node;
+        }
+        if (!unproven)
+                return NULL;
+        if (!is_ready(input, unproven))
+                return plan_waitf(plan, (Wait){WAIT_HEALTH, "NodeNotReady", unproven},
+                                  "%s is not ready: %s", unproven,
+                                  gates_unseen(input, unproven) ?: why_not_ready(input, unproven));
+        plan_set_recheck(plan, TRIAL_RECHECK_SEC);
+        return who_is_not_ready(input, plan, waiter, SKIP_LAGGING)
+                       ?: plan_waitf(plan, (Wait){WAIT_TIME, "RollPause", unproven},
+                                     "%s must first stay ready for a minute with its limits",
+                                     unproven);
 }
 
 /* The operand's objection to stopping a running node, or NULL. */
@@ -279,16 +254,17 @@ static bool is_other_returning(const PlanInput *input, const char *except) {
         return false;
 }
 
-/* A slow node counts as broken only if the user asks for its restart. A request may be for all
- * nodes, so passing lag must not let one overtake the last. */
+/* A slow node counts as broken only if the user asks for its restart, or raises its limit. That may
+ * be for all nodes, so passing lag must not let one overtake the last. */
 static bool is_broken(const PlanInput *input, const MrNodeHealth *health) {
         const char *node = health->node;
 
         if (!gates_is_slow(input, node))
                 return !health->is_ready && !works_unready(input, node);
-        return input->restarts && mr_pairs_get(input->restarts, node) &&
-               (gates_has_reason(input, node, MR_HEALTH_CATCHING_UP) ||
-                !is_other_returning(input, node));
+        if (!input->restarts || !mr_pairs_get(input->restarts, node))
+                return resize_raises(input, node) && !is_other_returning(input, node);
+        return gates_has_reason(input, node, MR_HEALTH_CATCHING_UP) ||
+               !is_other_returning(input, node);
 }
 
 /* A procedure may need the restart of a broken node to go on, so its lock spares that one. */
@@ -298,7 +274,7 @@ static const Wait *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHe
         if (!mr_procedure_locks(record) || !health || health->has_expired ||
             is_broken(input, health))
                 return NULL;
-        return plan_waitf(plan, (Wait){WAIT_STEP, "MovingData"},
+        return plan_waitf(plan, (Wait){WAIT_STEP, WAIT_MOVING},
                           "data is being moved, and the current batch ends first");
 }
 
@@ -316,7 +292,9 @@ const char *gates_who_stops(const PlanInput *input, const Plan *plan) {
                 if ((step->verb == MR_VERB_RESTART && !gates_hold(input, step->node) &&
                      !pace_is_distant(step) && !step_wait(step, WAIT_NAME) &&
                      !(step->waits && is_any_impaired(input))) ||
-                    (step->verb == MR_VERB_STOP && !step->waits))
+                    (step->verb == MR_VERB_STOP && !step->waits) ||
+                    (step->is_gated && step->outcome == OUTCOME_LIMIT &&
+                     (!step->waits || step_wait(step, WAIT_MOVING))))
                         return step->node;
         }
         return NULL;
@@ -346,6 +324,11 @@ bool gates_is_urgent(const PlanInput *input, const char *node) {
                (health && health->may_stop && is_broken(input, health));
 }
 
+bool gates_is_repair(const PlanInput *input, const char *node) {
+        return gates_state(input, node) != MR_NODE_RUNNING ||
+               (gates_is_urgent(input, node) && !gates_is_slow(input, node));
+}
+
 /* A recovery would begin again, so only a request for this very node interrupts it. */
 static bool is_asked_to_interrupt(const PlanInput *input, const MrNodeFact *fact) {
         const RestartScope scope = restart_record_scope(
@@ -362,7 +345,7 @@ static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNo
         if (fact->state != MR_NODE_STARTING)
                 return NULL;
         const char *needed = mr_parts_restart_refusal(input->parts, fact->node);
-        if (needed || (is_asked && patience <= 0))
+        if (needed || (is_asked && patience <= 0) || resize_ends_starving(input, fact->node))
                 return plan_wait(plan, (Wait){WAIT_HEALTH, "Starting", .message = needed});
         Wait wait = {WAIT_HEALTH, "Starting", .message = STARTING_WAITS};
         if (is_asked) {
@@ -371,6 +354,23 @@ static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNo
         }
         return plan_waitf(plan, wait, STARTING_WAITS "; %s",
                           advice_to_restart(plan_arena(plan), input->platform, fact->node));
+}
+
+/* A repair does not wait for that. */
+static const Wait *trial_before_restart(const PlanInput *input, Plan *plan, const char *node) {
+        return resize_lowers(input, node) && !gates_is_repair(input, node)
+                       ? gates_trial(input, plan, node)
+                       : NULL;
+}
+
+/* The node may be lost to its new limits, so they need all that a restart needs. */
+const Wait *gates_resize(const PlanInput *input, Plan *plan, const char *node) {
+        const MrNodeHealth *health = gates_health(input, node);
+        const Wait *waits =
+                gates_trial(input, plan, node) ?: who_is_not_ready(input, plan, node, SKIP_LAGGING);
+
+        waits = waits ?: lock_waits(input, plan, health);
+        return waits || !health ? waits : stop_waits(plan, health);
 }
 
 const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
@@ -389,9 +389,10 @@ const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
         Skip skip = gates_is_urgent(input, wanted->node) ? SKIP_LATE : SKIP_LAGGING;
         /* Nodes that do not come up do not wait for each other: all may have the same wrong
          * configuration. */
-        const Wait *other = fact->state == MR_NODE_STARTING
-                                    ? NULL
-                                    : who_is_not_ready(input, plan, wanted->node, skip);
+        const Wait *other = NULL;
+        if (fact->state != MR_NODE_STARTING)
+                other = trial_before_restart(input, plan, wanted->node)
+                                ?: who_is_not_ready(input, plan, wanted->node, skip);
         other = other ? other : lock_waits(input, plan, health);
         if (other)
                 return other;
@@ -420,26 +421,4 @@ const Wait *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWa
                         "%s; if it still has its data, 'millctl withdraw %s' starts it with that",
                         waits, wanted->node);
         return plan_objection(plan, waits);
-}
-
-/* Whether the step gets a foreign node's replacement ready, and the node does not notice. */
-static bool prepares_node(const PlanInput *input, const Step *step) {
-        const MrManifest *manifest = step->manifest;
-
-        if (!manifest || step->verb == MR_VERB_REMOVE)
-                return false;
-        return manifest->carrier == MR_CARRIER_STORE ||
-               (step->verb == MR_VERB_CREATE ? manifest->is_way
-                                             : mr_claim_fact(input->facts, manifest->name).is_seen);
-}
-
-void gates_spare_foreign(const PlanInput *input, Plan *plan) {
-        for (size_t i = plan_size(plan); !input->is_deleted && i-- > 0;) {
-                Step *step = plan_step(plan, i);
-                if (!mr_node_is_foreign(input->facts, step->node))
-                        continue;
-                step->is_repair = false;
-                if (!prepares_node(input, step))
-                        plan_remove(plan, i);
-        }
 }

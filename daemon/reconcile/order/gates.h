@@ -26,10 +26,16 @@ bool gates_has_expired(const PlanInput *input, const char *node);
  * clients and all nodes may share its bad configuration. A slow node's is urgent only on request.
  */
 bool gates_is_urgent(const PlanInput *input, const char *node);
+/* Whether a restart repairs the node, so that no window, pause or trial of limits delays it. */
+bool gates_is_repair(const PlanInput *input, const char *node);
 /* Whether the node is unready only because it is slow. */
 bool gates_is_slow(const PlanInput *input, const char *node);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
 const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
+/* Why a running node cannot get lower limits in place yet; see resize.h. */
+const Wait *gates_resize(const PlanInput *input, Plan *plan, const char *node);
+/* The wait for another node that has yet to stay ready for a minute with its limits. */
+const Wait *gates_trial(const PlanInput *input, Plan *plan, const char *waiter);
 /* Makes all steps on held or unseen nodes and on unreadable kinds wait, including repairs. Deleting
  * a cluster ignores holds. */
 void gates_keep_held(const PlanInput *input, Plan *plan);
@@ -42,5 +48,6 @@ bool gates_awaits_retained(const PlanInput *input, const MrNodeHealth *health);
 const Wait *gates_discard(const PlanInput *input, Plan *plan, const char *node);
 /* Why a node cannot start empty yet, after a discard or in place of a lost node. */
 const Wait *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
-/* A node that is due to restart or about to stop, or NULL. It has the disruption lock. */
+/* A node that is due to restart, or about to stop or to get lower limits, or NULL. It has the
+ * disruption lock. */
 const char *gates_who_stops(const PlanInput *input, const Plan *plan);

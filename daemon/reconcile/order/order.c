@@ -16,7 +16,8 @@
  * 8. Removals come last. Data is removed only if the spec says so.
  * 9. A node on a machine that cannot be observed gets no step.
  * 10. A foreign node counts for these rules, but its process and its files are left alone.
- * 11. None of this applies while the whole cluster stops; see cluster-stop.c. */
+ * 11. A lower limit takes turns, and a higher one goes ahead; see resize.h.
+ * 12. None of this applies while the whole cluster stops; see cluster-stop.c. */
 
 #include "order.h"
 #include "claim-fact.h"
@@ -29,6 +30,7 @@
 #include "naming.h"
 #include "pace.h"
 #include "reconcile/secrets/withhold.h"
+#include "resize.h"
 #include "sdk/adoption.h"
 #include "sdk/effects.h"
 #include "sdk/restart.h"
@@ -401,6 +403,7 @@ static void plan_all(Order *order) {
                 drain_mark_steps(input, order->plan);
                 order_leaves(order);
                 plan_nodes(order);
+                resize_take_turns(order);
                 empty_hold_starts(order);
         }
         if (what_all_lacks(order))

@@ -5,22 +5,18 @@
 #include "gates.h"
 #include "latest-time.h"
 #include "reconcile/work.h"
+#include "resize.h"
 #include "roll.h"
 #include "str.h"
 
 /* Enough for the reboot of a host. */
 #define DISTANT_SEC 600
 
-static bool needs_repair(const PlanInput *input, const char *node) {
-        return mr_facts_node(input->facts, node)->state != MR_NODE_RUNNING ||
-               (gates_is_urgent(input, node) && !gates_is_slow(input, node));
-}
-
 static MrPace pace_of(const PlanInput *input, const char *node) {
         const MrRoll *roll = input->health ? input->health->roll : NULL;
         const MrNodeFact *fact = mr_facts_node(input->facts, node);
 
-        if (!roll || needs_repair(input, node))
+        if (!roll || gates_is_repair(input, node))
                 return (MrPace){};
         if (input->restarts && mr_pairs_get(input->restarts, node))
                 return roll->paces[MR_ROLL_REQUEST];
@@ -33,7 +29,7 @@ Delay pace_window(const PlanInput *input, Plan *plan, const char *node, bool fol
         MrPace pace = pace_of(input, node);
 
         /* A repair goes on, and so does a restart that a user has asked for. */
-        if (paused && follows_spec && !needs_repair(input, node))
+        if (paused && follows_spec && !gates_is_repair(input, node))
                 return (Delay){plan_waitf(plan, (Wait){WAIT_HOLD, "ProcedurePaused"},
                                           "%s is paused; run 'millctl procedure resume'",
                                           paused->title),
@@ -78,7 +74,8 @@ static bool exceeds(const MrRollLimit *limit, const MrStrings *batch, const char
 }
 
 bool pace_joins(const PlanInput *input, const MrStrings *batch, const char *node) {
-        if (batch->n == 0 || pace_of(input, node).batch <= (int64_t) batch->n)
+        if (batch->n == 0 || pace_of(input, node).batch <= (int64_t) batch->n ||
+            resize_lowers(input, node))
                 return false;
         const MrRoll *roll = input->health->roll;
         const char *rack = mr_pairs_get(&roll->racks, node);

@@ -51,7 +51,8 @@ static bool is_reloading(const Step *step) {
 static bool is_stuck(const JudgeInput *input) {
         for (size_t i = 0; i < plan_size(input->plan); i++) {
                 const Step *step = plan_at(input->plan, i);
-                if (is_under_way(step) || is_reloading(step) || step->verb == MR_VERB_RESTART)
+                if (is_under_way(step) || is_reloading(step) || step->verb == MR_VERB_RESTART ||
+                    (step->is_gated && step->outcome == OUTCOME_LIMIT))
                         return false;
         }
         return node_states_ready(input->nodes) == input->nodes->n && plan_size(input->plan) > 0 &&

@@ -389,8 +389,15 @@ MrTree *sizes_resources(const MrTree *sizes);
 /* Whether an in-place resize gets from one fingerprint to the other. */
 bool sizes_may_change(const Lowering *lowering, const MrWorkload *workload, const char *from,
                       const char *to);
+/* The fingerprint with the higher limits of `to` that a running pod can take, and nothing lower.
+ * NULL: there are none. */
+const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, const char *from,
+                         const char *to);
+/* Whether only sizes differ, a limit rises, none falls, and no request rises. `from` may be NULL.
+ */
+bool sizes_only_relax(const char *from, const char *to);
 /* running.c: returns the wanted fingerprint. That is the running one if all changes can be
- * made in place; a Pod manifest for them is added then. */
+ * made in place; a Pod manifest for them is added then. A higher limit gets one anyway. */
 const char *lower_running(Lowering *lowering, const MrWorkload *workload, const MrTree *template,
                           const char *fingerprint);
 /* restart.c: sets a restart reason that the fingerprint does not show. */

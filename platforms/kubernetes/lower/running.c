@@ -46,14 +46,19 @@ const char *lower_running(Lowering *lowering, const MrWorkload *workload, const 
         const char *running = fact ? fact->fingerprint : NULL;
         bool is_same = mr_streq(running, fingerprint);
 
-        if (!running || !fact->object || fact->state == MR_NODE_FAILED ||
-            (!is_same && !sizes_may_change(lowering, workload, running, fingerprint)))
+        if (!running || !fact->object || fact->state == MR_NODE_FAILED)
+                return fingerprint;
+        const bool stays = is_same || sizes_may_change(lowering, workload, running, fingerprint);
+        /* Higher limits come first, because the rest may have to wait for its turn. */
+        const char *sizes = is_same ? NULL : sizes_raised(lowering, workload, running, fingerprint);
+        if (!stays && !sizes)
                 return fingerprint;
         _cleanup_(mr_tree_freep) MrTree *pod = mr_tree_copy(fact->object);
-        add_tags(template, pod);
+        if (stays)
+                add_tags(template, pod);
         if (!is_same)
-                add_sizes(fingerprint, pod);
+                add_sizes(sizes ?: fingerprint, pod);
         if (fact->state != MR_NODE_STOPPING && !mr_tree_equal(pod, fact->object))
                 want_pod(lowering, workload, TAKE(pod));
-        return running;
+        return stays ? running : fingerprint;
 }

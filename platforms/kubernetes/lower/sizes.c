@@ -6,15 +6,17 @@
 #include <string.h>
 
 #include "lower.h"
+#include "node-limits.h"
 
 #define MEMORY_LIMIT "memory_limit"
 
 static const struct {
         const char *key, *side, *name;
+        const char *ample; /* of a limit: more than any node uses */
 } rows[] = {
-        {"cpu_limit", "limits", "cpu"},
+        {"cpu_limit", "limits", "cpu", "1000"},
         {"cpu_request", "requests", "cpu"},
-        {MEMORY_LIMIT, "limits", "memory"},
+        {MEMORY_LIMIT, "limits", "memory", "64Ti"},
         {"memory_request", "requests", "memory"},
 };
 
@@ -105,16 +107,78 @@ static int qos_class(const MrTree *sizes) {
         return 2;
 }
 
+static bool has_same_digest(const char *from, const char *to) {
+        size_t n = strcspn(to, " ");
+
+        return strcspn(from, " ") == n && strncmp(from, to, n) == 0;
+}
+
 /* Only the sizes may differ. Without an explicit heap size, Java derives it from the memory limit
  * at startup, so a new limit needs a restart. */
 bool sizes_may_change(const Lowering *lowering, const MrWorkload *workload, const char *from,
                       const char *to) {
         _cleanup_(mr_tree_freep) MrTree *before = sizes_read(from), *after = sizes_read(to);
-        size_t n = strcspn(to, " ");
 
-        return lowering->kube.resizes.yes && strcspn(from, " ") == n && strncmp(from, to, n) == 0 &&
+        return lowering->kube.resizes.yes && has_same_digest(from, to) &&
                !mr_ends_with(from, UNRESIZED) && has_all(after, before) &&
                qos_class(before) == qos_class(after) &&
                (workload->heap_bytes > 0 || mr_streq(mr_tree_get_string(before, MEMORY_LIMIT),
                                                      mr_tree_get_string(after, MEMORY_LIMIT)));
+}
+
+/* A missing limit counts as ample, and a missing request as 0. */
+static const char *text_of(const MrTree *sizes, size_t row) {
+        return mr_tree_get_string(sizes, rows[row].key) ?: rows[row].ample;
+}
+
+static uint64_t amount_of(const MrTree *sizes, size_t row) {
+        const char *text = text_of(sizes, row) ?: "0";
+        uint64_t amount;
+
+        int r = mr_streq(rows[row].name, "cpu") ? mr_parse_milli(text, &amount)
+                                                : mr_parse_bytes(text, &amount);
+        return r < 0 ? 0 : amount;
+}
+
+static bool rises(const MrTree *before, const MrTree *after, size_t row) {
+        return amount_of(after, row) > amount_of(before, row);
+}
+
+/* A limit that goes becomes ample until the restart, which may need a healthy cluster. A memory
+ * limit that sets the heap stays, or the fingerprint would not ask for that restart any more. */
+const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, const char *from,
+                         const char *to) {
+        _cleanup_(mr_tree_freep) MrTree *before = sizes_read(from), *after = sizes_read(to);
+        const char *ret = mr_arena_strndup(lowering->arena, from, strcspn(from, " "));
+        bool is_raised = false;
+
+        if (!lowering->kube.resizes.yes || mr_ends_with(from, UNRESIZED) ||
+            mr_node_has_fixed_limits(lowering->facts, workload->node))
+                return NULL;
+        for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
+                bool takes = rises(before, after, i) &&
+                             (workload->heap_bytes > 0 || !mr_streq(rows[i].name, "memory"));
+                is_raised |= takes && rows[i].ample;
+                if (takes || mr_tree_get(before, rows[i].key))
+                        ret = mr_arena_strf(lowering->arena, "%s %s=%s", ret, rows[i].key,
+                                            text_of(takes ? after : before, i));
+        }
+        _cleanup_(mr_tree_freep) MrTree *raised = sizes_read(ret);
+        return is_raised && qos_class(raised) == qos_class(before) ? ret : NULL;
+}
+
+bool sizes_only_relax(const char *from, const char *to) {
+        if (!from || mr_streq(from, to) || !has_same_digest(from, to))
+                return false;
+        _cleanup_(mr_tree_freep) MrTree *before = sizes_read(from), *after = sizes_read(to);
+        bool is_raised = false;
+
+        for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
+                if (rows[i].ample ? rises(after, before, i) : rises(before, after, i))
+                        return false;
+                is_raised |= rises(before, after, i) ||
+                             (rows[i].ample && !mr_tree_get(after, rows[i].key) &&
+                              mr_tree_get(before, rows[i].key));
+        }
+        return is_raised;
 }

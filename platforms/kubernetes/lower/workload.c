@@ -267,6 +267,15 @@ static void assume_node(const Lowering *lowering, const MrWorkload *workload,
                           "pod in place");
 }
 
+/* Such a template need not wait for the restart, so that a deleted pod returns without its limit.
+ */
+static bool only_relaxes(const Lowering *lowering, const MrWorkload *workload,
+                         const char *fingerprint) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+
+        return fact && sizes_only_relax(fact->fingerprint, fingerprint);
+}
+
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         NodeFiles files = {};
 
@@ -295,14 +304,15 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         assume_node(lowering, workload, &files, fingerprint);
         MrTree *set = set_body(lowering, workload, pod);
         stream_fill_set(lowering, workload, image, kept, set);
-        mr_manifests_add(lowering->out, (MrManifest){.kind = "StatefulSet",
-                                                     .ns = lowering->ns,
-                                                     .name = workload->node,
-                                                     .node = workload->node,
-                                                     .rank = RANK_SET,
-                                                     .restarts = true,
-                                                     .pending = files.pending,
-                                                     .body = set});
+        mr_manifests_add(lowering->out,
+                         (MrManifest){.kind = "StatefulSet",
+                                      .ns = lowering->ns,
+                                      .name = workload->node,
+                                      .node = workload->node,
+                                      .rank = RANK_SET,
+                                      .restarts = !only_relaxes(lowering, workload, fingerprint),
+                                      .pending = files.pending,
+                                      .body = set});
         bool is_reached = add_addresses(lowering, workload);
         const char *terminating = lower_terminating(lowering, workload->node);
         if (terminating)

@@ -5,6 +5,7 @@
 #include "latest-time.h"
 #include "lost-log.h"
 #include "node-fact.h"
+#include "node-limits.h"
 #include "node-version.h"
 #include "observe.h"
 #include "restart.h"
@@ -167,6 +168,18 @@ static const char *named_image(MrArena *arena, const Object *set) {
         return mr_arena_strndup(arena, image, strcspn(image, "="));
 }
 
+/* Between two pods, the set has the limits of the next one. */
+static void add_limits(const Object *set, const Object *pod, MrTree *node) {
+        const char *own = pod ? mr_tree_get_string(pod->state, "fingerprint") : NULL,
+                   *fingerprint = own || !set ? own : mr_tree_get_string(set->state, "fingerprint");
+        _cleanup_(mr_tree_freep) MrTree *sizes = sizes_read(fingerprint);
+
+        if (fingerprint)
+                mr_tree_set(node, MR_LIMITS_KEY, mr_limits_copy(sizes));
+        if (pod && pod->is_refused)
+                mr_tree_set_bool(node, MR_FIXED_LIMITS_KEY, true);
+}
+
 /* Either `set` or `pod` may be NULL. */
 static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
                      const Object *pod) {
@@ -188,6 +201,7 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         mr_node_set_applied_image(node, set ? named_image(seen->arena, set) : NULL);
         mr_tree_set_string(node, MR_UNREADY_KEY,
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
+        add_limits(set, pod, node);
         if (set && set->killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, set->killed);
         if (pod && mr_tree_get(pod->state, "ephemeral"))

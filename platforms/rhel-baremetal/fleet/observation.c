@@ -11,6 +11,7 @@
 #include "frozen-text.h"
 #include "node-began.h"
 #include "node-fact.h"
+#include "node-limits.h"
 #include "node-version.h"
 #include "owner.h"
 #include "relocation.h"
@@ -175,6 +176,8 @@ MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
 
         if (began > 0)
                 mr_tree_set_int(node, MR_BEGAN_KEY, began);
+        if (mr_tree_get(instance, "unit"))
+                mr_tree_set(node, MR_LIMITS_KEY, mr_limits_copy(mr_tree_get(instance, "unit")));
         if (killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, killed);
         if (mr_tree_get_int(observed, "version", 0) < PROTOCOL_FINAL_STOP)

@@ -8,6 +8,7 @@ unit_tests += [
   'reconcile/order/drain',
   'reconcile/order/order',
   'reconcile/order/removals',
+  'reconcile/order/resize',
   'reconcile/order/restarts',
   'reconcile/order/ways',
   'reconcile/plan',

@@ -2,6 +2,7 @@
 
 #include "world.h"
 
+#include "model/facts-unready.h"
 #include "sdk/latest-time.h"
 #include "sdk/restart.h"
 
@@ -421,6 +422,7 @@ static void see_unready(World *w, size_t i) {
         mr_tree_set_string(w->trees[w->n_trees - 1], "unready", SIDECAR);
         w->health[i].is_ready = false;
         w->health[i].waits = SIDECAR;
+        w->health[i].reason = HEALTH_WORKS_UNREADY;
 }
 
 static World *with_unready_node(const char *state_of_other) {

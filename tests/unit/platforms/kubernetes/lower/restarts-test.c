@@ -104,11 +104,49 @@ static void other_sizes_are_no_reason_to_restart(void **state _unused_) {
         assert_null(see_running(&w, former));
         workload->heap_bytes = 1;
         workload->cpu_request = 0;
-        assert_null(see_running(&w, former));
+        see_running(&w, former);
+        assert_string_equal(wanted_fingerprint(&w), kube_fingerprint(&w));
         workload->cpu_request = 500;
         assert_non_null(see_running(&w, former));
         workload->stop_timeout_sec = 31;
-        assert_null(see_running(&w, former));
+        see_running(&w, former);
+        assert_string_equal(wanted_fingerprint(&w), kube_fingerprint(&w));
+}
+
+static void a_running_pod_first_gets_only_what_is_higher(void **state _unused_) {
+        static const struct {
+                uint64_t cpu_limit, memory_gib, heap_bytes;
+                const char *sizes; /* of the running pod */
+                bool restarts, holds_template;
+        } edits[] = {
+                {500, 1, 1, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", false, true},
+                {0, 2, 1, " cpu_limit=1000 cpu_request=10m memory_limit=2Gi", true, false},
+                {20, 0, 1, " cpu_limit=20m cpu_request=10m memory_limit=64Ti", true, false},
+                {500, 3, 0, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", true, false},
+        };
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        kube_add_node(&w, "n");
+        kube_see_host(&w, "{\"resizes\": true}");
+        MrWorkload *workload = &mr_parts_edit(w.parts, 0)->workload;
+        workload->cpu_limit = 20;
+        workload->cpu_request = 10;
+        workload->memory_limit = UINT64_C(2) << 30;
+        kube_must_lower(&w);
+        _cleanup_free_ char *former = mr_strdup(kube_fingerprint(&w));
+        for (size_t i = 0; i < MR_ELEMENTS(edits); i++) {
+                workload->cpu_limit = edits[i].cpu_limit;
+                workload->memory_limit = edits[i].memory_gib << 30;
+                workload->heap_bytes = edits[i].heap_bytes;
+                const char *own = annotation_of(see_running(&w, former), "millrace.io/fingerprint");
+                assert_string_equal(strchr(own, ' '), edits[i].sizes);
+                assert_int_equal(strcmp(wanted_fingerprint(&w), former) != 0, edits[i].restarts);
+                assert_int_equal(kube_find(&w, "StatefulSet", "n")->restarts,
+                                 edits[i].holds_template);
+        }
+        mr_tree_set_bool(w.node, "fixed_limits", true);
+        kube_must_lower(&w);
+        assert_null(kube_find(&w, "Pod", "n-0"));
 }
 
 /* The server refuses that, and whatever comes after it would wait for ever. */
@@ -333,6 +371,7 @@ int main(void) {
                 cmocka_unit_test(the_long_default_for_a_stop_restarts_no_pod),
                 cmocka_unit_test(a_running_pod_is_marked_for_the_autoscaler_without_a_restart),
                 cmocka_unit_test(other_sizes_are_no_reason_to_restart),
+                cmocka_unit_test(a_running_pod_first_gets_only_what_is_higher),
                 cmocka_unit_test(a_node_that_does_not_get_its_sizes_restarts),
                 cmocka_unit_test(the_quality_of_a_pod_stays_while_it_runs),
                 cmocka_unit_test(what_others_take_from_a_pod_comes_back),

@@ -152,7 +152,7 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
         const Workers *workers = cluster->workers;
         const char *servers = cluster->home->client.servers;
 
-        if (workers->resource->is_deleted || mr_adoption_phase(workers->facts) != MR_ADOPTION_NONE)
+        if (workers->resource->is_deleted)
                 return 0;
         MrPairs to = names_in(workers, NULL, options);
         const MrTree *last = mr_tree_get(mr_facts_status(workers->facts, workers->resource),
@@ -163,7 +163,8 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
         bool moves = client_may_move(workers, old, servers);
         MrTree *record = mr_tree_need_map(status, EFFECT_RECORD);
 
-        record_use(workers, last, !told, record);
+        record_use(workers, last, !told && mr_adoption_phase(workers->facts) == MR_ADOPTION_NONE,
+                   record);
         mr_pairs_set(workers->arena, &from, SERVERS_OPTION, moves ? old : servers);
         mr_pairs_set(workers->arena, &to, SERVERS_OPTION, servers);
         Hiding change = mr_tree_get_bool(record, USED, true)

@@ -278,6 +278,20 @@ static void a_moved_broker_keeps_its_retention_until_the_approval(void **state) 
         assert_released(slip->sim, 7);
 }
 
+static void the_finish_waits_for_the_approval_of_a_shorter_retention(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip,
+                  "revert; set Kafka/c spec.kafka.config[\"log.retention.ms\"]=86400000; " ASK(
+                          "finish") "; wait 120");
+        assert_says(slip->sim, "procedure.phase", "Adopted");
+        assert_says(slip->sim, "conditions",
+                    "does not finish yet: the spec changes log.retention.ms");
+        approve_first(slip->sim);
+        slip_play(slip, "wait 120");
+        assert_int_equal(sim_origins_count(slip->sim, "finished"), 3);
+}
+
 static void a_shorter_retention_in_hours_takes_effect_after_the_approval(void **state) {
         Slip *slip = *state;
 
@@ -391,6 +405,7 @@ int main(void) {
                 TEST(a_shorter_retention_needs_one_approval_before_any_node_moves),
                 TEST(a_retention_that_is_shortened_midway_stops_the_adoption),
                 TEST(a_moved_broker_keeps_its_retention_until_the_approval),
+                TEST(the_finish_waits_for_the_approval_of_a_shorter_retention),
                 TEST(a_shorter_retention_in_hours_takes_effect_after_the_approval),
                 TEST(start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it),
                 TEST(an_undo_waits_until_a_removed_unit_is_restored),

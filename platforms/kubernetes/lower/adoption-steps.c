@@ -203,7 +203,7 @@ static void await_finish(const Adopting *adopting) {
                 prepare(adopting);
         if (is_asked(adopting, MR_TAKE_OVER_FINISH))
                 work_of(adopting)->finish_waits =
-                        mr_tree_string(mr_tree_at(problems, 0)) ?: test_scope(adopting);
+                        mr_tree_string(mr_tree_at(problems, 0)) ?: test_scope(adopting) ?: work_of(adopting)->finish_waits;
 }
 
 /* --- both ends */

@@ -1,6 +1,7 @@
 /* A broker that starts with a shorter retention deletes messages, and no undo brings them back. An
  * old or incomplete spec does that by a slip, so the adoption asks first. A broker that has moved
- * can start again at any time, so its file keeps the old value meanwhile. */
+ * can start again at any time, so its file keeps the old value meanwhile. The finish would end
+ * that, so it waits too. */
 
 #include "frozen.h"
 
@@ -90,8 +91,10 @@ static void ask(KafkaCluster *cluster, const Retention *option, MrDesired *out) 
                         mr_pairs_set(arena, &node->kept_retention, option->key,
                                      mr_pairs_get(&lost, node->name));
         }
-        mr_adoption_refuse(out->parts, "the spec changes %s; put the brokers' value back, or: %s",
-                           option->key, waits);
+        waits = mr_arena_strf(arena, "the spec changes %s; put the brokers' value back, or: %s",
+                              option->key, waits);
+        mr_adoption_refuse(out->parts, "%s", waits);
+        mr_parts_adoption(out->parts)->finish_waits = waits;
 }
 
 void frozen_settle_retention(KafkaCluster *cluster, MrDesired *out) {

@@ -8,6 +8,7 @@
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/cluster/objects.h"
 #include "properties.h"
+#include "sdk/adoption.h"
 #include "sdk/assumed.h"
 #include "sdk/loss.h"
 #include "sdk/node-notes.h"
@@ -130,14 +131,20 @@ static bool is_left_behind(const MrNodeFact *node) {
         return node->state == MR_NODE_HELD || node->state == MR_NODE_UNKNOWN;
 }
 
-/* The settings of a broker with tiered storage, or NULL. */
-static const MrTree *present_settings(const KafkaCluster *cluster) {
+/* Its options name another supervisor's files, so no node of millrace can run with them. */
+static bool is_foreign(const KafkaCluster *cluster, const MrNodeFact *node) {
+        return mr_node_is_foreign(cluster->facts, node->node);
+}
+
+/* A broker with tiered storage, or NULL. */
+static const MrNodeFact *present_broker(const KafkaCluster *cluster) {
         const MrNodeFact *node, *best = NULL;
 
         for (size_t i = 0; (node = next_broker(cluster, &i));)
-                if (has_tiers(node) && (!best || is_left_behind(best)))
+                if (has_tiers(node) && (!best || is_foreign(cluster, best) ||
+                                        (is_left_behind(best) && !is_foreign(cluster, node))))
                         best = node;
-        return best ? mr_node_told(best) : NULL;
+        return best;
 }
 
 /* Without a view, as in a stopped cluster, the last one counts. */
@@ -148,8 +155,7 @@ static bool may_be_used(const KafkaCluster *cluster) {
                 return true;
         if (cluster->view->partitions.are_known && !kafka_may_lack_topics(cluster))
                 return mr_tree_size(cluster->view->remote_topics) > 0;
-        return mr_tree_get_bool(mr_tree_get(status, EFFECT_RECORD), USED,
-                                present_settings(cluster));
+        return mr_tree_get_bool(mr_tree_get(status, EFFECT_RECORD), USED, present_broker(cluster));
 }
 
 /* A roll that has begun goes on, or goes back, without another approval. */
@@ -168,7 +174,8 @@ static bool has_begun(const KafkaCluster *cluster, const MrPairs *wanted, MrPart
 static const MrTree *kept_by(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = node ? mr_facts_node(cluster->facts, node->name) : NULL;
 
-        return has_tiers(fact) ? mr_node_told(fact) : cluster->kept_tiers;
+        return has_tiers(fact) && !is_foreign(cluster, fact) ? mr_node_told(fact)
+                                                             : cluster->kept_tiers;
 }
 
 /* The kept options may use a provider that has left the spec. */
@@ -330,21 +337,23 @@ static const char *find_forgotten(const KafkaCluster *cluster, const KafkaNode *
 /* --- the decision */
 
 void tiered_record(const KafkaCluster *cluster, MrTree *status) {
-        if (!cluster->is_adopting && (cluster->spec->kafka->tiered || present_settings(cluster)))
+        if (cluster->spec->kafka->tiered || present_broker(cluster))
                 mr_tree_set_bool(mr_tree_need_map(status, EFFECT_RECORD), USED,
                                  may_be_used(cluster));
 }
 
 int tiered_settle(KafkaCluster *cluster, MrError *err) {
-        const MrTree *told = present_settings(cluster), *topics = cluster->view->remote_topics;
+        const MrNodeFact *present = present_broker(cluster);
+        const MrTree *told = present ? mr_node_told(present) : NULL,
+                     *topics = cluster->view->remote_topics;
         const KafkaNode *broker = NULL;
 
         for (size_t i = 0; !broker && i < cluster->n_nodes; i++)
                 broker = cluster->nodes[i].is_broker ? &cluster->nodes[i] : NULL;
         /* The settings went with the nodes of the deleted Kafka. */
-        bool is_unknown = !next_broker(cluster, &(size_t){0}) && ids_has_retained_data(cluster);
-        if (!(told || is_unknown) || !broker || cluster->is_adopting ||
-            cluster->resource->is_deleted)
+        bool is_unknown = !cluster->is_adopting && !next_broker(cluster, &(size_t){0}) &&
+                          ids_has_retained_data(cluster);
+        if (!(told || is_unknown) || !broker || cluster->resource->is_deleted)
                 return 0;
         _cleanup_(mr_parts_freep) MrParts *scratch = mr_parts_new();
         MrPairs wanted = kafka_properties(cluster, broker, scratch).restart;
@@ -360,7 +369,9 @@ int tiered_settle(KafkaCluster *cluster, MrError *err) {
             (!is_true(mr_pairs_get(&wanted, TIERED_STORAGE_OPTION)) ||
              mr_streq(mr_tree_get_string(told, PARTITIONS), mr_pairs_get(&wanted, PARTITIONS))))
                 return 0;
-        Hiding change = compare(cluster, told, &wanted, cluster->parts);
+        const bool is_ours = !is_foreign(cluster, present);
+        /* Another supervisor's key stores always differ, which is no reason for a caution. */
+        Hiding change = compare(cluster, told, &wanted, is_ours ? cluster->parts : scratch);
         if (!change.text || has_begun(cluster, &wanted, scratch))
                 return 0;
         const char *waits =
@@ -369,8 +380,11 @@ int tiered_settle(KafkaCluster *cluster, MrError *err) {
                                     ? mr_arena_strf(cluster->arena, "remote storage is on for %s",
                                                     mr_names_text(cluster->arena, topics))
                                     : NULL);
-        cluster->kept_tiers = waits ? told : NULL;
-        const char *forgotten = waits ? find_forgotten(cluster, broker, &wanted) : NULL;
+        if (waits)
+                mr_adoption_refuse(cluster->parts, "%s", waits);
+        cluster->kept_tiers = waits && is_ours ? told : NULL;
+        const char *forgotten =
+                cluster->kept_tiers ? find_forgotten(cluster, broker, &wanted) : NULL;
         return forgotten ? mr_fail(err, MR_TRANSIENT, "spec.kafka",
                                    "put %s back, because the brokers need it while this waits: %s",
                                    forgotten, waits)

@@ -96,7 +96,7 @@ void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out) {
                      *old = mr_tree_get(mr_tree_get(status, EFFECT_RECORD), LISTENERS),
                      *list = mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false);
 
-        if (!status || cluster->is_adopting)
+        if (!status)
                 return;
         MrTree *record = mr_tree_need_map(mr_tree_need_map(out->status, EFFECT_RECORD), LISTENERS);
         bool keeps_record = old && is_pending(cluster);

@@ -9,6 +9,7 @@ unit_tests += [
   'plugins/common/cron',
   'plugins/field-effects',
   'plugins/golden',
+  'plugins/operand-adopted-effects',
   'plugins/operand-advisories',
   'plugins/operand-certificates',
   'plugins/operand-connectors',

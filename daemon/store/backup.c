@@ -106,6 +106,7 @@ int store_attach_event(Store *store, sd_event *event, StoreFailed failed, void *
 }
 
 void store_backup_due(Store *store) {
+        store->n_edits++;
         if (mr_streq(store->path, ":memory:"))
                 return;
         store->is_backup_due = true;

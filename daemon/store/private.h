@@ -34,6 +34,7 @@ struct Store {
 
         sd_event_source *backup_timer;
         bool is_backup_due;
+        uint64_t n_edits;
         sd_event_source *save_timer;
         bool has_unsaved; /* see unsaved.c */
         StoreFailed failed;
@@ -117,6 +118,7 @@ void unsaved_saved(Store *store);
 /* Notes that writes are now buffered in memory, and reports the cause. */
 void unsaved_begun(Store *store, const MrError *why);
 
+/* After each change except a status. */
 void store_backup_due(Store *store);
 void store_backup_done(Store *store);
 

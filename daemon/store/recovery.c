@@ -38,7 +38,11 @@ int store_changes(const Store *store) {
         return sqlite3_total_changes(store->db);
 }
 
+uint64_t store_edits(const Store *store) {
+        return store->n_edits;
+}
+
 int store_backup_all(Store *store, MrError *err) {
-        store_backup_due(store);
+        store->is_backup_due = !store->is_in_memory;
         return store_backup(store, err);
 }

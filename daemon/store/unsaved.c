@@ -97,6 +97,7 @@ int store_save(Store *store, MrError *err) {
 int store_sync(Store *store, MrError *err) {
         int r = store_save(store, err);
 
+        store->n_edits++;
         return r < 0 || store->is_in_memory
                        ? r
                        : store_run(store, "PRAGMA main.wal_checkpoint(FULL)", err);

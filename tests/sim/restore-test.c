@@ -1,10 +1,12 @@
-/* A backup that is older than what runs changes nothing without consent. */
+/* A backup, or a copy of the state, that is older than what runs changes nothing without consent.
+ */
 
 #include "approvals.h"
 #include "tenant-cluster.h"
 
 #include "base/clock.h"
 #include "several-hosts.h"
+#include "sim/world/serial.h"
 #include "store/private.h"
 #include "store/recovery.h"
 
@@ -34,10 +36,16 @@ static Store *back_up(Sim *sim) {
         return copy;
 }
 
-static void put_back(Sim *sim, Store *take_backup) {
+/* As a snapshot or cp does it: nothing tells the daemon. */
+static void copy_back(Sim *sim, Store *take_copy) {
         sim_stop(sim);
-        copy_database(take_backup->db, sim->store->db);
-        store_free(take_backup);
+        copy_database(take_copy->db, sim->store->db);
+        store_free(take_copy);
+        sim->store->is_new = false;
+}
+
+static void put_back(Sim *sim, Store *take_backup) {
+        copy_back(sim, take_backup);
         assert_true(store_mark_restored(sim->store, 1, NULL) >= 0);
 }
 
@@ -341,6 +349,202 @@ static void many_added_rules_hide_no_removed_one(void **state) {
         assert_has(reviewed(sim, "items[0].steps[0].reason"), "allow Read on topic \"t\" removed");
 }
 
+/* --- a state that goes back without a restore */
+
+static void go_back(Sim *sim, Store *take_copy) {
+        copy_back(sim, take_copy);
+        start_without_effect(sim);
+}
+
+/* Only the beginning of a review stores this. */
+static bool had_review(Sim *sim) {
+        int64_t created;
+
+        return store_remembered_time(sim->store, "review/created", &created, NULL) > 0;
+}
+
+static void an_old_copy_keeps_the_messages_and_the_deleted_user_out(void **state) {
+        Sim *sim = *state;
+
+        put(sim, USER, "bob", MAY("Read"));
+        Store *copy = back_up_short_retention(sim);
+        sim_delete(sim, USER, "bob");
+        settle(sim);
+        go_back(sim, copy);
+        assert_string_equal(reviewed(sim, "wentBack"), "true");
+        assert_has(reviewed(sim, "items[0]"), "retention.ms: -1 → 60000");
+        assert_string_equal(reviewed(sim, "items[1].resource"), "KafkaUser/default/bob");
+        assert_unready(sim, TOPIC, "t", "an old state of the daemon needs your review");
+        put(sim, TOPIC, "t", KEEPS("-1"));
+        sim_delete(sim, USER, "bob");
+        settle(sim);
+        sim_crash(sim);
+        settle(sim);
+        assert_string_equal(reviewed(sim, "items"), "[]");
+        assert_string_equal(in_kafka(sim, "Topic", "t", RETENTION), "-1");
+        assert_null(sim_entity(sim, "Password", "bob"));
+}
+
+static void an_old_copy_changes_no_node_and_brings_no_ca_back(void **state) {
+        Sim *sim = *state;
+
+        sim_patch(sim, "Kafka", "c", ANNOTATION("millrace.io/ca-grace-period", "0"));
+        settle(sim);
+        sim_ask_restart(sim, "c-kafka-0", "an old request");
+        Store *copy = back_up(sim);
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {replicas: 3, jvmOptions: {'-Xmx': 640m}}}");
+        settle(sim);
+        sim_apply(sim, NEW_KEY("c-cluster-ca"));
+        sweep(sim);
+        settle(sim);
+        sim_node(sim, "c-kafka-2")->is_drained = true;
+        go_back(sim, copy);
+        assert_string_equal(reviewed(sim, "items[0].losses[0].reason"), "Trust");
+        assert_null(strstr(reviewed(sim, "items"), "an old request"));
+        assert_true(has_warning(sim, "RestoreDiffers", "has gone back in time"));
+}
+
+/* The start takes in changes, as from files, before it observes. They must not outrun the host. */
+static void changes_before_the_first_observation_hide_no_old_copy(void **state) {
+        Sim *sim = *state;
+
+        copy_back(sim, back_up_short_retention(sim));
+        sim->observe_fails = 100;
+        sim_start(sim);
+        for (int i = 0; i < 20; i++) {
+                sim_hold(sim, "c-kafka-0", "a change");
+                sim_release(sim, "c-kafka-0");
+                sim_run(sim, SIM_SEC);
+        }
+        sim_stop(sim);
+        sim->observe_fails = 0;
+        start_without_effect(sim);
+        assert_has(reviewed(sim, "items[0]"), "retention.ms: -1 → 60000");
+}
+
+static void a_copy_from_before_the_serial_is_seen(void **state) {
+        Sim *sim = *state;
+        Store *copy = back_up_short_retention(sim);
+
+        assert_int_equal(store_remember(copy, STORE_SERIAL, NULL, NULL), 1);
+        go_back(sim, copy);
+        assert_has(reviewed(sim, "items[0]"), "retention.ms: -1 → 60000");
+}
+
+static void an_approval_in_a_copy_does_not_end_the_next_review(void **state) {
+        Sim *sim = *state;
+
+        go_back(sim, back_up_short_retention(sim));
+        _cleanup_free_ char *token =
+                mr_strdup(sim_approval(sim, TOPIC, "t", "RestoreDiffers", "token"));
+        sim_annotate_approval(sim, TOPIC, "t", token);
+        Store *copy = back_up(sim);
+        settle(sim);
+        assert_string_equal(in_kafka(sim, "Topic", "t", RETENTION), "60000");
+        put(sim, TOPIC, "t", KEEPS("-1"));
+        settle(sim);
+        go_back(sim, copy);
+}
+
+static void a_hold_alone_raises_the_serial_and_rest_does_not(void **state) {
+        Sim *sim = *state;
+
+        sweep(sim);
+        const int64_t serial = *sim_serial(NULL);
+        const int changes = store_changes(sim->store);
+        sim_run(sim, 600 * SIM_SEC);
+        assert_int_equal(*sim_serial(NULL), serial);
+        assert_int_equal(store_changes(sim->store), changes);
+        sim_hold(sim, "c-kafka-0", "a change");
+        sim_run(sim, SIM_SEC);
+        assert_true(*sim_serial(NULL) > serial);
+}
+
+static void a_full_disk_sends_no_serial_and_causes_no_review(void **state) {
+        Sim *sim = *state;
+
+        sweep(sim);
+        const int64_t serial = *sim_serial(NULL);
+        sim_hold(sim, "c-kafka-0", "a change");
+        assert_int_equal(store_run(sim->store, "PRAGMA query_only = ON", NULL), 0);
+        sweep(sim);
+        assert_int_equal(*sim_serial(NULL), serial);
+        assert_int_equal(store_run(sim->store, "PRAGMA query_only = OFF", NULL), 0);
+        sim_crash(sim);
+        sweep(sim);
+        assert_true(*sim_serial(NULL) > serial);
+        assert_false(had_review(sim));
+}
+
+static Sim *three_hosts(void) {
+        Sim *sim = sim_new(7);
+
+        start_hosts(sim, 3, false);
+        apply_spec(sim, &(Spec){.shape = COMBINED, .voters = 3});
+        settle(sim);
+        return sim;
+}
+
+static void change_often(Sim *sim, int n) {
+        for (int i = 0; i < n; i++) {
+                sim_hold(sim, "c-a-0", "a change");
+                sim_release(sim, "c-a-0");
+                sim_run(sim, SIM_SEC);
+        }
+}
+
+static void crashes_outages_and_older_hosts_cause_no_review(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = three_hosts();
+        SimMachine *second = sim->machines[1], *third = sim->machines[2];
+        const int64_t before_downgrade = *sim_serial(third);
+
+        *sim_serial(third) = -1;
+        sim_machine_connect(sim, second, true, false);
+        for (uint64_t i = 0; i < 20; i++) {
+                sim_hold(sim, "c-a-0", "a change");
+                sim_release(sim, "c-a-0");
+                sim_run(sim, i * i * 20 * SIM_MSEC);
+                sim_crash(sim);
+        }
+        *sim_serial(third) = before_downgrade;
+        sim_machine_connect(sim, second, false, false);
+        sweep(sim);
+        settle(sim);
+        assert_int_equal(*sim_serial(second), *sim_serial(sim->machines[0]));
+        assert_int_equal(*sim_serial(third), *sim_serial(sim->machines[0]));
+        /* A host that is rolled back, or begins a new term, gets the serial again. */
+        *sim_serial(second) = 0;
+        sweep(sim);
+        assert_int_equal(*sim_serial(second), *sim_serial(sim->machines[0]));
+        assert_false(had_review(sim));
+}
+
+/* The snapshot takes the serial of the control host back too. */
+static void hosts_that_return_late_reveal_a_snapshot_once(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = three_hosts();
+        const int64_t own = *sim_serial(sim->machines[0]);
+        Store *snapshot = back_up(sim);
+
+        change_often(sim, 3);
+        copy_back(sim, snapshot);
+        *sim_serial(sim->machines[0]) = own;
+        sim_machine_connect(sim, sim->machines[1], true, false);
+        sim_machine_connect(sim, sim->machines[2], true, false);
+        sim_start(sim);
+        change_often(sim, 30);
+        assert_true(*sim_serial(sim->machines[0]) > *sim_serial(sim->machines[1]));
+        assert_false(had_review(sim));
+        sim_machine_connect(sim, sim->machines[1], false, false);
+        sweep(sim);
+        assert_true(had_review(sim));
+        assert_string_equal(reviewed(sim, "items"), "[]");
+        assert_int_equal(store_remember(sim->store, "review/created", NULL, NULL), 1);
+        sim_machine_connect(sim, sim->machines[2], false, false);
+        sweep(sim);
+        settle(sim);
+        assert_false(had_review(sim));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_review_names_the_downgrade_and_the_old_ca_with_zookeeper),
@@ -358,6 +562,15 @@ int main(void) {
                 TENANT_TEST(a_deletion_in_a_backup_waits_and_a_discard_is_dropped),
                 cmocka_unit_test(a_cluster_on_several_hosts_warns_when_its_backup_is_old),
                 TEST(a_cluster_on_one_host_needs_no_standby),
+                TENANT_TEST(an_old_copy_keeps_the_messages_and_the_deleted_user_out),
+                TEST(an_old_copy_changes_no_node_and_brings_no_ca_back),
+                TENANT_TEST(changes_before_the_first_observation_hide_no_old_copy),
+                TENANT_TEST(a_copy_from_before_the_serial_is_seen),
+                TENANT_TEST(an_approval_in_a_copy_does_not_end_the_next_review),
+                TEST(a_hold_alone_raises_the_serial_and_rest_does_not),
+                TEST(a_full_disk_sends_no_serial_and_causes_no_review),
+                cmocka_unit_test(crashes_outages_and_older_hosts_cause_no_review),
+                cmocka_unit_test(hosts_that_return_late_reveal_a_snapshot_once),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -93,7 +93,15 @@ static void print_advice(Ctl *ctl, const MrTree *review) {
         _cleanup_(mr_tree_freep) MrTree *keys = complete_plans(review, code);
 
         fputs("\nTo keep what runs, apply a spec that matches it.\n", ctl->out);
-        if (changes_trust(review))
+        if (mr_tree_get(review, "wentBack"))
+                fprintf(ctl->out,
+                        "%sTo go on with a newer state, stop millraced. Then run 'millctl host "
+                        "promote' on a standby,\n"
+                        "or restore a newer backup.\n",
+                        changes_trust(review) ? "But no spec brings back a CA key that millrace "
+                                                "made after this state.\n"
+                                              : "");
+        else if (changes_trust(review))
                 fputs("But no spec brings back a CA key that millrace made after the backup.\n"
                       "To keep that key, put back state.db.before-restore, or restore a newer "
                       "backup.\n"
@@ -124,7 +132,11 @@ int review_show(Ctl *ctl, MrError *err) {
                 fputs("Nothing waits for a review.\n", ctl->out);
                 return 0;
         }
-        restore_print_age(ctl, "The restored state", mr_tree_get_int(review, "created", 0));
+        if (mr_tree_get(review, "wentBack"))
+                fputs("The daemon's state has gone back in time: a host has seen a newer one.\n",
+                      ctl->out);
+        else
+                restore_print_age(ctl, "The restored state", mr_tree_get_int(review, "created", 0));
         for (size_t rank = 0; rank <= worst_rank(NULL); rank++)
                 for (size_t i = 0; i < mr_tree_size(items); i++)
                         if (worst_rank(mr_tree_at(items, i)) == rank)

@@ -6,6 +6,7 @@
  * An inhibitor is lifted only after all resources with a node on that host were planned. */
 
 #include "engine/monitor/monitor.h"
+#include "engine/review/review.h"
 #include "engine/status/status.h"
 
 typedef struct Standbys Standbys;
@@ -42,10 +43,11 @@ int hosts_ok_to_stop(Hosts *hosts, const char *kind, const char *ns, const char 
                      uint64_t since, MrTree **ret, MrError *err);
 
 Standbys *standbys_new(const EngineArgs *args, ResourceCache *cache, Observer *observer,
-                       WorkQueue *queue);
+                       WorkQueue *queue, const Review *review, const Serial *serial);
 /* Reads that file and the Hosts again, if the daemon has a state file. */
 void standbys_load(Standbys *standbys);
 /* The platform must be closed first. */
 void standbys_free(Standbys *standbys);
-/* Warns if the cluster is on several hosts, and neither a standby nor a recent backup exists. */
+/* Warns if the cluster is on several hosts, and neither a standby nor a recent backup exists. While
+ * an old state is under review, it names a standby to take over. */
 void standby_warn(Standbys *standbys, const Desire *desire);

@@ -23,12 +23,17 @@
 /* Observations share the connection, and must not wait long behind a part. */
 #define PART_SIZE ((size_t) 192 * 1024)
 #define BACKUP_RECENT_DAYS 7
+#define KEEPS_COPY                                                                                 \
+        "the daemon's state has gone back in time, so %s keeps its last copy until the review "    \
+        "ends; to use that copy, stop millraced here and run 'millctl host promote' on %s"
 
 struct Standbys {
         const EngineArgs *args;
         ResourceCache *cache;
         Observer *observer;
         WorkQueue *queue;
+        const Review *review;
+        const Serial *serial;
         List all;
 };
 
@@ -123,6 +128,7 @@ static void send_part(Standby *standby) {
         mr_tree_set_int(part, "offset", (int64_t) standby->sent);
         mr_tree_set_int(part, "size", (int64_t) standby->sealed.size);
         mr_tree_set_string(part, "content", text.data);
+        serial_add(standbys->serial, standby->name, part);
         standby->sent += n;
         if (standbys->args->platform->platform->store_copy(observer_platform(standbys->observer),
                                                            standby->name, part, on_stored, standby,
@@ -177,6 +183,8 @@ static int begin_copy(Standby *standby, MrError *err) {
 
         if (machine_of(standby).offline)
                 return mr_fail(err, MR_TRANSIENT, NULL, "the host is offline");
+        if (review_is_of_old_state(standby->standbys->review))
+                return mr_fail(err, MR_TRANSIENT, NULL, KEEPS_COPY, standby->name, standby->name);
         int r = store_backup_all(args->store, err);
         if (r < 0)
                 return r;
@@ -224,10 +232,15 @@ static int on_work(sd_event_source *source _unused_, void *userdata) {
 /* --- the list */
 
 Standbys *standbys_new(const EngineArgs *args, ResourceCache *cache, Observer *observer,
-                       WorkQueue *queue) {
+                       WorkQueue *queue, const Review *review, const Serial *serial) {
         Standbys *standbys = mr_new(Standbys, 1);
 
-        *standbys = (Standbys){.args = args, .cache = cache, .observer = observer, .queue = queue};
+        *standbys = (Standbys){.args = args,
+                               .cache = cache,
+                               .observer = observer,
+                               .queue = queue,
+                               .review = review,
+                               .serial = serial};
         return standbys;
 }
 
@@ -349,6 +362,10 @@ static bool is_on_several_hosts(const MrManifests *wanted) {
 void standby_warn(Standbys *standbys, const Desire *desire) {
         int64_t last;
 
+        LIST_EACH (Standby, standby, &standbys->all)
+                if (is_remote(standby) && review_is_of_old_state(standbys->review))
+                        return mr_manifests_warn(desire->wanted, "StandbyIsNewer", KEEPS_COPY,
+                                                 standby->name, standby->name);
         if (!has_state_to_lose(standbys) || !is_on_several_hosts(desire->wanted))
                 return;
         LIST_EACH (Standby, standby, &standbys->all)

@@ -58,9 +58,10 @@ static void rest(Engine *engine) {
         if (!workqueue_peek(engine->queue))
                 review_save(engine->review);
         end_round(engine);
+        uint64_t next_usec = earlier_usec(workqueue_next_usec(engine->queue),
+                                          tenants_next_usec(engine->tenants));
         (void) sd_event_source_set_time(engine->timer,
-                                        earlier_usec(workqueue_next_usec(engine->queue),
-                                                     tenants_next_usec(engine->tenants)));
+                                        earlier_usec(next_usec, serial_due_usec(engine->serial)));
         (void) sd_event_source_set_enabled(engine->timer, SD_EVENT_ONESHOT);
 }
 
@@ -85,7 +86,8 @@ static void on_observed(void *userdata, bool is_first) {
                 return rest(engine);
         engine->are_ports_checked = false;
         records_count_nodes(&engine->records);
-        review_begin(engine->review);
+        if (review_begin(engine->review) && !is_first)
+                workqueue_resync(engine->queue, "the state has gone back");
         if (is_first)
                 records_begin_upgrade(&engine->records);
         if (is_first && engine->args.acts)
@@ -100,6 +102,15 @@ static void on_observed(void *userdata, bool is_first) {
         standalone_connect(engine->tenants);
 }
 
+/* A rise ends the evidence of an old state, so the marks of its review are saved first. */
+static void advance_serial(Engine *engine) {
+        const uint64_t due_usec = serial_due_usec(engine->serial);
+
+        if (due_usec > 0 && due_usec <= now_usec())
+                serial_raise(engine->serial, review_save(engine->review));
+        serial_send(engine->serial);
+}
+
 /* Runs passes in time slices. Many resources take seconds, which would block the local API and
  * lease renewal. */
 static int on_run(sd_event_source *source _unused_, void *userdata) {
@@ -107,6 +118,7 @@ static int on_run(sd_event_source *source _unused_, void *userdata) {
         uint64_t until_usec = now_usec() + SLICE_USEC;
         Tracked *next;
 
+        advance_serial(engine);
         status_gather(engine->writer, true);
         while ((next = workqueue_peek(engine->queue))) {
                 engine_reconcile(engine, next);
@@ -232,7 +244,8 @@ static void make_modules(Engine *engine) {
         engine->meter = meter_new(args, cache, observer);
         engine->procedures =
                 (Procedures){args, cache, observer, .used_finishes = mr_tree_new_map()};
-        engine->review = review_new(args, cache, observer);
+        engine->serial = serial_new(args, observer, queue);
+        engine->review = review_new(args, cache, observer, engine->serial);
         engine->tenants = tenants_new(args, engine->tls, cache, observer, queue, emitter,
                                       engine->review, engine_steps_ended, engine);
         engine->writer = status_writer_new(args);
@@ -242,7 +255,8 @@ static void make_modules(Engine *engine) {
                                       .emitter = emitter,
                                       .requests = engine->requests,
                                       .writer = engine->writer};
-        engine->standbys = standbys_new(args, cache, observer, queue);
+        engine->standbys =
+                standbys_new(args, cache, observer, queue, engine->review, engine->serial);
         make_upper_modules(engine);
 }
 
@@ -262,6 +276,8 @@ int engine_new(const EngineArgs *args, Engine **ret, MrError *err) {
         engine->args = *args;
         int r = make_sources(engine, err);
         make_modules(engine);
+        if (r >= 0)
+                r = serial_load(engine->serial, err);
         if (r >= 0)
                 r = review_load(engine->review, err);
         if (r >= 0)
@@ -304,6 +320,7 @@ Engine *engine_free(Engine *engine) {
         mr_tree_free(engine->procedures.used_finishes);
         tenants_free(engine->tenants);
         review_free(engine->review);
+        serial_free(engine->serial);
         requests_free(engine->requests);
         emitter_free(engine->emitter);
         workqueue_free(engine->queue);

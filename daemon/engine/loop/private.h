@@ -24,6 +24,7 @@ struct Engine {
         Monitor monitor;
         Meter *meter;
         Procedures procedures;
+        Serial *serial;
         Review *review;
         Tenants *tenants;
         StatusWriter *writer;

@@ -1,3 +1,4 @@
 core_sources += files(
   'review.c',
+  'serial.c',
 )

@@ -16,13 +16,13 @@
 
 #define REASON "RestoreDiffers"
 #define STEPS_NAMED 3
-#define WAITS "a restored state needs your review; see 'millctl review'"
 
 struct Review {
         const EngineArgs *args;
         ResourceCache *cache;
         Observer *observer;
-        int64_t created; /* of the backup */
+        Serial *serial;
+        int64_t created; /* of the backup; 0: the state went back without a restore */
         bool is_due;     /* the state is restored, and no resource is marked yet */
         /* Remembered key → "", or for a plan that was made: {differs, unknown, procedure, deleted,
          * identity}.
@@ -31,11 +31,15 @@ struct Review {
         MrTree *unsaved; /* remembered key → its new value, or null */
 };
 
-Review *review_new(const EngineArgs *args, ResourceCache *cache, Observer *observer) {
+Review *review_new(const EngineArgs *args, ResourceCache *cache, Observer *observer,
+                   Serial *serial) {
         Review *review = mr_new(Review, 1);
 
-        *review = (Review){
-                .args = args, .cache = cache, .observer = observer, .unsaved = mr_tree_new_map()};
+        *review = (Review){.args = args,
+                           .cache = cache,
+                           .observer = observer,
+                           .serial = serial,
+                           .unsaved = mr_tree_new_map()};
         return review;
 }
 
@@ -79,24 +83,31 @@ static void set_mark(Review *review, const char *prefix, const char *resource, b
 }
 
 /* What is lost in a crash or on a full disk is only reviewed once more. */
-void review_save(Review *review) {
+bool review_save(Review *review) {
         MrPairs pairs = {};
 
         if (mr_tree_size(review->unsaved) == 0)
-                return;
+                return true;
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         for (size_t i = 0; i < mr_tree_size(review->unsaved); i++)
                 mr_pairs_set(arena, &pairs, mr_tree_key(review->unsaved, i),
                              mr_tree_string(mr_tree_at(review->unsaved, i)));
         if (store_remember_all(review->args->store, &pairs, NULL) < 0)
-                return;
+                return false;
         mr_tree_free(review->unsaved);
         review->unsaved = mr_tree_new_map();
+        return true;
 }
 
-void review_begin(Review *review) {
+bool review_begin(Review *review) {
+        if (serial_compare(review->serial) && !review->is_due) {
+                review->is_due = true;
+                review->created = 0;
+                /* If that fails, the old requests stay. They are held like all other steps. */
+                (void) !store_mark_restored(review->args->store, 0, NULL);
+        }
         if (!review->is_due)
-                return;
+                return false;
         review->is_due = false;
         TRACKED_EACH (tracked, cache_resources(review->cache)) {
                 if (tracked->document && !mr_kind_is_planned(tracked->document->resource.kind))
@@ -110,6 +121,23 @@ void review_begin(Review *review) {
         mr_tree_set_string(review->unsaved, CREATED_KEY, created);
         mr_tree_set(review->unsaved, STORE_RESTORED, NULL);
         review_save(review);
+        return true;
+}
+
+/* The resource whose plan the mark at this index holds, or NULL. */
+static const Tracked *marked_at(const Review *review, size_t i) {
+        const char *key = mr_tree_key(review->marks, i);
+
+        return mr_starts_with(key, PLAN_PREFIX)
+                       ? cache_get_key(review->cache, key + strlen(PLAN_PREFIX))
+                       : NULL;
+}
+
+bool review_is_of_old_state(const Review *review) {
+        for (size_t i = 0; review->created == 0 && i < mr_tree_size(review->marks); i++)
+                if (marked_at(review, i))
+                        return true;
+        return false;
 }
 
 bool review_is_open(const Review *review, const Tracked *tracked) {
@@ -194,17 +222,21 @@ static MrTree *note_comparison(Review *review, const Tracked *tracked, const Des
         return mark;
 }
 
+static const char *subject_of(const Review *review) {
+        return review->created == 0 ? "an old state of the daemon" : "a restored state";
+}
+
 /* What the restored state would change, in words. */
-static const char *loss_of(const Desire *desire, const MrFacts *facts, Plan *plan,
-                           const char *unknown) {
+static const char *loss_of(const Review *review, const Desire *desire, const MrFacts *facts,
+                           Plan *plan, const char *unknown) {
         _cleanup_(mr_tree_freep) MrTree *worst = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 
         worst_find(&(WorstInput){desire, plan, facts, .is_restored = true}, worst);
         for (size_t i = 0; worst_message(worst, i); i++)
                 mr_buf_printf(&text, "%s; ", worst_message(worst, i));
-        mr_buf_puts(&text,
-                    "a restored state needs your review, because it would replace what runs");
+        mr_buf_printf(&text, "%s needs your review, because it would replace what runs",
+                      subject_of(review));
         for (size_t i = 0; i < plan_size(plan) && i < STEPS_NAMED; i++)
                 mr_buf_printf(&text, "%s %s %s (%s)", i > 0 ? "," : ":",
                               mr_verb_name(plan_at(plan, i)->verb), plan_at(plan, i)->subject,
@@ -219,10 +251,12 @@ static const char *loss_of(const Desire *desire, const MrFacts *facts, Plan *pla
         return mr_arena_strdup(plan_arena(plan), mr_buf_text(&text));
 }
 
-/* The backup and the specs. The steps would not do: they change whenever a node fails. */
+/* The backup or the serial, and the specs. The steps would not do: they change whenever a node
+ * fails. */
 static const char *identity_of(const Review *review, const Tracked *tracked, MrArena *arena) {
         const MrResource *resource = &tracked->document->resource;
-        const char *text = mr_arena_strf(arena, "%lld %lld %d", (long long) review->created,
+        const int64_t origin = review->created ?: serial_since(review->serial);
+        const char *text = mr_arena_strf(arena, "%lld %lld %d", (long long) origin,
                                          (long long) resource->generation, is_leaving(tracked));
         const Tracked *member;
 
@@ -258,10 +292,10 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
         }
         const char *identity = identity_of(review, tracked, plan_arena(plan));
         const Wait *waits =
-                differs ? plan_approval_wait(plan, facts,
-                                             (MrApproval){REASON, tracked->document->resource.name,
-                                                          identity,
-                                                          loss_of(desire, facts, plan, unknown)})
+                differs ? plan_approval_wait(
+                                  plan, facts,
+                                  (MrApproval){REASON, tracked->document->resource.name, identity,
+                                               loss_of(review, desire, facts, plan, unknown)})
                         : NULL;
         if (differs && !waits) {
                 if (!tracked->instead)
@@ -272,15 +306,21 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
                 plan_hold(plan, waits);
         MrTree *progress = mr_tree_find(desire->status, MR_PROCEDURE_KEY ".progress", false);
         if (differs && mr_tree_get(progress, "message"))
-                mr_tree_set_string(progress, "message", WAITS);
+                mr_tree_set_string(progress, "message",
+                                   mr_arena_strf(plan_arena(plan),
+                                                 "%s needs your review; see 'millctl review'",
+                                                 subject_of(review)));
         if (tracked->instead)
                 return;
         mr_tree_set_string(note_comparison(review, tracked, desire, differs, unknown), "identity",
                            identity);
         if (differs)
                 mr_parts_warn(desire->parts, REASON,
-                              "the restored state differs from what runs, so nothing is changed "
-                              "or repaired; see 'millctl review'");
+                              "%s differs from what runs, so nothing is changed or repaired; see "
+                              "'millctl review'",
+                              review->created == 0
+                                      ? "the daemon's state has gone back in time, and it"
+                                      : "the restored state");
 }
 
 /* --- the local API */
@@ -341,6 +381,8 @@ int review_accept(Review *review, const MrTree *accepted, MrTree **ret, MrError 
                 return r;
         *ret = mr_tree_new_map();
         mr_tree_set_int(*ret, "created", review->created);
+        if (review_is_of_old_state(review))
+                mr_tree_set_bool(*ret, "wentBack", true);
         mr_tree_set(*ret, "unmanaged", unknown_owners(review));
         if (observer_seen(review->observer) == 0)
                 mr_tree_set_string(*ret, "unknown",
@@ -349,11 +391,7 @@ int review_accept(Review *review, const MrTree *accepted, MrTree **ret, MrError 
                                            : "the hosts have not been observed yet");
         MrTree *items = mr_tree_need_list(*ret, "items");
         for (size_t i = 0; i < mr_tree_size(review->marks); i++) {
-                const char *key = mr_tree_key(review->marks, i);
-                const Tracked *tracked =
-                        mr_starts_with(key, PLAN_PREFIX)
-                                ? cache_get_key(review->cache, key + strlen(PLAN_PREFIX))
-                                : NULL;
+                const Tracked *tracked = marked_at(review, i);
                 if (tracked)
                         add_item(tracked, mr_tree_at(review->marks, i), items);
         }

@@ -18,6 +18,7 @@
 #include "private.h"
 #include "sdk/str.h"
 #include "sdk/timer.h"
+#include "serial.h"
 #include "show.h"
 #include "standby.h"
 
@@ -258,13 +259,16 @@ static int method_claim(sd_bus_message *m, void *userdata, sd_bus_error *ret_err
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, NULL);
 }
 
-static int method_store_copy(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
+/* Advance and StoreCopy. */
+static int method_store(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
-        const char *text = "";
+        const char *text = "", *root = ((Hostd *) userdata)->args.root;
 
         int r = hostd_call_read(userdata, m, &text, &err);
         if (r >= 0)
-                r = host_standby_store(((Hostd *) userdata)->args.root, text, &err);
+                r = mr_streq(sd_bus_message_get_member(m), "Advance")
+                            ? host_serial_advance(root, text, &err)
+                            : host_standby_store(root, text, &err);
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", "{}");
 }
 
@@ -292,7 +296,9 @@ static const sd_bus_vtable hostd_vtable[] = {
         SD_BUS_METHOD_WITH_ARGS("Inspect", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", answer),
                                 method_read, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("StoreCopy", SD_BUS_ARGS("s", part), SD_BUS_RESULT("s", answer),
-                                method_store_copy, SD_BUS_VTABLE_UNPRIVILEGED),
+                                method_store, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("Advance", SD_BUS_ARGS("s", serial), SD_BUS_RESULT("s", answer),
+                                method_store, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Sign", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", answer),
                                 method_sign, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Subscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_subscribe,

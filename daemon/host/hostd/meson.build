@@ -10,6 +10,7 @@ host_sources += files(
   'logs.c',
   'purger.c',
   'queue.c',
+  'serial.c',
   'show.c',
   'sign.c',
   'standby.c',

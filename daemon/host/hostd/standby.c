@@ -7,10 +7,10 @@
 #include <unistd.h>
 
 #include "base/host-paths.h"
-#include "brain.h"
 #include "host/common/batch.h"
 #include "host/common/files.h"
 #include "sdk/str.h"
+#include "serial.h"
 
 #define PARTIAL HOST_STANDBY_COPY ".new"
 
@@ -63,12 +63,9 @@ int host_standby_store(const char *root, const char *text, MrError *err) {
 
         int r = mr_json_read(text, strlen(text), NULL, &tree, err);
         if (r >= 0)
-                r = host_brain_admit(root, mr_tree_get(tree, "brain"), err);
-        if (r < 0)
-                return r;
-        if (mr_tree_get(tree, "brain"))
-                mr_tree_remove(tree, "brain");
-        r = host_table_decode(part_fields, tree, arena, &part, err);
+                r = host_serial_admit(root, tree, err);
+        if (r >= 0)
+                r = host_table_decode(part_fields, tree, arena, &part, err);
         if (r < 0)
                 return r;
         if (mr_unbase64(part.content, strlen(part.content), &bytes) < 0 || bytes.size == 0 ||

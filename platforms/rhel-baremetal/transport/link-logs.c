@@ -1,5 +1,5 @@
-/* Requests for logs, files and certificates, and parts of a copy. Any number may be under way, each
- * on a slot that the bus owns. */
+/* Requests for logs, files and certificates, parts of a copy and serials. Any number may be under
+ * way, each on a slot that the bus owns. */
 
 #include "brain.h"
 #include "link-private.h"
@@ -78,9 +78,10 @@ int link_sign(Link *link, const MrTree *request, MrAnswered done, void *userdata
 
 int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userdata, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *request = mr_tree_copy(part);
+        const char *method = mr_tree_get(part, "content") ? "StoreCopy" : "Advance";
         MrTree *brain = NULL;
 
         int r = brain_read(link->brain_directory, &brain, err);
         mr_tree_set(request, "brain", brain);
-        return r < 0 ? r : ask(link, "StoreCopy", 0, request, done, userdata, err);
+        return r < 0 ? r : ask(link, method, 0, request, done, userdata, err);
 }

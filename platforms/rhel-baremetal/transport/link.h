@@ -47,6 +47,6 @@ int link_inspect(Link *link, MrAnswered done, void *userdata, MrError *err) _mus
 /* Calls hostd's Sign in the same way. */
 int link_sign(Link *link, const MrTree *request, MrAnswered done, void *userdata,
               MrError *err) _must_check_;
-/* Calls hostd's StoreCopy in the same way. */
+/* Calls hostd's StoreCopy in the same way, or Advance for a part with only a serial. */
 int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userdata,
                     MrError *err) _must_check_;

@@ -17,6 +17,7 @@
 #include "racks.h"
 #include "sdk/latest-time.h"
 #include "sdk/str.h"
+#include "serial.h"
 #include "sim.h"
 
 /* One life of the daemon: what is under way for a life that is over is told to nobody. */
@@ -97,6 +98,7 @@ MrTree *sim_host_observe(Sim *sim) {
         MrTree *answer = mr_tree_new_map(), *instances = mr_tree_need_map(answer, "instances");
 
         sim_ports_observe(sim, NULL, sim_host_describe(answer, "h1", sim->distributions));
+        sim_serial_observe(NULL, mr_tree_get(answer, "host"));
         for (size_t i = 0; i < mr_tree_size(sim->instances); i++)
                 sim_host_observe_instance(sim, mr_tree_key(sim->instances, i), instances);
         mr_tree_set(answer, "claims", mr_tree_copy(sim->claims));
@@ -574,6 +576,7 @@ void sim_host_init(Sim *sim) {
         sim->ops.apply = sim_apply_batch;
         sim->ops.set_machines = NULL;
         sim->ops.refresh = NULL;
+        sim_serial_init(sim);
         sim->plugin = *real;
         sim->plugin.platform = &sim->ops;
 }

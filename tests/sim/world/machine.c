@@ -8,6 +8,7 @@
 #include "messages/origins.h"
 #include "ports.h"
 #include "sdk/str.h"
+#include "serial.h"
 
 SimMachine *sim_machine_add(Sim *sim) {
         SimMachine *machine = mr_new(SimMachine, 1);
@@ -158,6 +159,7 @@ MrTree *sim_machine_observe(Sim *sim, SimMachine *machine) {
 
         machine->n_observed++;
         sim_ports_observe(sim, machine, host);
+        sim_serial_observe(machine, host);
         mr_tree_set_string(host, "machine_id", machine->id);
         mr_tree_set_int(host, "time",
                         sim_world_sec() * 1000 + (int64_t) (sim->now % SIM_SEC / SIM_MSEC));

@@ -22,6 +22,7 @@ sim_sources += files(
   'replicas.c',
   'rules.c',
   'secrets.c',
+  'serial.c',
   'sim.c',
   'steps.c',
   'tls.c',

@@ -15,6 +15,7 @@
 #include "host/common/node.h"
 #include "host/hostd/adopt/adopt.h"
 #include "host/hostd/brain.h"
+#include "host/hostd/serial.h"
 #include "host/hostd/units.h"
 #include "known.h"
 #include "sdk/str.h"
@@ -196,6 +197,7 @@ static void observation_complete(Observation *o) {
         for (size_t i = 0; i < o->n; i++)
                 set_instance(o->observer, instances, o->instances[i]);
         MrTree *host = mr_tree_set(answer, "host", host_facts(root, o->config, is_fetching, o));
+        host_serial_observe(root, mr_tree_get(answer, "brain"), host);
         host_changes_observe(root, o->config, instances, host);
         mr_tree_set(host, "artifacts", host_artifacts_observe(root, o->fetching));
         host_aside_observe(root, o->config, host, mr_tree_get(answer, "claims"));

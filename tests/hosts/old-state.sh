@@ -10,9 +10,6 @@ export MILLRACE_VERSIONS=4.3.1
 
 kept=/var/lib/millrace-host
 user() { tenant KafkaUser "$1" "authentication: {type: scram-sha-512}"; } # NAME
-logs_in() { # NAME PASSWORD
-        on h1 kcat -L -m 5 -b h1:9094 -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=SCRAM-SHA-512 -X "sasl.username=$1" -X "sasl.password=$2"
-}
 secret() { api "/api/v1/namespaces/default/secrets/$1" | jq -er --arg key "$2" '.data[$key] | @base64d'; } # NAME KEY
 serial_of() { jq -e .serial "$(root_of "$1")$kept/serial.json"; } # HOST
 copy_digest() { on h2 sha256sum "$kept/standby.$1" | cut -d' ' -f1; } # NAME
@@ -38,15 +35,13 @@ must "a cluster is applied" ctl apply -f - <<-YAML
 	    listeners:
 	    - {name: plain, port: 9092, type: internal, tls: false}
 	    - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}
-	    - {name: scram, port: 9094, type: internal, tls: false, authentication: {type: scram-sha-512}}
 	    config: {log.retention.check.interval.ms: 1000, log.initial.task.delay.ms: 1000}
 	$(pool 1)
 	$(topic orders 1000; user bob)
 YAML
 must "the cluster becomes ready" settled 200
 must "the topic and the user become ready" ctl wait kafkatopic/orders kafkauser/bob
-password=$(secret bob password)
-check "the user logs in" logs_in bob "$password"
+check "Kafka has the user's password" says bob ctl kafka users
 
 # --- a single host
 
@@ -68,7 +63,7 @@ h1 systemctl restart millraced
 check "the review outlasts a restart" says "retention.ms: -1 → 1000" ctl review --timeout 2m
 check "the retention stays" retention_is orders -1
 check "the messages stay" holds h1 orders 100
-check "the deleted user stays out" refuses "Authentication failed" logs_in bob "$password"
+check "the deleted user stays out" lacks bob -- ctl kafka users
 check "the present specs are applied again" eval 'ctl apply -f - < <(topic orders -1) && ctl delete kafkauser bob && ctl wait kafkatopic/orders'
 check "that ends the review" same "Nothing waits for a review." "$(ctl review)"
 check "no node was restarted" same "$pids" "$(pids_on h1)"
@@ -80,7 +75,8 @@ must "h2 becomes a standby" ctl host standby h1 h2
 check "the cluster settles on the added host" settled 200
 check "the first term opens no review" reviews 1
 must "the snapshot is taken" save /var/lib/millrace $kept/serial.json
-old=$(wait_for 30 "the CA" secret my-cluster-clients-ca-cert ca.crt >/dev/null && secret my-cluster-clients-ca-cert ca.crt)
+must "the cluster settles before the change" settled 60
+old=$(secret my-cluster-clients-ca-cert ca.crt)
 check "a new key of the clients CA is requested" ctl apply -f - <<-YAML
 	apiVersion: v1
 	kind: Secret

@@ -77,6 +77,7 @@ fi
 check "the new daemon restarts" h1 systemctl restart millraced
 calm "the cluster settles after the new daemon restarts"
 check "the restart of the new daemon has restarted no node" same "$before" "$(all_pids)"
+check "the upgrade is not taken for an old state" lacks "The state is older" -- h1 journalctl -q -u millraced -o cat
 check "messages are produced and consumed after the upgrade" passes h1:9092 demo
 check "a change of min.insync.replicas is applied after the upgrade" eval 'sed "s/min.insync.replicas: 2/min.insync.replicas: 1/" "$scratch/spec.yaml" | ctl apply -f -'
 calm "the cluster settles on a change after the upgrade"

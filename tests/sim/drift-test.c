@@ -3,6 +3,7 @@
 #include "approvals.h"
 #include "tenant-cluster.h"
 
+#include "sim/world/serial.h"
 #include "store/private.h"
 #include "store/recovery.h"
 
@@ -47,6 +48,7 @@ static void go_back(Sim *sim, Store *take_snapshot) {
         sim_stop(sim);
         copy_database(take_snapshot->db, sim->store->db);
         store_free(take_snapshot);
+        *sim_serial(NULL) = -1;
         sim_start(sim);
         sweep(sim);
         sim_crash(sim);

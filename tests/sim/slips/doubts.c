@@ -30,10 +30,11 @@ typedef struct Experiment {
 /* --- in the copy */
 
 /* An event loop does not survive a fork. */
-static void start_daemon(Sim *sim) {
-        if (sd_event_new(&sim->event) < 0)
+static void start_daemon(Slip *slip) {
+        if (sd_event_new(&slip->sim->event) < 0)
                 abort();
-        sim_start(sim);
+        sim_start(slip->sim);
+        slip_swap_memo(slip);
 }
 
 /* A pod mounts the user's own objects. If the user has deleted one, the status must name it. One
@@ -81,7 +82,7 @@ static void try_return(Slip *slip, const Experiment *experiment) {
         Sim *sim = slip->sim;
 
         if (experiment->waits) {
-                start_daemon(sim);
+                start_daemon(slip);
                 sim_run(sim, NOTICE_SEC * SIM_SEC);
                 sim_stop(sim);
         }
@@ -103,8 +104,8 @@ static void try_return(Slip *slip, const Experiment *experiment) {
 
 static void try_going_back(Slip *slip, const Experiment *experiment _unused_) {
         slip_state_put_back(slip->sim, slip->earlier ?: slip->snapshot);
-        start_daemon(slip->sim);
-        sim_run(slip->sim, NOTICE_SEC * SIM_SEC);
+        start_daemon(slip);
+        (void) sim_kafka_calm(slip->sim, SLIP_LAST_CALM_SEC, RETURN_SEC);
 }
 
 /* It writes its violation, if any, then a zero and its events. */
@@ -113,6 +114,7 @@ static _Noreturn void run_copy(Slip *slip, const Experiment *experiment, int fd)
 
         mr_buf_clear(&sim->trace);
         sim->kafka->checks_service = sim->kafka->checks_truth = sim->checks_trust = false;
+        slip_swap_memo(slip);
         sim_stop(sim);
         experiment->run(slip, experiment);
         if (sim->violation)

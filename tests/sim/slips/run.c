@@ -7,10 +7,12 @@
 #include "slips.h"
 
 /* Each new daemon would verify the same certificates again, which takes a tenth of a slip. */
-static void swap_memo(Slip *slip) {
+void slip_swap_memo(Slip *slip) {
         Tracked *tracked = cache_get(slip->sim->engine->cache, "Kafka", "default", "c");
-        CertificateMemo *own = tracked->certificates;
 
+        if (!tracked)
+                return;
+        CertificateMemo *own = tracked->certificates;
         tracked->certificates = slip->memo ?: certificate_memo_new();
         slip->memo = own;
 }
@@ -19,7 +21,7 @@ static void swap_memo(Slip *slip) {
 static void freeze(Slip *slip) {
         Sim *sim = slip->sim;
 
-        swap_memo(slip);
+        slip_swap_memo(slip);
         sim_stop(sim);
         sim_run(sim, SIM_SEC);
         sim->event = sd_event_unref(sim->event);
@@ -32,7 +34,7 @@ static int play(Slip *slip, const char *text, SlipOptions options) {
                 abort();
         mr_buf_clear(&sim->trace);
         sim_start(sim);
-        swap_memo(slip);
+        slip_swap_memo(slip);
         sim_run(sim, 3 * SIM_SEC);
         sim->kafka->served_usec = sim->now;
         sim->kafka->checks_service = sim->kafka->checks_truth = true;

@@ -133,7 +133,9 @@ typedef struct SlipOptions {
         bool is_verbose;
 } SlipOptions;
 
-/* run.c. Runs each slip in a process of its own, and prints the failures. The first returns the
+/* run.c. Call it before a daemon stops, and after the next one has started. */
+void slip_swap_memo(Slip *slip);
+/* Runs each slip in a process of its own, and prints the failures. The first returns the
  * other slips, and the second the number of failures. */
 MrTree *slips_passing(const MrTree *slips, SlipOptions options);
 size_t slips_run(const MrTree *slips, SlipOptions options);

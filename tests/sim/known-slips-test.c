@@ -215,6 +215,9 @@ static const Case cases[] = {
          "machines-dual; stop-cluster & start-by-hand 1"},
         {"brokers that are started by hand keep their old ZooKeeper",
          "pods-zookeeper; stop-cluster & start-by-hand 1"},
+        {"a pod that starts by itself on new claims is not discarded a second time",
+         "pods-jbod; " SLIP_ADD_POOL("\"broker\"") "; delete KafkaNodePool/brokers; "
+                                                   "delete KafkaNodePool/voters; delete Kafka/c"},
         {"an upgrade of millrace restarts no pod under a policy that rewrites images",
          "pods-dual; mirror; upgrade & expect-no-stop c-dual-2 40"},
         {"pods that need a label restart in turn under a policy that rewrites images",

@@ -48,15 +48,24 @@ static char *key_of(const Trigger *trigger, const char *annotation) {
                        mr_tree_get_string(trigger->annotations, annotation));
 }
 
-static bool has_data(const Requests *requests, const char *ns, const char *node) {
+static bool has_claim(const Requests *requests, const char *ns, const char *node,
+                      bool (*matches)(MrClaimFact claim)) {
         const MrManifests *all = observer_last(requests->observer)->found;
         const MrManifest *found;
 
         for (size_t i = 0; all && (found = mr_manifests_at(all, i)); i++)
                 if (mr_streq(found->ns, ns) && mr_streq(found->node, node) &&
-                    mr_claim_has_data(observer_claim(requests->observer, ns, found->name)))
+                    matches(observer_claim(requests->observer, ns, found->name)))
                         return true;
         return false;
+}
+
+static bool has_data(const Requests *requests, const char *ns, const char *node) {
+        return has_claim(requests, ns, node, mr_claim_has_data);
+}
+
+static bool has_held_data(MrClaimFact claim) {
+        return claim.held_data.yes;
 }
 
 static bool is_discard_of_set(const Trigger *trigger, const char *annotation) {
@@ -82,9 +91,14 @@ static int discard(const Trigger *trigger, MrError *err) {
         if (r < 0 || node.fact.state == MR_NODE_RUNNING)
                 return r;
         r = records_has_data(requests->records, trigger->ns, trigger->node, true, err);
-        return r <= 0 ? r
-                      : requests_store(requests, MR_RECORD_RENEW, trigger->ns, trigger->node,
-                                       reason, err);
+        if (r <= 0)
+                return r;
+        r = requests_store(requests, MR_RECORD_RENEW, trigger->ns, trigger->node, reason, err);
+        if (r < 0 || has_claim(requests, trigger->ns, trigger->node, has_held_data))
+                return r;
+        /* With nothing to remove, the pod is not stopped. It starts by itself on its new claims, so
+         * no start would end the discard, which would then apply to the new data. */
+        return requests_end(requests, MR_RECORD_DISCARD, trigger->ns, trigger->node, err);
 }
 
 static void read_node_trigger(const Trigger *trigger, const char *annotation, MrTree *still) {

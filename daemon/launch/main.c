@@ -60,6 +60,7 @@ static int launch_prepare(const char *node_directory, const char *run_directory,
                 return -1;
         if (storage_make(launch, failure) < 0)
                 return -1;
+        options_check_temporary(launch);
         archive_choose(run_directory, launch);
         if (launch->prepare_class && !storage_is_prepared(launch))
                 return java_prepare(launch, failure);

@@ -25,6 +25,7 @@ launch_sources += files(
   'self.c',
   'sha1.c',
   'storage.c',
+  'temporary.c',
   'text.c',
   'workspace.c',
 )

@@ -189,6 +189,22 @@ static MrStrings compared_options(MrParts *parts, const MrFacts *facts, const Ja
         return former.jvm_options;
 }
 
+/* The launcher falls back to /tmp, unless a drop-in has opened the directory. */
+static void warn_of_tmpdir(MrParts *parts, const MrWorkload *workload) {
+        static const char prefix[] = "-Djava.io.tmpdir=";
+
+        for (size_t i = 0; i < workload->jvm_options.n; i++) {
+                const char *option = workload->jvm_options.items[i];
+                if (mr_starts_with(option, prefix) &&
+                    !mr_matches(option + strlen(prefix), "^(/var)?/tmp(/.*)?$"))
+                        java_warn(parts, "IgnoredOption",
+                                  "java.io.tmpdir is %s, but a node on a host uses /tmp unless a "
+                                  "drop-in lets it write there; remove the property, or name a "
+                                  "directory in /tmp or /var/tmp",
+                                  option + strlen(prefix));
+        }
+}
+
 void java_apply_variables(MrParts *parts, const MrFacts *facts, const JavaOptions *options,
                           const MrTree *container, MrWorkload *workload) {
         /* On a host, the variables of other nodes serve only placeholders. */
@@ -212,4 +228,6 @@ void java_apply_variables(MrParts *parts, const MrFacts *facts, const JavaOption
         }
         workload->n_replaced = workload->jvm_options.n;
         warn_of_heap(parts, workload);
+        if (!java_is_in_container(facts))
+                warn_of_tmpdir(parts, workload);
 }

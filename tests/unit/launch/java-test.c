@@ -429,6 +429,21 @@ static void the_bridge_needs_java_21_from_release_1_on(void **state) {
         assert_int_equal(java_check(&launch, &failure), 0);
 }
 
+static void a_temporary_directory_is_made_or_replaced(void **state) {
+        Place *p = *state;
+        _cleanup_(text_free) char *absent = text_format("-Djava.io.tmpdir=%s/a/b", p->directory),
+                                  *impossible = text_format("-Djava.io.tmpdir=%s/a", p->jar);
+        _cleanup_(launch_done) Launch launch = {};
+
+        words_add(&launch.options, absent);
+        options_check_temporary(&launch);
+        assert_string_equal(launch.options.items[0], absent);
+        assert_int_equal(access(strchr(absent, '/'), W_OK), 0);
+        words_add(&launch.options, impossible);
+        options_check_temporary(&launch);
+        assert_string_equal(launch.options.items[launch.options.n - 1], "-Djava.io.tmpdir=/tmp");
+}
+
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void) {
@@ -442,6 +457,7 @@ int main(void) {
                 T(an_image_without_java_is_told_of),
                 T(a_missing_distribution_is_named),
                 T(preparing_is_checked),
+                T(a_temporary_directory_is_made_or_replaced),
                 T(output_is_dropped_and_the_environment_is_small),
                 T(java_inherits_the_environment_of_a_container),
                 T(variables_of_an_image_extend_the_command),

@@ -51,7 +51,7 @@ if checkmodule.found() and semodule_package.found()
     command: [semodule_package, '-o', '@OUTPUT@', '-m', '@INPUT0@', '-f', '@INPUT1@'],
     install: true, install_dir: get_option('datadir') / 'selinux/packages')
 endif
-install_data('selinux/millrace-selinux', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
+install_data('millrace-keep', 'selinux/millrace-selinux', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
 
 manual = get_option('datadir') / 'doc/millrace/manual'
 install_subdir('doc', strip_directory: true, exclude_files: ['console.png'], install_dir: manual)

@@ -170,9 +170,11 @@ check "no node has restarted during the polkit checks" same "$before" "$(node_pi
 check "the package is removed" h1 dpkg -r millrace
 check "removal stops the daemon" same inactive "$(h1 systemctl is-active millraced || true)"
 check "removal leaves nodes alone" same "$before" "$(node_pids)"
+check "removal keeps the launcher of the nodes" there /usr/libexec/millrace/millrace-launch
 h1 systemctl kill --kill-whom=all -s KILL $nodes
 h1 systemctl stop $nodes
 check "the package is purged" h1 dpkg -P millrace
+check "purge removes the launcher with the last node" gone /usr/libexec/millrace
 check "purge removes settings" gone /etc/millrace/hostd.yaml
 check "purge removes files of nodes" gone /etc/millrace/nodes
 check "purge removes drop-ins" gone /etc/systemd/system/kafka@my-cluster-kafka-0.service.d

@@ -13,6 +13,10 @@
 #define UNDOINGS 6
 #define DOUBLINGS 3
 #define QUIET_USEC (600 * SEC)
+/* A node that fails after this many starts in a row waits for the next, twice as long each time. */
+#define STARTS 3
+#define START_DELAY_USEC (4 * SEC)
+#define START_DOUBLINGS 4
 #define FLAPPING "steps on %s keep undoing each other, so they are slowed"
 
 /* Identifies the state in which a step leaves its subject. It is never 0. */
@@ -26,6 +30,8 @@ typedef struct History {
         uint64_t changed_usec; /* when the newest state began; 0: it was only created */
         int64_t spec;          /* see spec_version(); -1: not known yet */
         int n_undoings;
+        int n_starts; /* of a node, since it was ready or one of its objects changed */
+        uint64_t started_usec;
         bool is_flapping_reported;
 } History;
 
@@ -80,6 +86,10 @@ static void add_step(History *history, const Step *step, uint64_t now) {
                 history->refill_usec = (is_repeated ? history->refill_usec : now) + DELAY_USEC;
                 history->written = state;
         }
+        if (step->verb == MR_VERB_START) {
+                history->n_starts++;
+                history->started_usec = now;
+        }
         if (state == history->states[0])
                 return;
         /* A guard closes and opens again for each node that a drain takes. */
@@ -103,6 +113,11 @@ void limiter_note(Tracked *tracked, const Step *step) {
         Limiter *limiter = TRACKED_STATE(tracked->limiter);
         if (!is_skipped)
                 add_step(find_history(limiter, step->subject, true), step, now_usec());
+        History *node = step->node && step->verb != MR_VERB_START && !step->is_memory
+                                ? find_history(limiter, step->node, false)
+                                : NULL;
+        if (node)
+                node->n_starts = 0;
 }
 
 static void drop_quiet(Limiter *limiter, uint64_t now) {
@@ -111,6 +126,7 @@ static void drop_quiet(Limiter *limiter, uint64_t now) {
         for (size_t i = 0; i < limiter->n; i++) {
                 History history = limiter->items[i];
                 if (history.refill_usec > now ||
+                    (history.n_starts > 0 && history.started_usec + QUIET_USEC > now) ||
                     (history.changed_usec > 0 && history.changed_usec + QUIET_USEC > now))
                         limiter->items[n++] = history;
                 else
@@ -196,9 +212,43 @@ static void slow_repair(Tracked *tracked, const History *history, Plan *plan, si
                            "another client keeps changing it; it is reverted at most every 30 s"));
 }
 
+static void slow_start(Tracked *tracked, const History *history, Plan *plan, size_t at) {
+        const Step *step = plan_at(plan, at);
+        const int over = history->n_starts - STARTS;
+
+        if (step->verb != MR_VERB_START || !step->is_repair || step->begins_anew || step->waits ||
+            over < 0)
+                return;
+        const uint64_t now = now_usec(),
+                       until = history->started_usec +
+                               (START_DELAY_USEC
+                                << (over < START_DOUBLINGS ? over : START_DOUBLINGS));
+        if (until <= now)
+                return;
+        workqueue_add_after(tracked, until - now);
+        plan_hold_step(plan, at,
+                       plan_waitf(plan, (Wait){WAIT_TIME, "StartLimit", step->node},
+                                  "it keeps failing, so up to a minute passes between its starts"));
+}
+
+static void forget_starts_of_ready(Tracked *tracked) {
+        Limiter *limiter = tracked->limiter;
+
+        for (size_t i = 0; i < limiter->n; i++) {
+                History *history = &limiter->items[i];
+                const NodeState *node =
+                        history->n_starts > 0
+                                ? node_states_find(tracked_nodes(tracked), history->subject)
+                                : NULL;
+                if (node && node->is_ready)
+                        history->n_starts = 0;
+        }
+}
+
 void limiter_guard(Emitter *emitter, Tracked *tracked, Plan *plan) {
         if (!tracked->limiter)
                 return;
+        forget_starts_of_ready(tracked);
         drop_quiet(tracked->limiter, now_usec());
         for (size_t i = 0; i < plan_size(plan); i++) {
                 History *history = find_history(tracked->limiter, plan_at(plan, i)->subject, false);
@@ -208,5 +258,6 @@ void limiter_guard(Emitter *emitter, Tracked *tracked, Plan *plan) {
                         follow_spec(history, spec_version(tracked));
                 slow_undoing(emitter, tracked, history, plan, i);
                 slow_repair(tracked, history, plan, i);
+                slow_start(tracked, history, plan, i);
         }
 }

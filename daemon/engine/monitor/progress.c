@@ -35,6 +35,7 @@ struct NodeProgress {
         Deadline deadline;
         uint64_t exit_usec;
         int64_t restarts, exits, behind;
+        int64_t failed_since; /* of its last failure that was counted as an exit */
         MrNodeState state;
         bool is_seen, is_ready;
         bool has_failed; /* since it was last ready */
@@ -94,11 +95,17 @@ static bool was_down(const NodeProgress *node) {
         return node->marks.states & ~BIT(MR_NODE_RUNNING);
 }
 
+/* A platform counts only its own restarts, and not the starts that millrace repeats. */
 static void count_exits(NodeProgress *node, const MrNodeFact *fact) {
+        const bool has_failed_anew = fact->state == MR_NODE_FAILED && fact->restarts == 0 &&
+                                     fact->since != node->failed_since;
+
         if (fact->state == MR_NODE_UNKNOWN)
                 return;
-        if (fact->restarts > node->restarts) {
-                node->exits += fact->restarts - node->restarts;
+        if (has_failed_anew)
+                node->failed_since = fact->since;
+        if (fact->restarts > node->restarts || has_failed_anew) {
+                node->exits += has_failed_anew ? 1 : fact->restarts - node->restarts;
                 node->exit_usec = now_usec();
                 node->has_failed = true;
                 if (node->exits < LOOP_EXITS)

@@ -37,7 +37,7 @@ static void sort_nodes(Judge *judge) {
         MR_EACH (node, *judge->input->nodes) {
                 if (!node->is_ready)
                         mr_tree_set(judge->unready, node->name, NULL);
-                if (is_down(node, is_repairing(judge)))
+                if (is_down(node, is_repairing(judge) || judge->input->pace.has_crash_loop))
                         mr_tree_set(judge->down, node->name, NULL);
         }
 }

@@ -234,6 +234,17 @@ int file_read(const char *path, char **ret, size_t *ret_size) {
         return 1;
 }
 
+/* An owner or a mode can be corrected at any time, so that failure is tried again. */
+int failure_of_read(Failure *failure, const char *path) {
+        if (errno == EACCES)
+                return failure_set(failure, LAUNCH_NO_STORAGE,
+                                   "cannot read %s: %s; the daemon repairs its owner and mode, "
+                                   "unless the node is held or its cluster is paused",
+                                   path, strerror(errno));
+        return failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s" ADVICE, path,
+                           strerror(errno));
+}
+
 /* One path a line. A node whose storage was never prepared has no such file. */
 static int known_read(const char *node_directory, Launch *ret, Failure *failure) {
         _cleanup_(text_free) char *path = text_format("%s/.known", node_directory);
@@ -242,8 +253,7 @@ static int known_read(const char *node_directory, Launch *ret, Failure *failure)
         if (!file_read(path, &ret->known_text, &size)) {
                 if (errno == ENOENT)
                         return 0;
-                return failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s" ADVICE, path,
-                                   strerror(errno));
+                return failure_of_read(failure, path);
         }
         for (char *line = ret->known_text, *next; line && *line; line = next) {
                 next = strchr(line, '\n');
@@ -263,8 +273,7 @@ int launch_read(const char *node_directory, Launch *ret, Failure *failure) {
         size_t size = 0;
 
         if (!file_read(path, &text, &size))
-                return failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s" ADVICE, path,
-                                   strerror(errno));
+                return failure_of_read(failure, path);
 
         if (launch_parse(text, size, path, ret, failure) < 0)
                 return -1;

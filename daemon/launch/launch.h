@@ -107,6 +107,9 @@ void launch_done(Launch *launch);
  */
 int file_read(const char *path, char **ret, size_t *ret_size) _must_check_;
 
+/* Sets the failure for a file of the node that file_read() could not read, and returns -1. */
+int failure_of_read(Failure *failure, const char *path);
+
 /* Replaces a file with one of mode 0600, because only the launcher and java read it. Returns NULL
  * and sets errno on failure. */
 FILE *file_create(const char *path);

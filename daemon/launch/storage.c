@@ -54,8 +54,7 @@ int manifest_copy(const char *node_directory, const char *run_directory, Failure
 
         if (!file_read(from, &data, &size)) {
                 if (errno != ENOENT)
-                        return failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s", from,
-                                           strerror(errno));
+                        return failure_of_read(failure, from);
                 /* A copy from an earlier start would describe the wrong configuration. */
                 (void) unlink(to);
                 return 0;

@@ -48,8 +48,7 @@ static int add_store(const char *file, const char *path, Failure *failure) {
         size_t size;
 
         if (!file_read(file, &pem, &size))
-                return failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s", file,
-                                   strerror(errno));
+                return failure_of_read(failure, file);
         FILE *store = file_create(path);
         bool is_valid = store && jks_write(pem, store), is_bad = !store || ferror(store);
         if ((store && fclose(store) != 0) || is_bad)
@@ -150,9 +149,7 @@ int workspace_enter(const char *node_directory, const char *run_directory, Launc
                         return -1;
         }
         if (!file_read(path, &text, &size))
-                return errno == ENOENT ? 0
-                                       : failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s",
-                                                     path, strerror(errno));
+                return errno == ENOENT ? 0 : failure_of_read(failure, path);
         if (workspace_parse(text, size, &workspace, failure) < 0)
                 return -1;
         if ((mkdir(work, 0700) < 0 && errno != EEXIST) || chdir(work) < 0)

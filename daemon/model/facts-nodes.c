@@ -216,6 +216,12 @@ const char *facts_node_stop_refusal(const MrFacts *facts, const char *node) {
                        : NULL;
 }
 
+const char *facts_node_start_fault(const MrFacts *facts, const char *node, const char *key) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed, key)
+                       : NULL;
+}
+
 bool facts_node_has_other_clock(const MrFacts *facts, const char *node) {
         return mr_facts_node(facts, node) &&
                mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_OTHER_CLOCK_KEY,

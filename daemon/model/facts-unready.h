@@ -13,6 +13,8 @@ int64_t facts_node_loaded_logs(const MrNodeFact *fact);
 int64_t facts_node_killed(const MrFacts *facts, const char *node);
 /* Why the node blocks a stop of its cluster, or NULL; see sdk/restart.h. */
 const char *facts_node_stop_refusal(const MrFacts *facts, const char *node);
+/* The text under one of the keys of sdk/start-fault.h, or NULL. */
+const char *facts_node_start_fault(const MrFacts *facts, const char *node, const char *key);
 /* See MR_OTHER_CLOCK_KEY. */
 bool facts_node_has_other_clock(const MrFacts *facts, const char *node);
 /* A text that differs for each process of an observed node. */

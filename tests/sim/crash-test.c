@@ -42,11 +42,13 @@ static void settle(Sim *sim, const char *what) {
         sim_violated(sim, "%s does not come to rest: %s", what, mr_buf_text(&text));
 }
 
-/* The operator's own certificate is lost, and a drop-in edited. */
+/* The operator's own certificate is lost, a drop-in edited, and a mode changed. */
 static void spoil(Sim *sim) {
         sim_note(sim, "fault: a certificate is lost, a drop-in edited");
         sim_lose_secret(sim, "c-cluster-operator-certs");
         mr_tree_set_string(mr_tree_at(sim->instances, 0), "dropin", "edited");
+        mr_tree_set(mr_tree_at(sim->instances, 0), "start_faults",
+                    mr_json_parse("[{\"message\": \"a wrong mode\", \"repairable\": true}]"));
         sim_host_changed(sim);
         sim_kick(sim);
         sim_run(sim, SIM_SEC);

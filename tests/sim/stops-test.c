@@ -172,6 +172,96 @@ static void a_discard_waits_for_a_usable_java(void **state _unused_) {
         AWAIT(sim, sim->n_data_removed == 1);
 }
 
+#define WRONG_MODE "[{\"message\": \"a wrong mode\", \"repairable\": true}]"
+
+static void report_faults(Sim *sim, const char *node, const char *json) {
+        const SimNode *own = sim_node(sim, node);
+
+        mr_tree_set(mr_tree_get(sim->instances, node), "start_faults", mr_json_parse(json));
+        if (own->machine)
+                sim_wire_signal(sim, own->machine);
+        else
+                sim_host_changed(sim);
+        sim_run(sim, 10 * SIM_SEC);
+}
+
+static bool has_faults(Sim *sim, const char *node) {
+        return mr_tree_size(mr_tree_get(mr_tree_get(sim->instances, node), "start_faults")) > 0;
+}
+
+static bool stop_says(Sim *sim, const char *node, const char *words) {
+        return has(sim_user_ok_to_stop(sim, sim_node(sim, node)->machine), words);
+}
+
+static void a_wrong_mode_is_repaired_unless_the_node_is_held(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        const size_t n = count_starts(sim, "c-dual-1");
+
+        sim_hold(sim, "c-dual-1", "a test");
+        report_faults(sim, "c-dual-1", WRONG_MODE);
+        CHECK(sim, has_faults(sim, "c-dual-1") && status_says(sim, "CannotStart"));
+        CHECK(sim, stop_says(sim, "c-dual-1", "c-dual-1 could not start again"));
+        sim_release(sim, "c-dual-1");
+        sim_run(sim, 20 * SIM_SEC);
+        CHECK(sim, !has_faults(sim, "c-dual-1") && !status_says(sim, "CannotStart"));
+        CHECK(sim, count_starts(sim, "c-dual-1") == n);
+}
+
+static void a_node_that_could_not_start_is_not_stopped(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        const size_t n = count_starts(sim, "c-dual-1");
+
+        report_faults(sim, "c-dual-1", "[{\"message\": \"run chmod\"}]");
+        CHECK(sim, status_says(sim, "CannotStart") && stop_says(sim, "c-dual-1", "run chmod"));
+        CHECK(sim, !stop_says(sim, "c-dual-2", "run chmod"));
+        step(&slip, "restart c-dual-1");
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, count_starts(sim, "c-dual-1") == n && plan_says(sim, "run chmod"));
+        /* The restart does not use that release. */
+        report_faults(sim, "c-dual-1", "[{\"message\": \"run chmod\", \"version\": \"1.0\"}]");
+        AWAIT(sim, sim_node(sim, "c-dual-1")->state != SIM_RUNNING);
+}
+
+static void a_discard_does_not_wait_for_the_data_that_it_replaces(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+        Sim *sim = slip.sim;
+        const MrTree *unit = mr_tree_get(mr_tree_get(sim->instances, "c-brokers-1"), "unit");
+        _cleanup_free_ char *faults =
+                mr_strf("[{\"message\": \"run chown\", \"claim\": \"%s\"}]",
+                        mr_tree_get_string(mr_tree_at(mr_tree_get(unit, "volumes"), 0), "claim"));
+
+        report_faults(sim, "c-brokers-1", faults);
+        step(&slip, "restart c-brokers-1");
+        sim_run(sim, 20 * SIM_SEC);
+        CHECK(sim, plan_says(sim, "run chown"));
+        step(&slip, "discard c-brokers-1");
+        AWAIT(sim, sim->n_data_removed == 1);
+}
+
+/* Each start ends at once, and systemd does not repeat it. */
+static void repeated_starts_back_off_and_are_no_change(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-dual"), 1);
+        Sim *sim = slip.sim;
+        SimNode *node = sim_node(sim, "c-dual-1");
+        size_t n_starts = 0;
+
+        step(&slip, "restart c-dual-1");
+        for (int i = 0; i < 3000; i++) {
+                sim_run(sim, 100 * SIM_MSEC);
+                _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+                const char *verdict = mr_tree_get_string(mr_tree_get(status, "verdict"), "state");
+                CHECK(sim, verdict && (n_starts < 4 || !mr_streq(verdict, "Changing")));
+                if (node->state != SIM_STARTING || sim->now - node->state_usec < 300 * SIM_MSEC)
+                        continue;
+                n_starts++;
+                sim_node_down(sim, node, SIM_FAILED);
+        }
+        CHECK(sim, n_starts > 4 && n_starts < 15);
+        check_whole(sim);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_outage_shows_during_a_slow_stop),
@@ -183,6 +273,10 @@ int main(void) {
                 cmocka_unit_test(a_killed_stop_names_the_setting_for_a_day),
                 cmocka_unit_test(a_restart_waits_for_a_usable_java),
                 cmocka_unit_test(a_discard_waits_for_a_usable_java),
+                cmocka_unit_test(a_wrong_mode_is_repaired_unless_the_node_is_held),
+                cmocka_unit_test(a_node_that_could_not_start_is_not_stopped),
+                cmocka_unit_test(a_discard_does_not_wait_for_the_data_that_it_replaces),
+                cmocka_unit_test(repeated_starts_back_off_and_are_no_change),
         };
 
         return cmocka_run_group_tests_name("stops", tests, NULL, NULL);

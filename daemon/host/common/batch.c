@@ -102,6 +102,12 @@ static const MrField file_write_fields[] = {
 static const MrField file_remove_fields[] = {INSTANCE_FIELD, FILE_FIELD, {}};
 static const MrField unit_fields[] = {INSTANCE_FIELD, CLASS_FIELD, {}};
 
+static const MrField repair_fields[] = {
+        INSTANCE_FIELD,
+        MR_STRINGS("private_files", HostStep, files, .doc = "Files that only its user may read."),
+        {},
+};
+
 static const MrField stop_fields[] = {
         INSTANCE_FIELD,
         CLASS_FIELD,
@@ -197,6 +203,7 @@ static const struct {
         [HOST_ORIGIN_RETURN] = {"origin.return", origin_fields},
         [HOST_ORIGIN_RELEASE] = {"origin.release", origin_fields},
         [HOST_ORIGIN_FINISH] = {"origin.finish", origin_fields},
+        [HOST_PERMISSIONS_REPAIR] = {"permissions.repair", repair_fields},
 };
 
 typedef struct Document {

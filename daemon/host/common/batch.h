@@ -44,6 +44,7 @@ typedef enum HostOp {
         HOST_ORIGIN_RETURN,
         HOST_ORIGIN_RELEASE,
         HOST_ORIGIN_FINISH,
+        HOST_PERMISSIONS_REPAIR,
         _HOST_OP_MAX,
 } HostOp;
 

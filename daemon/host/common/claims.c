@@ -475,9 +475,9 @@ int host_claim_check(const char *root, const HostVolume *volume, const HostClass
                                "claim %s does not exist in storage class %s; create it first",
                                volume->claim, volume->storage_class);
         if (st.st_uid != uid)
-                return mr_fail(
-                        err, MR_INVALID, NULL,
-                        "the data of claim %s does not belong to %s; use a claim of this class",
-                        volume->claim, class->user);
+                return mr_fail(err, MR_INVALID, NULL,
+                               "the data of claim %s does not belong to %s; stop its node and "
+                               "correct the owner with chown -R, or use a claim of this class",
+                               volume->claim, class->user);
         return 0;
 }

@@ -1,4 +1,5 @@
 host_sources += files(
+  'access.c',
   'artifacts.c',
   'aside-limits.c',
   'aside-restore.c',
@@ -19,6 +20,7 @@ host_sources += files(
   'origin.c',
   'peers-news.c',
   'peers.c',
+  'permissions.c',
   'properties.c',
   'render.c',
   'reserve.c',

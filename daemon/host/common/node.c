@@ -13,10 +13,6 @@
 #include "origin.h"
 #include "sdk/str.h"
 
-#define NODE_MODE 0750
-#define FILE_MODE 0640
-#define PRIVATE_MODE 0600
-
 int host_node_open(const char *root, const char *instance, HostDir *ret, MrError *err) {
         _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
 
@@ -38,12 +34,13 @@ static int node_make(const char *root, const HostStep *step, gid_t *ret_gid, Hos
         int r = host_class_ids(step->class, &uid, ret_gid, err);
         if (r >= 0)
                 r = host_dir_open(root, HOST_NODES_DIRECTORY, true, &nodes, err);
-        return r < 0 ? r : host_dir_make(&nodes, step->instance, *ret_gid, NODE_MODE, ret, err);
+        return r < 0 ? r
+                     : host_dir_make(&nodes, step->instance, *ret_gid, HOST_NODE_MODE, ret, err);
 }
 
 int host_node_file_write(const char *root, const HostStep *step, MrError *err) {
         _cleanup_dir_ HostDir node = HOST_DIR_INIT;
-        HostAccess access = {.uid = geteuid(), .mode = FILE_MODE};
+        HostAccess access = {.uid = geteuid(), .mode = HOST_FILE_MODE};
         _cleanup_(mr_buf_wipe) MrBuf bytes = {};
 
         if (step->is_base64 <= 0)
@@ -52,7 +49,7 @@ int host_node_file_write(const char *root, const HostStep *step, MrError *err) {
                 return mr_fail(err, MR_INVALID, "content", "this is not base64; encode the file");
         int r = node_make(root, step, &access.gid, &node, err);
         if (r >= 0 && step->is_private > 0) {
-                access.mode = PRIVATE_MODE;
+                access.mode = HOST_PRIVATE_MODE;
                 r = host_class_ids(step->class, &access.uid, &access.gid, err);
         }
         return r < 0 ? r
@@ -184,8 +181,8 @@ int host_node_unit_write(const char *root, const HostConfig *config, const HostS
             (r = host_file_remove(&node, HOST_LEFT_NAME, err)) < 0)
                 return r;
         host_render_launch(step->properties, config, &launch);
-        changed = r =
-                host_file_write(&node, "launch", launch.data, launch.size, gid, FILE_MODE, err);
+        changed = r = host_file_write(&node, "launch", launch.data, launch.size, gid,
+                                      HOST_FILE_MODE, err);
         if (r < 0 || (r = known_note(root, step, err)) < 0)
                 return r;
         r = dropin_write(root, config, step, err);
@@ -193,8 +190,8 @@ int host_node_unit_write(const char *root, const HostConfig *config, const HostS
                 return r;
         changed |= r;
         host_render_manifest(step->class_name, step->instance, step->properties->tree, &manifest);
-        r = host_file_write(&node, "manifest.json", manifest.data, manifest.size, gid, FILE_MODE,
-                            err);
+        r = host_file_write(&node, "manifest.json", manifest.data, manifest.size, gid,
+                            HOST_FILE_MODE, err);
         return r < 0 ? r : changed | r;
 }
 

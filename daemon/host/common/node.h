@@ -8,6 +8,9 @@
 #include "sdk/str.h"
 
 #define HOST_MANIFEST_MAX (4U * 1024 * 1024)
+#define HOST_NODE_MODE 0750
+#define HOST_FILE_MODE 0640
+#define HOST_PRIVATE_MODE 0600
 
 /* Each returns 1 if something changed, otherwise 0. */
 int host_node_file_write(const char *root, const HostStep *step, MrError *err) _must_check_;

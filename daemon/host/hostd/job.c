@@ -9,6 +9,7 @@
 #include "host/common/distribution.h"
 #include "host/common/node.h"
 #include "host/common/peers.h"
+#include "host/common/permissions.h"
 #include "host/common/slices.h"
 #include "sdk/str.h"
 
@@ -281,6 +282,8 @@ static int step_run(HostJob *job, MrError *err) {
         case HOST_FILE_WRITE:
         case HOST_FILE_REMOVE:
                 return run_file(job, step, err);
+        case HOST_PERMISSIONS_REPAIR:
+                return host_permissions_repair(job->args.root, job->args.config, step, err);
         case HOST_UNIT_WRITE:
                 return run_unit_write(job, step, err);
         case HOST_UNIT_REMOVE:

@@ -8,6 +8,7 @@
 #include "host/common/consent.h"
 #include "host/common/distribution.h"
 #include "host/common/files.h"
+#include "host/common/markers.h"
 #include "host/common/origin.h"
 #include "host/common/render.h"
 #include "sdk/str.h"
@@ -86,7 +87,8 @@ static int file_changed(sd_event_source *source, const struct inotify_event *eve
         /* The directory is gone. If it is recreated, the next refresh watches the new one. */
         if (event->mask & (IN_DELETE_SELF | IN_IGNORED | IN_UNMOUNT))
                 watched->inotify = sd_event_source_disable_unref(watched->inotify);
-        if (event->len > 0 && event->name[0] == '.')
+        if (event->len > 0 && event->name[0] == '.' &&
+            !(event->mask & IN_ATTRIB && mr_streq(event->name, HOST_KNOWN_NAME)))
                 return 0;
         pending_add(watched->watch, watched->instance);
         return 0;
@@ -175,8 +177,27 @@ static void distributions_watch(HostWatch *watch, const HostConfig *config) {
 
         for (size_t i = 0; i < config->distributions.n; i++) {
                 _cleanup_free_ char *unit = host_distribution_unit(&distributions[i]);
+                _cleanup_free_ char *directory = host_distribution_directory(&distributions[i]);
 
                 unit_watch(watch, unit, "");
+                directory_watch(watch, directory, "", WATCH_MASK_BASE);
+                if (distributions[i].extras)
+                        directory_watch(watch, distributions[i].extras, "", WATCH_MASK_BASE);
+        }
+}
+
+/* A new owner or mode of data/, or of an entry in it, may prevent a start. */
+static void storage_watch(HostWatch *watch, const char *path) {
+        _cleanup_dir_ HostDir base = HOST_DIR_INIT;
+        _cleanup_names_ HostNames names = {};
+
+        directory_watch(watch, path, "", WATCH_MASK_BASE);
+        if (host_dir_open(watch->root, path, false, &base, NULL) < 0 || base.fd < 0 ||
+            host_dir_list(&base, false, &names, NULL) < 0)
+                return;
+        for (size_t i = 0; i < names.n; i++) {
+                _cleanup_free_ char *data = mr_strf("%s/%s/data", path, names.items[i]);
+                directory_watch(watch, data, "", WATCH_MASK_BASE);
         }
 }
 
@@ -222,7 +243,7 @@ void host_watch_refresh(HostWatch *watch, const HostConfig *config) {
         for (size_t i = 0; i < MR_ELEMENTS(shared); i++)
                 directory_watch(watch, shared[i], "", WATCH_MASK);
         for (size_t i = 0; i < config->storage_classes.n; i++)
-                directory_watch(watch, classes[i].path, "", WATCH_MASK_BASE);
+                storage_watch(watch, classes[i].path);
         if (host_dir_open(watch->root, HOST_NODES_DIRECTORY, false, &nodes, NULL) < 0 ||
             nodes.fd < 0 || host_dir_list(&nodes, false, &names, NULL) < 0)
                 log_debug(NULL, NULL, "There are no nodes to watch yet.");

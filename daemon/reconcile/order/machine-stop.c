@@ -4,8 +4,10 @@
 #include "machine-stop.h"
 
 #include "gates.h"
+#include "model/facts-unready.h"
 #include "pace.h"
 #include "sdk/restart.h"
+#include "sdk/start-fault.h"
 #include "str.h"
 
 #define DUTY_DATA "data"
@@ -66,6 +68,18 @@ static void judge_own(const Judge *judge, const Node *node) {
                             health->in_the_way ? health->in_the_way : "the others need it"));
         if (health->interrupts)
                 add(judge->breaks, mr_strf("without %s, %s", node->name, health->interrupts));
+}
+
+static void judge_return(const Judge *judge, const Node *node) {
+        const MrFacts *facts = judge->input->facts;
+        const char *lasting = facts_node_start_fault(facts, node->name, MR_CANNOT_START_KEY),
+                   *why = lasting
+                                  ?: facts_node_start_fault(facts, node->name,
+                                                            MR_WRONG_PERMISSIONS_KEY);
+
+        if (why)
+                add(lasting || node->is_held || judge->input->paused ? judge->breaks : judge->waits,
+                    mr_strf("%s could not start again: %s", node->name, why));
 }
 
 /* The voters of one role form a quorum, which is judged once, for the first of them. */
@@ -137,6 +151,8 @@ static bool judge_machine(const Judge *judge, const Plan *plan) {
         for (const Node *node = judge->nodes; node < judge->end; node++) {
                 if (is_here(judge, node) && node->state == MR_NODE_STOPPING)
                         add(judge->waits, mr_strf("%s is still stopping", node->name));
+                if (goes_down(judge, node))
+                        judge_return(judge, node);
                 is_up |= goes_down(judge, node);
                 is_spread |= node->machine && !is_here(judge, node);
         }

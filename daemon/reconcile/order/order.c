@@ -401,6 +401,7 @@ static void plan_all(Order *order) {
         if (!input->is_deleted) {
                 plan_shared(order);
                 drain_mark_steps(input, order->plan);
+                order_add_repairs(order);
                 order_leaves(order);
                 plan_nodes(order);
                 resize_take_turns(order);

@@ -24,6 +24,8 @@ const Wait *order_object_wait(const Order *order, const char *pending);
 /* starts.c: add the start of a wanted node, and of a retained one that is needed. */
 void order_add_start(Order *order, const MrNodeWanted *wanted);
 void order_start_retained(Order *order, const MrNodeHealth *health);
+/* Adds the repairs of owners and modes that prevent a start. They never wait for a turn. */
+void order_add_repairs(Order *order);
 /* ways.c: whether the change creates a way, such as a service or route. */
 bool order_is_new_way(const Change *change);
 /* Adds a new way. One that replaces a way still in use is added with the node's restart

@@ -1,12 +1,14 @@
-/* Plans the start of a node that is down. */
+/* Plans the start of a node that is down, and the repairs that a start needs. */
 
 #include "empty.h"
 #include "gates.h"
+#include "model/facts-unready.h"
 #include "order.h"
 #include "reconcile/report/advice.h"
 #include "sdk/adoption.h"
 #include "sdk/effects.h"
 #include "sdk/frozen-text.h"
+#include "sdk/start-fault.h"
 #include "str.h"
 
 /* Seconds until a node stopped by hand is started; 0: now. */
@@ -99,4 +101,43 @@ void order_start_retained(Order *order, const MrNodeHealth *health) {
                 order_add_start(
                         order,
                         &(MrNodeWanted){.node = found->node, .ns = found->ns, .role = fact->role});
+}
+
+static const MrManifest *permissions_of(Order *order, const MrManifest *found) {
+        MrTree *body = mr_tree_new_map(), *names = mr_tree_need_list(body, "private_files");
+        const MrManifest *file;
+
+        for (size_t i = 0; (file = mr_manifests_at(order->input->wanted, i)); i++)
+                if (file->is_private && mr_below(file->name, found->node))
+                        mr_tree_append(names,
+                                       mr_tree_new_string(mr_below(file->name, found->node)));
+        return plan_manifest(order->plan,
+                             &(MrManifest){.kind = MR_PERMISSIONS_KIND,
+                                           .ns = found->ns,
+                                           .name = found->node,
+                                           .node = found->node,
+                                           .machine = found->machine},
+                             body);
+}
+
+void order_add_repairs(Order *order) {
+        const PlanInput *input = order->input;
+
+        for (size_t i = 0; i < mr_manifests_nodes(input->wanted); i++) {
+                const char *node = mr_manifests_node_at(input->wanted, i)->node,
+                           *wrong = facts_node_start_fault(input->facts, node,
+                                                           MR_WRONG_PERMISSIONS_KEY);
+                const MrManifest *found = wrong ? order_object_of(order, node) : NULL;
+                if (!found)
+                        continue;
+                const MrManifest *manifest = permissions_of(order, found);
+                plan_add(order->plan,
+                         (Step){.verb = MR_VERB_UPDATE,
+                                .manifest = manifest,
+                                .ns = found->ns,
+                                .node = node,
+                                .subject = diff_subject(plan_arena(order->plan), manifest),
+                                .reason = mr_arena_strdup(plan_arena(order->plan), wrong),
+                                .is_repair = true});
+        }
 }

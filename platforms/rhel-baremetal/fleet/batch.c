@@ -9,6 +9,7 @@
 #include "restart.h"
 #include "rhel-baremetal/names.h"
 #include "space.h"
+#include "start-fault.h"
 #include "str.h"
 
 typedef struct Batch {
@@ -108,6 +109,15 @@ static void add_unit(Batch *batch, MrVerb verb, const MrManifest *manifest) {
                             mr_tree_copy(mr_tree_get(manifest->body, "properties")));
 }
 
+static void add_repair(Batch *batch, const MrManifest *manifest) {
+        MrTree *step = add_step(batch, "permissions.repair");
+
+        mr_tree_set_string(step, "instance",
+                           instance_name(batch->arena, manifest->ns, manifest->node));
+        mr_tree_set(step, "private_files",
+                    mr_tree_copy(mr_tree_get(manifest->body, "private_files")));
+}
+
 static void add_origin(Batch *batch, const MrManifest *manifest) {
         static const char *const moves[] = {[MR_NODE_TAKE] = "origin.take",
                                             [MR_NODE_WITHDRAW] = "origin.withdraw",
@@ -149,6 +159,8 @@ static void add_action(Batch *batch, const MrAction *action) {
                 add_reserve(batch, manifest);
         else if (mr_streq(manifest->kind, "Origin") || mr_streq(manifest->kind, MR_FOREIGN_NODE))
                 add_origin(batch, manifest);
+        else if (mr_streq(manifest->kind, MR_PERMISSIONS_KIND))
+                add_repair(batch, manifest);
         else if (mr_streq(manifest->kind, "File"))
                 add_file(batch, action->verb, manifest);
         else

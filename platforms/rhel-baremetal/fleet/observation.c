@@ -19,6 +19,7 @@
 #include "retained.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
+#include "start-fault.h"
 #include "str.h"
 #include "unready.h"
 
@@ -173,7 +174,14 @@ MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
         const MrTree *instance = mr_tree_at(mr_tree_get(observed, "instances"), i);
         int64_t killed = mr_tree_get_int(instance, "killed", 0),
                 began = mr_tree_get_int(instance, "started_usec", 0);
+        const MrTree *faults = mr_tree_get(instance, START_FAULTS);
 
+        for (size_t k = mr_tree_size(faults); k-- > 0;)
+                mr_tree_set_string(node,
+                                   mr_tree_get_bool(mr_tree_at(faults, k), "repairable", false)
+                                           ? MR_WRONG_PERMISSIONS_KEY
+                                           : MR_CANNOT_START_KEY,
+                                   mr_tree_get_string(mr_tree_at(faults, k), "message"));
         if (began > 0)
                 mr_tree_set_int(node, MR_BEGAN_KEY, began);
         if (mr_tree_get(instance, "unit"))
@@ -210,6 +218,9 @@ static void add_instance(Seen *seen, const char *name, const MrTree *instance) {
         add_files(seen, instance, ns, node, owner);
         add_unit(seen, instance, ns, node, owner);
         name_sockets(seen, name, mr_tree_get(mr_tree_get(instance, "running"), "jvm_options"));
+        if (mr_tree_get(instance, START_FAULTS))
+                mr_tree_set(mr_tree_need_map(seen->out->host, START_FAULTS), name,
+                            mr_tree_copy(mr_tree_get(instance, START_FAULTS)));
         if (port)
                 mr_tree_set(mr_tree_need_map(seen->out->host, MR_MACHINE_KEY(first_ports)),
                             mr_arena_strf(seen->arena, "%s/%s", ns, node), mr_tree_copy(port));

@@ -7,6 +7,7 @@ static const MrFactField fields[] = {
         MR_FACT("replaced_java", HostExtras, replaced_java),
         MR_FACT("former_name", HostExtras, former_name),
         MR_FACT("java", HostExtras, java),
+        MR_FACT(START_FAULTS, HostExtras, start_faults),
         {},
 };
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "lower.h"
+#include "records.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 #include "verdict.h"
@@ -95,6 +96,62 @@ const char *lower_java_problem(const Lowering *lowering, const MrWorkload *workl
                              version ? "Java " : "missing", version ?: "", JAVA_MIN);
 }
 
+static const MrTree *faults_of(const Lowering *lowering, const char *node) {
+        return mr_tree_get(
+                lower_host_extras(lowering, lower_home(lowering, node).machine).start_faults,
+                instance_name(lowering->arena, lowering->ns, node));
+}
+
+static bool keeps_claim(const Lowering *lowering, const char *node, const char *claim) {
+        if (lower_home(lowering, node).leaves ||
+            mr_record_get(lowering->facts, MR_RECORD_DISCARD, lowering->ns, node))
+                return false;
+        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
+                if (mr_streq(instance_name(lowering->arena, lowering->ns, part->volume.claim),
+                             claim))
+                        return true;
+        return false;
+}
+
+/* A fault must not hold back the restart that leaves its cause behind. */
+static bool outlasts_restart(const Lowering *lowering, const MrWorkload *workload,
+                             const MrTree *fault) {
+        const char *claim = mr_tree_get_string(fault, "claim"),
+                   *version = mr_tree_get_string(fault, "version"),
+                   *set = mr_tree_get_string(fault, "artifacts");
+
+        return (!claim || keeps_claim(lowering, workload->node, claim)) &&
+               (!version || mr_streq(version, workload->version)) &&
+               (!set || mr_streq(set, lower_artifacts_id(lowering, workload->node)));
+}
+
+static const char *fault_text(const Lowering *lowering, const char *node, const MrTree *fault) {
+        const char *machine = lower_home(lowering, node).machine;
+
+        return mr_arena_strf(lowering->arena, "%s could not start again%s%s: %s", node,
+                             machine ? " on " : "", machine ?: "",
+                             mr_tree_get_string(fault, "message") ?: "");
+}
+
+/* A node that is down has nothing to lose by a start, so only a running one waits. */
+const char *lower_start_fault(const Lowering *lowering, const MrWorkload *workload) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+        const MrTree *faults = faults_of(lowering, workload->node);
+
+        for (size_t i = 0; fact && fact->state == MR_NODE_RUNNING && i < mr_tree_size(faults); i++)
+                if (outlasts_restart(lowering, workload, mr_tree_at(faults, i)))
+                        return fault_text(lowering, workload->node, mr_tree_at(faults, i));
+        return NULL;
+}
+
+static void warn_of_faults(Lowering *lowering, const char *node) {
+        const MrTree *faults = faults_of(lowering, node);
+
+        for (size_t i = 0; i < mr_tree_size(faults); i++)
+                mr_manifests_warn(lowering->out, "CannotStart", "%s",
+                                  fault_text(lowering, node, mr_tree_at(faults, i)));
+}
+
 static const char *time_text(int64_t seconds) {
         return seconds <= 600 ? "ten minutes" : seconds <= 7200 ? "two hours" : "a day";
 }
@@ -148,6 +205,8 @@ void lower_warn_of_changes(Lowering *lowering) {
                 else if (mr_tree_has_string(extras.replaced_java,
                                             instance_name(lowering->arena, lowering->ns, node)))
                         mr_tree_set(outdated, node, NULL);
+                if (!problem)
+                        warn_of_faults(lowering, node);
                 if (former && mr_streq(former, host->address))
                         mr_tree_set_string(renamed, former, host->fqdn);
         }

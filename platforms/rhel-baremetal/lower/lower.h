@@ -77,6 +77,8 @@ const char *lower_distribution_problem(const Lowering *lowering, const MrWorkloa
 const char *lower_mask(const Lowering *lowering, const char *node);
 /* Why the Java of a running node could not start it again, or NULL. */
 const char *lower_java_problem(const Lowering *lowering, const MrWorkload *workload);
+/* The same for what its host reports: owners, modes and missing software. */
+const char *lower_start_fault(const Lowering *lowering, const MrWorkload *workload);
 /* Why the running node would not start with these properties, or NULL. */
 const char *lower_port_problem(Lowering *lowering, const char *node, const MrTree *properties);
 /* Takes the package's metrics agent out of the finished units of hosts that lack it, and warns
@@ -120,11 +122,13 @@ bool lower_keeps_jars(const Lowering *lowering, const MrWorkload *workload);
 void lower_adoption(const Lowering *lowering);
 
 /* environment.c */
+#define START_FAULTS "start_faults"
 typedef struct HostExtras {
         const MrTree *consents;      /* map by service; NULL from a hostd of 0.3 */
         const MrTree *replaced_java; /* list of instances that started before their Java */
         const char *former_name;     /* the address that a renamed host keeps */
         const MrTree *java;          /* path, version, missing */
+        const MrTree *start_faults;  /* map by instance: the lists of Observe */
 } HostExtras;
 
 HostExtras lower_host_extras(const Lowering *lowering, const char *machine);

@@ -389,12 +389,29 @@ static void ensure_distribution(Sim *sim, const MrTree *step) {
         }
 }
 
+static void repair_permissions(Sim *sim, const MrTree *step) {
+        MrTree *faults =
+                mr_tree_get(mr_tree_get(sim->instances, text(step, "instance")), "start_faults");
+
+        check_hold(sim, step);
+        for (size_t i = mr_tree_size(faults); i-- > 0;)
+                if (mr_tree_get_bool(mr_tree_at(faults, i), "repairable", false))
+                        mr_tree_remove_at(faults, i);
+        sim_happened(sim, "update", "Permissions");
+}
+
 static void (*const operations[_HOST_OP_MAX])(Sim *sim, const MrTree *step) = {
-        [HOST_CLAIM_CREATE] = create_claim, [HOST_CLAIM_REMOVE] = remove_claim,
-        [HOST_FILE_WRITE] = write_file,     [HOST_FILE_REMOVE] = remove_file,
-        [HOST_UNIT_WRITE] = write_unit,     [HOST_UNIT_REMOVE] = remove_unit,
-        [HOST_START] = start_node,          [HOST_STOP] = stop_node,
-        [HOST_RESTART] = restart_node,      [HOST_DISTRIBUTION_ENSURE] = ensure_distribution,
+        [HOST_CLAIM_CREATE] = create_claim,
+        [HOST_CLAIM_REMOVE] = remove_claim,
+        [HOST_FILE_WRITE] = write_file,
+        [HOST_FILE_REMOVE] = remove_file,
+        [HOST_UNIT_WRITE] = write_unit,
+        [HOST_UNIT_REMOVE] = remove_unit,
+        [HOST_START] = start_node,
+        [HOST_STOP] = stop_node,
+        [HOST_RESTART] = restart_node,
+        [HOST_DISTRIBUTION_ENSURE] = ensure_distribution,
+        [HOST_PERMISSIONS_REPAIR] = repair_permissions,
 };
 
 void sim_host_carry_out(Sim *sim, const MrTree *step) {

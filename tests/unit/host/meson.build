@@ -25,6 +25,7 @@ unit_tests += [
   'host/hostd/inspect',
   'host/hostd/observe/cause',
   'host/hostd/observe/facts',
+  'host/hostd/observe/faults',
   'host/hostd/observe/growth',
   'host/hostd/observe/known',
   'host/hostd/show',

@@ -3,6 +3,7 @@ host_sources += files(
   'causes.c',
   'changes.c',
   'facts.c',
+  'faults.c',
   'growth.c',
   'known.c',
   'node.c',

@@ -7,6 +7,7 @@
 #include "causes.h"
 #include "changes.h"
 #include "facts.h"
+#include "faults.h"
 #include "host/common/artifacts.h"
 #include "host/common/aside.h"
 #include "host/common/claims.h"
@@ -137,11 +138,14 @@ static void set_unit(const HostObserver *observer, MrTree *tree, const Instance 
 }
 
 static void set_instance(const HostObserver *observer, MrTree *instances, Instance *instance) {
+        const Observation *o = instance->observation;
         MrTree *tree = mr_tree_need_map(instances, instance->name);
         HostNode *node = &instance->node;
         MrTree *running = NULL;
 
         set_unit(observer, tree, instance);
+        host_faults_observe((HostUnit){observer->root, o->config, instance->name, node->properties},
+                            &instance->state, o->n, tree);
         /* systemd neither reads nor enables a masked unit. */
         bool is_unread = instance->state.is_outdated && !node->is_masked;
         mr_tree_set_bool(tree, "enabled", node->is_enabled || node->is_masked);

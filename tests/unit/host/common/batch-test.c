@@ -33,6 +33,7 @@ static int parse(void *config, const char *json, HostBatch **ret, MrError *err) 
         ORIGIN("prepare", PREPARE)                                                                 \
         ORIGIN("take", "")                                                                         \
         ORIGIN("withdraw", "") ORIGIN("return", "") ORIGIN("release", "") ORIGIN("finish", "")
+#define REPAIR ",{\"op\":\"permissions.repair\",\"instance\":\"a-0\",\"private_files\":[\"a\"]}"
 #define RESERVE ",{\"op\":\"reserve.free\",\"storage_class\":\"fast\",\"claim\":\"data-a-0\"}"
 
 static void every_operation_is_understood(void **state) {
@@ -59,7 +60,7 @@ static void every_operation_is_understood(void **state) {
                                                         "\"software\":\"kafka\",\"version\":\"3.9."
                                                         "1\"}," ARTIFACTS
                                                         "," ASIDE("restore") "," ASIDE("purge")
-                                                                RESERVE ADOPTION "]}";
+                                                                RESERVE ADOPTION REPAIR "]}";
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 

@@ -323,6 +323,7 @@ static CertificateVerdict check_stored(Check *check) {
         verdict.lacks_name = check->lacks_name;
         verdict.is_early = check->is_early;
         verdict.until = check->facts.not_after - window_sec(check);
+        verdict.deadline = check->facts.not_after - window_sec(check) / 2;
         certificate_facts_done(&check->facts);
         X509_free(check->x509);
         return verdict;

@@ -68,9 +68,10 @@ typedef struct CertificateVerdict {
          * kafka.example.com is missing", "its CA has a new key", "the key does not match the
          * certificate", "my-user.crt is damaged". NULL if nothing is needed. */
         char *reason;
-        bool lacks_name; /* that is the reason */
-        bool is_early;   /* the reason is that it is not valid yet */
-        int64_t until;   /* if nothing is needed: when the verdict for the same input changes */
+        bool lacks_name;  /* that is the reason */
+        bool is_early;    /* the reason is that it is not valid yet */
+        int64_t until;    /* if nothing is needed: when the verdict for the same input changes */
+        int64_t deadline; /* of a renewal: when half of its time is left */
 } CertificateVerdict;
 
 /* One of the reasons. */

@@ -6,6 +6,7 @@
 
 #include "drains.h"
 #include "logins.h"
+#include "present-start.h"
 #include "reserved.h"
 #include "str.h"
 
@@ -33,8 +34,9 @@ struct MrManifests {
         MrLogin *logins;
         size_t n_logins, allocated_logins;
         MrPairs remembered;
-        MrPairs drains; /* "KIND/NAME" → as drains_wait_at() */
-        MrPairs lacks;  /* node → its missing input */
+        MrPairs drains;    /* "KIND/NAME" → as drains_wait_at() */
+        MrPairs lacks;     /* node → its missing input */
+        MrPairs obstacles; /* node → see present-start.h */
         MrStrings hints;
         Note *notes;
         size_t n_notes, allocated_notes;
@@ -232,8 +234,23 @@ void manifests_set_lack(MrManifests *manifests, size_t i, const char *why) {
         mr_pairs_set(manifests->arena, &manifests->lacks, node->node, node->pending);
 }
 
+void manifests_forget_fingerprint(MrManifests *manifests, size_t i) {
+        manifests->nodes[i].fingerprint = NULL;
+}
+
 const char *manifests_lack(const MrManifests *manifests, const char *node) {
         return mr_pairs_get(&manifests->lacks, node);
+}
+
+void mr_manifests_forbid_restart(MrManifests *manifests, const char *node, const char *why) {
+        if (why)
+                mr_pairs_set(manifests->arena, &manifests->obstacles,
+                             mr_arena_strdup(manifests->arena, node),
+                             mr_arena_strdup(manifests->arena, why));
+}
+
+const char *mr_manifests_restart_obstacle(const MrManifests *manifests, const char *node) {
+        return mr_pairs_get(&manifests->obstacles, node);
 }
 
 size_t mr_manifests_nodes(const MrManifests *manifests) {

@@ -13,4 +13,6 @@ const MrAddress *manifests_find_reserved(const MrManifests *manifests, const cha
                                          const char *endpoint);
 /* Makes the node at `i` pending, because it lacks an input; see reconcile/inputs.h. */
 void manifests_set_lack(MrManifests *manifests, size_t i, const char *why);
+/* The same node was lowered without that input. */
+void manifests_forget_fingerprint(MrManifests *manifests, size_t i);
 const char *manifests_lack(const MrManifests *manifests, const char *node); /* NULL: it has all */

@@ -22,6 +22,7 @@
 #include "reconcile/transfer/transfer.h"
 #include "reconcile/work.h"
 #include "references.h"
+#include "renewal.h"
 #include "retained.h"
 #include "sdk/relocation.h"
 #include "str.h"
@@ -222,18 +223,6 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         const Document *document = input->document;
         const MrFacts *facts = input->facts;
         const char *ns = document->resource.ns;
-
-        stop_recall(&document->resource, facts, desire->parts);
-        int r = ask_operands(input, desire, err);
-        if (r >= 0) {
-                withhold_ca_keys(desire->parts, facts);
-                drain_judge(desire->parts, facts, &desire->health);
-                r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
-        }
-        for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
-                mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
-        warn_of_kills(facts, desire);
-        manifests_add_logins(desire->wanted, desire->parts);
         Loading loading = {
                 .ns = ns,
                 .parts = desire->parts,
@@ -243,6 +232,19 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
                 .is_deleted = document->resource.is_deleted,
                 .arena = mr_manifests_arena(desire->wanted),
         };
+
+        stop_recall(&document->resource, facts, desire->parts);
+        int r = ask_operands(input, desire, err);
+        if (r >= 0) {
+                withhold_ca_keys(desire->parts, facts);
+                renewal_note_nodes(&loading);
+                drain_judge(desire->parts, facts, &desire->health);
+                r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
+        }
+        for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
+                mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
+        warn_of_kills(facts, desire);
+        manifests_add_logins(desire->wanted, desire->parts);
         if (r >= 0)
                 r = secrets_lower(&loading, desire->wanted, desire->found, err);
         if (r >= 0 && platform->lower_secrets)

@@ -4,6 +4,9 @@
 
 #include "environment.h"
 #include "model/manifests.h"
+#include "present-start.h"
+#include "renewal.h"
+#include "renews-only.h"
 #include "sdk/adoption.h"
 #include "str.h"
 
@@ -11,6 +14,7 @@ typedef struct Search {
         const Loading *loading;
         const MrWorkload *workload;
         const char *missing;
+        const char *spared; /* an object that is taken to exist; may be NULL */
 } Search;
 
 /* A NULL `key` asks for the object. */
@@ -43,7 +47,8 @@ static void need(Search *search, bool is_secret, const char *name, const char *k
         const Loading *loading = search->loading;
         const char *kind = is_secret ? "secret" : "configMap";
 
-        if (!name || is_available(loading, is_secret, name, key) || search->missing)
+        if (!name || mr_streq(name, search->spared) ||
+            is_available(loading, is_secret, name, key) || search->missing)
                 return;
         search->missing =
                 key && has(loading, is_secret, name, NULL)
@@ -203,9 +208,33 @@ static const char *first_missing(const Loading *loading, const MrNodeWanted *nod
         return search.missing;
 }
 
+/* A container needs its mounts at each start. Every namespace has the platform's CA. */
+static const char *missing_at_present(const Loading *loading, const char *node) {
+        const MrPart *own = mr_parts_find_workload(loading->parts, node);
+        const MrManifest *one;
+
+        if (!own || !loading->observed || !mr_environment(loading->facts)->stores_secrets)
+                return NULL;
+        Search search = {loading, &own->workload, .spared = "kube-root-ca.crt"};
+        for (size_t i = 0; (one = mr_manifests_at(loading->observed, i)); i++) {
+                if (!mr_streq(one->name, node) || !mr_streq(one->ns, loading->ns))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *body = mr_body_unpack(one->body);
+                need_sources(&search, body);
+        }
+        return search.missing;
+}
+
 void inputs_await(const Loading *loading, MrManifests *wanted) {
         for (size_t i = 0; !loading->is_deleted && i < mr_manifests_nodes(wanted); i++) {
-                const char *why = first_missing(loading, mr_manifests_node_at(wanted, i));
+                const MrNodeWanted *node = mr_manifests_node_at(wanted, i);
+                const char *failure = mr_facts_renews_only(loading->facts),
+                           *why = failure ?: first_missing(loading, node);
+                if (failure)
+                        manifests_forget_fingerprint(wanted, i);
+                if (renewal_of(loading, node->node).is_overdue)
+                        mr_manifests_forbid_restart(wanted, node->node,
+                                                    missing_at_present(loading, node->node));
                 if (why)
                         manifests_set_lack(wanted, i, why);
         }

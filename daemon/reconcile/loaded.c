@@ -9,6 +9,7 @@
 #include "latest-time.h"
 #include "model/facts.h"
 #include "references.h"
+#include "renewal.h"
 #include "sdk/adoption.h"
 #include "str.h"
 
@@ -92,6 +93,30 @@ static Shown compare_shown(const MrTree *entry, const MrFile *file, const MrStri
                                                          : SHOWN_OTHER;
 }
 
+/* Whether the endpoint belongs to a configuration that the node waits for. */
+static bool is_yet_to_open(const Loading *loading, const MrFile *file, const char *name) {
+        const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
+        const MrNodeWanted *node = mr_manifests_find_node(loading->wanted, file->node);
+        const char *listeners = fact ? mr_tree_get_string(fact->settings, "listeners") : NULL;
+
+        if (!listeners || !node || !loading->parts ||
+            mr_streq(node->fingerprint, fact->fingerprint))
+                return false;
+        PART_EACH (part, loading->parts, MR_PART_ENDPOINT)
+                if (mr_streq(part->endpoint.node, file->node) &&
+                    mr_streq(part->endpoint.name, name) && part->endpoint.listener)
+                        return !strcasestr(listeners, mr_arena_strf(loading->arena, "%s-",
+                                                                    part->endpoint.listener));
+        return false;
+}
+
+static bool is_yet_to_be_used(const Loading *loading, const MrFile *file) {
+        for (size_t i = 0; i < file->shown_at.n; i++)
+                if (!is_yet_to_open(loading, file, file->shown_at.items[i]))
+                        return false;
+        return file->shown_at.n > 0 && !find_file(loading->observed, file);
+}
+
 /* The least certain result of all its endpoints. Sets *ret_is_late if one presents other
  * content. */
 static Shown shown(const Loading *loading, const MrFile *file, bool *ret_is_late) {
@@ -108,6 +133,8 @@ static Shown shown(const Loading *loading, const MrFile *file, bool *ret_is_late
         for (size_t i = 0; i < file->shown_at.n; i++) {
                 Shown one =
                         compare_shown(mr_tree_get(node, file->shown_at.items[i]), file, &wanted);
+                if (one == SHOWN_UNKNOWN && is_yet_to_open(loading, file, file->shown_at.items[i]))
+                        continue;
                 worst = one < worst ? one : worst;
                 *ret_is_late = *ret_is_late || one == SHOWN_OTHER;
         }
@@ -120,10 +147,14 @@ static const char *waits_of_running(const Loading *loading, const MrFile *file,
         bool is_late = false;
 
         if (file->effect == MR_EFFECT_RESTART)
-                return node && mr_streq(node->fingerprint, fact->fingerprint) && fact->fingerprint
+                return (node && mr_streq(node->fingerprint, fact->fingerprint) &&
+                        fact->fingerprint) ||
+                                       renewal_is_loaded(loading, file)
                                ? NULL
                                : mr_arena_strf(loading->arena, "%s has not restarted with its %s",
                                                file->node, file->name);
+        if (is_yet_to_be_used(loading, file))
+                return NULL;
         if (!is_written(loading, file))
                 return mr_arena_strf(loading->arena, "%s does not have its %s yet", file->node,
                                      file->name);

@@ -12,6 +12,7 @@ core_sources += files(
   'plan.c',
   'readiness.c',
   'references.c',
+  'renewal.c',
   'work.c',
 )
 

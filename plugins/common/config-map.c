@@ -2,6 +2,7 @@
 
 #include "config-map.h"
 
+#include "renews-only.h"
 #include "str.h"
 
 static const MrField key_fields[] = {
@@ -25,7 +26,7 @@ int config_source_text(const ConfigSource *source, const char *where, const MrFa
         const ConfigMapKey *key = source ? source->config_map : NULL;
 
         *ret = key ? mr_facts_config(facts, key->name, key->key) : NULL;
-        if (*ret || !key || key->is_optional > 0)
+        if (*ret || !key || key->is_optional > 0 || mr_facts_renews_only(facts))
                 return 0;
         bool is_there = mr_facts_resource(facts, "ConfigMap", key->name) != NULL;
         _cleanup_free_ char *path = mr_strf("%s.valueFrom.configMapKeyRef", where);

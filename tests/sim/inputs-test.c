@@ -316,6 +316,99 @@ static void a_certificate_is_renewed_while_another_is_missing(void **state) {
         assert_int_equal(sim->n_actions, n_actions + 1);
 }
 
+/* --- certificates while an input is missing */
+
+static void pass_days(Case *c, uint64_t days) {
+        c->slip.sim->now += days * 86400 * SIM_SEC;
+        sim_kick(c->slip.sim);
+        sim_run(c->slip.sim, 90 * SIM_SEC);
+        assert_well(c->slip.sim);
+}
+
+static const char *pod_text(Case *c, const char *path) {
+        return mr_arena_strdup(c->pki.arena, text_at(pod_of(c->slip.sim->kafka, "c-p-0"), path));
+}
+
+/* The certificates are due after 335 days, and overdue after 350. */
+static void a_pod_restarts_as_it_is_for_its_certificate(void **state) {
+        Case *c = *state;
+        Sim *sim = c->slip.sim;
+
+        add_cluster(c);
+        const char *first = pod_text(c, "metadata.uid"),
+                   *ports = pod_text(c, "spec.containers[0].ports");
+        sim_patch(sim, "Kafka", "c", LISTENERS(LISTENER("input", "9094")));
+        pass_days(c, 340);
+        assert_string_equal(pod_text(c, "metadata.uid"), first);
+        pass_days(c, 11);
+        const char *second = pod_text(c, "metadata.uid");
+        assert_string_not_equal(second, first);
+        assert_string_equal(pod_text(c, "spec.containers[0].ports"), ports);
+        sim_crash(sim);
+        pass_days(c, 20);
+        assert_string_equal(pod_text(c, "metadata.uid"), second);
+        assert_false(pod_has_failed(pod_of(sim->kafka, "c-p-0")));
+}
+
+static void a_pod_that_could_not_start_again_keeps_running(void **state) {
+        Case *c = *state;
+        Sim *sim = c->slip.sim;
+
+        write_inputs(c, "input");
+        add_cluster(c);
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {template: {pod: {volumes: " SECRET "}, kafkaContainer: "
+                  "{volumeMounts: [{name: v, mountPath: /mnt/v}]}}}}");
+        sweep(sim);
+        const char *before = pod_text(c, "metadata.uid");
+        sim_delete(sim, "Secret", "input");
+        pass_days(c, 355);
+        assert_string_equal(pod_text(c, "metadata.uid"), before);
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        assert_has(text_at(mr_tree_element(mr_tree_get(status, "conditions"), "reason",
+                                           "CertificateRenewal"),
+                           "message"),
+                   "it cannot restart for that: secret input does not exist");
+}
+
+/* The text changes when a worker gets another client certificate or key. */
+static const char *files_of_workers(Case *c) {
+        const char *text = "";
+
+        TREE_EACH (file, c->slip.sim->contents)
+                if (strstr(mr_tree_string(file) ?: "", "-----BEGIN"))
+                        text = mr_arena_strf(c->pki.arena, "%s%s", text, mr_tree_string(file));
+        return text;
+}
+
+/* The first pair ends after 800 days. */
+static void workers_restart_as_they_are_for_their_certificate(void **state) {
+        Case *c = *state;
+        Sim *sim = c->slip.sim;
+
+        c->base = &bases[1];
+        write_inputs(c, "input");
+        add_workers(c);
+        edit(c, "spec.", "tls: {trustedCertificates: []}, authentication: {type: tls, " PAIR "}");
+        settle(c, c->base->kind, "w");
+        const char *first = processes(c);
+        edit(c, "spec.template.connectContainer.",
+             "env: [{name: V, valueFrom: {secretKeyRef: {name: late, key: text}}}]");
+        pass_days(c, 770);
+        c->pki.now = now_realtime_sec();
+        const char *renewed = write_inputs(c, "input");
+        pass_days(c, 1);
+        assert_string_equal(processes(c), first);
+        pass_days(c, 15);
+        const char *second = processes(c);
+        assert_string_not_equal(second, first);
+        if (!c->is_in_pods)
+                assert_has(files_of_workers(c), renewed);
+        sim_crash(sim);
+        pass_days(c, 20);
+        assert_string_equal(processes(c), second);
+}
+
 /* A node that waits for its turn to get a new address is pending, but lacks no input. */
 static void objects_of_another_resource_are_not_missing(void **state) {
         Case *c = *state;
@@ -394,6 +487,10 @@ int main(void) {
         assert_true(tests.n > 0);
         ADD(&tests, a_user_keeps_its_password_without_its_secret, false);
         ADD(&tests, a_certificate_is_renewed_while_another_is_missing, true);
+        ADD(&tests, a_pod_restarts_as_it_is_for_its_certificate, true);
+        ADD(&tests, a_pod_that_could_not_start_again_keeps_running, true);
+        ADD(&tests, workers_restart_as_they_are_for_their_certificate, false);
+        ADD(&tests, workers_restart_as_they_are_for_their_certificate, true);
         ADD(&tests, objects_of_another_resource_are_not_missing, true);
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return _cmocka_run_group_tests("inputs", tests.items, tests.n, NULL, NULL);

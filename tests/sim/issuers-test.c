@@ -637,6 +637,25 @@ static void a_node_advertises_no_name_that_its_certificate_lacks(void **state _u
         assert_has(sim_issuer(sim, "nodes")->last_names, "new.example.com");
 }
 
+/* The certificates are due after 335 days, and overdue after 350. */
+static void a_name_that_is_never_signed_lets_no_certificate_expire(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
+        static const int days[] = {340, 11, 20};
+
+        sim_issuer(sim, "nodes")->refused_name = "new.example.com";
+        sim_patch(sim, "Kafka", "c", NEW_NAME);
+        for (size_t i = 0; i < MR_ELEMENTS(days); i++) {
+                sim->now += (uint64_t) days[i] * 24 * 60 * MINUTE;
+                sim_tls_check(sim);
+                sim_run(sim, 5 * MINUTE);
+                assert_well(sim);
+        }
+        assert_says(sim, "lacks the name new.example.com");
+        sim_issuer(sim, "nodes")->refused_name = NULL;
+        sim_run(sim, 90 * MINUTE);
+        settle(sim);
+}
+
 #define ACCESS                                                                                     \
         "apiVersion: access.strimzi.io/v1alpha1\nkind: KafkaAccess\n"                              \
         "metadata: {name: a}\nspec: {kafka: {name: c, listener: tls}}\n"
@@ -873,6 +892,7 @@ int main(void) {
                 cmocka_unit_test(a_node_advertises_no_name_that_its_certificate_lacks),
                 cmocka_unit_test(a_host_asks_for_real_names_that_look_like_those_of_services),
                 cmocka_unit_test(clients_get_a_new_name_only_when_its_broker_has_it),
+                cmocka_unit_test(a_name_that_is_never_signed_lets_no_certificate_expire),
                 cmocka_unit_test(a_new_name_does_not_end_the_grace_period),
                 cmocka_unit_test(the_way_back_from_a_root_of_version_1_leaves_clients_their_time),
                 cmocka_unit_test(a_deleted_cluster_leaves_no_request),

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "sim/world/clocks.h"
+#include "sim/world/tls.h"
 #include "tls-cluster.h"
 
 #define HOUR (3600 * SIM_SEC)
@@ -125,20 +126,19 @@ static void what_is_due_waits_for_its_window(void **state _unused_) {
         sim_check_settled(sim);
 }
 
-/* What has ended serves nobody, so it waits for no window. */
-static void what_has_ended_waits_for_no_window(void **state _unused_) {
+static void a_window_delays_a_renewal_for_half_of_its_time(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim =
                 begin(WITHOUT_ZOOKEEPER(DUE "  maintenanceTimeWindows: ['* * * ? * * 2199']\n"));
+        _cleanup_free_ char *before = value_of(sim, "u", "user.crt");
 
-        sim->checks_trust = false;
         for (int i = 0; i < 2; i++) {
-                _cleanup_free_ char *before = value_of(sim, "u", "user.crt");
-                sim->now += (uint64_t) (4 - i) * DAY + HOUR;
+                sim->now += i == 0 ? 4 * DAY : 13 * HOUR;
                 sim_run(sim, 1800 * SIM_SEC);
                 _cleanup_free_ char *after = value_of(sim, "u", "user.crt");
                 assert_int_equal(mr_streq(before, after), i == 0);
                 assert_int_equal(is_told_to_wait(sim), i == 0);
         }
+        pass(sim, 3 * DAY, DAY);
 }
 
 /* --- certificates that end while they are in use */
@@ -354,6 +354,259 @@ static void a_forgotten_pause_lets_no_certificate_expire(void **state _unused_) 
         pause_an_upgrade_for_five_weeks(WITHOUT_ZOOKEEPER(THIRTY_DAYS("replace-key")));
 }
 
+/* --- waits that outlast the certificates */
+
+/* They are due after 8 days, and overdue after 10. */
+#define TWELVE_DAYS(policy)                                                                        \
+        "  clusterCa: {validityDays: 12, renewalDays: 4, certificateExpirationPolicy: " policy "}" \
+        "\n"
+#define KRAFT_12 WITHOUT_ZOOKEEPER(TWELVE_DAYS("renew-certificate"))
+#define NEVER "metadata: {annotations: {millrace.io/roll-windows: '* * * ? * * 2199'}}\n"
+#define EDIT "config: {log.cleaner.enable: false}"
+#define LISTENER(more)                                                                             \
+        "{name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}" more "}"
+#define LATE_LISTENER                                                                              \
+        "listeners: [" LISTENER("") ", {name: late, port: 9094, type: internal, tls: true, "       \
+                                    "configuration: {brokerCertChainAndKey: {secretName: late, "   \
+                                    "certificate: crt, key: key}}}]"
+#define NEW_HOST(host)                                                                             \
+        "listeners: [" LISTENER(", configuration: {brokers: [{broker: 0, advertisedHost: " host    \
+                                "}]}") "]"
+
+static const char *warning(Sim *sim) {
+        static char text[1024];
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        const MrTree *found =
+                mr_tree_element(mr_tree_get(status, "conditions"), "reason", "CertificateRenewal");
+
+        (void) snprintf(text, sizeof(text), "%s", mr_tree_get_string(found, "message") ?: "");
+        return text;
+}
+
+static void assert_warns(Sim *sim, const char *words) {
+        if (!strstr(warning(sim), words))
+                fail_msg("the warning \"%s\" lacks \"%s\"", warning(sim), words);
+}
+
+/* Returns how many nodes start meanwhile. No two are down at once. */
+static size_t wait_hours(Sim *sim, uint64_t hours) {
+        int pids[SIM_NODES_MAX] = {};
+        size_t n = 0;
+
+        (void) count_starts(sim, pids);
+        sim->now += hours * HOUR;
+        sim_tls_check(sim);
+        sim_kick(sim);
+        for (int i = 0; i < 160; i++) {
+                size_t n_down = 0;
+                sim_run(sim, SIM_SEC / 4);
+                n += count_starts(sim, pids);
+                for (size_t k = 0; k < sim->n_nodes; k++)
+                        n_down += sim->nodes[k]->state != SIM_RUNNING;
+                assert_true(n_down <= 1);
+        }
+        assert_well(sim);
+        return n;
+}
+
+/* What each process was started with, and the options in its file. */
+static char *configurations(const Sim *sim) {
+        _cleanup_buf_ MrBuf text = {};
+
+        for (size_t i = 0; i < sim->n_nodes; i++) {
+                _cleanup_(mr_tree_freep) MrTree *running = mr_tree_copy(sim->nodes[i]->running);
+                mr_tree_remove(mr_tree_get(running, "settings"), "millrace.note.certificates");
+                mr_json_write(running, 0, &text);
+        }
+        for (size_t i = 0; i < mr_tree_size(sim->contents); i++)
+                if (mr_ends_with(mr_tree_key(sim->contents, i), "/server.properties"))
+                        mr_buf_puts(&text, mr_tree_string(mr_tree_at(sim->contents, i)));
+        return mr_buf_take(&text);
+}
+
+/* Three nodes restart for their certificates: once for each of two renewals. */
+static void outlast(Sim *sim, const char *patch) {
+        _cleanup_free_ char *before = configurations(sim);
+
+        sim_patch(sim, "Kafka", "c", patch);
+        assert_int_equal(wait_hours(sim, 0), 0);
+        assert_string_equal(warning(sim), "");
+        assert_int_equal(wait_hours(sim, 8 * 24 + 1), 0);
+        assert_warns(sim, "it restarts for that by 20");
+        sim_crash(sim);
+        assert_int_equal(wait_hours(sim, 46), 0);
+        assert_int_equal(wait_hours(sim, 2), 3);
+        assert_string_equal(warning(sim), "");
+        sim_crash(sim);
+        assert_int_equal(wait_hours(sim, 7 * 24), 0);
+        assert_int_equal(wait_hours(sim, 2 * 24), 3);
+        assert_int_equal(wait_hours(sim, 3 * 24), 0);
+        _cleanup_free_ char *after = configurations(sim);
+        assert_string_equal(after, before);
+}
+
+static void check_wait(const char *yaml, const char *patch) {
+        _cleanup_(sim_freep) Sim *sim = begin(yaml);
+
+        outlast(sim, patch);
+        sim_patch(sim, "Kafka", "c",
+                  "metadata: {annotations: {millrace.io/roll-windows: always}}\n"
+                  "spec: {kafka: {logging: null, listeners: [" LISTENER("") "]}}");
+        settle(sim);
+        sim_check_settled(sim);
+}
+
+static void a_missing_secret_lets_no_certificate_expire(void **state _unused_) {
+        check_wait(KRAFT_12, "spec: {kafka: {" LATE_LISTENER "}}");
+}
+
+static void nor_does_a_closed_window(void **state _unused_) {
+        check_wait(KRAFT_12, NEVER "spec: {kafka: {" EDIT "}}");
+}
+
+static void nor_does_a_closed_window_with_zookeeper(void **state _unused_) {
+        check_wait(WITH_ZOOKEEPER(TWELVE_DAYS("renew-certificate")),
+                   NEVER "spec: {kafka: {" EDIT "}, zookeeper: {config: {maxClientCnxns: 77}}}");
+}
+
+static void nor_does_a_missing_release(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        mr_tree_set_string(mr_tree_element(sim->distributions, "version", "4.4.0"), "version",
+                           "4.0.0");
+        sim_host_changed(sim);
+        outlast(sim, "spec: {kafka: {version: 4.4.0}}");
+}
+
+static void nor_does_a_missing_config_map(void **state _unused_) {
+        check_wait(KRAFT_12, "spec: {kafka: {logging: {type: external, valueFrom: "
+                             "{configMapKeyRef: {name: late, key: k}}}}}");
+}
+
+static void nor_does_an_unusable_secret(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        sim_apply(sim, "apiVersion: v1\nkind: Secret\nmetadata: {name: late}\n"
+                       "stringData: {crt: a, key: b}\n");
+        outlast(sim, "spec: {kafka: {" LATE_LISTENER "}}");
+}
+
+static void a_renewal_alone_needs_no_second_restart(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        sim_patch(sim, "Kafka", "c", NEVER);
+        assert_int_equal(wait_hours(sim, 9 * 24), 0);
+        assert_int_equal(wait_hours(sim, 25), 3);
+        sim_check_settled(sim);
+}
+
+static void two_closed_windows_share_one_deadline(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        sim_patch(sim, "Kafka", "c",
+                  NEVER "spec: {maintenanceTimeWindows: ['* * * ? * * 2199'], kafka: {" EDIT "}}");
+        assert_int_equal(wait_hours(sim, 9 * 24), 0);
+        assert_warns(sim, "or else at 20");
+        assert_int_equal(wait_hours(sim, 25), 3);
+        assert_int_equal(wait_hours(sim, 3 * 24), 0);
+}
+
+static void a_new_key_of_the_ca_outlasts_a_wait(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(WITHOUT_ZOOKEEPER(TWELVE_DAYS("replace-key")));
+
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {" LATE_LISTENER "}}");
+        for (int day = 0; day < 15; day++)
+                (void) wait_hours(sim, 24);
+        _cleanup_free_ char *name =
+                common_name(mr_tree_get_string(sim_node(sim, "c-p-0")->loaded, "cluster-ca.crt"));
+        assert_string_equal(name, "cluster-ca v1");
+        assert_int_equal(bundled(sim, "cluster-ca.crt"), 1);
+}
+
+static bool proves(Sim *sim, const char *node, const char *name) {
+        _cleanup_free_ char *file = mr_strf("%s.pem", node);
+
+        return sim_tls_has_name(mr_tree_get_string(sim_node(sim, node)->loaded, file), name);
+}
+
+static void check_advertised_name(const char *yaml, const char *node) {
+        _cleanup_(sim_freep) Sim *sim = begin(yaml);
+
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {" NEW_HOST("old.example.org") "}}");
+        settle(sim);
+        sim_patch(sim, "Kafka", "c", NEVER "spec: {kafka: {" NEW_HOST("new.example.org") "}}");
+        for (int day = 0; day < 14; day++) {
+                (void) wait_hours(sim, 24);
+                assert_true(proves(sim, node, "old.example.org"));
+        }
+}
+
+static void a_node_keeps_the_name_that_it_still_advertises(void **state _unused_) {
+        check_advertised_name(KRAFT_12, "c-p-0");
+        check_advertised_name(WITH_ZOOKEEPER(TWELVE_DAYS("renew-certificate")), "c-kafka-0");
+}
+
+static void a_hold_still_holds_and_the_status_warns(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        sim_hold(sim, "c-p-1", "a test");
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {" LATE_LISTENER "}}");
+        assert_int_equal(wait_hours(sim, 11 * 24), 2);
+        assert_warns(sim, "c-p-1 has not loaded its new c-p-1.pem; it cannot restart for that: it "
+                          "is held");
+        sim_release(sim, "c-p-1");
+        assert_int_equal(wait_hours(sim, 0), 1);
+}
+
+static void so_does_a_pause(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        sim_patch(sim, "Kafka", "c",
+                  "metadata: {annotations: {strimzi.io/pause-reconciliation: 'true'}}");
+        assert_int_equal(wait_hours(sim, 11 * 24), 0);
+        assert_warns(sim, "is due, and is not renewed");
+}
+
+static void a_wrong_clock_ends_no_wait(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        sim_patch(sim, "Kafka", "c", NEVER "spec: {kafka: {" EDIT "}}");
+        assert_int_equal(wait_hours(sim, 9 * 24), 0);
+        sim_clocks.daemon = 2 * 86400;
+        size_t n = wait_hours(sim, 0);
+        sim_clocks.world = sim_clocks.daemon;
+        n += wait_hours(sim, 0);
+        sim_clocks = (SimClocks){};
+        assert_int_equal(n, 0);
+}
+
+static void forget_notes(Sim *sim) {
+        for (size_t i = 0; i < sim->n_nodes; i++) {
+                const MrTree *unit =
+                        mr_tree_get(mr_tree_get(sim->instances, sim->nodes[i]->instance), "unit");
+                mr_tree_remove(mr_tree_get(unit, "settings"), "millrace.note.certificates");
+                mr_tree_remove(mr_tree_get(sim->nodes[i]->running, "settings"),
+                               "millrace.note.certificates");
+        }
+        sim_host_changed(sim);
+        sim_crash(sim);
+}
+
+static void nodes_of_an_earlier_release_follow_the_same_rule(void **state _unused_) {
+        for (int waits_already = 0; waits_already < 2; waits_already++) {
+                _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+                if (waits_already)
+                        sim_patch(sim, "Kafka", "c", NEVER "spec: {kafka: {" EDIT "}}");
+                forget_notes(sim);
+                assert_int_equal(wait_hours(sim, 0), 0);
+                sim_patch(sim, "Kafka", "c", NEVER "spec: {kafka: {" EDIT "}}");
+                assert_int_equal(wait_hours(sim, 8 * 24 + 1), 0);
+                assert_int_equal(wait_hours(sim, 46), 0);
+                assert_int_equal(wait_hours(sim, 3), 3);
+                assert_int_equal(wait_hours(sim, 3 * 24), 0);
+        }
+}
+
 /* --- certificates of earlier releases */
 
 #define NAME "all.example.org"
@@ -402,7 +655,7 @@ int main(void) {
                 cmocka_unit_test(short_lives_renewed_without_zookeeper),
                 cmocka_unit_test(short_lives_replaced_without_zookeeper),
                 cmocka_unit_test(what_is_due_waits_for_its_window),
-                cmocka_unit_test(what_has_ended_waits_for_no_window),
+                cmocka_unit_test(a_window_delays_a_renewal_for_half_of_its_time),
                 cmocka_unit_test(a_leader_nobody_can_follow_restarts),
                 cmocka_unit_test(all_certificates_have_ended),
                 cmocka_unit_test(all_certificates_of_an_ensemble_have_ended),
@@ -415,6 +668,20 @@ int main(void) {
                 cmocka_unit_test(so_does_a_masked_broker),
                 cmocka_unit_test(a_name_without_its_last_dot_waits_for_the_renewal),
                 cmocka_unit_test(a_forgotten_pause_lets_no_certificate_expire),
+                cmocka_unit_test(a_missing_secret_lets_no_certificate_expire),
+                cmocka_unit_test(nor_does_a_closed_window),
+                cmocka_unit_test(nor_does_a_closed_window_with_zookeeper),
+                cmocka_unit_test(nor_does_a_missing_release),
+                cmocka_unit_test(nor_does_a_missing_config_map),
+                cmocka_unit_test(nor_does_an_unusable_secret),
+                cmocka_unit_test(a_renewal_alone_needs_no_second_restart),
+                cmocka_unit_test(two_closed_windows_share_one_deadline),
+                cmocka_unit_test(a_new_key_of_the_ca_outlasts_a_wait),
+                cmocka_unit_test(a_node_keeps_the_name_that_it_still_advertises),
+                cmocka_unit_test(a_hold_still_holds_and_the_status_warns),
+                cmocka_unit_test(so_does_a_pause),
+                cmocka_unit_test(a_wrong_clock_ends_no_wait),
+                cmocka_unit_test(nodes_of_an_earlier_release_follow_the_same_rule),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

@@ -404,6 +404,78 @@ static void begin_with_listener_pair(Company *c, Pem pair) {
         sim_run(c->sim, 60 * SIM_SEC);
 }
 
+#define NEVER "metadata: {annotations: {millrace.io/roll-windows: '* * * ? * * 2199'}}\n"
+#define MUTUAL(name, port)                                                                         \
+        "{name: " name ", port: " port ", type: internal, tls: true, authentication: {type: tls}"
+
+static void check_drop_while_waiting(Company *c, const char *patch) {
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
+        assert_true(sim_settle(c->sim, 900));
+        const char *before = running(c);
+        sim_patch(c->sim, "Kafka", "c", patch);
+        sim_apply(c->sim, ASK("c-clients-ca", "force-replace", "true"));
+        sim_run(c->sim, 120 * SIM_SEC);
+        assert_string_equal(loaded(c, "clients-ca.crt"), "clients-ca v1 clients-ca v0");
+        drop(c);
+        sim_run(c->sim, 120 * SIM_SEC);
+        assert_string_equal(loaded(c, "clients-ca.crt"), "clients-ca v1");
+        assert_string_equal(running(c), before);
+}
+
+static void a_clients_ca_is_dropped_behind_a_closed_window(void **state) {
+        check_drop_while_waiting(*state, NEVER "spec: {kafka: {listeners: [" MUTUAL(
+                                                 "new", "9094") "}, " MUTUAL("tls", "9093") "}]}}");
+}
+
+static void a_clients_ca_is_dropped_while_a_config_map_is_missing(void **state) {
+        check_drop_while_waiting(*state, "spec: {kafka: {logging: {type: external, valueFrom: "
+                                         "{configMapKeyRef: {name: late, key: k}}}}}");
+        /* Without work for certificates, the pass fails as before, and the status rests. */
+        Sim *sim = ((Company *) *state)->sim;
+        _cleanup_(mr_tree_freep) MrTree *before = sim_status(sim, "Kafka", "c");
+        for (int i = 0; i < 300; i++) {
+                sim_run(sim, 2 * SIM_SEC);
+                _cleanup_(mr_tree_freep) MrTree *now = sim_status(sim, "Kafka", "c");
+                assert_string_equal(
+                        mr_tree_string(mr_tree_find(now, "conditions[Ready].message", false)),
+                        mr_tree_string(mr_tree_find(before, "conditions[Ready].message", false)));
+        }
+}
+
+static void nodes_restart_at_once_for_a_ca_that_they_cannot_drop_otherwise(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", c->chain, "ca-partner.crt", c->partner.crt);
+        start(c);
+        sim_patch(c->sim, "Kafka", "c",
+                  NEVER "spec: {kafka: {config: {log.cleaner.enable: false}}}");
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        sim_run(c->sim, 120 * SIM_SEC);
+        assert_well(c->sim);
+        for (size_t i = 0; i < c->sim->n_nodes; i++) {
+                const SimNode *node = c->sim->nodes[i];
+                assert_string_equal(
+                        pki_names(&c->pki, mr_tree_get_string(node->loaded, "cluster-ca.crt")),
+                        "issuing");
+                assert_null(
+                        mr_tree_get(mr_tree_get(node->running, "settings"), "log.cleaner.enable"));
+        }
+}
+
+static void a_listener_pair_is_reloaded_behind_a_closed_window(void **state) {
+        Company *c = *state;
+        Pem next = pki_make(&c->pki, (PkiOrder){"next", &c->root, PKI_LEAF});
+
+        begin_with_listener_pair(c, pki_make(&c->pki, (PkiOrder){"first", &c->root, PKI_LEAF}));
+        const char *before = running(c);
+        sim_patch(c->sim, "Kafka", "c",
+                  NEVER "spec: {kafka: {config: {log.cleaner.enable: false}}}");
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", next.key));
+        sim_run(c->sim, 60 * SIM_SEC);
+        assert_string_equal(loaded(c, "listener-tls-9093.pem"), "next");
+        assert_string_equal(running(c), before);
+}
+
 static void a_listener_pair_is_reloaded_soon_after_a_failed_handshake(void **state) {
         Company *c = *state;
         Pem next = pki_make(&c->pki, (PkiOrder){"next", &c->root, PKI_LEAF});
@@ -522,6 +594,10 @@ int main(void) {
                 TEST(a_ca_that_still_signs_cannot_be_dropped),
                 TEST(a_dropped_ca_returns_only_if_it_is_declared_again),
                 TEST(a_listener_pair_is_reloaded_soon_after_a_failed_handshake),
+                TEST(a_clients_ca_is_dropped_behind_a_closed_window),
+                TEST(a_clients_ca_is_dropped_while_a_config_map_is_missing),
+                TEST(nodes_restart_at_once_for_a_ca_that_they_cannot_drop_otherwise),
+                TEST(a_listener_pair_is_reloaded_behind_a_closed_window),
                 TEST(a_reload_fails_only_if_it_has_no_effect_for_minutes),
                 TEST(brokers_keep_a_listener_pair_that_works),
                 TEST(clients_get_no_certificate_of_a_refused_pair),

@@ -1,14 +1,17 @@
 /* Calls the pure code to compute a resource's desired state and plan. */
 
 #include <assert.h>
+#include <errno.h>
 
 #include "environment.h"
 #include "model/annotations.h"
 #include "model/file-grace.h"
 #include "private.h"
 #include "reconcile/order/machine-stop.h"
+#include "reconcile/order/renew.h"
 #include "reconcile/report/advice.h"
 #include "reconcile/transfer/take-over/take-over.h"
+#include "renews-only.h"
 
 const char *planner_pause_reason(const Planner *planner, const Tracked *tracked) {
         const char *refusal = cache_refusal(planner->cache, tracked);
@@ -79,8 +82,8 @@ static void keep_data_and_keys(const Planner *planner, const MrResource *resourc
         }
 }
 
-int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
-                 Plan **ret_plan, MrError *err) {
+static int make_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
+                     Plan **ret_plan, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrResource *resource = &tracked->document->resource;
         UserRequests requested = {};
@@ -117,6 +120,10 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 .is_deleted = resource->is_deleted && !desire_defers_deletion(*ret_desire),
         };
         r = desire_plan(*ret_desire, &input, ret_plan, err);
+        if (r >= 0 && mr_facts_renews_only(facts) && !renew_has_work(&input, *ret_plan))
+                return -ENODATA;
+        if (r >= 0)
+                renew_hold_others(&input, *ret_plan);
         if (r >= 0)
                 keep_data_and_keys(planner, resource, *ret_plan);
         if (r >= 0 && !tracked->tenant && !tracked->instead && mr_environment(facts)->machines)
@@ -130,12 +137,40 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 procedures_guard(planner->procedures, tracked, &input, *ret_desire, *ret_plan);
         if (r >= 0)
                 take_over_guard(resource, facts, *ret_desire, *ret_plan);
+        if (r >= 0)
+                renew_warn(&input, *ret_plan, (*ret_desire)->wanted);
         if (r >= 0 && tracked->tenant && !tracked->instead)
                 procedures_request(planner->procedures, tracked, facts,
                                    input.paused || review_is_open(planner->review, tracked)
                                            ? NULL
                                            : (*ret_desire)->request);
         return r;
+}
+
+/* See sdk/renews-only.h. Without work for certificates, the first error stands. */
+int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
+                 Plan **ret_plan, MrError *err) {
+        const MrResource *resource = &tracked->document->resource;
+        _cleanup_(desire_freep) Desire *desire = NULL;
+        _cleanup_(plan_freep) Plan *plan = NULL;
+        _cleanup_error_ MrError again = {};
+
+        int r = make_plan(planner, tracked, facts, ret_desire, ret_plan, err);
+        if (r >= 0 || !err || !err->message || resource->kind->about_kind || resource->is_deleted ||
+            tracked->instead)
+                return r;
+        _cleanup_free_ char *failure = mr_error_text(err);
+        facts_remember(facts, MR_RENEWS_ONLY_FACT, failure);
+        if (make_plan(planner, tracked, facts, &desire, &plan, &again) < 0 || !plan) {
+                facts_remember(facts, MR_RENEWS_ONLY_FACT, NULL);
+                return r;
+        }
+        mr_error_done(err);
+        desire_free(*ret_desire);
+        plan_free(*ret_plan);
+        *ret_desire = TAKE(desire);
+        *ret_plan = TAKE(plan);
+        return 0;
 }
 
 void planner_forget(Tracked *tracked) {

@@ -6,6 +6,7 @@
 #include "model/request-record.h"
 #include "naming.h"
 #include "pace.h"
+#include "reconcile/renewal.h"
 #include "reconcile/report/advice.h"
 #include "records.h"
 #include "resize.h"
@@ -326,7 +327,8 @@ bool gates_is_urgent(const PlanInput *input, const char *node) {
 
 bool gates_is_repair(const PlanInput *input, const char *node) {
         return gates_state(input, node) != MR_NODE_RUNNING ||
-               (gates_is_urgent(input, node) && !gates_is_slow(input, node));
+               (gates_is_urgent(input, node) && !gates_is_slow(input, node) &&
+                !renewal_is_returning(input->facts, node));
 }
 
 /* A recovery would begin again, so only a request for this very node interrupts it. */

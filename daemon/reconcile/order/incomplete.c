@@ -37,8 +37,8 @@ const Wait *incomplete_change_waits(const Order *order, const Change *change) {
                 return NULL;
         if (object->pending)
                 return incomplete_input(order, wanted);
-        /* These files do not depend on the others, and a certificate must not expire. */
-        if (object->reloads || (object->expires && !(is_up && object->restarts)))
+        /* These files do not depend on the others. For those of a running node, see renew.h. */
+        if (object->reloads || (object->expires && !is_up))
                 return NULL;
         return incomplete_waits(order, wanted);
 }
@@ -58,9 +58,7 @@ static const char *reason_to_mend(const Order *order, const MrManifest *object) 
         const MrNodeWanted *node = mr_manifests_find_node(input->wanted, object->node);
 
         if (object->is_secret)
-                return manifests_lack(input->wanted, object->node)
-                               ? "a certificate in it has changed"
-                               : NULL;
+                return NULL;
         /* Releases up to 0.5 wrote new ports into the files of running nodes, whose readiness check
          * read them. Such nodes serve no new client, and their roll would wait for them. */
         if (mr_node_fails_check(input->facts, object->node) && waits_to_restart(order, node) &&

@@ -11,5 +11,5 @@ const Wait *incomplete_input(const Order *order, const MrNodeWanted *wanted);
 const Wait *incomplete_waits(const Order *order, const MrNodeWanted *wanted);
 /* The same for one change. */
 const Wait *incomplete_change_waits(const Order *order, const Change *change);
-/* Where one object holds several files, adds the changes of it that cannot wait. */
+/* Corrects a readiness check that an earlier release has changed too early. */
 void incomplete_mend_files(Order *order);

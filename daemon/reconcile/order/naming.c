@@ -5,6 +5,7 @@
 #include "reconcile/loaded.h"
 #include "reconcile/secrets/request.h"
 #include "records.h"
+#include "renew.h"
 #include "sdk/restart.h"
 #include "str.h"
 
@@ -76,8 +77,11 @@ bool naming_excuses(const PlanInput *input, const char *node) {
 }
 
 bool naming_needs_roll(const PlanInput *input, const char *node) {
-        return mark_of(input, node, AWAITS_NAME) && mark_of(input, node, AWAITS_PEERS) &&
-               !mark_of(input, node, HAS_FORMER_NAME);
+        return naming_strands(input, node) && mark_of(input, node, AWAITS_PEERS);
+}
+
+bool naming_strands(const PlanInput *input, const char *node) {
+        return mark_of(input, node, AWAITS_NAME) && !mark_of(input, node, HAS_FORMER_NAME);
 }
 
 bool naming_lacks_any(const PlanInput *input, const char *node) {
@@ -104,6 +108,8 @@ static bool must_wait(const Order *order, const Step *step) {
 
         if (!object)
                 return step->verb == MR_VERB_START && !starts_as_before(order, step);
+        if (step->is_gated && renew_has_made(input, step))
+                return false;
         if (object->carrier != MR_CARRIER_PLATFORM || step->is_of_drain ||
             mr_claim_fact(input->facts, object->name).is_seen)
                 return false;

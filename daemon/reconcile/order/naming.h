@@ -19,6 +19,8 @@ const Wait *naming_leave_waits(const Order *order, const MrNodeWanted *wanted);
 bool naming_excuses(const PlanInput *input, const char *node);
 /* Whether the node cannot serve until other nodes have restarted to accept its certificate. */
 bool naming_needs_roll(const PlanInput *input, const char *node);
+/* Whether the node could not start as it was set up before, either. */
+bool naming_strands(const PlanInput *input, const char *node);
 /* Whether its certificate waits for any name, such as that of a way to all nodes. */
 bool naming_lacks_any(const PlanInput *input, const char *node);
 /* Makes the steps wait that would give a node such a name. */

@@ -17,7 +17,8 @@
  * 9. A node on a machine that cannot be observed gets no step.
  * 10. A foreign node counts for these rules, but its process and its files are left alone.
  * 11. A lower limit takes turns, and a higher one goes ahead; see resize.h.
- * 12. None of this applies while the whole cluster stops; see cluster-stop.c. */
+ * 12. Certificates and trust do not wait for the rest without end; see renew.h.
+ * 13. None of this applies while the whole cluster stops; see cluster-stop.c. */
 
 #include "order.h"
 #include "claim-fact.h"
@@ -29,7 +30,9 @@
 #include "model/drains.h"
 #include "naming.h"
 #include "pace.h"
+#include "reconcile/renewal.h"
 #include "reconcile/secrets/withhold.h"
+#include "renew.h"
 #include "resize.h"
 #include "sdk/adoption.h"
 #include "sdk/effects.h"
@@ -58,8 +61,13 @@ const char *order_restart_reason(Order *order, const MrNodeWanted *wanted) {
                 return mr_arena_strf(plan_arena(order->plan), "asked for: %s", asked);
         if (wanted->is_moving)
                 return "clients will reach it elsewhere";
-        if (!wanted->fingerprint || !fact || !fact->fingerprint)
+        if (!wanted->fingerprint || !fact)
                 return NULL;
+        /* Between its two processes, it must not get the files that wait. */
+        if (!fact->fingerprint)
+                return renewal_is_returning(order->input->facts, wanted->node)
+                               ? "it starts with an older configuration"
+                               : NULL;
         if (mr_streq(wanted->fingerprint, fact->fingerprint))
                 return reason_beside_files(order, wanted);
         return diff_restart_reason(plan_arena(order->plan), order->diff, wanted, fact);
@@ -170,8 +178,8 @@ static void add_ways(Order *order, const char *node, const Wait *turn) {
 #define NOT_IN_ROLL INT64_MAX
 
 /* Lower restarts first: expired certificates, then unready nodes. Of those, one that waits for the
- * others comes later, or they would wait for it. Ties go by workload order, then by the
- * operand's order. */
+ * others comes later, or they would wait for it. Then overdue certificates. Ties go by workload
+ * order, then by the operand's order. */
 static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
         bool runs = gates_state(order->input, wanted->node) == MR_NODE_RUNNING,
@@ -182,6 +190,7 @@ static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
         return (gates_has_expired(order->input, wanted->node) ? 0 : INT64_C(1) << 41) +
                (is_ready ? INT64_C(1) << 40 : 0) +
                (runs && !is_ready && !is_urgent ? INT64_C(1) << 39 : 0) +
+               (renew_reason(order, wanted) ? 0 : INT64_C(1) << 38) +
                ((int64_t) wanted->order << 20) + (health ? health->order : 0);
 }
 
@@ -193,7 +202,7 @@ static bool is_leaving(const Order *order, const MrNodeWanted *wanted) {
 static int64_t weigh(Order *order, const MrNodeWanted *wanted) {
         bool rolls = !is_leaving(order, wanted) &&
                      gates_is_up(gates_state(order->input, wanted->node)) &&
-                     order_restart_reason(order, wanted);
+                     (order_restart_reason(order, wanted) || renew_reason(order, wanted));
 
         return rolls ? roll_weight(order, wanted) : NOT_IN_ROLL;
 }
@@ -209,7 +218,7 @@ static size_t next_of_roll(const int64_t *weights, size_t n) {
 }
 
 static const char *roll_reason(Order *order, const MrNodeWanted *wanted) {
-        const char *reason = order_restart_reason(order, wanted);
+        const char *reason = order_restart_reason(order, wanted) ?: renew_reason(order, wanted);
 
         return gates_has_expired(order->input, wanted->node)
                        ? mr_arena_strf(plan_arena(order->plan),
@@ -244,25 +253,49 @@ static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted,
         return waits ? (Delay){waits} : pace_pause(order->input, order->plan, wanted->node);
 }
 
-static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
-        bool is_for_config = restarts_for_config(order, wanted);
+/* What keeps a node out of the roll for now. */
+typedef struct Absence {
+        Delay delay;
+        const char *renews; /* why it restarts with its present configuration instead, or NULL */
+} Absence;
+
+static Absence absence_of(Order *order, const MrNodeWanted *wanted, bool is_for_config) {
         const Wait *lack = incomplete_input(order, wanted)
                                    ?: naming_restart_waits(order->input, order->plan, wanted->node);
-        Delay window = lack ? (Delay){lack}
-                            : pace_window(order->input, order->plan, wanted->node, is_for_config),
-              turn = window.waits ? window : turn_of(order, roll, wanted, weight);
-        const Wait *waits = turn.waits ? turn.waits : order_object_wait(order, wanted->pending);
+        const Delay window = pace_window(order->input, order->plan, wanted->node, is_for_config);
+        const char *overdue = renew_reason(order, wanted);
+        const bool is_complete = !lack && !wanted->pending && wanted->fingerprint;
 
-        add_ways(order, wanted->node, turn.waits);
-        add_changes(order, wanted->node, turn.waits, waits, true);
+        if (overdue && window.waits && window.waits->kind == WAIT_HOLD)
+                return (Absence){window};
+        if (!overdue || (is_complete && !window.waits))
+                return (Absence){lack ? (Delay){lack} : window};
+        return (Absence){.renews = is_complete && renew_is_all(order, wanted) ? NULL : overdue};
+}
+
+static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
+        const bool is_for_config = restarts_for_config(order, wanted);
+        const Absence absence = absence_of(order, wanted, is_for_config);
+        const Delay window = absence.delay,
+                    turn = window.waits ? window : turn_of(order, roll, wanted, weight);
+        const Wait *waits = turn.waits || absence.renews
+                                    ? turn.waits
+                                    : order_object_wait(order, wanted->pending);
+
+        if (absence.renews) {
+                renew_add_changes(order, wanted, waits);
+        } else if (order_restart_reason(order, wanted)) {
+                add_ways(order, wanted->node, turn.waits);
+                add_changes(order, wanted->node, turn.waits, waits, true);
+        }
         plan_add(order->plan, (Step){
                                       .verb = MR_VERB_RESTART,
                                       .ns = wanted->ns,
                                       .node = wanted->node,
                                       .role = wanted->role,
                                       .subject = wanted->node,
-                                      .reason = roll_reason(order, wanted),
-                                      .follows_spec = is_for_config,
+                                      .reason = absence.renews ?: roll_reason(order, wanted),
+                                      .follows_spec = is_for_config && !absence.renews,
                                       .wait = waits,
                                       .delay_sec = turn.sec,
                                       .outcome = OUTCOME_ROLL,
@@ -411,6 +444,8 @@ static void plan_all(Order *order) {
                 plan_lack(order);
         order_removals(order);
         naming_hold_steps(order);
+        if (!input->is_deleted)
+                renew_add_reloads(order);
         order_name_way_out(order);
         gates_spare_foreign(input, order->plan);
         gates_keep_held(input, order->plan);

@@ -6,6 +6,7 @@
 
 #include "inline.h"
 #include "quantity.h"
+#include "reconcile/renewal.h"
 #include "str.h"
 
 /* More ordinary differences than this are counted, not listed. */
@@ -39,7 +40,8 @@ typedef struct Words {
 static bool is_memory(const char *key) {
         static const char *const keys[] = {"known", "signs"};
 
-        return mr_ends_with(key, "fingerprint") || mr_is_among(key, keys, MR_ELEMENTS(keys));
+        return mr_ends_with(key, "fingerprint") || mr_streq(key, RENEWAL_NOTE) ||
+               mr_is_among(key, keys, MR_ELEMENTS(keys));
 }
 
 static bool is_derived(const char *key) {

@@ -11,6 +11,7 @@
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/references.h"
+#include "reconcile/renewal.h"
 #include "sdk/adoption.h"
 #include "sdk/reserved.h"
 #include "str.h"
@@ -139,6 +140,14 @@ CertificateVerdict certificate_judge(Lowering *lowering, const MrCertificate *ce
                                       });
 }
 
+const char *certificate_postponed(Lowering *lowering, const MrCertificate *certificate,
+                                  const CertificateVerdict *verdict) {
+        if (!certificate->postponed || renewal_has_passed(lowering->facts, verdict->deadline))
+                return NULL;
+        return mr_arena_strf(lowering->arena, "%s, or else at %s", certificate->postponed,
+                             grace_time(lowering->arena, verdict->deadline));
+}
+
 void certificate_warn_of_delay(Lowering *lowering, const char *name, const char *reason,
                                const char *delay) {
         mr_manifests_warn(lowering->wanted, "CertificateRenewal", "%s %s; %s", name, reason, delay);
@@ -265,7 +274,7 @@ static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificat
         }
         const char *delay = terms->has_new_key && mr_facts_jump(lowering->facts) > 0
                                     ? "the clock has jumped ahead, so the new key waits for a day"
-                                    : certificate->postponed;
+                                    : certificate_postponed(lowering, certificate, &verdict);
         if (reason && delay)
                 certificate_warn_of_delay(lowering, certificate->name, reason, delay);
         if (!reason || delay || (terms->has_new_key && authority->waits))

@@ -5,6 +5,7 @@
 #include "authority-private.h"
 #include "model/core-work.h"
 #include "model/facts.h"
+#include "reconcile/renewal.h"
 #include "str.h"
 
 /* In this last share of its life, a certificate of an issuer waits for no window and no client. */
@@ -135,12 +136,16 @@ static const char *reason_of(Lowering *lowering, const MrCertificate *certificat
 
         terms->is_kept = verdict.need == CERTIFICATE_COPY && !leaf->requested;
         leaf->is_only_due = verdict.need == CERTIFICATE_RENEW && !leaf->requested && leaf->present;
-        if (verdict.need == CERTIFICATE_RENEW && certificate->postponed && !leaf->requested &&
-            !leaf->is_urgent) {
-                certificate_warn_of_delay(lowering, certificate->name, reason,
-                                          certificate->postponed);
+        const char *delay =
+                verdict.need == CERTIFICATE_RENEW && !leaf->requested && !leaf->is_urgent
+                        ? certificate_postponed(lowering, certificate, &verdict)
+                        : NULL;
+        if (delay) {
+                certificate_warn_of_delay(lowering, certificate->name, reason, delay);
                 return NULL;
         }
+        leaf->is_due = verdict.until > 0 && verdict.until <= mr_facts_now(lowering->facts);
+        leaf->is_overdue = leaf->is_due && renewal_has_passed(lowering->facts, verdict.deadline);
         leaf->lacks_name = verdict.lacks_name;
         if (verdict.need == CERTIFICATE_MAKE)
                 leaf->lack = names_lack(lowering, &leaf->wanted);
@@ -152,12 +157,14 @@ static const char *reason_of(Lowering *lowering, const MrCertificate *certificat
         return mr_arena_strdup(lowering->arena, reason);
 }
 
+static MrTree *body_of(const Lowering *lowering, const Leaf *leaf) {
+        return mr_manifests_find(lowering->wanted, "Secret", lowering->ns, leaf->wanted.name)->body;
+}
+
 /* Tells the order of steps what the certificate waits for. */
 static void mark_waiting(Lowering *lowering, const Leaf *leaf, const CertificateTerms *terms,
                          bool is_of_issuer) {
-        MrTree *body =
-                mr_manifests_find(lowering->wanted, "Secret", lowering->ns, leaf->wanted.name)
-                        ->body;
+        MrTree *body = body_of(lowering, leaf);
 
         if (is_of_issuer)
                 mr_tree_set_bool(body, AWAITS_ISSUER, true);
@@ -197,7 +204,14 @@ static void retire_request(Lowering *lowering, const char *secret) {
                 secrets_retire(lowering, name);
 }
 
-int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manifest, MrError *err) {
+/* An issuer may never sign a new name, so the certificate is renewed without it first. */
+static bool renews_as_it_is(const Leaf *leaf, const CertificateTerms *terms) {
+        return terms->is_from_issuer && leaf->lacks_name && leaf->is_overdue && !leaf->has_ended &&
+               (!leaf->lack.name || leaf->lack.has_former);
+}
+
+static int lower_named(Lowering *lowering, const MrCertificate *asked, MrManifest manifest,
+                       bool may_change, MrError *err) {
         Authority authority = authority_read(&lowering->loading, asked->authority);
         const MrCertificate own = subjects_own(lowering, &authority, asked), *certificate = &own;
         Leaf leaf = leaf_of(lowering, asked, &authority);
@@ -212,6 +226,11 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
         const MrStrings next = names_after_move(lowering, &leaf.wanted);
         bool is_of_issuer = false;
 
+        if (may_change && renews_as_it_is(&leaf, &terms)) {
+                MrCertificate present = *asked;
+                present.names = names_stored(lowering, asked);
+                return lower_named(lowering, &present, manifest, false, err);
+        }
         /* No key signs before all nodes trust the new one, and this node may have to move first. */
         if (next.n > 0 && !authority.signer && !expires_soon && !leaf.lacks_name &&
             !leaf.lack.name && authority_leaf(&lowering->loading, certificate))
@@ -239,7 +258,19 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
         int r = certificate_add(lowering, certificate, &terms, manifest, reason, err);
         if (r >= 0 && reason && manifest.pending)
                 mark_waiting(lowering, &leaf, &terms, is_of_issuer);
+        if (r >= 0 && reason && leaf.is_due)
+                mr_tree_set_bool(body_of(lowering, &leaf), IS_DUE, true);
         if (!manifest.pending)
                 retire_request(lowering, certificate->name);
         return r;
+}
+
+int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manifest, MrError *err) {
+        const MrStrings former = renewal_former_names(&lowering->loading, asked->name);
+        MrCertificate both = *asked;
+
+        for (size_t i = 0; i < former.n; i++)
+                if (!mr_strings_has(&both.names, former.items[i]))
+                        mr_strings_add(lowering->arena, &both.names, former.items[i]);
+        return lower_named(lowering, &both, manifest, true, err);
 }

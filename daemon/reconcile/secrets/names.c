@@ -86,15 +86,68 @@ static bool has_host(const MrTree *tree, const char *before, const char *host) {
         return false;
 }
 
-static bool will_advertise(const Lowering *lowering, const char *node, const char *name) {
-        const MrNodeWanted *wanted = mr_manifests_find_node(lowering->wanted, node);
+static bool will_advertise(const Loading *loading, const char *node, const char *name) {
+        const MrNodeWanted *wanted = mr_manifests_find_node(loading->wanted, node);
         const MrManifest *one;
 
-        for (size_t i = 0; (one = mr_manifests_at(lowering->wanted, i)); i++)
+        for (size_t i = 0; (one = mr_manifests_at(loading->wanted, i)); i++)
                 if (mr_streq(one->node, node) && has_host(one->body, "/", name))
                         return true;
         /* Its configuration is not known before its turn, which takes its old route away. */
         return wanted && wanted->is_moving;
+}
+
+/* `entry` is "NAME://HOST:PORT". NULL unless that listener has TLS. */
+static const char *host_with_tls(MrArena *arena, const MrTree *settings, char *entry) {
+        const char *all =
+                mr_arena_strf(arena, ",%s,",
+                              mr_tree_get_string(settings, "listener.security.protocol.map") ?: "");
+        char *host = strstr(entry, "://"), *port = strrchr(entry, ':');
+
+        if (!host || port == host)
+                return NULL;
+        *host = *port = '\0';
+        if (!strstr(all, mr_arena_strf(arena, ",%s:SSL,", entry)) &&
+            !strstr(all, mr_arena_strf(arena, ",%s:SASL_SSL,", entry)))
+                return NULL;
+        host += strlen("://");
+        host += *host == '[';
+        host[strcspn(host, "]")] = '\0';
+        _cleanup_free_ char *normal = certificate_name_normal(host);
+        return normal ? host : NULL;
+}
+
+MrStrings names_given_up(const Loading *loading, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(loading->facts, node);
+        const MrTree *settings = fact ? fact->settings : NULL;
+        char *rest = mr_arena_strdup(loading->arena,
+                                     mr_tree_get_string(settings, "advertised.listeners"));
+        MrStrings names = {};
+
+        while (rest) {
+                const char *host = host_with_tls(loading->arena, settings, strsep(&rest, ","));
+                if (host && !will_advertise(loading, node, host))
+                        mr_strings_add(loading->arena, &names, host);
+        }
+        return names;
+}
+
+MrStrings names_stored(const Lowering *lowering, const MrCertificate *certificate) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+        const char *stored = authority_leaf(&lowering->loading, certificate);
+        const MrStrings former = names_given_up(&lowering->loading, certificate->name);
+        MrStrings names = {};
+
+        if (!stored || certificate_facts_read(stored, &facts, NULL) < 0)
+                return names;
+        for (size_t i = 0; i < certificate->names.n; i++)
+                if (certificate_facts_has_name(&facts, certificate->names.items[i]))
+                        mr_strings_add(lowering->arena, &names, certificate->names.items[i]);
+        for (size_t i = 0; i < former.n; i++)
+                if (certificate_facts_has_name(&facts, former.items[i]) &&
+                    !mr_strings_has(&names, former.items[i]))
+                        mr_strings_add(lowering->arena, &names, former.items[i]);
+        return names;
 }
 
 /* Whether the node is set up on its machine, and not for this address. `address` may be NULL. */
@@ -118,7 +171,7 @@ NameLack names_lack(const Lowering *lowering, const MrCertificate *certificate) 
         for (size_t i = 0; i < certificate->names.n; i++) {
                 const char *name = certificate->names.items[i];
                 if (!certificate_facts_has_name(&facts, name) &&
-                    (i == 0 || will_advertise(lowering, node, name)))
+                    (i == 0 || will_advertise(&lowering->loading, node, name)))
                         return (NameLack){name,
                                           has_former_setup(lowering, node, i == 0 ? name : NULL)};
         }
@@ -139,7 +192,7 @@ static bool was_left_out(const MrStrings *names, const char *name) {
 static bool is_newly_advertised(const Lowering *lowering, const char *node, const char *name) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
 
-        return will_advertise(lowering, node, name) &&
+        return will_advertise(&lowering->loading, node, name) &&
                !(fact && has_host(mr_node_told(fact), "/", name));
 }
 

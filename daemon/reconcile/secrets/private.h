@@ -33,6 +33,8 @@ typedef struct Leaf {
         bool is_only_due;                /* the present one still serves */
         bool is_urgent;                  /* it does not, or is in the last tenth of its life */
         bool has_ended;
+        bool is_due;     /* by its date */
+        bool is_overdue; /* less than half of the time for its renewal is left */
         bool lacks_name; /* any, also one that only clients use */
         NameLack lack;
 } Leaf;
@@ -56,6 +58,9 @@ CertificateVerdict certificate_judge(Lowering *lowering, const MrCertificate *ce
 int certificate_add(Lowering *lowering, const MrCertificate *certificate,
                     const CertificateTerms *terms, MrManifest manifest, const char *reason,
                     MrError *err) _must_check_;
+/* Why a certificate that is only due is not renewed yet, or NULL. */
+const char *certificate_postponed(Lowering *lowering, const MrCertificate *certificate,
+                                  const CertificateVerdict *verdict);
 void certificate_warn_of_delay(Lowering *lowering, const char *name, const char *reason,
                                const char *delay);
 int certificate_resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
@@ -87,6 +92,8 @@ MrStrings names_after_move(const Lowering *lowering, const MrCertificate *certif
 /* Of the requested names, those that the stored certificate must have. Warns about the others. */
 MrStrings names_required(Lowering *lowering, const MrCertificate *asked, MrStrings requested,
                          bool is_from_issuer);
+/* Those that the stored certificate has, and its names that the node still advertises. */
+MrStrings names_stored(const Lowering *lowering, const MrCertificate *certificate);
 NameLack names_lack(const Lowering *lowering, const MrCertificate *certificate);
 void request_note_lifetime(Lowering *lowering, const Leaf *leaf);
 /* Call it after all certificates. */

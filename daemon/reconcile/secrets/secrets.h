@@ -27,6 +27,11 @@
 /* In the body of an authority's manifest: ca.crt gets its former certificates, too. */
 #define FORMERS_FOR_CLIENTS "formers_for_clients"
 
+/* In the body of a certificate's manifest: it is issued, and the stored one ends soon. */
+#define IS_DUE "is_due"
+
+/* The names that a running node advertises for TLS, and will not with its new configuration. */
+MrStrings names_given_up(const Loading *loading, const char *node);
 /* Adds Secret manifests for the certificates, secrets and bundles of the parts to wanted, and what
  * the facts know of them to found. `wanted` already holds the addresses of nodes. */
 int secrets_lower(const Loading *loading, MrManifests *wanted, MrManifests *found,

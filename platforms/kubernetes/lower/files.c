@@ -28,9 +28,8 @@ typedef struct Writer {
         Lowering *lowering;
         const MrWorkload *workload;
         NodeFiles *files;
-        MrTree *data;      /* of the ConfigMap */
-        MrTree *secrets;   /* of the Secret of the node: name → text */
-        MrTree *renewable; /* those of them that are complete certificates, and need no restart */
+        MrTree *data;    /* of the ConfigMap */
+        MrTree *secrets; /* of the Secret of the node: name → text */
         MrBuf restarting;
         const char *pending; /* what the ConfigMap waits for */
 } Writer;
@@ -74,8 +73,6 @@ static int add_text(Writer *writer, const MrFile *part, NodeFile *file, MrError 
                 file->key = part->name;
         }
         mr_tree_set_string(is_secret ? writer->secrets : writer->data, part->name, text);
-        if (is_secret && !pending && !file->restarts && part->shows == MR_SHOWS_CERTIFICATE)
-                mr_tree_set_string(writer->renewable, part->name, text);
         if (pending)
                 writer->files->pending = pending;
         if (pending && !is_secret)
@@ -146,9 +143,9 @@ static void add_config_map(Writer *writer) {
                                                      .body = body});
 }
 
-/* Only digests are compared and printed; `sent` is the payload. */
-static void add_values(Lowering *lowering, MrTree *take_body, const MrTree *values,
-                       const MrTree *sent, const char *node, const char *pending) {
+/* Only digests are compared and printed. */
+void lower_own_secret(Lowering *lowering, MrTree *take_body, const MrTree *values, const char *node,
+                      const char *pending) {
         MrTree *digests = mr_tree_need_map(take_body, "digests");
         const char *name = mr_tree_get_string(mr_tree_get(take_body, "metadata"), "name");
         _cleanup_(mr_buf_wipe) MrBuf payload = {};
@@ -160,7 +157,7 @@ static void add_values(Lowering *lowering, MrTree *take_body, const MrTree *valu
                 mr_digest(text, strlen(text), digest);
                 mr_tree_set_string(digests, mr_tree_key(values, i), pending ? "pending" : digest);
         }
-        mr_json_write(sent, 0, &payload);
+        mr_json_write(values, 0, &payload);
         mr_manifests_add(lowering->out,
                          (MrManifest){.kind = lower_is_live(lowering) ? SECRET_OBJECT : "Secret",
                                       .ns = lowering->ns,
@@ -173,22 +170,14 @@ static void add_values(Lowering *lowering, MrTree *take_body, const MrTree *valu
                                       .body = take_body});
 }
 
-void lower_own_secret(Lowering *lowering, MrTree *take_body, const MrTree *values, const char *node,
-                      const char *pending) {
-        add_values(lowering, take_body, values, values, node, pending);
-}
-
-/* While it is pending, its payload has only what may be written meanwhile; see join.c. */
 static void add_secret(Writer *writer) {
         Lowering *lowering = writer->lowering;
         MrTags tags = tags_of(writer);
 
         if (mr_tree_size(writer->secrets) > 0)
-                add_values(lowering,
-                           object_new(lowering, "v1", "Secret", secret_name(writer), &tags),
-                           writer->secrets,
-                           writer->files->pending ? writer->renewable : writer->secrets,
-                           writer->workload->node, writer->files->pending);
+                lower_own_secret(lowering,
+                                 object_new(lowering, "v1", "Secret", secret_name(writer), &tags),
+                                 writer->secrets, writer->workload->node, writer->files->pending);
 }
 
 /* Lists the marker files of disks that held data. The launcher refuses to start without them.
@@ -242,8 +231,7 @@ int lower_files(Lowering *lowering, const MrWorkload *workload, NodeFiles *ret, 
                          .workload = workload,
                          .files = ret,
                          .data = mr_tree_new_map(),
-                         .secrets = mr_tree_new_map(),
-                         .renewable = mr_tree_new_map()};
+                         .secrets = mr_tree_new_map()};
 
         /* New options may need the new image, and a pod can restart at any time. */
         ret->pending = writer.pending = lower_built(lowering, workload).pending;
@@ -260,6 +248,5 @@ int lower_files(Lowering *lowering, const MrWorkload *workload, NodeFiles *ret, 
         mr_buf_wipe(&writer.restarting);
         mr_tree_free(writer.data);
         mr_tree_free(writer.secrets);
-        mr_tree_free(writer.renewable);
         return r;
 }

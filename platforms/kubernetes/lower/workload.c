@@ -7,6 +7,7 @@
 
 #include "aliases.h"
 #include "assumed.h"
+#include "present-start.h"
 #include "reserved.h"
 #include "short-names.h"
 #include "tracking.h"
@@ -317,6 +318,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         const char *terminating = lower_terminating(lowering, workload->node);
         if (terminating)
                 mr_manifests_block(lowering->out, "ClaimTerminating", "%s", terminating);
+        mr_manifests_forbid_restart(lowering->out, workload->node, terminating);
         MrNodeWanted node = {.node = workload->node,
                              .ns = lowering->ns,
                              .group = workload->group,

@@ -10,6 +10,7 @@
 #include "node-notes.h"
 #include "node-version.h"
 #include "owner.h"
+#include "present-start.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -320,6 +321,17 @@ static bool is_unchanged(const Lowering *lowering, const char *node, const char 
                !lower_home(lowering, node).waits;
 }
 
+/* Why the unit that the node has would not start, or NULL. */
+static const char *present_problem(Lowering *lowering, const MrWorkload *workload) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+        const char *problem =
+                volumes_problem(lowering, workload->node) ?: lower_mask(lowering, workload->node);
+
+        if (problem || !fact || !mr_streq(fact->version, workload->version))
+                return problem;
+        return distribution_pending(lowering, workload) ?: lower_java_problem(lowering, workload);
+}
+
 static void add_node(Lowering *lowering, const MrWorkload *workload, const MrManifest *unit,
                      const char *fingerprint) {
         const MrTree *properties = mr_tree_get(unit->body, "properties");
@@ -328,6 +340,9 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
  ?: lower_start_fault(lowering, workload)
                                       ?: lower_port_problem(lowering, workload->node, properties);
 
+        if (unit->pending || problem)
+                mr_manifests_forbid_restart(lowering->out, workload->node,
+                                            present_problem(lowering, workload));
         mr_manifests_add_node(lowering->out,
                               (MrNodeWanted){
                                       .node = workload->node,

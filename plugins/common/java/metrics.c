@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "plugins/common/nodes/cluster.h"
+#include "renews-only.h"
 #include "software.h"
 #include "str.h"
 
@@ -98,7 +99,7 @@ static int read_rules(MrParts *parts, const MetricsRequest *request, const char 
 
         int r = config_source_text(request->metrics->source, request->where, request->facts, &text,
                                    err);
-        if (r >= 0 && text)
+        if (r >= 0 && text && !mr_facts_renews_only(request->facts))
                 r = check_rules(request, text, err);
         if (r >= 0)
                 *ret = mr_parts_literal(parts, text ? text : "{}\n");

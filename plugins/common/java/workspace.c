@@ -5,6 +5,7 @@
 #include "environment.h"
 #include "expand.h"
 #include "pkcs8.h"
+#include "renews-only.h"
 #include "str.h"
 #include "variables.h"
 
@@ -102,8 +103,8 @@ static int add_variable(Workspace *space, const MrTree *variable, MrError *err) 
         }
         const char *content = source ? content_of(space, secret, object, key)
                                      : mr_parts_literal(space->parts, value ? value : "");
-        if (!content &&
-            (mr_tree_get_bool(source, "optional", false) || !workspace_is_observed(space)))
+        if (!content && (mr_tree_get_bool(source, "optional", false) ||
+                         !workspace_is_observed(space) || mr_facts_renews_only(space->facts)))
                 return 0;
         if (!content)
                 return mr_fail(err, MR_TRANSIENT, "spec",
@@ -230,7 +231,7 @@ int workspace_add_mount(Workspace *space, const MrTree *pod, const MrTree *asked
         if (!mount.object || !mount.path)
                 return 0;
         MrPairs items = items_of(space, &mount);
-        if (items.n == 0 && workspace_is_observed(space) &&
+        if (items.n == 0 && workspace_is_observed(space) && !mr_facts_renews_only(space->facts) &&
             !mr_facts_resource(space->facts, kind_of(secret), mount.object) &&
             !mr_tree_get_bool(mount.source, "optional", false))
                 return mr_fail(err, MR_TRANSIENT, "spec", "a volume needs the %s %s; add it",

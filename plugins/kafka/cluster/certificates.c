@@ -1,6 +1,7 @@
 /* Certificates of a cluster, from the authorities to the files of a node. */
 
 #include "certificates.h"
+#include "chain.h"
 #include "issuers.h"
 #include "latest-time.h"
 #include "plugins/kafka/adoption/inherited.h"
@@ -10,6 +11,7 @@
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/relocation/outer.h"
+#include "renews-only.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -290,8 +292,13 @@ static void add_pair_file(const KafkaCluster *cluster, const KafkaNode *node,
         MrArena *arena = cluster->arena;
         const KeyPairSecret *pair = listener->configuration->key_pair;
         const char *key = key_pair_key(arena, cluster->facts, pair);
+        const char *chain = mr_facts_secret(cluster->facts, pair->secret, pair->certificate);
         MrStrings endpoints = {};
 
+        /* Otherwise the listener's checks have refused such a Secret. */
+        if (mr_facts_renews_only(cluster->facts) &&
+            (!key || mr_chain_read(arena, chain ?: "").n == 0))
+                return;
         mr_strings_add(arena, &endpoints, listener_endpoint(arena, listener));
         add_file(cluster, node,
                  (MrFile){

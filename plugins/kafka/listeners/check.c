@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "environment.h"
+#include "renews-only.h"
 #include "template.h"
 
 #define LABEL "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
@@ -176,7 +177,7 @@ static int check_key_pair(const KafkaCluster *cluster, const KeyPairSecret *pair
         const char *certificate = mr_facts_secret(cluster->facts, pair->secret, pair->certificate);
         const char *key = mr_facts_secret(cluster->facts, pair->secret, pair->key);
 
-        if (!certificate && !key)
+        if ((!certificate && !key) || mr_facts_renews_only(cluster->facts))
                 return 0;
         if (!certificate || !key)
                 return mr_fail(err, MR_INVALID, certificate ? "key" : "certificate",

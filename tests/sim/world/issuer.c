@@ -260,6 +260,10 @@ void sim_issuer_sign(MrPlatform *platform _unused_, const MrSignRequest *request
                 call->certificate = terms->answer == SIM_SENDS_GARBAGE
                                             ? mr_strdup("<html>sign in</html>")
                                             : issue(sim, place_of(sim, request->issuer), request);
+        if (terms->refused_name && strstr(terms->last_names ?: "", terms->refused_name)) {
+                call->state = MR_SIGN_DENIED;
+                free(TAKE(call->certificate));
+        }
         sim_at(sim, delay, deliver_due, NULL);
 }
 

@@ -22,6 +22,7 @@ typedef enum SimAnswer {
 typedef struct SimIssuer {
         SimAnswer answer;
         const char *organization; /* replaces the requested one; NULL: none */
+        const char *refused_name; /* a request with it is denied; NULL: none */
         bool names_secret;        /* each certificate gets its secret's name as its common name */
         bool names_host;          /* or its first name, as with IdM */
         bool has_intermediate;    /* which only its answers have */

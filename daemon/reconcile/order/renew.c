@@ -1,0 +1,396 @@
+#include "renew.h"
+
+#include <string.h>
+
+#include "gates.h"
+#include "latest-time.h"
+#include "naming.h"
+#include "present-start.h"
+#include "reconcile/entities.h"
+#include "reconcile/grace.h"
+#include "reconcile/references.h"
+#include "reconcile/renewal.h"
+#include "reconcile/secrets/secrets.h"
+#include "renews-only.h"
+#include "str.h"
+
+/* Nothing here asks for an approval, so the parts do not change. */
+static Loading loading_of(const PlanInput *input, Plan *plan) {
+        const union {
+                const MrParts *given;
+                MrParts *taken;
+        } parts = {input->parts};
+
+        return (Loading){.parts = parts.taken,
+                         .facts = input->facts,
+                         .wanted = input->wanted,
+                         .observed = input->found,
+                         .arena = plan_arena(plan)};
+}
+
+/* --- files */
+
+typedef bool (*FileFilter)(const Loading *loading, const MrFile *file);
+
+/* The values of the chosen files in an object that holds several. The caller frees the map. */
+static MrTree *values_in(const Loading *loading, const Change *change, FileFilter is_chosen) {
+        const MrTree *digests = mr_tree_get(change->found->body, "digests");
+        MrTree *values = mr_tree_new_map();
+        const char *text;
+
+        PART_EACH (part, loading->parts, MR_PART_FILE)
+                if (mr_streq(part->file.node, change->node) &&
+                    mr_tree_get(digests, part->file.name) && is_chosen(loading, &part->file) &&
+                    reference_text(part->file.content, loading->wanted, loading->facts,
+                                   loading->arena, &text, NULL) == 0)
+                        mr_tree_set_string(values, part->file.name, text);
+        return values;
+}
+
+/* The platform keeps the other values of an object that is pending. */
+static const MrManifest *join_values(Order *order, const Change *change, FileFilter is_chosen) {
+        const Loading loading = loading_of(order->input, order->plan);
+        const MrPlatformOps *platform = order->input->platform;
+        _cleanup_(mr_tree_freep) MrTree *values = values_in(&loading, change, is_chosen),
+                                        *body = NULL;
+        _cleanup_(mr_buf_wipe) MrBuf payload = {};
+        MrManifest part = *change->wanted;
+
+        if (mr_tree_size(values) == 0 || !platform || !platform->join)
+                return NULL;
+        mr_json_write(values, 0, &payload);
+        part.payload = mr_arena_strdup(loading.arena, mr_buf_text(&payload));
+        part.pending = "its other files";
+        part.expires = true;
+        body = platform->join(&part, change->found);
+        return body && !mr_tree_equal(body, change->found->body)
+                       ? plan_manifest(order->plan, &part, TAKE(body))
+                       : NULL;
+}
+
+/* The object with only the chosen files changed, or NULL if that changes nothing. */
+static const MrManifest *with_files(Order *order, const Change *change, FileFilter is_chosen) {
+        const Loading loading = loading_of(order->input, order->plan);
+
+        if (!change->node || change->verb != MR_VERB_UPDATE ||
+            change->wanted->carrier != MR_CARRIER_PLATFORM)
+                return NULL;
+        if (!change->wanted->is_file)
+                return change->wanted->is_secret ? join_values(order, change, is_chosen) : NULL;
+        PART_EACH (part, loading.parts, MR_PART_FILE)
+                if (!change->pending &&
+                    mr_streq(mr_below(change->wanted->name, part->file.node), part->file.name) &&
+                    is_chosen(&loading, &part->file))
+                        return plan_manifest(order->plan, change->wanted,
+                                             mr_tree_copy(change->wanted->body));
+        return NULL;
+}
+
+/* Takes the change's waiting step out of the plan, if `object` does all of it. Returns false if
+ * that step is ready. */
+static bool replace_step(Plan *plan, const Change *change, const MrManifest *object) {
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                if (plan_at(plan, i)->manifest != change->wanted)
+                        continue;
+                if (!plan_at(plan, i)->waits)
+                        return false;
+                if (mr_tree_equal(object->body, change->wanted->body))
+                        plan_remove(plan, i);
+                break;
+        }
+        return true;
+}
+
+static void add_step(Order *order, const Change *change, const MrManifest *object, const Wait *turn,
+                     bool is_in_roll) {
+        Change part = *change;
+
+        part.wanted = object;
+        part.pending = NULL;
+        part.is_limit = false;
+        if (!object->is_file)
+                part.reason = "a certificate in it has changed";
+        if (replace_step(order->plan, change, object))
+                order_add_change(order, &part, turn, is_in_roll);
+}
+
+/* The files of a node that is down are written for its start, unless one object holds several. */
+void renew_add_reloads(Order *order) {
+        for (size_t i = 0; order->input->parts && i < diff_size(order->diff); i++) {
+                const Change *change = diff_at(order->diff, i);
+                const MrManifest *object = with_files(order, change, renewal_reloads);
+                if (object &&
+                    (!object->is_file || gates_is_up(gates_state(order->input, change->node))))
+                        add_step(order, change, object, NULL, false);
+        }
+}
+
+/* --- the restart */
+
+/* A platform keeps the settings of a node as a map, or as its JSON. */
+static bool set_note(MrTree *tree, const MrTree *settings, const char *note) {
+        for (size_t i = 0; i < mr_tree_size(tree); i++) {
+                MrTree *value = mr_tree_at(tree, i);
+                const char *text = mr_tree_string(value);
+                _cleanup_(mr_tree_freep) MrTree *parsed =
+                        text && *text == '{' ? mr_json_parse(text) : NULL;
+                _cleanup_buf_ MrBuf json = {};
+                if (mr_tree_type(tree) != MR_TREE_MAP ||
+                    !mr_tree_equal(parsed ?: value, settings)) {
+                        if (set_note(value, settings, note))
+                                return true;
+                        continue;
+                }
+                mr_tree_set_string(parsed ?: value, RENEWAL_NOTE, note);
+                if (parsed) {
+                        _cleanup_free_ char *key = mr_strdup(mr_tree_key(tree, i));
+                        mr_json_write(parsed, 0, &json);
+                        mr_tree_set_string(tree, key, mr_buf_text(&json));
+                }
+                return true;
+        }
+        return false;
+}
+
+/* The object that starts the node as it was found, with another note. NULL if this is no such
+ * object. The caller frees the body. */
+static MrTree *with_note(const Order *order, const Change *change, const char *note) {
+        const MrTree *settings = mr_facts_node(order->input->facts, change->node)->applied;
+
+        if (change->verb != MR_VERB_UPDATE || !change->wanted->restarts || !settings ||
+            !mr_streq(change->wanted->name, change->node))
+                return NULL;
+        _cleanup_(mr_tree_freep) MrTree *body = mr_tree_copy(change->found->body);
+        return set_note(body, settings, note) ? TAKE(body) : NULL;
+}
+
+/* Without a new note the node would restart again and again. */
+static bool takes_note(const Order *order, const char *node, const char *note) {
+        for (size_t i = 0; i < diff_size(order->diff); i++) {
+                const Change *change = diff_at(order->diff, i);
+                _cleanup_(mr_tree_freep) MrTree *body =
+                        mr_streq(change->node, node) ? with_note(order, change, note) : NULL;
+                if (body)
+                        return true;
+        }
+        return false;
+}
+
+/* Why a restart with the present configuration would do harm, or NULL. */
+static const char *obstacle_of(const PlanInput *input, const Loading *loading, const char *node,
+                               const Renewal *renewal) {
+        if (naming_strands(input, node))
+                return "its certificate lacks its address";
+        if (!renewal_has_passed(input->facts, renewal->deadline + renewal->reserve_sec / 2) &&
+            renewal_lacks_name(loading, node))
+                return "its new certificate lacks a name that it still advertises";
+        return mr_manifests_restart_obstacle(input->wanted, node);
+}
+
+static bool is_written(const Order *order, const char *node) {
+        for (size_t i = 0; i < diff_size(order->diff); i++)
+                if (mr_streq(diff_at(order->diff, i)->node, node) &&
+                    diff_at(order->diff, i)->wanted && diff_at(order->diff, i)->wanted->restarts)
+                        return false;
+        return true;
+}
+
+const char *renew_reason(const Order *order, const MrNodeWanted *wanted) {
+        const Loading loading = loading_of(order->input, order->plan);
+        const Renewal renewal = renewal_of(&loading, wanted->node);
+
+        if (!renewal.is_overdue || gates_hold(order->input, wanted->node) ||
+            obstacle_of(order->input, &loading, wanted->node, &renewal) ||
+            !(is_written(order, wanted->node) || takes_note(order, wanted->node, renewal.note)))
+                return NULL;
+        return mr_arena_strf(loading.arena,
+                             renewal.drops ? "it still trusts a CA that its %s has dropped"
+                                           : "its new %s cannot wait any longer",
+                             renewal.file);
+}
+
+static void count_difference(const char *path, const MrTree *a _unused_, const MrTree *b _unused_,
+                             void *userdata) {
+        *(size_t *) userdata += !strstr(path, "fingerprint");
+}
+
+static bool is_only_renewed(Order *order, const Change *change, const char *note) {
+        _cleanup_(mr_tree_freep) MrTree *body = with_note(order, change, note);
+        const MrManifest *object = body ? NULL : with_files(order, change, renewal_takes);
+        size_t n = 0;
+
+        if (!body && !object)
+                return false;
+        mr_tree_diff(body ?: object->body, change->wanted->body, count_difference, &n);
+        return n == 0;
+}
+
+bool renew_is_all(Order *order, const MrNodeWanted *wanted) {
+        const MrPart *own = mr_parts_find_workload(order->input->parts, wanted->node);
+        const char *note = mr_pairs_get(&own->workload.notes, RENEWAL_NOTE);
+
+        for (size_t i = 0; i < diff_size(order->diff); i++) {
+                const Change *change = diff_at(order->diff, i);
+                if (mr_streq(change->node, wanted->node) && !is_only_renewed(order, change, note))
+                        return false;
+        }
+        return wanted->fingerprint && !wanted->pending;
+}
+
+void renew_add_changes(Order *order, const MrNodeWanted *wanted, const Wait *turn) {
+        const Loading loading = loading_of(order->input, order->plan);
+        const char *note = renewal_of(&loading, wanted->node).note;
+
+        for (size_t i = 0; i < diff_size(order->diff); i++) {
+                const Change *change = diff_at(order->diff, i);
+                if (!mr_streq(change->node, wanted->node))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *body = with_note(order, change, note);
+                const MrManifest *object = body ? NULL : with_files(order, change, renewal_takes);
+                if (body && !mr_tree_equal(body, change->found->body)) {
+                        MrManifest present = *change->wanted;
+                        present.pending = NULL;
+                        object = plan_manifest(order->plan, &present, TAKE(body));
+                }
+                if (object)
+                        add_step(order, change, object, turn, true);
+        }
+}
+
+/* --- a plan for certificates alone */
+
+bool renew_has_made(const PlanInput *input, const Step *step) {
+        const MrManifest *object = step->manifest;
+
+        return step->verb == MR_VERB_UPDATE && step->node &&
+               object != mr_manifests_find(input->wanted, object->kind, object->ns, object->name);
+}
+
+static bool is_for_certificates(const PlanInput *input, const Step *step) {
+        const MrManifest *object = step->manifest;
+
+        if (!object || step->verb == MR_VERB_REMOVE)
+                return false;
+        return object->carrier == MR_CARRIER_STORE || renew_has_made(input, step) ||
+               (mr_streq(object->kind, MR_SECRET_COPY) && !step->node) ||
+               mr_tree_get(object->body, ENTITY_RELOADS);
+}
+
+/* Each node lacks an input, so a restart for another reason waits already. */
+void renew_hold_others(const PlanInput *input, Plan *plan) {
+        const char *failure = mr_facts_renews_only(input->facts);
+        const Wait *wait = plan_wait(plan, (Wait){WAIT_DEPENDENCY, "Pending", failure, failure});
+
+        for (size_t i = 0; wait && i < plan_size(plan); i++)
+                if (plan_at(plan, i)->verb != MR_VERB_RESTART &&
+                    !is_for_certificates(input, plan_at(plan, i)))
+                        plan_hold_step(plan, i, wait);
+        if (wait)
+                plan_add(plan, (Step){.verb = MR_VERB_CREATE,
+                                      .subject = "the rest of the spec",
+                                      .reason = "a dependency is missing",
+                                      .wait = wait});
+}
+
+bool renew_has_work(const PlanInput *input, Plan *plan) {
+        const Loading loading = loading_of(input, plan);
+        bool runs = false, has_work = loaded_is_any_unknown(&loading);
+
+        for (size_t i = 0; i < mr_manifests_nodes(input->wanted); i++) {
+                const char *node = mr_manifests_node_at(input->wanted, i)->node;
+                runs |= gates_is_up(gates_state(input, node));
+                has_work |= renewal_of(&loading, node).file != NULL;
+        }
+        for (size_t i = 0; i < plan_size(plan); i++)
+                has_work |= is_for_certificates(input, plan_at(plan, i));
+        return runs && has_work;
+}
+
+/* --- the warning */
+
+/* A wait that the plan's own steps do not end. */
+static const Wait *long_wait(const Step *step) {
+        for (const WaitList *one = step->waits_for; one; one = one->next)
+                if (one->wait->kind == WAIT_HOLD || one->wait->kind == WAIT_APPROVAL ||
+                    one->wait->kind == WAIT_DEPENDENCY || mr_streq(one->wait->reason, "Window"))
+                        return one->wait;
+        return NULL;
+}
+
+static bool is_by_user(const Wait *wait) {
+        return wait && (wait->kind == WAIT_HOLD || wait->kind == WAIT_APPROVAL);
+}
+
+static const Step *restart_of(const Plan *plan, const char *node) {
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (plan_at(plan, i)->verb == MR_VERB_RESTART &&
+                    mr_streq(plan_at(plan, i)->node, node))
+                        return plan_at(plan, i);
+        return NULL;
+}
+
+/* What happens next, or NULL if the restart is under way. */
+static const char *prospect_of(const PlanInput *input, Plan *plan, const char *node,
+                               const Renewal *renewal) {
+        const Loading loading = loading_of(input, plan);
+        const Step *step = restart_of(plan, node);
+        const Wait *wait = step ? long_wait(step) : NULL;
+        const Wait *hold = is_by_user(wait) ? wait : gates_held(input, plan, node);
+        const char *obstacle = hold            ? hold->message
+                               : input->paused ? input->paused
+                               : renewal->is_overdue && (wait || !step)
+                                       ? obstacle_of(input, &loading, node, renewal)
+                                       : NULL;
+
+        if (obstacle)
+                return mr_arena_strf(loading.arena, "it cannot restart for that: %s", obstacle);
+        if (!renewal->is_overdue && (wait || !step))
+                return mr_arena_strf(loading.arena,
+                                     "it restarts for that by %s, if need be outside the windows "
+                                     "and with its present configuration",
+                                     grace_time(loading.arena, renewal->deadline));
+        /* The text of a gate changes often, and each change is an event. */
+        return !renewal->drops && renewal_has_passed(input->facts,
+                                                     renewal->deadline + renewal->reserve_sec / 2)
+                       ? "its restart is overdue; see 'millctl plan' for what it waits for"
+                       : NULL;
+}
+
+static void warn_of_nodes(const PlanInput *input, Plan *plan, MrManifests *wanted) {
+        const Loading loading = loading_of(input, plan);
+        const char *first = NULL;
+        size_t n = 0;
+
+        for (size_t i = 0; i < mr_manifests_nodes(wanted); i++) {
+                const char *node = mr_manifests_node_at(wanted, i)->node;
+                const Renewal renewal = renewal_of(&loading, node);
+                const char *prospect =
+                        renewal.file ? prospect_of(input, plan, node, &renewal) : NULL;
+                if (renewal.file && !renewal.is_overdue)
+                        plan_set_recheck(plan, renewal.deadline + mr_facts_jump(input->facts) -
+                                                       mr_facts_now(input->facts));
+                if (prospect && n++ == 0)
+                        first = mr_arena_strf(loading.arena, "%s %s its new %s; %s", node,
+                                              renewal.drops ? "trusts a dropped CA until it loads"
+                                                            : "has not loaded",
+                                              renewal.file, prospect);
+        }
+        if (first)
+                mr_manifests_warn(wanted, "CertificateRenewal", "%s%s", first,
+                                  n > 1 ? mr_arena_strf(loading.arena, "; %zu nodes wait in all", n)
+                                        : "");
+}
+
+void renew_warn(const PlanInput *input, Plan *plan, MrManifests *wanted) {
+        if (!input->parts || input->is_deleted)
+                return;
+        warn_of_nodes(input, plan, wanted);
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (step->verb == MR_VERB_UPDATE && is_by_user(long_wait(step)) &&
+                    mr_tree_get(step->manifest->body, IS_DUE))
+                        return mr_manifests_warn(wanted, "CertificateRenewal",
+                                                 "%s is due, and is not renewed: %s",
+                                                 step->manifest->name, long_wait(step)->message);
+        }
+}

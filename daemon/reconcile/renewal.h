@@ -1,0 +1,42 @@
+#pragma once
+
+/* Which certificates a running node lacks, and how long that may last. Pure.
+ *
+ * A fingerprint does not tell which file has changed, and most ports are not probed. So each node
+ * has a note that lists the certificates which it reads only when it starts. The note is written
+ * and observed with its settings, and is not in its fingerprint. */
+
+#include "loaded.h"
+#include "node-notes.h"
+
+#define RENEWAL_NOTE MR_NODE_NOTE "certificates"
+
+typedef struct Renewal {
+        const char *file;    /* the most urgent one that the process lacks; NULL: none */
+        bool drops;          /* the process trusts a CA that this file has lost */
+        int64_t deadline;    /* when the restart stops waiting for its configuration or a window */
+        int64_t reserve_sec; /* half of the time for a renewal */
+        bool is_overdue;
+        const char *note; /* for a restart with its present configuration */
+} Renewal;
+
+/* Gives each workload its note. Call it before lowering. */
+void renewal_note_nodes(const Loading *loading);
+Renewal renewal_of(const Loading *loading, const char *node);
+/* Whether the time has passed. A jump of the clock does not count. */
+bool renewal_has_passed(const MrFacts *facts, int64_t sec);
+/* Whether the node is restarting with its present configuration, so it may be unready without
+ * a fault. */
+bool renewal_is_returning(const MrFacts *facts, const char *node);
+/* Whether the note of the process has the wanted certificates of this file. */
+bool renewal_is_loaded(const Loading *loading, const MrFile *file);
+/* Whether a restart with the present configuration gets this file: it comes from a Secret whose
+ * certificates that configuration reads. */
+bool renewal_takes(const Loading *loading, const MrFile *file);
+/* Whether the file is reloaded, and may change before the node's configuration does. */
+bool renewal_reloads(const Loading *loading, const MrFile *file);
+/* The names that the node advertises for TLS only until it gets its new configuration. None unless
+ * it needs a certificate before that. */
+MrStrings renewal_former_names(const Loading *loading, const char *node);
+/* Whether the node's own certificate lacks one of those. */
+bool renewal_lacks_name(const Loading *loading, const char *node);

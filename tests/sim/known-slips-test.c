@@ -22,6 +22,9 @@
         "delete KafkaNodePool/dual; delete Kafka/c; " steps "; create-with-ports; "
 #define ONE_PORT_TAKEN CREATE_AFTER("take-port c-dual-2")
 #define TWO_PORTS_TAKEN CREATE_AFTER("take-port c-dual-0 & take-port c-dual-1")
+#define CPU_LIMIT(cpu)                                                                             \
+        "set KafkaNodePool/dual "                                                                  \
+        "spec.resources={\"requests\":{\"cpu\":\"10m\"},\"limits\":{\"cpu\":\"" cpu "\"}}"
 
 typedef struct Case {
         const char *name, *slip;
@@ -222,6 +225,23 @@ static const Case cases[] = {
          "pods-dual; mirror; upgrade & expect-no-stop c-dual-2 40"},
         {"pods that need a label restart in turn under a policy that rewrites images",
          "pods-dual; mirror; " SLIP_SAFE_DRAIN "; expect-recovery"},
+        {"a limit that is too low starves only one node of a host, until it is taken back",
+         "hosts-dual; " CPU_LIMIT("20m") "; wait 100; revert; expect-recovery"},
+        {"a limit that is too low starves only one pod, until it is raised",
+         "pods-dual; " CPU_LIMIT("2") "; expect-recovery; " CPU_LIMIT(
+                 "20m") "; wait 100; " CPU_LIMIT("2") "; expect-recovery"},
+        {"a node whose files are closed to it is repaired before it needs them",
+         "hosts-dual; chmod c-dual-2; expect-return c-dual-2; wait 40; kill c-dual-2 & heal "
+         "c-dual-2 & no-daemon 20 & expect-running c-dual-2"},
+        {"a node is not restarted while its data belongs to another user",
+         "machines-dual; chown-data c-dual-2; wait 40; restart c-dual-2; expect-running c-dual-2"},
+        {"an old state on the only host deletes no message and revives no user",
+         "hosts-dual; go-back; wait 40"},
+        {"an old state on the control host deletes no message and revives no user",
+         "machines-dual; go-back; wait 40"},
+        {"a restore of etcd deletes no message and revives no user", "pods-dual; go-back; wait 40"},
+        {"a restore of etcd brings no former password back",
+         "pods-dual; add-user u; snapshot; new-password u; expect-passwords u 1 1; go-back"},
         {"a pod is not evicted while a second quota admits no successor",
          "pods-dual; full-quota & quota; restart; wait 40; expect-served"},
 };

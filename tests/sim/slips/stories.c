@@ -39,6 +39,7 @@ enum {
 #define CLOCK(days, steps)                                                                         \
         "clock " days " & " steps "; expect-clock-warning yes; clock 0; expect-clock-warning no"
 #define UNMOVED "expect-no-stop $A 90"
+#define LIMIT(cpu) "$P.resources={\"requests\":{\"cpu\":\"10m\"},\"limits\":{\"cpu\":\"" cpu "\"}}"
 /* Certificates last 365 days. They are due after 335, and overdue after 350. */
 #define OUTLAST "days 340; days 12; days 15"
 #define BY_HOST(steps) "issuer names-hosts; use-issuer; " steps "; follow-advice"
@@ -125,6 +126,19 @@ static const struct {
         {ONE_HOST, "set-aside; discard $A; " APPROVE "; undelete $A"},
         {ONCE | ONE_HOST,
          "set-aside; $S=4; create-topic fresh 1; " SKIP " & $S=3; " APPROVE "; $S=4"},
+        /* The state goes back, and nothing says so. */
+        {OWN | ONCE, "go-back; wait 40"},
+        {OWN, "down $A; go-back; heal $A; wait 40"},
+        {OWN, "go-back & wait 0.5 & $R"},
+        {OWN | ONCE, "go-back; daemon; crash $A"},
+        {OWN | ONCE, "add-user u; snapshot; delete KafkaUser/u; expect-passwords u 0 1; go-back"},
+        {OWN | ONCE, "add-user u; snapshot; new-password u; expect-passwords u 1 1; go-back"},
+        {OWN | ONCE, "snapshot; $S=4; create-topic fresh 1; go-back; $S=4"},
+        /* Owners and modes change under a running node. */
+        {HOSTS | OWN, "chmod $A; expect-return $A"},
+        {HOSTS | OWN, "chown $A & chown $B; $R"},
+        {HOSTS | OWN, "chmod $A & crash $A; expect-recovery"},
+        {HOSTS | OWN, "chown-data $A; wait 40; $R; expect-running $A"},
         /* A policy or a quota comes after the pods. */
         {PODS | ONCE, "mirror; upgrade; wait 70"},
         {PODS | ONCE, "mirror; " SAFE "wait 70"},
@@ -133,6 +147,12 @@ static const struct {
         {PODS | ONCE, "full-quota; restart; expect-recovery"},
         {PODS | ONCE, "full-quota & quota; restart; wait 40; expect-served"},
         {ONCE, "upgrade; expect-no-stop $A 40"},
+        /* A limit is too low. */
+        {OWN | ONCE, LIMIT("20m") "; wait 100"},
+        {OWN | ONCE, LIMIT("2") "; expect-recovery; " LIMIT("20m") "; wait 100"},
+        {OWN | ONCE,
+         LIMIT("2") "; expect-recovery; " LIMIT("20m") "; daemon; " LIMIT("2") "; expect-recovery"},
+        {PODS | ONCE, LIMIT("2") "; expect-recovery; mirror; " LIMIT("3") "; expect-recovery"},
         /* The certificates become due. */
         {NATIVE | HOSTS | ONCE, OUTLAST},
         /* Neighbours. A roll of pods pauses for half a minute after each. */

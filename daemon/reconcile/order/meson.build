@@ -12,6 +12,7 @@ core_sources += files(
   'order.c',
   'pace.c',
   'removals.c',
+  'renew-warn.c',
   'renew.c',
   'resize.c',
   'starts.c',

@@ -3,19 +3,17 @@
 #include <string.h>
 
 #include "gates.h"
-#include "latest-time.h"
+#include "model/facts-unready.h"
 #include "naming.h"
 #include "present-start.h"
 #include "reconcile/entities.h"
-#include "reconcile/grace.h"
 #include "reconcile/references.h"
-#include "reconcile/renewal.h"
-#include "reconcile/secrets/secrets.h"
 #include "renews-only.h"
+#include "start-fault.h"
 #include "str.h"
 
 /* Nothing here asks for an approval, so the parts do not change. */
-static Loading loading_of(const PlanInput *input, Plan *plan) {
+Loading renew_loading(const PlanInput *input, Plan *plan) {
         const union {
                 const MrParts *given;
                 MrParts *taken;
@@ -49,7 +47,7 @@ static MrTree *values_in(const Loading *loading, const Change *change, FileFilte
 
 /* The platform keeps the other values of an object that is pending. */
 static const MrManifest *join_values(Order *order, const Change *change, FileFilter is_chosen) {
-        const Loading loading = loading_of(order->input, order->plan);
+        const Loading loading = renew_loading(order->input, order->plan);
         const MrPlatformOps *platform = order->input->platform;
         _cleanup_(mr_tree_freep) MrTree *values = values_in(&loading, change, is_chosen),
                                         *body = NULL;
@@ -70,7 +68,7 @@ static const MrManifest *join_values(Order *order, const Change *change, FileFil
 
 /* The object with only the chosen files changed, or NULL if that changes nothing. */
 static const MrManifest *with_files(Order *order, const Change *change, FileFilter is_chosen) {
-        const Loading loading = loading_of(order->input, order->plan);
+        const Loading loading = renew_loading(order->input, order->plan);
 
         if (!change->node || change->verb != MR_VERB_UPDATE ||
             change->wanted->carrier != MR_CARRIER_PLATFORM)
@@ -176,15 +174,14 @@ static bool takes_note(const Order *order, const char *node, const char *note) {
         return false;
 }
 
-/* Why a restart with the present configuration would do harm, or NULL. */
-static const char *obstacle_of(const PlanInput *input, const Loading *loading, const char *node,
-                               const Renewal *renewal) {
+const char *renew_obstacle(const PlanInput *input, const Loading *loading, const char *node,
+                           const Renewal *renewal) {
         if (naming_strands(input, node))
                 return "its certificate lacks its address";
         if (!renewal_has_passed(input->facts, renewal->deadline + renewal->reserve_sec / 2) &&
             renewal_lacks_name(loading, node))
                 return "its new certificate lacks a name that it still advertises";
-        return mr_manifests_restart_obstacle(input->wanted, node);
+        return facts_node_start_fault(input->facts, node, MR_CANNOT_START_KEY) ?: facts_node_start_fault(input->facts, node, MR_WRONG_PERMISSIONS_KEY) ?: mr_manifests_restart_obstacle(input->wanted, node);
 }
 
 static bool is_written(const Order *order, const char *node) {
@@ -196,11 +193,11 @@ static bool is_written(const Order *order, const char *node) {
 }
 
 const char *renew_reason(const Order *order, const MrNodeWanted *wanted) {
-        const Loading loading = loading_of(order->input, order->plan);
+        const Loading loading = renew_loading(order->input, order->plan);
         const Renewal renewal = renewal_of(&loading, wanted->node);
 
         if (!renewal.is_overdue || gates_hold(order->input, wanted->node) ||
-            obstacle_of(order->input, &loading, wanted->node, &renewal) ||
+            renew_obstacle(order->input, &loading, wanted->node, &renewal) ||
             !(is_written(order, wanted->node) || takes_note(order, wanted->node, renewal.note)))
                 return NULL;
         return mr_arena_strf(loading.arena,
@@ -238,7 +235,7 @@ bool renew_is_all(Order *order, const MrNodeWanted *wanted) {
 }
 
 void renew_add_changes(Order *order, const MrNodeWanted *wanted, const Wait *turn) {
-        const Loading loading = loading_of(order->input, order->plan);
+        const Loading loading = renew_loading(order->input, order->plan);
         const char *note = renewal_of(&loading, wanted->node).note;
 
         for (size_t i = 0; i < diff_size(order->diff); i++) {
@@ -293,7 +290,7 @@ void renew_hold_others(const PlanInput *input, Plan *plan) {
 }
 
 bool renew_has_work(const PlanInput *input, Plan *plan) {
-        const Loading loading = loading_of(input, plan);
+        const Loading loading = renew_loading(input, plan);
         bool runs = false, has_work = loaded_is_any_unknown(&loading);
 
         for (size_t i = 0; i < mr_manifests_nodes(input->wanted); i++) {
@@ -304,93 +301,4 @@ bool renew_has_work(const PlanInput *input, Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++)
                 has_work |= is_for_certificates(input, plan_at(plan, i));
         return runs && has_work;
-}
-
-/* --- the warning */
-
-/* A wait that the plan's own steps do not end. */
-static const Wait *long_wait(const Step *step) {
-        for (const WaitList *one = step->waits_for; one; one = one->next)
-                if (one->wait->kind == WAIT_HOLD || one->wait->kind == WAIT_APPROVAL ||
-                    one->wait->kind == WAIT_DEPENDENCY || mr_streq(one->wait->reason, "Window"))
-                        return one->wait;
-        return NULL;
-}
-
-static bool is_by_user(const Wait *wait) {
-        return wait && (wait->kind == WAIT_HOLD || wait->kind == WAIT_APPROVAL);
-}
-
-static const Step *restart_of(const Plan *plan, const char *node) {
-        for (size_t i = 0; i < plan_size(plan); i++)
-                if (plan_at(plan, i)->verb == MR_VERB_RESTART &&
-                    mr_streq(plan_at(plan, i)->node, node))
-                        return plan_at(plan, i);
-        return NULL;
-}
-
-/* What happens next, or NULL if the restart is under way. */
-static const char *prospect_of(const PlanInput *input, Plan *plan, const char *node,
-                               const Renewal *renewal) {
-        const Loading loading = loading_of(input, plan);
-        const Step *step = restart_of(plan, node);
-        const Wait *wait = step ? long_wait(step) : NULL;
-        const Wait *hold = is_by_user(wait) ? wait : gates_held(input, plan, node);
-        const char *obstacle = hold            ? hold->message
-                               : input->paused ? input->paused
-                               : renewal->is_overdue && (wait || !step)
-                                       ? obstacle_of(input, &loading, node, renewal)
-                                       : NULL;
-
-        if (obstacle)
-                return mr_arena_strf(loading.arena, "it cannot restart for that: %s", obstacle);
-        if (!renewal->is_overdue && (wait || !step))
-                return mr_arena_strf(loading.arena,
-                                     "it restarts for that by %s, if need be outside the windows "
-                                     "and with its present configuration",
-                                     grace_time(loading.arena, renewal->deadline));
-        /* The text of a gate changes often, and each change is an event. */
-        return !renewal->drops && renewal_has_passed(input->facts,
-                                                     renewal->deadline + renewal->reserve_sec / 2)
-                       ? "its restart is overdue; see 'millctl plan' for what it waits for"
-                       : NULL;
-}
-
-static void warn_of_nodes(const PlanInput *input, Plan *plan, MrManifests *wanted) {
-        const Loading loading = loading_of(input, plan);
-        const char *first = NULL;
-        size_t n = 0;
-
-        for (size_t i = 0; i < mr_manifests_nodes(wanted); i++) {
-                const char *node = mr_manifests_node_at(wanted, i)->node;
-                const Renewal renewal = renewal_of(&loading, node);
-                const char *prospect =
-                        renewal.file ? prospect_of(input, plan, node, &renewal) : NULL;
-                if (renewal.file && !renewal.is_overdue)
-                        plan_set_recheck(plan, renewal.deadline + mr_facts_jump(input->facts) -
-                                                       mr_facts_now(input->facts));
-                if (prospect && n++ == 0)
-                        first = mr_arena_strf(loading.arena, "%s %s its new %s; %s", node,
-                                              renewal.drops ? "trusts a dropped CA until it loads"
-                                                            : "has not loaded",
-                                              renewal.file, prospect);
-        }
-        if (first)
-                mr_manifests_warn(wanted, "CertificateRenewal", "%s%s", first,
-                                  n > 1 ? mr_arena_strf(loading.arena, "; %zu nodes wait in all", n)
-                                        : "");
-}
-
-void renew_warn(const PlanInput *input, Plan *plan, MrManifests *wanted) {
-        if (!input->parts || input->is_deleted)
-                return;
-        warn_of_nodes(input, plan, wanted);
-        for (size_t i = 0; i < plan_size(plan); i++) {
-                const Step *step = plan_at(plan, i);
-                if (step->verb == MR_VERB_UPDATE && is_by_user(long_wait(step)) &&
-                    mr_tree_get(step->manifest->body, IS_DUE))
-                        return mr_manifests_warn(wanted, "CertificateRenewal",
-                                                 "%s is due, and is not renewed: %s",
-                                                 step->manifest->name, long_wait(step)->message);
-        }
 }

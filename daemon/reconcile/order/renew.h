@@ -9,7 +9,12 @@
  * - Holds and pauses still hold, and the status warns. */
 
 #include "order.h"
+#include "reconcile/renewal.h"
 
+Loading renew_loading(const PlanInput *input, Plan *plan);
+/* Why a restart with the present configuration would do harm, or NULL. */
+const char *renew_obstacle(const PlanInput *input, const Loading *loading, const char *node,
+                           const Renewal *renewal);
 /* Why the node has to restart even without its new configuration, or NULL. */
 const char *renew_reason(const Order *order, const MrNodeWanted *wanted);
 /* Whether certificates are all that the node's restart would change. */
@@ -24,5 +29,5 @@ bool renew_has_made(const PlanInput *input, const Step *step);
 void renew_hold_others(const PlanInput *input, Plan *plan);
 /* Whether such a plan has anything to do, now or at a deadline. */
 bool renew_has_work(const PlanInput *input, Plan *plan);
-/* Warns of certificates that the finished plan keeps waiting. */
+/* renew-warn.c: warns of certificates that the finished plan keeps waiting. */
 void renew_warn(const PlanInput *input, Plan *plan, MrManifests *wanted);

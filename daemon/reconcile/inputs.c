@@ -225,7 +225,21 @@ static const char *missing_at_present(const Loading *loading, const char *node) 
         return search.missing;
 }
 
+/* No step may wait for an input that a running pod has lost, so nothing else would name it. */
+static bool warn_of_loss(const Loading *loading, MrManifests *wanted, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(loading->facts, node);
+        const char *lost =
+                fact && fact->state == MR_NODE_RUNNING ? missing_at_present(loading, node) : NULL;
+
+        if (lost)
+                mr_manifests_warn(wanted, "CannotStart", "%s could not start again: %s", node,
+                                  lost);
+        return lost;
+}
+
 void inputs_await(const Loading *loading, MrManifests *wanted) {
+        bool has_warned = false;
+
         for (size_t i = 0; !loading->is_deleted && i < mr_manifests_nodes(wanted); i++) {
                 const MrNodeWanted *node = mr_manifests_node_at(wanted, i);
                 const char *failure = mr_facts_renews_only(loading->facts),
@@ -235,6 +249,8 @@ void inputs_await(const Loading *loading, MrManifests *wanted) {
                 if (renewal_of(loading, node->node).is_overdue)
                         mr_manifests_forbid_restart(wanted, node->node,
                                                     missing_at_present(loading, node->node));
+                if (why && !has_warned)
+                        has_warned = warn_of_loss(loading, wanted, node->node);
                 if (why)
                         manifests_set_lack(wanted, i, why);
         }

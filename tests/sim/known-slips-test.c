@@ -235,6 +235,11 @@ static const Case cases[] = {
          "c-dual-2 & no-daemon 20 & expect-running c-dual-2"},
         {"a node is not restarted while its data belongs to another user",
          "machines-dual; chown-data c-dual-2; wait 40; restart c-dual-2; expect-running c-dual-2"},
+        {"the status warns when a running pod has lost the Secret of a variable",
+         "pods-dual; inputs & use pool-secret-variable; expect-recovery; no-inputs; expect-return "
+         "c-dual-1 pod; inputs"},
+        {"no certificate expires while a new listener waits for its Secret",
+         "hosts-dual; use certificate; days 340; days 12; days 15"},
         {"an old state on the only host deletes no message and revives no user",
          "hosts-dual; go-back; wait 40"},
         {"an old state on the control host deletes no message and revives no user",

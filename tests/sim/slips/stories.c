@@ -153,8 +153,10 @@ static const struct {
         {OWN | ONCE,
          LIMIT("2") "; expect-recovery; " LIMIT("20m") "; daemon; " LIMIT("2") "; expect-recovery"},
         {PODS | ONCE, LIMIT("2") "; expect-recovery; mirror; " LIMIT("3") "; expect-recovery"},
-        /* The certificates become due. */
+        /* A wait outlasts the certificates. */
         {NATIVE | HOSTS | ONCE, OUTLAST},
+        {NATIVE | HOSTS | ONCE, "use certificate; " OUTLAST},
+        {NATIVE | HOSTS | ONCE, CLOSED " & " ROLL "; " OUTLAST},
         /* Neighbours. A roll of pods pauses for half a minute after each. */
         {ONCE | PODS, "sidecar; wait 130; restart; wait 70"},
         {ONCE | PODS, "gate; wait 130; restart; wait 70"},

@@ -23,8 +23,9 @@ typedef struct Pruned Pruned;
 typedef struct Watched {
         Followed *of;
         char *ns, *name, *uid;
-        uint64_t number; /* resourceVersion */
-        bool is_seen;    /* in the current list */
+        uint64_t number;    /* resourceVersion */
+        int64_t generation; /* 0: it has none */
+        bool is_seen;       /* in the current list */
         bool is_reported;
         bool is_foreign;  /* another operator has it, or may; see foreign/others.h */
         bool is_shown;    /* the core sees it, although it is foreign */

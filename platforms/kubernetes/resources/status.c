@@ -395,9 +395,14 @@ static void begin_release(Watched *watched) {
         watched->request = send_patch(watched, "", patch, on_released, watched);
 }
 
+/* After a restore of etcd, a write may come before the next list. It must not replace the restored
+ * status, which alone shows that the spec is old. */
 void watched_send_status(Watched *watched) {
         _cleanup_(mr_tree_freep) MrTree *patch = patch_of(watched);
 
+        if (watched->generation > 0)
+                patch_add(patch, "test", "/metadata/generation",
+                          mr_tree_new_int(watched->generation));
         patch_add(patch, "add", "/status", mr_tree_copy(watched->sending));
         watched->request = send_patch(watched, "/status", patch, on_status, watched);
 }

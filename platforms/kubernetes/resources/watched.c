@@ -390,6 +390,7 @@ static void fill(Watched *watched, const MrTree *resource) {
         }
         set_text(&watched->uid, uid);
         watched->number = cache_version_of(resource);
+        watched->generation = mr_tree_get_int(metadata, "generation", 0);
         watched->is_seen = true;
         watched->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
         mr_tree_free(watched->finalizers);

@@ -50,7 +50,7 @@ static void it_is_let_go_when_that_was_asked_for(void **state) {
                         .request = "/fishes?",
                         .body = LIST("{\"metadata\": {\"namespace\": \"sea\", \"name\": \"cod\", "
                                      "\"uid\": \"u\", \"resourceVersion\": \"2\", "
-                                     "\"finalizers\": [\"" FINALIZER "\"]}}")});
+                                     "\"generation\": 7, \"finalizers\": [\"" FINALIZER "\"]}}")});
         end_watches(w);
         begin(w);
         wait_for(w, "seen sea/cod\n");
@@ -66,6 +66,8 @@ static void it_is_let_go_when_that_was_asked_for(void **state) {
         /* Another one of its name may be there by now. */
         assert_non_null(
                 strstr(patch, "\"op\":\"test\",\"path\":\"/metadata/uid\",\"value\":\"u\""));
+        /* So may an older version, after a restore of etcd. */
+        assert_non_null(strstr(patch, "\"path\":\"/metadata/generation\",\"value\":7"));
         watched_release(kept);
         fake_api_wait(w->fake.api, "/metadata/finalizers", 1);
 }

@@ -12,6 +12,7 @@ sim_tests += [
   'deletions',
   'disks',
   'drift',
+  'drift-defaults',
   'effects',
   'elections',
   'empty',

@@ -377,7 +377,7 @@ static void set_list(MrTree *map, const char *key, const MrStrings *values) {
 static void record(const Override *o, MrTree *status) {
         bool is_used = retention_is_in(o->option, &o->cluster->spec->kafka->config) || o->shared,
              is_settled = true;
-        MrStrings values = {}, others = {};
+        MrStrings values = {};
 
         note(o, &values, o->goal);
         for (size_t i = 0; i < o->cluster->n_nodes; i++) {
@@ -386,15 +386,33 @@ static void record(const Override *o, MrTree *status) {
                         continue;
                 is_used = is_used || top_value(o, node);
                 note_broker(o, node, &values);
-                if (is_seen(o, node) && mr_streq(value_now(o, node), o->goal))
-                        continue;
-                is_settled = false;
-                note(o, &others, is_running(o, node) ? value_now(o, node) : NULL);
+                is_settled =
+                        is_settled && is_seen(o, node) && mr_streq(value_now(o, node), o->goal);
         }
         for (size_t i = 0; !is_settled && i < o->had.n; i++)
                 note(o, &values, o->had.items[i]);
         if (is_used || values.n > 1)
                 set_list(mr_tree_need_map(status, OVERRIDES_STATUS_KEY), o->option->key, &values);
+}
+
+/* Tells topics which other values than the spec's are in force. A view lacks all options for a
+ * moment after each write, so the last answer stays until a broker is seen. */
+static void record_defaults(const Override *o, const MrTree *old, MrTree *status) {
+        const MrTree *last =
+                mr_tree_get(mr_tree_find(old, MR_DEFAULTS_PATH, false), o->option->topic_key);
+        MrStrings others = {};
+        bool is_any_seen = false;
+
+        for (size_t i = 0; i < o->cluster->n_nodes; i++) {
+                const KafkaNode *node = &o->cluster->nodes[i];
+                if (!is_running(o, node))
+                        continue;
+                is_any_seen = true;
+                if (!mr_streq(value_now(o, node), o->goal))
+                        note(o, &others, value_now(o, node));
+        }
+        for (size_t i = 0; !is_any_seen && i < mr_tree_size(last); i++)
+                note(o, &others, mr_tree_string(mr_tree_at(last, i)));
         if (others.n > 0)
                 set_list(mr_tree_need_map(mr_tree_need_map(status, EFFECT_RECORD), MR_DEFAULTS),
                          o->option->topic_key, &others);
@@ -412,6 +430,7 @@ void overrides_record(const KafkaCluster *cluster, MrTree *status) {
                             mr_tree_copy(mr_tree_get(old, OVERRIDES_STATUS_KEY)));
         for (size_t i = 0; (option = retention_at(i)); i++) {
                 Override o = override_of(cluster, option, old);
+                record_defaults(&o, old, status);
                 if (!is_stopped)
                         record(&o, status);
                 else if (!inherited_keeps(cluster, option->key))

@@ -6,6 +6,8 @@
 #include "plugins/kafka/config/retention.h"
 #include "sdk/approval.h"
 
+#define DEFAULTS_RECHECK_SEC 60
+
 /* A move into the resource, or the daemon's own, changes the counts before the record follows. */
 static bool is_option(const char *field) {
         return !mr_streq(field, TOPIC_PARTITIONS) && !mr_streq(field, TOPIC_REPLICAS);
@@ -26,8 +28,18 @@ static bool is_held(const TopicMerge *merge, const MrStrings *losing, const char
                                 mr_pairs_get(&merge->target, field)));
 }
 
-const char *topic_guard_drift(const TopicChange *change, const MrStrings *losing, const char *id,
-                              MrParts *parts) {
+/* The brokers' default may fall while the topic waits, and then below the topic's spec. */
+static void keep_defaults(const TopicChange *change, const MrStrings *held, MrArena *arena) {
+        for (size_t i = 0; i < held->n; i++) {
+                const char *value = topic_longer_default(change, held->items[i], arena);
+                if (value)
+                        mr_pairs_set(arena, &change->merge->kept, held->items[i], value);
+        }
+}
+
+void topic_guard_drift(const TopicChange *change, const MrStrings *losing, const MrTree *found,
+                       MrDesired *out) {
+        MrParts *parts = out->parts;
         MrArena *arena = mr_parts_arena(parts);
         TopicMerge *merge = change->merge;
         MrStrings held = {}, others = {};
@@ -37,20 +49,25 @@ const char *topic_guard_drift(const TopicChange *change, const MrStrings *losing
                                is_held(merge, losing, merge->sending.items[i]) ? &held : &others,
                                merge->sending.items[i]);
         if (held.n == 0)
-                return NULL;
+                return;
         const char *words = topic_words(&held, &merge->kafka, &merge->target, arena);
         const char *waits = mr_approval_wait(
                 parts, change->facts,
-                (MrApproval){"KafkaDiffers", change->name,
-                             mr_arena_strf(arena, "%s %s", id ?: "", words),
-                             mr_arena_strf(arena,
-                                           "the topic was changed in Kafka, or this resource is "
-                                           "an older copy, and the spec could lose its messages "
-                                           "(%s); put Kafka's values in the spec to keep them",
-                                           words)});
-        if (waits)
-                merge->sending = others;
-        return waits;
+                (MrApproval){
+                        "KafkaDiffers", change->name,
+                        mr_arena_strf(arena, "%s %s", mr_tree_get_string(found, "id") ?: "", words),
+                        mr_arena_strf(arena,
+                                      "the topic was changed in Kafka, or this resource is "
+                                      "an older copy, and the spec could lose its messages "
+                                      "(%s); put Kafka's values in the spec to keep them",
+                                      words)});
+        if (!waits)
+                return;
+        merge->sending = others;
+        keep_defaults(change, &held, arena);
+        desired_lacks(out, "UnconfirmedChange", waits);
+        /* A longer default of the brokers may end the loss. */
+        out->recheck_sec = out->recheck_sec ?: DEFAULTS_RECHECK_SEC;
 }
 
 const char *topic_drift(TopicMerge merge, const MrTree *last, MrArena *arena) {

@@ -66,6 +66,16 @@ static const char *at_worst(const TopicChange *change, const Option *option, boo
         return worst;
 }
 
+const char *topic_longer_default(const TopicChange *change, const char *key, MrArena *arena) {
+        const Option *option = topic_option_find(key, NULL);
+        const char *now = at_worst(change, option, true, arena);
+
+        return mr_streq(now, in_force(arena, change->policy, option,
+                                      mr_pairs_get(&change->merge->kafka, key)))
+                       ? NULL
+                       : now;
+}
+
 bool topic_is_compacted(const TopicChange *change, MrArena *arena) {
         return strstr(in_force(arena, change->policy, topic_option_find(TOPIC_POLICY, NULL),
                                mr_pairs_get(&change->merge->kafka, TOPIC_POLICY))

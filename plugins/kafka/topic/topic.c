@@ -17,7 +17,6 @@
 #define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
 #define DELETION_ANNOTATION "millrace.io/confirm-deletion"
 #define OFFLINE_RECHECK_SEC 5
-#define DEFAULTS_RECHECK_SEC 60
 
 typedef struct Topic {
         const MrResource *resource;
@@ -302,6 +301,10 @@ static void send_changes(const Topic *topic, TopicMerge *merge) {
         for (size_t i = 0; i < merge->sending.n; i++)
                 topic_set_field(wanted, merge->sending.items[i],
                                 mr_pairs_get(&merge->target, merge->sending.items[i]));
+        for (size_t i = 0; i < merge->kept.n; i++)
+                topic_set_field(wanted, merge->kept.items[i].key, merge->kept.items[i].value);
+        if (merge->kept.n > 0 && !*words)
+                words = "it keeps the brokers' present default while its change waits";
         if (mr_assumed(topic->facts))
                 mr_tree_set_string(wanted, "id", topic->name);
         ReplicasChange change = {.resource = topic->resource,
@@ -382,16 +385,6 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge, MrSt
         return waits;
 }
 
-static void hold_drift(const Topic *topic, const TopicChange *change, const MrStrings *losing) {
-        const char *waits = topic_guard_drift(
-                change, losing, mr_tree_get_string(topic->fact.found, "id"), topic->out->parts);
-
-        desired_lacks(topic->out, "UnconfirmedChange", waits);
-        /* A longer default of the brokers may end the loss. */
-        if (waits && topic->out->recheck_sec == 0)
-                topic->out->recheck_sec = DEFAULTS_RECHECK_SEC;
-}
-
 static void synchronize(const Topic *topic) {
         MrTree *status = topic->out->status;
         MrPairs spec = topic_fields(topic->spec, topic->arena);
@@ -414,7 +407,7 @@ static void synchronize(const Topic *topic) {
         if (needs_confirmation(topic, &merge, losing))
                 return keep_status(topic);
         if (has_base(topic))
-                hold_drift(topic, &change, &losing);
+                topic_guard_drift(&change, &losing, topic->fact.found, topic->out);
         topic_merge_record(&merge, mr_tree_need_map(status, "sync"));
         mr_tree_set_string(status, "topicName", topic->name);
         mr_tree_set_string(status, "topicId", mr_tree_get_string(topic->fact.found, "id"));

@@ -71,6 +71,7 @@ typedef struct TopicMerge {
         bool is_under_review; /* see sdk/drift.h */
         /* Results: */
         MrPairs target;            /* new values of the fields that change */
+        MrPairs kept;              /* defaults that become the topic's own, outside the record */
         MrPairs agreed;            /* the base of the next merge */
         MrStrings sending, taking; /* fields that change in Kafka, and in the resource */
         MrStrings conflicts;       /* fields that both sides changed to different values */
@@ -104,14 +105,16 @@ MrStrings topic_state_losses(const TopicChange *change, MrParts *parts);
 /* The same while Kafka cannot be read. `merge` has the spec and the last agreed values. */
 void topic_foresee(const KafkaPolicy *policy, const char *name, TopicMerge merge,
                    const MrFacts *facts, MrParts *parts);
+/* The default that Kafka applies to the topic, if it keeps more than that of the brokers' spec. */
+const char *topic_longer_default(const TopicChange *change, const char *key, MrArena *arena);
 bool topic_is_compacted(const TopicChange *change, MrArena *arena);
 /* The policy must have a Kafka. */
 const MrPairs *topic_broker_options(const KafkaPolicy *policy);
 
 /* drift.c: takes out of `sending` what would lose messages over a value that was never recorded.
- * Returns what that waits for, or NULL. `id` is that of the topic. */
-const char *topic_guard_drift(const TopicChange *change, const MrStrings *losing, const char *id,
-                              MrParts *parts);
+ * That waits for an approval. `found` is the topic in Kafka. */
+void topic_guard_drift(const TopicChange *change, const MrStrings *losing, const MrTree *found,
+                       MrDesired *out);
 /* The options in which Kafka differs from the record `last`, in words, or NULL. `merge` has the
  * agreed values in place of a spec. */
 const char *topic_drift(TopicMerge merge, const MrTree *last, MrArena *arena);

@@ -1,5 +1,6 @@
 /* Topics and users of a cluster that the daemon does not run. */
 
+#include "approvals.h"
 #include "tenant-cluster.h"
 
 #define STANDALONE_TEST(f) cmocka_unit_test_setup_teardown(f, set_up_empty, tear_down_standalone)
@@ -91,6 +92,27 @@ static void a_topic_is_deleted_without_a_finalizer(void **state) {
         assert_null(sim_entity(sim, "Topic", "t"));
 }
 
+/* The brokers' default is unknown, so it may be the shorter one. */
+static void a_foreign_retention_and_a_vanished_user_wait(void **state) {
+        Sim *sim = *state;
+
+        start(sim, "{}");
+        put(sim, TOPIC, "t", "");
+        put(sim, USER, "ann", "authentication: {type: scram-sha-512}");
+        sweep(sim);
+        mr_tree_set_string(mr_tree_get(sim_entity(sim, "Topic", "t"), "config"), "retention.ms",
+                           "5");
+        mr_tree_remove(sim->entities, "Password");
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Topic", "t", "config"), "{\"retention.ms\":\"5\"}");
+        assert_null(sim_entity(sim, "Password", "ann"));
+        assert_true(sim_approve(sim, TOPIC, "t", "KafkaDiffers"));
+        assert_true(sim_approve(sim, USER, "ann", "KafkaDiffers"));
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Topic", "t", "config"), "{}");
+        assert_ready(sim, USER, "ann");
+}
+
 static void only_alterable_options_change(void **state) {
         Sim *sim = *state;
 
@@ -127,6 +149,7 @@ int main(void) {
                 STANDALONE_TEST(replicas_change_without_a_kafka_resource),
                 STANDALONE_TEST(the_daemon_keeps_the_rights_of_its_certificate),
                 STANDALONE_TEST(a_topic_is_deleted_without_a_finalizer),
+                STANDALONE_TEST(a_foreign_retention_and_a_vanished_user_wait),
                 STANDALONE_TEST(only_alterable_options_change),
                 STANDALONE_TEST(a_pattern_ignores_whole_names),
         };

@@ -63,6 +63,7 @@ static void kill_node(Sim *sim, const Experiment *experiment) {
                     experiment->deletes_pod ? "deleted" : "killed");
         if (node) {
                 sim_node_down(sim, node, SIM_FAILED);
+                node->state = SIM_DOWN; /* without the large profile's delay after a failure */
                 sim_node_start(sim, node);
         } else if (experiment->deletes_pod)
                 sim_kubernetes_delete_pod(sim, object_name(pod_of(sim->kafka, experiment->node)));

@@ -240,6 +240,12 @@ static const Case cases[] = {
          "c-dual-1 pod; inputs"},
         {"no certificate expires while a new listener waits for its Secret",
          "hosts-dual; use certificate; days 340; days 12; days 15"},
+        {"a pod with a rack starts again after an upgrade of Kubernetes",
+         "pods-dual; set Kafka/c spec.kafka.rack.topologyKey=\"topology.kubernetes.io/zone\"; "
+         "expect-recovery; kubernetes 35; expect-return c-dual-1; expect-return c-dual-1 pod"},
+        {"a pod that cannot pull its launcher gets the corrected image",
+         "pods-dual; upgrade example.com/missing:1 & wait 5 & delete-pod c-dual-1-0 & wait 30 & "
+         "upgrade; expect-recovery"},
         {"an old state on the only host deletes no message and revives no user",
          "hosts-dual; go-back; wait 40"},
         {"an old state on the control host deletes no message and revives no user",

@@ -171,7 +171,7 @@ static void start(Sim *sim, SimPlatform platform, size_t n_machines) {
         sim_kafka_init(sim, platform);
         sim->kafka->has_producer = false;
         if (platform != SIM_HOSTS)
-                sim_kubernetes_allow_resizes(sim);
+                sim_kubernetes_set_release(sim, "34");
         for (size_t i = 0; i < n_machines; i++)
                 sim_machine_add(sim);
         sim_start(sim);

@@ -108,15 +108,19 @@ static void take_data(Slip *slip, const char *node, char *rest _unused_) {
 }
 
 /* The new daemon has another launcher, and generates the same otherwise. */
-static void upgrade(Slip *slip, const char *first _unused_, char *rest _unused_) {
+static void upgrade(Slip *slip, const char *image, char *rest _unused_) {
         Sim *sim = slip->sim;
 
         sim_stop(sim);
         if (store_remember(sim->store, "version", "0.0.1+earlier", NULL) < 0)
                 abort();
         if (sim->kafka->kubernetes)
-                sim_kubernetes_set_launcher(sim, "example.com/millrace:99.0.0");
+                sim_kubernetes_set_launcher(sim, image ?: "example.com/millrace:99.0.0");
         sim_start(sim);
+}
+
+static void set_release(Slip *slip, const char *minor, char *rest _unused_) {
+        sim_kubernetes_set_release(slip->sim, minor);
 }
 
 /* --- neighbours */
@@ -215,9 +219,10 @@ const SlipStep slip_faults[] = {
         {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */
         {"prune", prune},           /* Argo CD prunes */
         {"daemon", restart_daemon},
-        {"upgrade", upgrade},               /* of millrace */
-        {"no-daemon", stop_daemon},         /* SECONDS */
-        {"evict", evict},                   /* NODE: kubectl drain begins on its machine */
+        {"upgrade", upgrade},        /* [IMAGE]: of millrace. No machine can pull …/missing:… */
+        {"kubernetes", set_release}, /* MINOR: it begins with 34 */
+        {"no-daemon", stop_daemon},  /* SECONDS */
+        {"evict", evict},            /* NODE: kubectl drain begins on its machine */
         {"expect-evicted", expect_evicted}, /* all drains end */
         {"elect", elect},                   /* Kafka elects the preferred leaders */
         {"vanish", vanish},                 /* NODE: the unit that it was adopted from is removed */

@@ -39,6 +39,7 @@ enum {
 #define CLOCK(days, steps)                                                                         \
         "clock " days " & " steps "; expect-clock-warning yes; clock 0; expect-clock-warning no"
 #define UNMOVED "expect-no-stop $A 90"
+#define RACK "set Kafka/c spec.kafka.rack.topologyKey=\"topology.kubernetes.io/zone\""
 #define LIMIT(cpu) "$P.resources={\"requests\":{\"cpu\":\"10m\"},\"limits\":{\"cpu\":\"" cpu "\"}}"
 /* Certificates last 365 days. They are due after 335, and overdue after 350. */
 #define OUTLAST "days 340; days 12; days 15"
@@ -147,6 +148,10 @@ static const struct {
         {PODS | ONCE, "full-quota; restart; expect-recovery"},
         {PODS | ONCE, "full-quota & quota; restart; wait 40; expect-served"},
         {ONCE, "upgrade; expect-no-stop $A 40"},
+        /* What a pod needs to start changes under it. */
+        {PODS | ONCE, RACK "; expect-recovery; kubernetes 35; expect-return $A; restart $B"},
+        {PODS, "upgrade example.com/missing:1 & wait 5 & delete-pod $A-0 & wait 30 & upgrade; "
+               "expect-recovery"},
         /* A limit is too low. */
         {OWN | ONCE, LIMIT("20m") "; wait 100"},
         {OWN | ONCE, LIMIT("2") "; expect-recovery; " LIMIT("20m") "; wait 100"},

@@ -5,6 +5,7 @@
 #define POD_FILES "/etc/millrace/node/"
 #define HOST_FILES "/etc/millrace/nodes/"
 #define MOUNTED "/mnt/input/"
+#define PLACE_CONTAINER "place"
 #define PLACEHOLDER "${strimzisecrets:"
 
 static MrTree *find(const MrTree *tree, const char *path) {
@@ -33,6 +34,8 @@ static bool lacks(const SimKafka *kafka, const char *kind, const MrTree *source)
 
 /* The image needs its login once. From then on, the machines have it. */
 static bool fails_to_pull(const SimKafka *kafka, const MrTree *spec) {
+        if (strstr(mr_tree_get_string(spec, "image") ?: "", "/missing:"))
+                return true;
         TREE_EACH_IN (login, spec, "imagePullSecrets") {
                 MrTree *pulled = objects_of(kafka, PULLED);
                 const char *name = mr_tree_get_string(login, "name");
@@ -74,6 +77,21 @@ bool files_suffice_in_pod(const SimKafka *kafka, const MrTree *pod, const char *
                         return false;
         return !strstr(properties ?: "", MOUNTED) ||
                mr_tree_element(find(pod, "spec.containers[0].volumeMounts"), "mountPath", MOUNTED);
+}
+
+/* Up to 0.6, a launcher reads the answer of the place container only if its description says so,
+ * and fails without it. A pod that began with that line may have such a launcher. */
+bool files_give_zone(MrTree *pod, const char *launch) {
+        const bool is_named = strstr(launch ?: "", "\nplace "),
+                   has_answer = mr_tree_element(find(pod, "spec.initContainers"), "name",
+                                                PLACE_CONTAINER);
+
+        if (!find(pod, "sim.names_place"))
+                mr_tree_set_bool(mr_tree_get(pod, "sim"), "names_place", is_named);
+        if (is_named || !strstr(launch ?: "", "MILLRACE_ZONE"))
+                return !is_named || has_answer;
+        return mr_tree_get(find(pod, "metadata.labels"), ZONE_LABEL) ||
+               (has_answer && !mr_tree_bool(find(pod, "sim.names_place"), false));
 }
 
 /* A pod keeps its launcher over an upgrade. Up to 0.5, that one reads the ports at each check. */

@@ -297,7 +297,7 @@ void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
  *      noise     the node catches up with no partition
  *      router    only a second router admits the node's Route */
 void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node);
-void sim_kubernetes_allow_resizes(Sim *sim);
+void sim_kubernetes_set_release(Sim *sim, const char *minor);  /* "34"; at first it is unknown */
 void sim_kubernetes_set_launcher(Sim *sim, const char *image); /* of the next daemon */
 /* etcd.c. The resources are in the daemon's store, and not in the snapshot. */
 MrTree *sim_kubernetes_snapshot(const Sim *sim);

@@ -122,8 +122,10 @@ void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation)
         object_changed(sim->kafka, SET, set, NULL);
 }
 
-void sim_kubernetes_allow_resizes(Sim *sim) {
-        sim_watch_allow_resizes(sim->kafka->kubernetes->watch);
+void sim_kubernetes_set_release(Sim *sim, const char *minor) {
+        sim->kafka->kubernetes->tells_zone = atoi(minor) >= 35;
+        sim_watch_set_release(sim->kafka->kubernetes->watch, minor);
+        tell_soon(sim->kafka);
 }
 
 void sim_kubernetes_set_launcher(Sim *sim, const char *image) {

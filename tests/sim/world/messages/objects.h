@@ -10,6 +10,7 @@
 #define POD "Pod"
 #define ROUTE "Route"
 #define PULLED "Image" /* no objects, but the logins that the machines have pulled with */
+#define ZONE_LABEL "topology.kubernetes.io/zone"
 #define ROUTER_DOMAIN ".apps.example.com"
 
 /* An object has the key "sim" for what only the simulation knows of it. */
@@ -20,6 +21,7 @@ struct SimKubernetes {
         MrTree *neighbours; /* NODE, or "" for all → the names of those that act on it */
         int64_t version;
         struct SimClient *client; /* of the running daemon; may be NULL */
+        bool tells_zone;          /* new pods get the zone of their machine as a label */
         bool is_told;             /* a notice of a change is on its way */
 };
 
@@ -46,6 +48,7 @@ char *clients_outage(Sim *sim);
 bool files_block_pod(const SimKafka *kafka, const MrTree *spec); /* the kubelet lacks an object */
 /* Whether the node has all that its properties name. */
 bool files_suffice_in_pod(const SimKafka *kafka, const MrTree *pod, const char *properties);
+bool files_give_zone(MrTree *pod, const char *launch); /* if its description needs one */
 bool files_suffice_on_host(const Sim *sim, const SimNode *node, const char *properties);
 bool files_pass_probe(const SimKafka *kafka, const SimProcess *process);
 

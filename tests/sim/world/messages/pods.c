@@ -121,6 +121,8 @@ static void create_pod(SimKafka *kafka, const MrTree *set) {
         mr_tree_set_string(hidden(pod), "node", object_name(set));
         tree_carry(mr_tree_get(metadata, "labels"), "controller-revision-hash",
                    mr_tree_get(set, "status"), "updateRevision");
+        if (kafka->kubernetes->tells_zone)
+                mr_tree_set_string(mr_tree_get(metadata, "labels"), ZONE_LABEL, "a");
         server_admit(kafka, object_name(set), pod);
         object_changed(kafka, POD, object_add(kafka, POD, pod), NULL);
 }
@@ -269,7 +271,7 @@ static const char *secret_properties(const SimKafka *kafka, const MrTree *pod, M
 }
 
 /* Returns the launcher's exit code, or 0 if the process runs. */
-static int launch(SimKafka *kafka, const MrTree *pod) {
+static int launch(SimKafka *kafka, MrTree *pod) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrTree *files =
                 find(mr_tree_get(objects_of(kafka, "ConfigMap"), node_of(pod)), "data");
@@ -288,6 +290,7 @@ static int launch(SimKafka *kafka, const MrTree *pod) {
 
         if (!files || mr_tree_get(kafka->kubernetes->broken, launch.name) ||
             files_block_pod(kafka, mr_tree_get(pod, "spec")) ||
+            !files_give_zone(pod, mr_tree_get_string(files, "launch")) ||
             !files_suffice_in_pod(kafka, pod, launch.properties))
                 return 1;
         TREE_EACH (mount, find(pod, "spec.containers[0].volumeMounts")) {

@@ -2,6 +2,7 @@
 
 #include "kubernetes/live.h"
 #include "kubernetes/observe/owned.h"
+#include "kubernetes/variables.h"
 
 struct SimWatch {
         MrPlatform platform;
@@ -29,8 +30,8 @@ void sim_watch_allow_hand_back(SimWatch *watch) {
         mr_tree_need_map(watch->platform.host, "foreign");
 }
 
-void sim_watch_allow_resizes(SimWatch *watch) {
-        mr_tree_set_bool(watch->platform.host, KUBE_KEY(resizes), true);
+void sim_watch_set_release(SimWatch *watch, const char *minor) {
+        variable_note_release(watch->platform.host, "1", minor);
 }
 
 void sim_watch_set_launcher(SimWatch *watch, const char *image) {

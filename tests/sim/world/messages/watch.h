@@ -13,7 +13,7 @@ void sim_watch_free(SimWatch *watch);
 /* The platform says that Strimzi could run here. So a hand-back stops the nodes; its later steps
  * are not imitated. */
 void sim_watch_allow_hand_back(SimWatch *watch);
-void sim_watch_allow_resizes(SimWatch *watch);
+void sim_watch_set_release(SimWatch *watch, const char *minor);
 void sim_watch_set_launcher(SimWatch *watch, const char *image);
 /* The object that an apply of the manifest sends. */
 MrTree *sim_watch_object(const MrManifest *manifest, const MrTree *former);

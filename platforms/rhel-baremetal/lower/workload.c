@@ -337,7 +337,7 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
         const MrTree *properties = mr_tree_get(unit->body, "properties");
         Home home = lower_home(lowering, workload->node);
         const char *problem = lower_java_problem(lowering, workload)
- ?: lower_start_fault(lowering, workload)
+                                      ?: lower_start_fault(lowering, workload)
                                       ?: lower_port_problem(lowering, workload->node, properties);
 
         if (unit->pending || problem)

@@ -233,7 +233,7 @@ static void note_pod(MrTree *entry, const Object *set, const Object *pod) {
                 mr_tree_set_bool(entry, "unpinned", true);
 }
 
-static void note_place(MrTree *entry, const char *key, const Object *object) {
+static void report_place(MrTree *entry, const char *key, const Object *object) {
         if (!object)
                 return;
         copy_field(entry, key, object->state, "place");
@@ -253,8 +253,8 @@ static void note_set(Seen *seen, const char *ns, const char *node, const Object 
         copy_field(entry, "scc", state, "scc");
         if (pod)
                 note_pod(entry, set, pod);
-        note_place(entry, "set_place", set);
-        note_place(entry, "pod_place", pod);
+        report_place(entry, "set_place", set);
+        report_place(entry, "pod_place", pod);
         if (image && may_be_resolved(seen, ns, image)) {
                 copy_field(entry, "image", state, "image");
                 copy_field(entry, "fingerprint", state, "fingerprint");

@@ -240,14 +240,16 @@ static void a_discard_does_not_wait_for_the_data_that_it_replaces(void **state _
         AWAIT(sim, sim->n_data_removed == 1);
 }
 
-/* Each start ends at once, and systemd does not repeat it. */
+/* Each start ends at once, and systemd does not repeat it. A controller has no partitions that
+ * would give the verdict. */
 static void repeated_starts_back_off_and_are_no_change(void **state _unused_) {
-        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-dual"), 1);
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
         Sim *sim = slip.sim;
-        SimNode *node = sim_node(sim, "c-dual-1");
+        SimNode *node = sim_node(sim, cluster_named("hosts-static")->voters[0]);
+        _cleanup_free_ char *restart = mr_strf("restart %s", node->instance);
         size_t n_starts = 0;
 
-        step(&slip, "restart c-dual-1");
+        step(&slip, restart);
         for (int i = 0; i < 3000; i++) {
                 sim_run(sim, 100 * SIM_MSEC);
                 _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");

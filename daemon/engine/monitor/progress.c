@@ -35,7 +35,7 @@ struct NodeProgress {
         Deadline deadline;
         uint64_t exit_usec;
         int64_t restarts, exits, behind;
-        int64_t failed_since; /* of its last failure that was counted as an exit */
+        int64_t failed_since; /* as the last pass saw it; -1: it had not failed */
         MrNodeState state;
         bool is_seen, is_ready;
         bool has_failed; /* since it was last ready */
@@ -102,8 +102,7 @@ static void count_exits(NodeProgress *node, const MrNodeFact *fact) {
 
         if (fact->state == MR_NODE_UNKNOWN)
                 return;
-        if (has_failed_anew)
-                node->failed_since = fact->since;
+        node->failed_since = fact->state == MR_NODE_FAILED ? fact->since : -1;
         if (fact->restarts > node->restarts || has_failed_anew) {
                 node->exits += has_failed_anew ? 1 : fact->restarts - node->restarts;
                 node->exit_usec = now_usec();

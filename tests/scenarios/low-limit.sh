@@ -27,7 +27,7 @@ advises() { status conditions | contains "put the former ones back"; }
 must "three nodes without a limit become ready" settle apply limited
 find_bootstrap
 must "a topic with three replicas is created" new_topic counted 3 3
-must "the load starts" load_start counted -r 200
+must "the load starts" load_start counted
 before=$(processes)
 
 check "the preview shows that the nodes take turns" eval 'limited "cpu: 20m" | millctl plan -o wide -f - | tee /dev/stderr | contains "comes first"'

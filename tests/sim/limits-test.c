@@ -138,6 +138,19 @@ static void members_of_zookeeper_take_turns_with_the_brokers(void **state _unuse
         assert_turns(sim, CPU, 1000);
 }
 
+static void workers_of_connect_take_turns(void **state _unused_) {
+        void *empty;
+
+        (void) set_up_empty(&empty);
+        _cleanup_(sim_freep) Sim *sim = empty;
+        sim_apply(sim, "{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c}, "
+                       "spec: {version: 3.9.1, bootstrapServers: 'k:1', replicas: 3}}");
+        run(sim, 300);
+        assert_int_equal(sim->n_nodes, 3);
+        sim_patch(sim, "KafkaConnect", "c", "spec: {resources: {limits: {cpu: 1}}}");
+        assert_turns(sim, CPU, 1000);
+}
+
 static void restarts_that_bring_a_lower_limit_keep_the_minute_too(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = three_nodes(NULL);
 
@@ -271,6 +284,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_kind_of_lower_limit_takes_turns_a_minute_apart),
                 cmocka_unit_test(members_of_zookeeper_take_turns_with_the_brokers),
+                cmocka_unit_test(workers_of_connect_take_turns),
                 cmocka_unit_test(restarts_that_bring_a_lower_limit_keep_the_minute_too),
                 cmocka_unit_test(the_cluster_stays_ready_and_its_plan_names_the_minute),
                 cmocka_unit_test(the_first_node_that_fails_stops_the_others_until_the_revert),

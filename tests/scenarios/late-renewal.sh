@@ -49,7 +49,8 @@ check "the user drops the former CA" annotate kafka my-cluster "millrace.io/appr
 check "a client of the dropped CA is refused" wait_for 150 "the refusal" is_refused old
 check "the node restarts for its certificate" wait_for 200 "the restart" has_restarted "$before"
 check "the first certificate expires" wait_for 200 "its end" first_has_expired
-check "a client connects after the end of the first certificate" eval 'save_user new && logs_in new'
+# The only node may be restarting for its third certificate.
+check "a client connects after the end of the first certificate" wait_for 60 "the broker" eval 'save_user new && logs_in new'
 check "the client of the dropped CA is still refused" is_refused old
 check "the node has kept its configuration" prints "$options" node_file my-cluster-dual-0 server.properties
 check "the status still names the missing Secret" eval "status 'conditions[].message' | contains 'secret late does not exist'"

@@ -70,7 +70,9 @@ must "etcd is restored again, and a new daemon starts" eval 'daemon_down && rest
 destroys_nothing "under a new daemon"
 check "a user whose generated password Kafka refuses is not ready, and says what to do" unready kafkauser/ann "delete the Secret ann for a new one"
 before=$(processes)
-check "the messages stay when the broker starts with the old file" eval 'kubectl delete pod my-cluster-dual-0-0 &&
+check "the broker's next file keeps the newer retention" \
+        wait_for 30 "the file" eval 'node_file my-cluster-dual-0 server.properties | grep -x log.retention.ms=-1'
+check "the messages stay when the broker starts again" eval 'kubectl delete pod my-cluster-dual-0-0 &&
         wait_for 120 "a restart" has_restarted "$before" && wait_for 120 "the broker" holds orders 100 && keeps_all'
 
 check "a deleted Secret gives a new password without an approval" eval 'kubectl delete secret ann &&

@@ -33,6 +33,9 @@ static void an_old_default_reaches_no_broker_or_topic_unasked(void **state _unus
         *sim_serial(NULL) = -1;
         slip_play(&slip, "crash c-dual-1 & go-back");
         check_brokers(sim, 2400);
+        CLUSTER_EACH(broker, "c-dual-0", "c-dual-1", "c-dual-2")
+        CHECK(sim, mr_streq(mr_tree_get_string(process_of(sim, *broker)->file, "log.retention.ms"),
+                            "8640000000"));
         /* Its old 60 days are more than the old default, and less than the brokers keep. */
         CHECK(sim, retention_of(sim, "c-dual-0", "orders") == 2400 * HOUR_MS);
         CHECK(sim, sim_approve(sim, "Kafka", "c", "RetentionOverride"));

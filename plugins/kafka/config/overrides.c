@@ -167,25 +167,39 @@ static const char *value_held(const Override *o, const KafkaNode *node, MrParts 
         return consent(o, now, parts) ? mr_arena_strdup(o->cluster->arena, now) : NULL;
 }
 
-/* A broker that is down shows only its static options. So a value that replaces a time in hours or
- * minutes becomes one of them. */
-static void keep_in_file(const Override *o, const KafkaNode *node, MrPairs *file,
-                         MrPairs *restart) {
-        const KafkaCluster *cluster = o->cluster;
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        MrPairs told = mr_pairs_of(cluster->arena, fact ? mr_node_told(fact) : NULL);
-        bool may_be_static = mr_streq(o->option->key, RETENTION_TIME) && !o->asked,
-             was_static = may_be_static && retention_is_in(o->option, &told);
-        const char *value = value_held(o, node, cluster->parts),
-                   *last = was_static ? retention_in(cluster->arena, o->option, &told) : NULL;
+/* The value in force on any broker, if its change waits. */
+static const char *value_in_doubt(const Override *o, const KafkaNode *node, const MrTree *status) {
+        const MrTree *last =
+                mr_tree_get(mr_tree_find(status, MR_DEFAULTS_PATH, false), o->option->topic_key);
 
-        if (!is_running(o, node) && guards_files(o) && is_in_doubt(o, last))
-                value = mr_arena_strdup(cluster->arena, last);
+        if (is_running(o, node))
+                return is_in_doubt(o, value_now(o, node)) ? value_now(o, node) : NULL;
+        for (size_t i = 0; i < mr_tree_size(last); i++)
+                if (is_in_doubt(o, mr_tree_string(mr_tree_at(last, i))))
+                        return mr_tree_string(mr_tree_at(last, i));
+        return NULL;
+}
+
+/* A starting broker may check the retention before it has read its overrides. In place of a time in
+ * hours or minutes, the value is a static setting too, so that an approval ends it by a restart. */
+static void keep_in_file(const Override *o, const KafkaNode *node, const MrTree *status,
+                         MrPairs *file, MrPairs *restart) {
+        MrArena *arena = o->cluster->arena;
+        const MrNodeFact *fact = mr_facts_node(o->cluster->facts, node->name);
+        MrPairs told = mr_pairs_of(arena, fact ? mr_node_told(fact) : NULL);
+        bool may_be_static = fact && mr_streq(o->option->key, RETENTION_TIME) && !o->asked;
+        const char *value = value_in_doubt(o, node, status),
+                   *last = may_be_static ? retention_in(arena, o->option, &told) : NULL;
+        bool is_static = is_in_doubt(o, last) && retention_is_in(o->option, &told);
+
+        if (!value && is_static && !is_running(o, node))
+                value = last;
         if (!value)
                 return;
-        if (was_static || (may_be_static && retention_is_in(o->option, file)))
-                mr_pairs_set(cluster->arena, restart, o->option->key, value);
-        mr_pairs_set(cluster->arena, file, o->option->key, value);
+        value = mr_arena_strdup(arena, value);
+        if (is_static || (is_in_doubt(o, last) && retention_is_in(o->option, file)))
+                mr_pairs_set(arena, restart, o->option->key, value);
+        mr_pairs_set(arena, file, o->option->key, value);
 }
 
 void overrides_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
@@ -194,7 +208,8 @@ void overrides_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, 
 
         for (size_t i = 0; node->is_broker && retention_at(i); i++) {
                 Override o = override_of(cluster, retention_at(i), status);
-                keep_in_file(&o, node, file, restart);
+                if (guards_files(&o))
+                        keep_in_file(&o, node, status, file, restart);
         }
 }
 

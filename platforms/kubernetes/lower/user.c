@@ -111,6 +111,12 @@ void user_choose(const Lowering *lowering, const MrWorkload *workload, MrTree *s
         reader_keep_owner(lowering, workload, spec);
 }
 
+/* The Event may be old, and about another SCC. */
+static bool is_refused(const char *scc, const char *message) {
+        return scc && message && strstr(message, scc) &&
+               (strstr(message, SCC_REFUSAL) || strstr(message, SCC_MISSING));
+}
+
 /* A pod that has not started proves nothing of its SCC. Then, and between two pods, the set
  * remembers the pin, until admission refuses its pod. */
 static const char *scc_to_keep(const Lowering *lowering, const char *node) {
@@ -121,10 +127,8 @@ static const char *scc_to_keep(const Lowering *lowering, const char *node) {
                 return NULL;
         if (fact->object && fact->state == MR_NODE_RUNNING)
                 return mr_tree_get_string(mr_tree_get(fact->object, "annotations"), SCC_ANNOTATION);
-        if (!fact->object && fact->message &&
-            (strstr(fact->message, SCC_REFUSAL) || strstr(fact->message, SCC_MISSING)))
-                return NULL;
-        return mr_tree_get_string(seen, "scc");
+        const char *pinned = mr_tree_get_string(seen, "scc");
+        return !fact->object && is_refused(pinned, fact->message) ? NULL : pinned;
 }
 
 /* Another SCC with a priority would take the next pod, and give it another user or none. */

@@ -177,6 +177,9 @@ static void a_node_keeps_the_user_that_wrote_its_data(void **state _unused_) {
 }
 
 #define PIN "spec.template.metadata.annotations[\"openshift.io/required-scc\"]"
+#define MISSING(scc)                                                                               \
+        "{\"regarding\": {\"name\": \"n\"}, \"note\": \"failed to retrieve the required SCC " scc  \
+        "\"}"
 
 /* As the controller and admission make it of the wanted set. */
 static Object *run_pod(Project *p, const char *uid, const char *lost_label) {
@@ -210,9 +213,9 @@ static void the_next_pod_is_pinned_to_the_scc_of_the_running_one(void **state _u
         write_set(&p);
         drop(&p, "Pod", "n-0");
         assert_string_equal(text_of(&p, PIN), "restricted-v2");
-        put(&p, "Event", "e",
-            kube_json("{\"regarding\": {\"name\": \"n\"}, \"note\": \"pods n-0 is forbidden: "
-                      "failed to retrieve the required SCC\"}"));
+        put(&p, "Event", "e", kube_json(MISSING("anyuid")));
+        assert_string_equal(text_of(&p, PIN), "restricted-v2");
+        put(&p, "Event", "f", kube_json(MISSING("restricted-v2")));
         assert_null(text_of(&p, PIN));
 }
 

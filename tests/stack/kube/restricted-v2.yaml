@@ -1,6 +1,9 @@
 # What OpenShift's SecurityContextConstraints restricted-v2 assign to a pod, and what they refuse, in namespaces with the label
 # scc: restricted-v2. Ranges are those of the namespace, as OpenShift notes them. As on OpenShift, no label turns them on in
 # default and the system projects.
+#
+# With the namespace annotation scc/anyuid, accounts may also use anyuid. That has a priority, and assigns no user. A pod chooses with
+# openshift.io/required-scc, as in sccadmission/admission.go of openshift/apiserver-library-go.
 apiVersion: admissionregistration.k8s.io/v1beta1
 kind: MutatingAdmissionPolicy
 metadata:
@@ -18,10 +21,15 @@ spec:
     expression: int(namespaceObject.metadata.annotations['openshift.io/sa.scc.supplemental-groups'].split('/')[0])
   - name: level
     expression: namespaceObject.metadata.annotations['openshift.io/sa.scc.mcs']
+  - name: scc
+    expression: >-
+      object.metadata.?annotations[?'openshift.io/required-scc'].orValue(
+      'scc/anyuid' in namespaceObject.metadata.annotations ? 'anyuid' : 'restricted-v2')
   mutations:
   - patchType: ApplyConfiguration
     applyConfiguration:
       expression: >-
+        variables.scc != 'restricted-v2' ? Object{metadata: Object.metadata{annotations: {'openshift.io/scc': variables.scc}}} :
         Object{
           metadata: Object.metadata{annotations: {'openshift.io/scc': 'restricted-v2'}},
           spec: Object.spec{
@@ -64,6 +72,8 @@ spec:
   matchConstraints:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}
+  matchConditions:
+  - {name: restricted, expression: "object.metadata.?annotations[?'openshift.io/scc'].orValue('restricted-v2') == 'restricted-v2'"}
   variables:
   - name: first
     expression: int(namespaceObject.metadata.annotations['openshift.io/sa.scc.uid-range'].split('/')[0])
@@ -115,6 +125,44 @@ metadata:
   name: restricted-v2
 spec:
   policyName: restricted-v2
+  validationActions: [Deny]
+  matchResources:
+    namespaceSelector:
+      matchLabels: {scc: restricted-v2}
+      matchExpressions:
+      - {key: kubernetes.io/metadata.name, operator: NotIn, values: [default, kube-public, kube-system, openshift, openshift-infra, openshift-node]}
+      - {key: openshift.io/run-level, operator: NotIn, values: ["0", "1"]}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: required-scc
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE, UPDATE]}
+  variables:
+  - name: required
+    expression: object.metadata.?annotations[?'openshift.io/required-scc'].orValue('')
+  validations:
+  - expression: oldObject == null || variables.required == oldObject.metadata.?annotations[?'openshift.io/required-scc'].orValue('')
+    reason: Forbidden
+    message: "invalid change of required security context constraint annotation: openshift.io/required-scc"
+  - expression: >-
+      oldObject != null || variables.required in ['', 'restricted-v2'] ||
+      (variables.required == 'anyuid' && 'scc/anyuid' in namespaceObject.metadata.annotations)
+    reason: Forbidden
+    messageExpression: >-
+      'unable to validate against any security context constraint: provider "' + string(variables.required) +
+      '": Forbidden: not usable by user or serviceaccount'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: required-scc
+spec:
+  policyName: required-scc
   validationActions: [Deny]
   matchResources:
     namespaceSelector:

@@ -117,18 +117,19 @@ static bool is_refused(const char *scc, const char *message) {
                (strstr(message, SCC_REFUSAL) || strstr(message, SCC_MISSING));
 }
 
-/* A pod that has not started proves nothing of its SCC. Then, and between two pods, the set
- * remembers the pin, until admission refuses its pod. */
+/* The set keeps its pin until admission refuses it. The pod's annotation gives only the first one,
+ * because admission may rewrite that at any update. A pod that has not started proves nothing. */
 static const char *scc_to_keep(const Lowering *lowering, const char *node) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
         const MrTree *seen = lower_seen_set(lowering, node);
-
-        if (!fact || mr_tree_get(seen, "unpinned"))
-                return NULL;
-        if (fact->object && fact->state == MR_NODE_RUNNING)
-                return mr_tree_get_string(mr_tree_get(fact->object, "annotations"), SCC_ANNOTATION);
         const char *pinned = mr_tree_get_string(seen, "scc");
-        return !fact->object && is_refused(pinned, fact->message) ? NULL : pinned;
+
+        if (!fact || mr_tree_get(seen, "unpinned") ||
+            (!fact->object && is_refused(pinned, fact->message)))
+                return NULL;
+        if (!mr_is_empty(pinned) || fact->state != MR_NODE_RUNNING)
+                return pinned;
+        return mr_tree_get_string(mr_tree_get(fact->object, "annotations"), SCC_ANNOTATION);
 }
 
 /* Another SCC with a priority would take the next pod, and give it another user or none. */

@@ -211,6 +211,9 @@ static void the_next_pod_is_pinned_to_the_scc_of_the_running_one(void **state _u
         assert_null(mr_manifests_find(p.w.out, "Pod", p.ns, "n-0"));
         assert_false(rolls_from(&p, before));
         write_set(&p);
+        /* Admission has chosen again at an update of the pod. */
+        put_pod(&p, "\"openshift.io/scc\": \"anyuid\"", true);
+        assert_string_equal(text_of(&p, PIN), "restricted-v2");
         drop(&p, "Pod", "n-0");
         assert_string_equal(text_of(&p, PIN), "restricted-v2");
         put(&p, "Event", "e", kube_json(MISSING("anyuid")));

@@ -43,7 +43,7 @@ new_launcher() {
         image=mirror.test/$(pods '.items[0].spec.initContainers[-1].image')
         daemon_down && MILLRACE_LAUNCHER_IMAGE=$image daemon_up
 }
-spares_all_pods() { same 3 "$(millctl describe kafka my-cluster | grep -c 'is not changed in place')"; }
+spares_all_pods() { same 3 "$(daemon_log | grep -c 'is not changed in place')"; }
 # From each change of a pod, as the API server has reported it: the most pods that were down at once, and the restarts of containers.
 worst() {
         jq -rs 'reduce .[] as $event ({}; $event.object as $pod | .down[$pod.metadata.name] = ($event.type == "DELETED" or
@@ -54,13 +54,13 @@ worst() {
 
 must "the load starts" eval 'new_topic counted 3 3 "min.insync.replicas: 2" && load_start counted'
 must "the policy arrives" eval 'fill_mirror && add_policy && wait_for 30 "the policy" rewrites'
-kubectl get --raw '/api/v1/namespaces/default/pods?watch=true&labelSelector=strimzi.io/cluster%3Dmy-cluster' >"$scratch/pod-events" &
+kubectl get pods -l strimzi.io/cluster=my-cluster --watch --output-watch-events -o json >"$scratch/pod-events" &
 watcher=$!
 at_exit "kill $watcher 2>/dev/null || true"
 before=$(processes)
 
 must "the daemon starts with another launcher" new_launcher
-check "millctl describe names each pod that is not written" wait_for 60 "the dry runs" spares_all_pods
+check "the log names each pod that is not written" wait_for 60 "the dry runs" spares_all_pods
 check "the cluster is ready with nothing to do" settled 120
 check "the stock alert for a rollout fires" says KubeStatefulSetUpdateNotRolledOut stock_alerts
 check "no node has restarted for the launcher" eval 'load_goes_on && still_run "$before"'
@@ -73,4 +73,3 @@ check "the stock alert for a rollout ends" lacks NotRolledOut -- eval "echo aler
 kill "$watcher"
 check "one pod was down at a time, and no container restarted in its pod" prints "1 0" worst
 load_stop
-note "$(daemon_log | grep -i 'pod\|restart' | cut -c1-250 | tail -n 30)"

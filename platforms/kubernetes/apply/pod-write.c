@@ -90,6 +90,20 @@ static void refuse_sizes(const PodWrite *write) {
         cache_touch(&write->platform->cache, pod);
 }
 
+/* A dropped write has no step and no condition, so only the log tells of it. */
+static void mark(const PodWrite *write, const Object *pod, const MrTree *patch, const char *why) {
+        MrPlatform *platform = write->platform;
+        _cleanup_error_ MrError warning = {};
+
+        if (why && !pod->unwritable && platform->warned) {
+                (void) mr_fail(&warning, MR_TRANSIENT, NULL,
+                               "the pod %s/%s is not changed in place: %s", pod->ns, pod->name,
+                               why);
+                platform->warned(platform->userdata, &warning);
+        }
+        pod_mark(&platform->cache, pod, patch, why);
+}
+
 static bool is_refusal(unsigned status) {
         return status >= 400 && status < 500 && status != 401 && status != 409 && status != 429;
 }
@@ -107,16 +121,16 @@ static const Object *next_set(const Cache *cache, const Object *pod, size_t *i) 
 }
 
 static void spare_others(const PodWrite *write, const MrTree *answer) {
-        Cache *cache = &write->platform->cache;
+        const Cache *cache = &write->platform->cache;
         _cleanup_free_ char *why = pod_change_beyond(write->before, patch_of(write), answer);
         const Object *pod = pod_of(write), *set;
 
         for (size_t i = 0; why && pod && (set = next_set(cache, pod, &i));) {
                 const Object *other = cache_pod(cache, set->ns, set->name);
                 if (other && other != pod)
-                        pod_mark(cache, other, NULL,
-                                 "admission has changed the containers of another pod, and allows "
-                                 "no dry run");
+                        mark(write, other, NULL,
+                             "admission has changed the containers of another pod, and allows "
+                             "no dry run");
         }
 }
 
@@ -128,7 +142,7 @@ static void fail_write(PodWrite *write, int r, const MrError *err, unsigned stat
                 refuse_sizes(write);
         /* So it is for a change of a field that is immutable. */
         if (!write->is_at_sizes && status == 422 && pod) {
-                pod_mark(&write->platform->cache, pod, write->tags, err->message);
+                mark(write, pod, write->tags, err->message);
                 return finish(write, POD_UNWRITTEN, NULL, NULL);
         }
         finish(write, r, err, NULL);
@@ -234,7 +248,7 @@ static int judge(const PodWrite *write, const MrTree *tried, MrError *err) {
                                why);
         }
         if (!write->is_at_sizes && pod_of(write))
-                pod_mark(&write->platform->cache, pod_of(write), write->tags, why);
+                mark(write, pod_of(write), write->tags, why);
         return why ? POD_UNWRITTEN : 0;
 }
 

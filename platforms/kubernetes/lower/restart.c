@@ -108,9 +108,8 @@ void lower_unwritable(const Lowering *lowering, const MrWorkload *workload, cons
                       MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
         const MrTree *seen = lower_seen_set(lowering, workload->node);
-        const char *why = mr_tree_get_string(seen, "unwritable");
 
-        if (!fact || !why)
+        if (!fact || !mr_tree_get(seen, "unwritable"))
                 return;
         const MrShortName pod = mr_pod_name(workload->node);
         const char *label = guard_lacks_label(lowering, workload)
@@ -121,8 +120,5 @@ void lower_unwritable(const Lowering *lowering, const MrWorkload *workload, cons
         wanted->fingerprint = fingerprint;
         if (label)
                 restart_for_label(lowering, seen, label, wanted);
-        mr_manifests_hint(lowering->out,
-                          mr_arena_strf(lowering->arena, "the pod %s is not changed in place: %s",
-                                        pod.text, why));
         mr_manifests_remove(lowering->out, "Pod", lowering->ns, pod.text);
 }

@@ -91,6 +91,25 @@ static void no_write_reaches_a_pod_whose_image_it_would_change(void **state) {
         assert_int_equal(w->r, -EINPROGRESS);
 }
 
+static void count_warning(void *userdata, const MrError *err _unused_) {
+        ++*(size_t *) userdata;
+}
+
+static void a_dropped_write_is_logged_once(void **state) {
+        World *w = *state;
+        size_t n_warnings = 0;
+
+        (void) put_n(w);
+        w->platform.warned = count_warning;
+        w->platform.userdata = &n_warnings;
+        always(w, TRIAL("n"), NULL, MIRRORED("n"));
+        for (size_t i = 0; i < 2; i++) {
+                revisions_update(&w->platform);
+                finish_patches(w);
+        }
+        assert_int_equal(n_warnings, 1);
+}
+
 static void a_dropped_write_is_made_when_the_policy_has_gone(void **state) {
         World *w = *state;
         const Object *pod = put_n(w);
@@ -258,6 +277,7 @@ int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
                 TEST(no_write_reaches_a_pod_whose_image_it_would_change),
+                TEST(a_dropped_write_is_logged_once),
                 TEST(a_dropped_write_is_made_when_the_policy_has_gone),
                 TEST(a_change_by_another_client_marks_no_pod),
                 TEST(a_pod_that_takes_no_write_at_all_is_marked),

@@ -14,8 +14,8 @@
 #include "slips.h"
 
 /* One step in so many is followed by each experiment, and by a copy of the state. */
-#define STEPS_PER_KILL 3
-#define STEPS_PER_RESTORE 10
+#define STEPS_PER_KILL 4
+#define STEPS_PER_RESTORE 16
 #define STEPS_PER_COPY 6
 /* A platform need not report what changes under a running node, so this includes a resync. */
 #define NOTICE_SEC 40

@@ -44,6 +44,15 @@ static void tie(MrTree *fault, const char *key, const char *value) {
                 mr_tree_set_string(fault, key, value);
 }
 
+static MrTree *add_denied(const Look *look, const char *denied, const char *top) {
+        if (!denied)
+                return NULL;
+        const bool is_inside = top && (mr_streq(denied, top) || mr_below(denied, top));
+        return host_fault_add(look->faults, "the user %s cannot use %s; run: chmod %s %s",
+                              look->user->name, denied, is_inside ? "-R a+rX" : "a+rx",
+                              is_inside ? top : denied);
+}
+
 /* --- data */
 
 static void add_denied_data(const Look *look, const char *denied, const char *top,
@@ -56,6 +65,14 @@ static void add_denied_data(const Look *look, const char *denied, const char *to
                                    "u+rwX %s",
                                    user, denied, user, top, top),
                     "claim", mr_tree_get_string(volume, "claim"));
+}
+
+/* The unit covers the directory of a storage class, but the node passes those above it. */
+static void look_above_class(const Look *look, const MrTree *volume, const char *claim) {
+        const char *above = dirname(dirname(mr_arena_strdup(look->user->arena, claim)));
+
+        tie(add_denied(look, host_user_denied(look->user, above, X_OK), NULL), "claim",
+            mr_tree_get_string(volume, "claim"));
 }
 
 /* What else lies in data/ is not the node's. */
@@ -74,6 +91,8 @@ static void look_at_claim(const Look *look, const MrTree *volume) {
         if (denied)
                 add_denied_data(look, denied,
                                 mr_arena_strf(look->user->arena, "%s/data", claim.path), volume);
+        else if (claim.fd >= 0)
+                look_above_class(look, volume, claim.path);
 }
 
 static bool has_fault_in(const Look *look, const MrTree *volume) {
@@ -83,15 +102,6 @@ static bool has_fault_in(const Look *look, const MrTree *volume) {
 }
 
 /* --- software */
-
-static MrTree *add_denied(const Look *look, const char *denied, const char *top) {
-        if (!denied)
-                return NULL;
-        const bool is_inside = top && (mr_streq(denied, top) || mr_below(denied, top));
-        return host_fault_add(look->faults, "the user %s cannot use %s; run: chmod %s %s",
-                              look->user->name, denied, is_inside ? "-R a+rX" : "a+rx",
-                              is_inside ? top : denied);
-}
 
 /* `top` holds the directory, and is what the advice names. */
 static MrTree *look_at_tree(const Look *look, const char *path, const char *top) {

@@ -159,6 +159,15 @@ static void what_is_inside_a_claim_is_only_reported(void **state) {
         expect(f, "/log/a??;");
 }
 
+static void a_closed_folder_above_a_storage_class_is_reported(void **state) {
+        HostFixture *f = with_node(state);
+
+        shell(f, "chmod go-rwx data");
+        expect(f, "");
+        shell(f, "chmod go-rwx .");
+        expect(f, "\"claim\":\"data-a-0\"");
+}
+
 static void a_process_with_a_former_id_keeps_its_data(void **state) {
         HostFixture *f = with_node(state);
 
@@ -212,6 +221,7 @@ int main(void) {
                 T(a_harmless_mode_stays),
                 T(a_repair_reaches_nothing_through_a_link),
                 T(what_is_inside_a_claim_is_only_reported),
+                T(a_closed_folder_above_a_storage_class_is_reported),
                 T(a_process_with_a_former_id_keeps_its_data),
                 T(unreadable_software_is_reported),
                 T(what_a_process_has_started_with_is_no_fault),

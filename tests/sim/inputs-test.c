@@ -329,6 +329,14 @@ static const char *pod_text(Case *c, const char *path) {
         return mr_arena_strdup(c->pki.arena, text_at(pod_of(c->slip.sim->kafka, "c-p-0"), path));
 }
 
+static const char *secret_of(Case *c, const char *node) {
+        _cleanup_free_ char *name = mr_strf("%s-files", node);
+        const MrTree *secret = mr_tree_get(objects_of(c->slip.sim->kafka, MR_SECRET_COPY), name);
+
+        assert_non_null(secret);
+        return mr_arena_strdup(c->pki.arena, text_at(secret, "data"));
+}
+
 /* The certificates are due after 335 days, and overdue after 350. */
 static void a_pod_restarts_as_it_is_for_its_certificate(void **state) {
         Case *c = *state;
@@ -348,6 +356,31 @@ static void a_pod_restarts_as_it_is_for_its_certificate(void **state) {
         pass_days(c, 20);
         assert_string_equal(pod_text(c, "metadata.uid"), second);
         assert_false(pod_has_failed(pod_of(sim->kafka, "c-p-0")));
+}
+
+static void certificates_reach_all_pods_while_a_quota_holds_a_restart(void **state) {
+        static const char *const nodes[] = {"c-p-0", "c-p-1", "c-p-2"};
+        Case *c = *state;
+        Sim *sim = c->slip.sim;
+        const char *before[MR_ELEMENTS(nodes)];
+
+        write_inputs(c, "input");
+        put(sim, "KafkaNodePool", "p",
+            "replicas: 3, roles: [broker, controller], storage: {type: persistent-claim, size: "
+            "1Gi}");
+        put(sim, "Kafka", "c",
+            "kafka: {version: 4.3.1, listeners: [" LISTENER("input", "9094") "]}");
+        settle(c, "Kafka", "c");
+        for (size_t i = 0; i < MR_ELEMENTS(nodes); i++) {
+                sim_kubernetes_add_neighbour(sim, "quota", nodes[i]);
+                before[i] = secret_of(c, nodes[i]);
+        }
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: {queued.max.requests: 600}}}");
+        sim_run(sim, 60 * SIM_SEC);
+        write_inputs(c, "input");
+        sim_run(sim, 300 * SIM_SEC);
+        for (size_t i = 0; i < MR_ELEMENTS(nodes); i++)
+                assert_string_not_equal(secret_of(c, nodes[i]), before[i]);
 }
 
 static void a_pod_that_could_not_start_again_keeps_running(void **state) {
@@ -488,6 +521,7 @@ int main(void) {
         ADD(&tests, a_user_keeps_its_password_without_its_secret, false);
         ADD(&tests, a_certificate_is_renewed_while_another_is_missing, true);
         ADD(&tests, a_pod_restarts_as_it_is_for_its_certificate, true);
+        ADD(&tests, certificates_reach_all_pods_while_a_quota_holds_a_restart, true);
         ADD(&tests, a_pod_that_could_not_start_again_keeps_running, true);
         ADD(&tests, workers_restart_as_they_are_for_their_certificate, false);
         ADD(&tests, workers_restart_as_they_are_for_their_certificate, true);

@@ -5,7 +5,7 @@
 
 #define STUCK_ENTITIES "/entities"
 #define STUCK_PLATFORM "/platform"
-#define STUCK_CHANGE "/change" /* an object was refused */
+#define STUCK_CHANGE "/change" /* an object or a restart was refused */
 #define STUCK_SHARED "/shared" /* that object belongs to no node */
 
 typedef struct ApplyState {

@@ -102,6 +102,7 @@ void applier_note_result(Tracked *tracked, bool has_failed, const Step *failed) 
                 applier_add_stuck(tracked, name_of(failed));
         if (is_change && !failed->node)
                 applier_add_stuck(tracked, STUCK_SHARED);
-        if (!waits && is_change)
+        /* A quota can refuse a restart for days, and other nodes need their certificates. */
+        if ((!waits && is_change) || failed->verb == MR_VERB_RESTART)
                 applier_add_stuck(tracked, STUCK_CHANGE);
 }

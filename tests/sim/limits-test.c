@@ -257,6 +257,14 @@ static size_t count_starved(Sim *sim, const char *name) {
         return n;
 }
 
+static const char *starved_node(Sim *sim, const char *name) {
+        for (size_t i = 0; i < 3; i++)
+                if (process_of(sim, cluster_named(name)->brokers[i])->is_starved)
+                        return cluster_named(name)->brokers[i];
+        fail();
+        return NULL;
+}
+
 static size_t count_all_starts(Sim *sim) {
         return count_starts(sim, "c-dual-0") + count_starts(sim, "c-dual-1") +
                count_starts(sim, "c-dual-2");
@@ -280,6 +288,29 @@ static void a_limit_that_starves_reaches_one_node_and_its_revert_ends_that(void 
         }
 }
 
+/* Its template keeps the limit until its turn, so the pod may return with it. */
+static void a_revert_ends_the_starving_of_a_pod_that_is_deleted_meanwhile(void **state _unused_) {
+        static const char *const around[][2] = {
+                {"", " & wait 10 & " RESOURCES("{" REQUEST "}")},
+                {RESOURCES("{" REQUEST "}") " & ", ""},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(around); i++) {
+                _cleanup_slip_ slip = slip_set_up(cluster_named("pods-dual"), 1);
+                Sim *sim = slip.sim;
+                play(&slip, "pods-dual",
+                     RESOURCES("{" REQUEST "}") "; expect-recovery; " RESOURCES(
+                             "{" REQUEST ",\"limits\":{\"cpu\":\"20m\"}}") "; wait 200");
+                const char *node = starved_node(sim, "pods-dual");
+                const size_t of_others = count_all_starts(sim) - count_starts(sim, node);
+                _cleanup_free_ char *story = mr_strf("%sdelete-pod %s-0%s; expect-recovery",
+                                                     around[i][0], node, around[i][1]);
+                play(&slip, "pods-dual", story);
+                CHECK(sim, count_starved(sim, "pods-dual") == 0);
+                CHECK(sim, count_all_starts(sim) - count_starts(sim, node) == of_others);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_kind_of_lower_limit_takes_turns_a_minute_apart),
@@ -293,7 +324,9 @@ int main(void) {
                 cmocka_unit_test(a_node_that_is_down_starts_with_its_former_limit),
                 cmocka_unit_test(a_higher_limit_waits_for_no_health_and_no_other_part_of_its_edit),
                 cmocka_unit_test(a_limit_that_starves_reaches_one_node_and_its_revert_ends_that),
+                cmocka_unit_test(a_revert_ends_the_starving_of_a_pod_that_is_deleted_meanwhile),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 #include "pod-write.h"
 
 #include "act.h"
+#include "kubernetes/lower/ample.h"
 #include "pod-change.h"
 
 #define TIMEOUT_SEC 30
@@ -134,11 +135,16 @@ static void spare_others(const PodWrite *write, const MrTree *answer) {
         }
 }
 
-/* A quota would refuse the next pod too, so no restart follows from it. */
+/* A quota would refuse the next pod too, so no restart follows from it. But the next pod has no
+ * ample limit. */
 static void fail_write(PodWrite *write, int r, const MrError *err, unsigned status) {
         const Object *pod = pod_of(write);
+        const MrTree *asked =
+                write->sizes ? mr_tree_find(write->sizes, "spec.containers[0].resources", false)
+                             : NULL;
 
-        if (write->is_at_sizes && is_refusal(status) && !act_exceeds_quota(err))
+        if (write->is_at_sizes && is_refusal(status) &&
+            (!act_exceeds_quota(err) || sizes_are_ample(asked)))
                 refuse_sizes(write);
         /* So it is for a change of a field that is immutable. */
         if (!write->is_at_sizes && status == 422 && pod) {

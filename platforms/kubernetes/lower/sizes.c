@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "ample.h"
 #include "lower.h"
 #include "node-limits.h"
 
@@ -71,6 +72,8 @@ MrTree *sizes_read(const char *fingerprint) {
         return sizes;
 }
 
+/* The server has made each limit without a request the request too, and a resize has to keep that.
+ * No machine has room for an ample request. */
 MrTree *sizes_resources(const MrTree *sizes) {
         MrTree *resources = mr_tree_new_map();
 
@@ -79,8 +82,22 @@ MrTree *sizes_resources(const MrTree *sizes) {
                 if (size)
                         mr_tree_set_string(mr_tree_need_map(resources, rows[i].side), rows[i].name,
                                            size);
+                /* The row of the request comes next, and replaces this. */
+                if (size && rows[i].ample && !mr_streq(size, rows[i].ample))
+                        mr_tree_set_string(mr_tree_need_map(resources, "requests"), rows[i].name,
+                                           size);
         }
         return resources;
+}
+
+bool sizes_are_ample(const MrTree *resources) {
+        const MrTree *limits = mr_tree_get(resources, "limits");
+
+        for (size_t i = 0; i < MR_ELEMENTS(rows); i++)
+                if (rows[i].ample &&
+                    mr_streq(mr_tree_get_string(limits, rows[i].name), rows[i].ample))
+                        return true;
+        return false;
 }
 
 /* A resize cannot remove a request or limit. */
@@ -167,6 +184,8 @@ const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, c
         return is_raised && qos_class(raised) == qos_class(before) ? ret : NULL;
 }
 
+/* A limit that goes does not count: a quota or a policy may refuse a pod without it, and only the
+ * node's turn has a dry run of the next pod. */
 bool sizes_only_relax(const char *from, const char *to) {
         if (!from || mr_streq(from, to) || !has_same_digest(from, to))
                 return false;
@@ -176,9 +195,10 @@ bool sizes_only_relax(const char *from, const char *to) {
         for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
                 if (rows[i].ample ? rises(after, before, i) : rises(before, after, i))
                         return false;
-                is_raised |= rises(before, after, i) ||
-                             (rows[i].ample && !mr_tree_get(after, rows[i].key) &&
-                              mr_tree_get(before, rows[i].key));
+                if (rows[i].ample && mr_tree_get(before, rows[i].key) &&
+                    !mr_tree_get(after, rows[i].key))
+                        return false;
+                is_raised |= rises(before, after, i);
         }
         return is_raised;
 }

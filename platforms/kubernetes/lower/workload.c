@@ -268,8 +268,7 @@ static void assume_node(const Lowering *lowering, const MrWorkload *workload,
                           "pod in place");
 }
 
-/* Such a template need not wait for the restart, so that a deleted pod returns without its limit.
- */
+/* Such a template need not wait for the restart, so a deleted pod returns with the higher limit. */
 static bool only_relaxes(const Lowering *lowering, const MrWorkload *workload,
                          const char *fingerprint) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);

@@ -29,7 +29,8 @@ static void add_objects(MrManifests *to, const char *node, uint64_t of_set, uint
         mr_manifests_add(to, object);
 }
 
-/* As the lowering does, it raises the limit of a pod that has to restart to lose it. */
+/* As the lowering does, it raises the limit of a pod that has to restart to lose it, and only a
+ * template with a higher limit needs no restart. */
 static void add_pod(World *w, MrParts *parts, size_t i, Pod pod) {
         const bool relaxes = pod.has > 0 && (pod.wants == 0 || pod.wants > pod.has);
 
@@ -41,7 +42,7 @@ static void add_pod(World *w, MrParts *parts, size_t i, Pod pod) {
                     !pod.restarts ? pod.wants
                     : relaxes     ? 1000000
                                   : pod.has,
-                    !relaxes);
+                    !relaxes || pod.wants == 0);
         see(w, names[i], pod.state ?: "running", "old", NOW - 10);
         limits_write((Limits){.cpu_limit = pod.has}, mr_tree_need_map(w->trees[i], MR_LIMITS_KEY));
         w->health[i].is_ready = !pod.state;
@@ -109,18 +110,27 @@ static void a_revert_restarts_the_suffering_node_first(void **state _unused_) {
 
         w->health[2].is_ready = false;
         w->health[2].reason = MR_HEALTH_LAGGING;
-        assert_plan(w, "update set b, restart b, restart zk?, update set zk, update pod b, "
+        assert_plan(w, "update set b, restart b, update set zk?, restart zk?, update pod b, "
                        "update pod zk");
 }
 
-static void a_revert_relieves_pods_and_templates_while_no_node_may_stop(void **state _unused_) {
+static void a_template_loses_its_limit_only_in_its_turn_but_the_pod_is_relieved(
+        void **state _unused_) {
         _cleanup_parts_ *parts = mr_parts_new();
         _cleanup_world_ *w = pods(parts, (Pod){}, (Pod){}, (Pod){20, 0, true});
 
         for (size_t i = 0; i < 3; i++)
                 w->health[i].is_ready = w->health[i].may_stop = false;
+        assert_plan(w, "update set b?, restart b?, update pod b");
+        assert_non_null(strstr(plan_at(w->plan, 1)->waits, "if its CPU limit keeps b from"));
+}
+
+static void a_template_gets_a_higher_limit_while_its_restart_waits(void **state _unused_) {
+        _cleanup_parts_ *parts = mr_parts_new();
+        _cleanup_world_ *w = pods(parts, (Pod){}, (Pod){}, (Pod){20, 500, true});
+
+        w->health[2].may_stop = false;
         assert_plan(w, "restart b?, update set b, update pod b");
-        assert_non_null(strstr(plan_at(w->plan, 0)->waits, "if its CPU limit keeps b from"));
 }
 
 static void a_revert_ends_a_start_only_if_the_node_starves(void **state _unused_) {
@@ -129,7 +139,7 @@ static void a_revert_ends_a_start_only_if_the_node_starves(void **state _unused_
                         *large = pods(others, (Pod){}, (Pod){}, (Pod){8000, 0, true, "starting"});
 
         assert_plan(w, "update set b, restart b, update pod b");
-        assert_plan(large, "restart b?, update set b, update pod b");
+        assert_plan(large, "update set b?, restart b?, update pod b");
 }
 
 int main(void) {
@@ -139,7 +149,9 @@ int main(void) {
                 cmocka_unit_test(a_deleted_pod_returns_with_its_former_limit),
                 cmocka_unit_test(a_pod_that_cannot_be_placed_or_created_gets_less_at_once),
                 cmocka_unit_test(a_revert_restarts_the_suffering_node_first),
-                cmocka_unit_test(a_revert_relieves_pods_and_templates_while_no_node_may_stop),
+                cmocka_unit_test(
+                        a_template_loses_its_limit_only_in_its_turn_but_the_pod_is_relieved),
+                cmocka_unit_test(a_template_gets_a_higher_limit_while_its_restart_waits),
                 cmocka_unit_test(a_revert_ends_a_start_only_if_the_node_starves),
         };
 

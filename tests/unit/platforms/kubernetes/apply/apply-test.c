@@ -60,7 +60,7 @@ static void a_pod_gets_other_sizes_and_a_note_of_them(void **state) {
         assert_non_null(strstr(resized, "application/strategic-merge-patch+json"));
         assert_non_null(strstr(resized, "{\"containers\":[{\"name\":\"fish\",\"resources\":"
                                         "{\"limits\":{\"memory\":\"3Gi\"},\"requests\":"
-                                        "{\"cpu\":\"1\"}}}]}"));
+                                        "{\"cpu\":\"1\",\"memory\":\"3Gi\"}}}]}"));
         assert_non_null(strstr(fake_api_last(w->api, "/pods/n-0?"),
                                "{\"millrace.io/fingerprint\":\"digest a=1\"}"));
 }
@@ -390,6 +390,42 @@ static void a_resize_that_a_quota_refuses_leads_to_no_restart(void **state) {
         assert_false(pod->is_refused);
 }
 
+static void a_quota_that_refuses_an_ample_limit_leaves_it_to_the_restart(void **state) {
+        static const char *const bodies[] = {"{\"cpu_limit\": \"1000\"}",
+                                             "{\"memory_limit\": \"64Ti\"}"};
+        World *w = *state;
+        Object *pod = put(w, "Pod", POD);
+
+        admit_writes(w);
+        for (size_t i = 0; i < MR_ELEMENTS(bodies); i++) {
+                pod->is_refused = false;
+                refuse_resize(w, "403 Forbidden", "{\"message\": \"exceeded quota: q\"}");
+                update(w, "Pod", "n-0", bodies[i], NULL);
+                assert_true(pod->is_refused);
+        }
+}
+
+/* With its former requests, a Guaranteed pod would become Burstable, which the server refuses. */
+static void a_limit_without_a_request_is_the_request_too_unless_it_is_ample(void **state) {
+        static const char *const cases[][2] = {
+                {"{\"cpu_limit\": \"2\", \"memory_limit\": \"3Gi\"}",
+                 "\"requests\":{\"cpu\":\"2\",\"memory\":\"3Gi\"}"},
+                {"{\"cpu_limit\": \"2\", \"cpu_request\": \"1\"}", "\"requests\":{\"cpu\":\"1\"}"},
+                {"{\"cpu_limit\": \"1000\", \"memory_limit\": \"3Gi\"}",
+                 "\"requests\":{\"memory\":\"3Gi\"}"},
+                {"{\"cpu_limit\": \"2\", \"memory_limit\": \"64Ti\"}",
+                 "\"requests\":{\"cpu\":\"2\"}"},
+        };
+        World *w = *state;
+
+        (void) put(w, "Pod", POD);
+        admit_writes(w);
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                update(w, "Pod", "n-0", cases[i][0], NULL);
+                assert_non_null(strstr(fake_api_last(w->api, "/resize?"), cases[i][1]));
+        }
+}
+
 /* Routers give a host to the oldest Route, even if another project had it first. */
 static void a_route_that_serves_nobody_asks_for_another_host_as_a_new_one(void **state) {
         World *w = *state;
@@ -407,6 +443,8 @@ int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
                 TEST(a_resize_that_a_quota_refuses_leads_to_no_restart),
+                TEST(a_quota_that_refuses_an_ample_limit_leaves_it_to_the_restart),
+                TEST(a_limit_without_a_request_is_the_request_too_unless_it_is_ample),
                 TEST(a_route_that_serves_nobody_asks_for_another_host_as_a_new_one),
                 TEST(a_pod_gets_other_sizes_and_a_note_of_them),
                 TEST(a_pod_gets_back_what_it_has_lost),

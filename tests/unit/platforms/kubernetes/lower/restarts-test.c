@@ -120,8 +120,9 @@ static void a_running_pod_first_gets_only_what_is_higher(void **state _unused_) 
                 bool restarts, holds_template;
         } edits[] = {
                 {500, 1, 1, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", false, true},
-                {0, 2, 1, " cpu_limit=1000 cpu_request=10m memory_limit=2Gi", true, false},
-                {20, 0, 1, " cpu_limit=20m cpu_request=10m memory_limit=64Ti", true, false},
+                {0, 2, 1, " cpu_limit=1000 cpu_request=10m memory_limit=2Gi", true, true},
+                {20, 0, 1, " cpu_limit=20m cpu_request=10m memory_limit=64Ti", true, true},
+                {500, 0, 1, " cpu_limit=500m cpu_request=10m memory_limit=64Ti", true, true},
                 {500, 3, 0, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", true, false},
         };
         _cleanup_world_ w = kube_world("kubernetes");

@@ -11,8 +11,11 @@ cluster_growing() { # BROKERS-OF-THE-SECOND-POOL
         pool dual 1 "controller, broker" && pool more "$1" broker
         kafka_resource "min.insync.replicas: 1"
 }
-verdict_says() { wait_for 150 "the verdict" eval "status verdict | contains ${1@Q}"; } # TEXT
-goes_back() { "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" eval "! nodes | grep $added"; }
+verdict_says() { wait_for 40 "the verdict" eval "status verdict | contains ${1@Q}"; } # TEXT
+# A daemon that runs meanwhile remembers the broker's claim, and treats it as lost.
+goes_back() {
+        daemon_down && "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" eval "! nodes | grep $added" && daemon_up
+}
 is_held_back() { apply cluster_growing 1 && warns "VolumesMissing: $added is new" && is_absent kubectl get "pvc/data-$added" && is_absent kubectl get "sts/$added"; }
 claim_old_volume() {
         kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-$added},

@@ -17,7 +17,9 @@ goes_back() {
         daemon_down && "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" eval "! nodes | grep $added" && daemon_up
 }
 is_held_back() { apply cluster_growing 1 && warns "VolumesMissing: $added is new" && is_absent kubectl get "pvc/data-$added" && is_absent kubectl get "sts/$added"; }
+# The controller of volumes ignores the restored version of an object, so the volume gets a newer one.
 claim_old_volume() {
+        annotate "pv/$volume" example.com/touched=true || return
         kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-$added},
                 spec: {volumeName: $volume, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"
 }

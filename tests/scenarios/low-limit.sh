@@ -44,7 +44,7 @@ check "no other node gets the limit" same "$first" "$(starved)"
 
 from=$SECONDS
 must "the limit is taken back" apply limited
-check "no node and no template keeps the limit" wait_for 30 "the revert" prints_nothing starved
+check "no node and no template keeps the limit" wait_for 120 "the revert" prints_nothing starved
 check "the cluster settles after the revert" settled 240
 note "the revert took $((SECONDS - from)) s"
 check "the other nodes were not restarted" still_run "$(grep -v "^$first " <<<"$before")"

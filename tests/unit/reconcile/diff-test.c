@@ -16,11 +16,13 @@
 typedef struct Pair {
         MrArena *arena;
         MrManifests *wanted, *found;
+        MrFacts *facts;
         Diff *diff;
 } Pair;
 
 static void pair_done(Pair *pair) {
         diff_free(pair->diff);
+        facts_free(pair->facts);
         mr_manifests_free(pair->wanted);
         mr_manifests_free(pair->found);
         mr_arena_free(pair->arena);
@@ -28,8 +30,10 @@ static void pair_done(Pair *pair) {
 #define _cleanup_pair_ _cleanup_(pair_done) Pair
 
 static Pair pair_new(void) {
-        return (Pair){
-                .arena = mr_arena_new(), .wanted = mr_manifests_new(), .found = mr_manifests_new()};
+        return (Pair){.arena = mr_arena_new(),
+                      .wanted = mr_manifests_new(),
+                      .found = mr_manifests_new(),
+                      .facts = facts_new(0, "test")};
 }
 
 static MrTree *json(const char *text) {
@@ -52,9 +56,8 @@ static void add(MrManifests *manifests, const char *kind, const char *name, int 
 }
 
 static void make(Pair *pair, bool is_deleted) {
-        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "test");
         PlanInput input = {
-                .facts = facts,
+                .facts = pair->facts,
                 .wanted = pair->wanted,
                 .found = pair->found,
                 .owner = "default/c",

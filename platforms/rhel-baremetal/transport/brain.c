@@ -12,6 +12,12 @@ int brain_read(const char *directory, MrTree **ret, MrError *err) {
 
         *ret = NULL;
         int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+        /* systemd corrects the owner of a StateDirectory at each start. */
+        if (fd < 0 && errno == EACCES)
+                return mr_fail(err, MR_DENIED, NULL,
+                               "the daemon may not read %s, so its folder has a wrong owner or "
+                               "mode; run 'systemctl restart millraced'",
+                               path);
         if (fd < 0)
                 return errno == ENOENT ? 0
                                        : mr_fail_errno(err, errno, NULL, "cannot open %s", path);

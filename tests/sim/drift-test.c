@@ -240,7 +240,7 @@ static void a_deleted_user_returns_only_after_an_approval(void **state) {
                 delete_ann(sim);
                 go_back(sim, copy);
                 assert_int_equal(count_entities(sim), 0);
-                assert_unready(sim, USER, "ann", "may be an old copy of a deleted user");
+                assert_unready(sim, USER, "ann", "if it is an old copy of a deleted user");
                 approve(sim, USER, "ann", DIFFERS);
                 assert_int_equal(count_entities(sim), n);
                 delete_ann(sim);
@@ -290,6 +290,73 @@ static void go_back_before_a_new_password(Sim *sim, const char *newer) {
         go_back(sim, copy);
         assert_string_equal(password_in_kafka(sim), password);
         assert_unready(sim, USER, "ann", "which may be newer");
+}
+
+/* Only the controller has ann's password afterwards. */
+static void lose_password(Sim *sim) {
+        sim_put_entity(sim, "StoredPassword", "ann", mr_tree_new_map());
+        mr_tree_remove(sim->entities, "Password");
+}
+
+static void a_password_that_a_broker_lost_returns_whenever_the_daemon_crashes(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, MINE("first", ""));
+        change(sim, USER, "ann", GIVEN QUOTA);
+        for (uint64_t msec = 0; msec < 200; msec += 10) {
+                lose_password(sim);
+                sim_crash(sim);
+                sim_run(sim, msec * SIM_MSEC);
+                sim_crash(sim);
+                sweep(sim);
+                assert_string_equal(password_in_kafka(sim), "first");
+                assert_ready(sim, USER, "ann");
+                assert_string_equal(stored(sim, USER, "ann", "status.approvals"), "");
+        }
+        assert_at_rest(sim);
+}
+
+static size_t n_requests;
+
+static void count_request(Sim *sim _unused_, const char *name _unused_) {
+        n_requests++;
+}
+
+static void the_controller_is_asked_once_for_each_loss_and_not_in_a_pause(void **state) {
+        Sim *sim = *state;
+
+        change(sim, USER, "ann", SCRAM MAY("Read"));
+        sim_patch(sim, USER, "ann", ANNOTATION("strimzi.io/pause-reconciliation", "true"));
+        sweep(sim);
+        sim->on_entity_change = count_request;
+        mr_tree_remove(sim->entities, "Password");
+        mr_tree_remove(sim->entities, "ACL");
+        sweep(sim);
+        assert_int_equal(n_requests, 0);
+        sim_patch(sim, USER, "ann", ANNOTATION("strimzi.io/pause-reconciliation", "false"));
+        sweep(sim);
+        sim_crash(sim);
+        sweep(sim);
+        assert_int_equal(n_requests, 1);
+        assert_int_equal(count_entities(sim), 0);
+        approve(sim, USER, "ann", DIFFERS);
+        mr_tree_remove(sim->entities, "ACL");
+        lose_password(sim);
+        sweep(sim);
+        assert_ready(sim, USER, "ann");
+}
+
+static void a_lost_password_lets_no_refused_one_in(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, MINE("the-first-long-password", ""));
+        change(sim, USER, "ann", GIVEN);
+        go_back_before_a_new_password(sim, MINE("the-second-long-password", ""));
+        lose_password(sim);
+        sweep(sim);
+        sim_crash(sim);
+        sweep(sim);
+        assert_null(sim_entity(sim, "Password", "ann"));
 }
 
 /* The passwords are fixed, because two random ones may get the same number of iterations. */
@@ -414,6 +481,9 @@ int main(void) {
                 TENANT_TEST(a_deleted_user_returns_only_after_an_approval),
                 TENANT_TEST(unreadable_acls_let_no_password_return),
                 TENANT_TEST(a_user_is_created_in_another_cluster_and_after_its_own_edits),
+                TENANT_TEST(a_password_that_a_broker_lost_returns_whenever_the_daemon_crashes),
+                TENANT_TEST(the_controller_is_asked_once_for_each_loss_and_not_in_a_pause),
+                TENANT_TEST(a_lost_password_lets_no_refused_one_in),
                 TENANT_TEST(a_restored_password_waits_for_an_approval_or_another_one),
                 TENANT_TEST(a_secret_that_went_back_under_the_daemon_is_no_edit),
                 TENANT_TEST(a_password_of_0_6_stays_and_its_successor_is_noticed),

@@ -111,7 +111,7 @@ bool entry_see(Entry *entry, const MrTree *body) {
 void entry_write(Entry *entry, const MrTree *body, const char *revision, const MrTree *answer) {
         entry_forget(entry);
         (void) entry_see(entry, body);
-        entry->revision = mr_strdup(revision);
+        entry->revision = body ? mr_strdup(revision) : NULL;
         entry->answer = answer ? mr_tree_copy(answer) : NULL;
         entry->written_usec = now_usec();
 }

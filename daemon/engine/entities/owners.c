@@ -133,6 +133,9 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
 
         if (manager && manager != tenant)
                 mr_tree_set_string(view, "owner", manager->tracked->key);
+        /* The system has declined to create it. */
+        if (!body && entry->answer)
+                mr_tree_set(view, MR_ENTITY_ANSWER, mr_tree_copy(entry->answer));
         if (system->custody >= CUSTODY_MOVING)
                 mr_tree_set_string(view, "unknown",
                                    system->left_alone

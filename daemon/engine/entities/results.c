@@ -146,8 +146,14 @@ void system_described(void *userdata, MrTree *take_result) {
 
 /* --- changes */
 
+static bool is_declined(const MrTree *change, const MrTree *result) {
+        return !mr_tree_get(change, "found") && !mr_tree_get(result, "found") &&
+               mr_tree_get(result, MR_ENTITY_ANSWER);
+}
+
 static bool is_created(const MrTree *change, const MrTree *result) {
-        return !mr_tree_get(change, "found") && !mr_tree_get(result, "error");
+        return !mr_tree_get(change, "found") && !mr_tree_get(result, "error") &&
+               !is_declined(change, result);
 }
 
 /* The journal drops messages after a flood, errors too. So many creations share their entries.
@@ -238,7 +244,7 @@ static void report_changes(Tenant *tenant, const MrTree *changes, const MrTree *
 
         for (size_t i = tenant->first; i < tenant->first + tenant->count; i++) {
                 const MrTree *change = mr_tree_at(changes, i), *result = mr_tree_at(results, i);
-                if (!lets_go(tenant, change, result))
+                if (!lets_go(tenant, change, result) && !is_declined(change, result))
                         report_change(tenant->tenants, tenant->tracked, change, result,
                                       are_creations_logged && is_created(change, result), &errors);
                 may_pass |=

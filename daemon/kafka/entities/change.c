@@ -100,6 +100,10 @@ static MrTree *take_outcomes(KafkaEntities *operation) {
         for (size_t i = 0; i < operation->n_changes; i++) {
                 EntityChange *change = &operation->changes[i];
                 MrTree *outcome = mr_tree_append(outcomes, mr_tree_new_map());
+                if (change->is_declined) {
+                        mr_tree_need_map(outcome, MR_ENTITY_ANSWER);
+                        continue;
+                }
                 if (change->error.message)
                         tree_set_error(outcome, "error", &change->error);
                 else if (change->now)

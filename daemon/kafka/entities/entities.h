@@ -21,7 +21,8 @@
  *      order. The cluster's name is "kafka-cluster". A principal without rules does not exist.
  * Password, by user name
  *      The SCRAM-SHA-512 credential: found {iterations}, wanted {password, iterations}. Without
- *      `iterations`, a wanted one gets Kafka's minimum.
+ *      `iterations`, a wanted one gets Kafka's minimum. With `only_if_stored: true` it is written
+ *      only if the KRaft controller has one already. Otherwise the result is {answer: {}}.
  * Quota, by user name ("CN=ann"); never the default user
  *      {producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate}
  * Setting, by "SCOPE/KEY"; read from a view, and not read back after a change

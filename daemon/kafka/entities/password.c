@@ -7,7 +7,10 @@
 #include "crypto/secret.h"
 #include "kafka/entities/private.h"
 
+#define MECHANISM_UNKNOWN 0
 #define MECHANISM_SHA_512 2
+#define UNSUPPORTED_SASL_MECHANISM 33
+#define DUPLICATE_RESOURCE 92
 #define ITERATIONS_MAX 16384
 #define SALT_SIZE 32
 /* One hash takes a few milliseconds. Other tasks of the worker or the loop run between chunks. */
@@ -198,6 +201,34 @@ static size_t add_deletion(EntityChange *change, MrTree *request) {
         return 1;
 }
 
+/* Only a write reaches the controller's own list of credentials. Kafka refuses this pair of
+ * deletions in any case, and so writes nothing:
+ *
+ *      KRaft has the credential        DUPLICATE_RESOURCE
+ *      KRaft does not have it          RESOURCE_NOT_FOUND
+ *      ZooKeeper                       UNSUPPORTED_SASL_MECHANISM
+ *
+ * A real deletion would be fatal for a controller whose snapshot lacks the credential. */
+static size_t add_question(EntityChange *change, MrTree *request) {
+        if (!mr_tree_get_bool(change->wanted, "only_if_stored", false))
+                return 0;
+        add_deletion(change, request);
+        mr_tree_set_int(tree_add_named(request, "deletions", "name", change->name), "mechanism",
+                        MECHANISM_UNKNOWN);
+        return 0;
+}
+
+static int take_answer(EntityChange *change, const MrTree *result, MrError *err) {
+        int64_t code = kafka_error_code(result);
+
+        if (code == DUPLICATE_RESOURCE)
+                return 0;
+        change->is_declined =
+                code == KAFKA_RESOURCE_NOT_FOUND || code == UNSUPPORTED_SASL_MECHANISM;
+        return kafka_error_check_in(result, err)
+                       ?: mr_fail(err, MR_TRANSIENT, NULL, "Kafka accepted an invalid deletion");
+}
+
 static bool is_visible(const EntityChange *change, const MrTree *seen) {
         return mr_tree_equal(change->now, seen);
 }
@@ -221,8 +252,19 @@ static const EntityWrite deletions = {
         .harmless = KAFKA_RESOURCE_NOT_FOUND,
 };
 
+static const EntityWrite questions = {
+        .api = KAFKA_ALTER_USER_SCRAM_CREDENTIALS,
+        .entries = "deletions",
+        .results = "results",
+        .entry_key = "name",
+        .result_key = "user",
+        .add = add_question,
+        .take = take_answer,
+};
+
 static const KafkaStage reading[] = {{describe}, {}};
-static const KafkaStage setting[] = {{await_hashes}, {entities_write, &upsertions}, {}};
+static const KafkaStage setting[] = {
+        {await_hashes}, {entities_write, &questions}, {entities_write, &upsertions}, {}};
 static const KafkaStage removing[] = {{entities_write, &deletions}, {}};
 
 const EntityKind entity_password = {

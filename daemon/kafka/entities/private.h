@@ -21,6 +21,7 @@ typedef struct EntityChange {
         bool needs_reading; /* `now` is an estimate */
         bool may_be_done;   /* the error is void if the entity turns out to be like `now` */
         bool is_kept;       /* the error says that the cluster removes no such entity */
+        bool is_declined;   /* the error is no failure: the condition of the change is not met */
 } EntityChange;
 
 typedef struct EntityKind {

@@ -19,6 +19,7 @@
 #define SEEN "%sSeenIn"
 #define KNOWN "scramIterations"          /* Kafka's number, and during a write also the next one */
 #define REFUSED "scramIterationsRefused" /* of the Secret's password, when its wait began */
+#define NO_REPAIR "scramNeedsApproval"   /* see may_repair() */
 
 #define ANY_CLUSTER "unknown"
 #define NONE_KNOWN "none"
@@ -80,23 +81,43 @@ void user_count_section(const User *user, const char *section, const char *kind,
         if (!id || !(mr_streq(id, ANY_CLUSTER) || mr_streq(id, cluster_id(user))))
                 return;
         sum->is_found = sum->is_found || fact.found || fact.owner;
+        sum->had_password = sum->had_password || mr_streq(kind, PASSWORD_ENTITY);
         sum->unknown = sum->unknown ?: fact.unknown;
         sum->lost = sum->lost                         ? "password and ACLs"
                     : mr_streq(kind, PASSWORD_ENTITY) ? "password"
                                                       : "ACLs";
 }
 
-const char *user_guard_creation(const User *user, const UserTraces *sum) {
-        if (!sum->lost || sum->is_found)
-                return NULL;
-        if (sum->unknown)
-                return sum->unknown;
+static const char *ask_to_return(const User *user, const char *lost) {
         return ask(user, mr_arena_strf(user->arena, "gone %" PRId64, user->resource->generation),
                    mr_arena_strf(user->arena,
-                                 "Kafka no longer has the %s of %s, so this resource may be an old "
-                                 "copy of a deleted user; delete it, or else the user gets its "
-                                 "access back",
-                                 sum->lost, user->name));
+                                 "Kafka no longer has the %s of %s, and the user would get its "
+                                 "access back; approve that if the user should exist, or delete "
+                                 "this resource if it is an old copy of a deleted user",
+                                 lost, user->name));
+}
+
+/* A KRaft broker can lose passwords when it replays the deletion of another user, in
+ * ScramDelta.apply(). The controller still has them, and so proves that nobody deleted the user. It
+ * is asked until it has answered once. A password that was refused must not get in this way. */
+static bool may_repair(const User *user) {
+        const MrTree *entity =
+                mr_tree_get(mr_tree_get(mr_facts_view(user->facts, MR_SYSTEM_VIEW), "entities"),
+                            mr_arena_strf(user->arena, PASSWORD_ENTITY "/%s", user->name));
+
+        if (mr_tree_get(entity, MR_ENTITY_ANSWER) || recorded(user, REFUSED))
+                mr_tree_set_string(record_of(user), NO_REPAIR, "true");
+        return !recorded(user, NO_REPAIR);
+}
+
+void user_guard_creation(User *user, const UserTraces *sum) {
+        user->is_gone = sum->lost && !sum->is_found;
+        if (sum->is_found)
+                mr_tree_remove(record_of(user), NO_REPAIR);
+        if (!user->is_gone || user->policy.missing)
+                return;
+        user->held = sum->unknown ?: ask_to_return(user, sum->lost);
+        user->repairs = user->held && !sum->unknown && sum->had_password && may_repair(user);
 }
 
 /* --- a newer password */
@@ -130,6 +151,7 @@ static void set_known(const User *user, const char *numbers) {
 
 void user_forget_password(const User *user) {
         mr_tree_remove(record_of(user), KNOWN);
+        mr_tree_remove(record_of(user), NO_REPAIR);
         mr_tree_remove(record_of(user), REFUSED);
 }
 

@@ -67,6 +67,8 @@ static void want_password(const User *user, MrEntity *entity) {
         MrTree *secrets = mr_parts_own(parts, mr_tree_new_map());
         mr_tree_set_string(secrets, "password", user->password);
         entity->secrets = secrets;
+        if (user->repairs)
+                mr_tree_set_bool(wanted, ONLY_IF_STORED_KEY, true);
         entity->pending = user_guard_password(user, entity);
 }
 
@@ -170,7 +172,7 @@ static void add(const User *user, const Section *section, MrEntity entity) {
         mr_tree_set_string(mr_tree_get(user->out->status, "manages"), section->key, entity.name);
         if (gives_access(section) && !(user->is_gone && entity.wanted))
                 user_note_seen(user, section->key, entity.found && entity.wanted);
-        if (!entity.found && !entity.pending)
+        if (!entity.found && !entity.pending && !mr_tree_get(entity.wanted, ONLY_IF_STORED_KEY))
                 entity.pending = user->held;
         mr_parts_add(user->out->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
@@ -286,8 +288,7 @@ static void compare_with_record(User *user) {
                 if (is_continued(user, section))
                         user_count_section(user, section->key, section->kind, &traces);
         }
-        user->is_gone = traces.lost && !traces.is_found;
-        user->held = user->policy.missing ? NULL : user_guard_creation(user, &traces);
+        user_guard_creation(user, &traces);
 }
 
 int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {

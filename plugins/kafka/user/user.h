@@ -8,7 +8,8 @@
 #define PASSWORD_ENTITY "Password"
 #define QUOTA_ENTITY "Quota"
 #define PASSWORD_KEY "password"
-#define ITERATIONS_KEY "iterations" /* in the body of a password */
+#define ITERATIONS_KEY "iterations"         /* in the body of a password */
+#define ONLY_IF_STORED_KEY "only_if_stored" /* likewise */
 #define PASSWORD_REFERENCE "spec.authentication.password.valueFrom.secretKeyRef"
 #define JAAS_KEY "sasl.jaas.config"
 #define JAAS_LINE                                                                                  \
@@ -76,6 +77,7 @@ typedef struct User {
         const char *held;         /* what each creation in Kafka waits for; may be NULL */
         bool names_ca_key;
         bool is_gone; /* Kafka shows nothing of what it had, so the record of that stays */
+        bool repairs; /* its password is written despite `held`, if the controller still has one */
 } User;
 
 /* spec.c */
@@ -100,13 +102,14 @@ typedef struct UserTraces {
         const char *lost;    /* what Kafka had, in words; NULL: nothing */
         const char *unknown; /* why some of that cannot be read */
         bool is_found;       /* some of it is still there */
+        bool had_password;
 } UserTraces;
 
 void user_note_seen(const User *user, const char *section, bool is_seen);
 /* Adds a section that the user has managed and still asks for. */
 void user_count_section(const User *user, const char *section, const char *kind, UserTraces *sum);
-/* What a creation waits for, or NULL. */
-const char *user_guard_creation(const User *user, const UserTraces *sum);
+/* Sets user->is_gone, user->held and user->repairs. */
+void user_guard_creation(User *user, const UserTraces *sum);
 /* The SCRAM iterations for user->password. */
 int64_t user_iterations(const User *user);
 /* Fills in the record of the password for a status of 0.6, or for a lost status. */

@@ -80,6 +80,7 @@ static MrTree *shown(const MrTree *entity) {
         mr_tree_remove(body, "password");
         mr_tree_remove(body, "revision");
         mr_tree_remove(body, "throttle");
+        mr_tree_remove(body, "only_if_stored");
         return body;
 }
 
@@ -132,6 +133,13 @@ static MrTree *apply(Sim *sim, const MrTree *change) {
         if (mr_streq(name, sim->refuses)) {
                 sim->n_refusals++;
                 return refusal("refused by a policy", "invalid", sim->refusal == MR_INVALID);
+        }
+        /* A test moves a password to this kind when only the controller has it. */
+        if (mr_tree_get(wanted, "only_if_stored") && !entity &&
+            !sim_entity(sim, "StoredPassword", name)) {
+                MrTree *declined = mr_tree_new_map();
+                mr_tree_need_map(declined, "answer");
+                return declined;
         }
         if (!wanted && sim->keeps_entities)
                 return refusal("deletion is disabled", "kept", true);

@@ -5,6 +5,7 @@
 #include "private.h"
 
 #define SHA_512 2
+#define DUPLICATE_RESOURCE 92
 
 /* NAME → {password, iterations, former: {PASSWORD: null}}. A deleted user has no password. */
 static MrTree *record_of(SimCluster *cluster, const char *name) {
@@ -57,6 +58,14 @@ static void set_password(const SimRequest *r, const char *name) {
         model_changed(r->kafka, "user %s gets a password", name);
 }
 
+static size_t count_deletions(const SimRequest *r, const char *name) {
+        size_t n = 0;
+
+        TREE_EACH_IN (entry, r->body, "deletions")
+                n += mr_streq(mr_tree_get_string(entry, "name"), name);
+        return n;
+}
+
 void users_alter(const SimRequest *r) {
         TREE_EACH_IN (entry, r->body, "deletions") {
                 const char *name = mr_tree_get_string(entry, "name");
@@ -64,6 +73,10 @@ void users_alter(const SimRequest *r) {
                        *user = record_of(r->cluster, name);
                 if (!mr_tree_get(user, "password"))
                         mr_tree_set_int(result, "error_code", KAFKA_RESOURCE_NOT_FOUND);
+                else if (count_deletions(r, name) > 1)
+                        mr_tree_set_int(result, "error_code", DUPLICATE_RESOURCE);
+                if (kafka_error_code(result) != KAFKA_OK)
+                        continue;
                 retire_password(user);
                 model_changed(r->kafka, "user %s loses its password", name);
         }

@@ -217,6 +217,34 @@ static void a_password_is_neither_sent_nor_returned(void **state) {
         assert_int_equal(strlen(mr_tree_get_string(sent, "salted_password")), 88);
 }
 
+static void repair(World *world, int code) {
+        _cleanup_free_ char *script = mr_strf(
+                "{AlterUserScramCredentials: [{results: [{user: a, error_code: %d}]}, {results: "
+                "[{user: a}]}], DescribeUserScramCredentials: [{results: [{user: a, "
+                "credential_infos: [{mechanism: 2, iterations: 4096}]}]}]}",
+                code);
+
+        play(world, "[{kind: Password, name: a, wanted: {password: p, only_if_stored: true}}]",
+             script);
+        const MrTree *last = mr_tree_get(world->requests, "AlterUserScramCredentials");
+        assert_int_equal(tree_count(last, "upsertions"), code == 92);
+}
+
+static void a_password_is_repaired_only_if_the_controller_has_one(void **state) {
+        World *world = *state;
+
+        repair(world, 92); /* DUPLICATE_RESOURCE */
+        expect_flow(world->result, "[{found: {iterations: 4096}}]");
+        repair(world, KAFKA_RESOURCE_NOT_FOUND);
+        expect_flow(world->result, "[{answer: {}}]");
+        repair(world, 33); /* UNSUPPORTED_SASL_MECHANISM, with ZooKeeper */
+        expect_flow(world->result, "[{answer: {}}]");
+        repair(world, 31);
+        expect_words(world, "[0].error", "CLUSTER_AUTHORIZATION_FAILED");
+        repair(world, KAFKA_OK);
+        expect_words(world, "[0].error", "accepted an invalid deletion");
+}
+
 static void expect_hash(const MrTree *sent) {
         _cleanup_free_ char *password = mr_strf("of-%s", mr_tree_get_string(sent, "name"));
         const char *salt_text = mr_tree_get_string(sent, "salt");
@@ -296,6 +324,8 @@ int main(void) {
                                                 end),
                 cmocka_unit_test_setup_teardown(
                         passwords_are_hashed_before_their_turn_and_not_mixed_up, begin, end),
+                cmocka_unit_test_setup_teardown(
+                        a_password_is_repaired_only_if_the_controller_has_one, begin, end),
                 cmocka_unit_test_setup_teardown(an_operation_can_be_cancelled_at_any_point, begin,
                                                 end),
         };

@@ -3,6 +3,7 @@
 
 #include "tenant-cluster.h"
 
+#include "sim/world/messages/objects.h"
 #include "slips/slips.h"
 
 #define BROKERS(n) "set KafkaNodePool/brokers spec.replicas=" #n
@@ -78,6 +79,22 @@ static void it_also_waits_when_it_is_added_while_the_daemon_is_down(void **state
         assert_waits_for_request(&slip);
 }
 
+/* After a restore of etcd, the controller of sets can make a pod for a set that is gone. */
+static void it_also_waits_when_it_has_a_pod_without_a_set(void **state) {
+        Slip before = set_up_cluster(*state);
+        MrTree *pod = mr_tree_copy(pod_of(before.sim->kafka, LAST));
+
+        slip_done(&before);
+        _cleanup_(slip_done) Slip slip = forget_broker(*state);
+        mr_tree_remove(pod, "status");
+        mr_tree_remove(pod, "sim");
+        pod = object_add(slip.sim->kafka, POD, pod);
+        mr_tree_set_string(mr_tree_need_map(pod, "sim"), "node", LAST);
+        object_changed(slip.sim->kafka, POD, pod, NULL);
+        play(&slip, BROKERS(3) "; wait 60");
+        assert_waits_for_request(&slip);
+}
+
 static void a_new_broker_without_partitions_starts_with_a_stopped_cluster(void **state) {
         _cleanup_(slip_done) Slip slip = set_up_cluster(*state);
 
@@ -120,6 +137,7 @@ int main(void) {
                 ON_BOTH(a_new_broker_with_an_only_replica_waits_for_start_empty),
                 ON_BOTH(it_also_waits_when_it_is_added_to_a_stopped_cluster),
                 ON_BOTH(it_also_waits_when_it_is_added_while_the_daemon_is_down),
+                ON(it_also_waits_when_it_has_a_pod_without_a_set, "pods-jbod"),
                 ON_BOTH(a_new_broker_without_partitions_starts_with_a_stopped_cluster),
                 ON(removing_the_annotation_of_a_set_withdraws_its_discard, "pods-jbod"),
                 ON(a_withdrawn_discard_does_not_return_with_the_next_daemon, "pods-jbod"),

@@ -61,6 +61,13 @@ int records_has_data_again(NodeRecords *records, const char *ns, const char *nod
         return r < 0 ? r : 0;
 }
 
+/* A pod without its set does not count. */
+static bool exists(const NodeRecords *records, const char *ns, const char *node) {
+        MrObservedNode seen = observer_node(records->observer, ns, node);
+
+        return seen.is_seen && (!seen.fact.object || seen.fact.applied);
+}
+
 int records_may_renew(NodeRecords *records, const char *ns, const char *node, MrError *err) {
         int r = records_has_data(records, ns, node, true, err);
 
@@ -70,7 +77,7 @@ int records_may_renew(NodeRecords *records, const char *ns, const char *node, Mr
          * from before its time. */
         return r != 0 ? r
                       : records_is_gone(records, ns, node, NULL) == 0 &&
-                                !observer_has_node(records->observer, ns, node);
+                                !exists(records, ns, node);
 }
 
 int records_add_storage(NodeRecords *records, const char *ns, const char *node, MrArena *arena,

@@ -182,7 +182,9 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
 
 /* A set would make the node count as one that exists, so all its objects wait with the claim. */
 const char *lower_held_back(const Lowering *lowering, const char *node) {
-        if (mr_facts_node(lowering->facts, node))
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        if (fact && fact->applied)
                 return NULL;
         PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
                 const char *claim = part->volume.claim;

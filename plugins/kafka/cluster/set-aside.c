@@ -42,12 +42,14 @@ static bool is_listed(const KafkaCluster *cluster, const KafkaNode *node) {
         return false;
 }
 
-/* A node that is emptied or moved has passed the checks of that request. */
+/* A node that is emptied or moved has passed the checks of that request. A process for which
+ * nothing is applied has not: a restore can leave one behind. */
 static bool is_new(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         const char *ns = cluster->resource->ns,
                    *home = mr_record_get(cluster->facts, MR_RECORD_HOME, ns, node->name);
 
-        return !mr_facts_node(cluster->facts, node->name) &&
+        return (!fact || (fact->object && !fact->applied)) &&
                !mr_claim_node_had_data(cluster->facts, ns, node->name, cluster->id) &&
                !mr_record_get(cluster->facts, MR_RECORD_DISCARD, ns, node->name) &&
                mr_home_record_read(cluster->arena, home).state == MR_HOME_NORMAL;

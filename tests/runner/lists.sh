@@ -28,7 +28,7 @@ release=(
         # Adoptions, the migration from ZooKeeper, and relocations from a host into pods and back
         hosts/{adopt,hostd-adopt} cluster/adoption journeys/migration-in-pods cluster/pods-relocation
         # A limit, a policy, a quota, owners and modes, an old state, and a wait that outlasts the certificates
-        journeys/{low-limit-in-pods,image-policy,permissions,etcd-restore,going-back-in-pods,late-renewal-on-a-host} cluster/next-pod hosts/old-state
+        journeys/{low-limit-in-pods,image-policy,permissions,etcd-restore,going-back-in-pods,late-renewal-on-a-host,lost-password} cluster/next-pod hosts/old-state
         # The clients that Kafka 4 drops
         journeys/old-clients-{on-a-host,in-pods}
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM

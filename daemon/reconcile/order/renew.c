@@ -181,7 +181,10 @@ const char *renew_obstacle(const PlanInput *input, const Loading *loading, const
         if (!renewal_has_passed(input->facts, renewal->deadline + renewal->reserve_sec / 2) &&
             renewal_lacks_name(loading, node))
                 return "its new certificate lacks a name that it still advertises";
-        return facts_node_start_fault(input->facts, node, MR_CANNOT_START_KEY) ?: facts_node_start_fault(input->facts, node, MR_WRONG_PERMISSIONS_KEY) ?: mr_manifests_restart_obstacle(input->wanted, node);
+        const char *fault =
+                facts_node_start_fault(input->facts, node, MR_CANNOT_START_KEY)
+                        ?: facts_node_start_fault(input->facts, node, MR_WRONG_PERMISSIONS_KEY);
+        return fault ?: mr_manifests_restart_obstacle(input->wanted, node);
 }
 
 static bool is_written(const Order *order, const char *node) {

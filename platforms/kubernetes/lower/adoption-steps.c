@@ -201,9 +201,11 @@ static void await_finish(const Adopting *adopting) {
         if (adoption_has_pause(adopting) &&
             (is_true(adopting, "paused") || !is_asked(adopting, MR_TAKE_OVER_FINISH)))
                 prepare(adopting);
-        if (is_asked(adopting, MR_TAKE_OVER_FINISH))
-                work_of(adopting)->finish_waits =
-                        mr_tree_string(mr_tree_at(problems, 0)) ?: test_scope(adopting) ?: work_of(adopting)->finish_waits;
+        if (!is_asked(adopting, MR_TAKE_OVER_FINISH))
+                return;
+        const char *waits = mr_tree_string(mr_tree_at(problems, 0)) ?: test_scope(adopting);
+        if (waits)
+                work_of(adopting)->finish_waits = waits;
 }
 
 /* --- both ends */

@@ -79,6 +79,14 @@ static void it_also_waits_when_it_is_added_while_the_daemon_is_down(void **state
         assert_waits_for_request(&slip);
 }
 
+static void it_also_waits_while_the_running_brokers_do_not_answer(void **state) {
+        _cleanup_(slip_done) Slip slip = forget_broker(*state);
+
+        play(&slip,
+             "wait 40; freeze c-brokers-0 & freeze c-brokers-1; wait 20; " BROKERS(3) "; wait 20");
+        assert_null(sim_kafka_disk(slip.sim, LAST, 0));
+}
+
 /* After a restore of etcd, the controller of sets can make a pod for a set that is gone. */
 static void it_also_waits_when_it_has_a_pod_without_a_set(void **state) {
         Slip before = set_up_cluster(*state);
@@ -137,6 +145,7 @@ int main(void) {
                 ON_BOTH(a_new_broker_with_an_only_replica_waits_for_start_empty),
                 ON_BOTH(it_also_waits_when_it_is_added_to_a_stopped_cluster),
                 ON_BOTH(it_also_waits_when_it_is_added_while_the_daemon_is_down),
+                ON_BOTH(it_also_waits_while_the_running_brokers_do_not_answer),
                 ON(it_also_waits_when_it_has_a_pod_without_a_set, "pods-jbod"),
                 ON_BOTH(a_new_broker_without_partitions_starts_with_a_stopped_cluster),
                 ON(removing_the_annotation_of_a_set_withdraws_its_discard, "pods-jbod"),

@@ -13,8 +13,7 @@
 #include "sdk/owner.h"
 #include "sdk/records.h"
 
-/* A broker that has bound its ports answers within this time. */
-#define ANSWER_SEC 30
+#define RECHECK_SEC 10
 
 static bool has_our_name(const KafkaCluster *cluster, MrSetAside entry) {
         return mr_streq(entry.identity.role, "kafka") &&
@@ -87,22 +86,22 @@ static bool has_had_data(const KafkaCluster *cluster, const KafkaNode *node) {
         return false;
 }
 
-static bool is_coming_up(const KafkaCluster *cluster, const KafkaNode *node) {
+static bool may_answer(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
-        if (fact && fact->state == MR_NODE_RUNNING)
-                return llabs(mr_facts_now(cluster->facts) - fact->since) < ANSWER_SEC;
-        return fact && (fact->state == MR_NODE_STOPPED || fact->state == MR_NODE_STARTING);
+        return fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_STOPPED ||
+                        fact->state == MR_NODE_STARTING);
 }
 
-/* Whether a broker with data is about to show the partitions. New brokers may be the repair of a
- * cluster that stays unreadable, and the others may need the vote of a controller to come up. */
+/* Whether a broker with data may still show the partitions. One failed probe says nothing, because
+ * it may have asked a broker that has just gone. New brokers may be the repair of a cluster whose
+ * brokers have all failed, and the others may need the vote of an initial controller to come up. */
 static bool is_view_near(const KafkaCluster *cluster, const KafkaNode *node) {
         for (size_t i = 0; !mr_assumed(cluster->facts) && i < cluster->n_nodes; i++) {
                 const KafkaNode *other = &cluster->nodes[i];
                 if (other->is_broker && has_had_data(cluster, other) &&
                     (!cluster->view->is_asked ||
-                     (!node->is_controller && is_coming_up(cluster, other))))
+                     ((!node->is_controller || node->joins) && may_answer(cluster, other))))
                         return true;
         }
         return false;
@@ -149,12 +148,13 @@ static const char *block_for_volume(const KafkaCluster *cluster, const KafkaNode
 }
 
 static const char *await_view(const KafkaCluster *cluster, const KafkaNode *node, MrDesired *out) {
-        if (out->recheck_sec == 0 || out->recheck_sec > ANSWER_SEC / 3)
-                out->recheck_sec = ANSWER_SEC / 3;
+        if (out->recheck_sec == 0 || out->recheck_sec > RECHECK_SEC)
+                out->recheck_sec = RECHECK_SEC;
         return mr_arena_strf(
                 cluster->arena,
-                "the other brokers must show first that the id of %s has no partitions",
-                node->name);
+                "the other brokers must show first that the id of %s has no partitions; if they "
+                "cannot, 'millctl start-empty %s' starts it anyway",
+                node->name, node->name);
 }
 
 static void hold_back(const KafkaCluster *cluster, const KafkaNode *node, MrDesired *out) {

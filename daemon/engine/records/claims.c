@@ -76,8 +76,7 @@ int records_may_renew(NodeRecords *records, const char *ns, const char *node, Mr
         /* A node that is wanted again has no record of its data, after its removal or in a state
          * from before its time. */
         return r != 0 ? r
-                      : records_is_gone(records, ns, node, NULL) == 0 &&
-                                !exists(records, ns, node);
+                      : records_is_gone(records, ns, node, NULL) == 0 && !exists(records, ns, node);
 }
 
 int records_add_storage(NodeRecords *records, const char *ns, const char *node, MrArena *arena,

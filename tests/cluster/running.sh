@@ -268,7 +268,12 @@ removal_token() { millctl get kafka scaled -o json | jq -er '.status.approvals[]
 check "the removal of a broker waits for approval" eval 'scale_to 1 "millrace.io/discard-claim: data-$last" && wait_for 60 "the approval" removal_token'
 check "the removal of the broker is approved" millctl approve kafka scaled "$(removal_token)"
 check "the removed broker's StatefulSet, claim and Secret are deleted" wait_for 60 "the end" is_last_gone
-check "the removed broker gets a new claim when the pool grows again" eval 'scale_to 2 && wait_for 90 "the claim" kubectl get "pvc/data-$last"'
+# Nothing shows either that its id has no partitions.
+awaits_other_brokers() { millctl get kafka scaled -o json | contains "the id of $last has no partitions"; }
+check "the removed broker waits as a new one when the pool grows again" eval 'scale_to 2 && wait_for 60 "the wait" awaits_other_brokers'
+loss_token() { millctl get kafka scaled -o json | jq -er '.status.approvals[] | select(.reason != "RemoveBroker") | .token'; }
+check "start-empty asks for approval while the partitions are unknown" eval 'millctl start-empty --yes "$last" && wait_for 60 "the approval" loss_token'
+check "the new broker gets its claim once that is approved" eval 'millctl approve kafka scaled "$(loss_token)" && wait_for 60 "the claim" kubectl get "pvc/data-$last"'
 check "the scaled cluster is deleted" eval 'rm "$scratch/resources.d/scaled.yaml" && wait_for 60 "its objects" is_absent kubectl get sts/scaled-b-0'
 
 # --- larger ones

@@ -27,7 +27,7 @@ restarted_in_turns() {
 }
 
 is_up() { same up "$(node_events | awk -v node="$1" '$1 == node {state = $2} END {print state}')"; } # NODE
-are_up() { for name; do is_up "$name" || { echo "$name is down"; return 1; }; done; } # NODE...
+are_up() { local node && for node; do is_up "$node" || { echo "$node is down"; return 1; }; done; } # NODE...
 
 # --- it comes back
 

@@ -67,8 +67,8 @@ slip_rename_pools() { # POOL...
 
 slip_power_cut() { allow_gap && exempt all && cut_power; }
 
-# Kafka cannot start or serve with this limit.
-slip_low_limit() { slip_change brokers 's/storage:/resources: {limits: {cpu: 20m}}, &/' && sleep 60; }
+# Kafka cannot start or serve with this limit. The first broker can still send heartbeats, and then keeps its partitions.
+slip_low_limit() { allow_gap && slip_change brokers 's/storage:/resources: {limits: {cpu: 20m}}, &/' && sleep 60; }
 
 # It is no slip, so it is not taken back. A fault meets it while it runs.
 slip_resize() {

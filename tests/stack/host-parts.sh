@@ -86,7 +86,7 @@ disk_prepare() { # NAME
         : >"$root/etc/resolv.conf"
         printf '%s\n' '[Match]' Name=host0 '[Network]' "Address=$(address "$1")/24" \
                 LinkLocalAddressing=no DHCP=no IPv6AcceptRA=no >"$root/etc/systemd/network/10-host0.network"
-        printf '%s\n' '[Journal]' RateLimitBurst=0 SystemMaxUse=200M SyncIntervalSec=1s \
+        printf '%s\n' '[Journal]' SystemMaxUse=200M SyncIntervalSec=1s \
                 >"$root/etc/systemd/journald.conf.d/tests.conf"
         # What this machine wants of TLS (ciphers, curves) is no matter of its hosts.
         settings=$(openssl version -d | cut -d'"' -f2)/openssl.cnf

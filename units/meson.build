@@ -27,6 +27,7 @@ endforeach
 install_data('millrace.sysusers', rename: 'millrace.conf', install_dir: get_option('prefix') / 'lib/sysusers.d')
 install_data('millrace.tmpfiles', rename: 'millrace.conf', install_dir: get_option('prefix') / 'lib/tmpfiles.d')
 install_data('millrace.preset', rename: '90-millrace.preset', install_dir: get_option('prefix') / 'lib/systemd/system-preset')
+install_data('logind.conf', rename: '50-millrace.conf', install_dir: get_option('prefix') / 'lib/systemd/logind.conf.d')
 install_data('millrace.catalog', install_dir: get_option('prefix') / 'lib/systemd/catalog')
 install_data('org.millrace.Host1.conf', install_dir: get_option('datadir') / 'dbus-1/system.d')
 install_data('org.millrace.Host1.service', install_dir: get_option('datadir') / 'dbus-1/system-services')

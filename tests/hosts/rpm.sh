@@ -124,7 +124,7 @@ check "the RPM has the same files as the DEB" same_files
 check "the RPM has its SELinux, firewalld, polkit, systemd, D-Bus and millctl files" has_all \
         /usr/share/selinux/packages/millrace.pp /usr/lib/firewalld/services/millrace-kafka.xml /usr/share/polkit-1/rules.d/60-millrace.rules \
         /usr/lib/sysusers.d/millrace.conf /usr/lib/tmpfiles.d/millrace.conf /usr/lib/systemd/system-preset/90-millrace.preset \
-        /usr/share/dbus-1/system.d/org.millrace.Host1.conf /usr/lib/systemd/catalog/millrace.catalog \
+        /usr/share/dbus-1/system.d/org.millrace.Host1.conf /usr/lib/systemd/catalog/millrace.catalog /usr/lib/systemd/logind.conf.d/50-millrace.conf \
         /usr/share/bash-completion/completions/millctl /usr/share/man/man1/millctl.1.gz
 check "each firewalld service file has a description and valid TCP ports" services_are_services
 check "an RPM with a higher version is built" higher_package

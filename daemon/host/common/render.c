@@ -184,8 +184,8 @@ static void render_networks(const HostProperties *p, MrBuf *out) {
                 mr_buf_printf(out, "IPAddressAllow=%s\n", p->networks.items[i]);
 }
 
-/* Nodes that start first stop last, because others need them for a clean shutdown. These nodes
- * start the target themselves, so it delays no other node's start. */
+/* Nodes that start first stop last, because others need them for a clean shutdown. The target
+ * delays no start: see millrace-reach@.service. */
 static void render_order(const HostProperties *p, MrBuf *out) {
         if (p->order == 0)
                 mr_buf_puts(out, "Before=" FIRST "\nUpholds=" FIRST "\n");

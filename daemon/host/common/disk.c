@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,17 +14,33 @@
 
 #include "base/file.h"
 #include "files.h"
+#include "node.h"
 #include "sdk/str.h"
 
 #define UNIT_MAX 65536U /* size limit for any file read here */
 #define ARGUMENTS_MAX 7
 #define SECTOR_SIZE 512 /* the kernel's unit, regardless of the disk's sector size */
 
+#define HEADER "# Written by millrace-disk:"
+/* Any disk may be on the network, beneath LVM, multipath or LUKS, and nodes wait for the network
+ * anyway. So all disks get the order of _netdev. It is spelled out, because systemd ignores that
+ * option while a disk is mounted without it. Some initiators do not start remote-fs-pre.target. */
+#define AFTER_NETWORK                                                                              \
+        "Wants=network-online.target remote-fs-pre.target\n"                                       \
+        "After=network.target network-online.target remote-fs-pre.target\n"
+/* The stop of blk-availability unmounts disks. Upstream's iscsi.service is not ordered before
+ * remote-fs-pre.target. hostd must not report a disk as missing at boot. Logins wait for
+ * remote-fs.target, so that does not wait for a disk. */
+#define MOUNT_ORDER                                                                                \
+        "DefaultDependencies=no\n" AFTER_NETWORK                                                   \
+        "After=local-fs-pre.target blk-availability.service iscsi.service\n"                       \
+        "Before=umount.target millrace-hostd.service\nConflicts=umount.target\n"
+
 char *disk_mount_point(const HostStorageClass *class, const char *claim) {
         return mr_strf("%s/%s", class->path, claim);
 }
 
-char *disk_unit_name(const char *path) {
+static char *unit_name(const char *path, const char *suffix) {
         _cleanup_buf_ MrBuf out = {};
 
         for (const char *p = path + strspn(path, "/"); *p; p++)
@@ -34,8 +51,12 @@ char *disk_unit_name(const char *path) {
                         mr_buf_putc(&out, *p);
                 else
                         mr_buf_printf(&out, "\\x%02x", (unsigned char) *p);
-        mr_buf_puts(&out, ".mount");
+        mr_buf_puts(&out, suffix);
         return mr_buf_take(&out);
+}
+
+char *disk_unit_name(const char *path) {
+        return unit_name(path, ".mount");
 }
 
 static int spawn(char *const arguments[], MrBuf *out) {
@@ -115,6 +136,15 @@ static bool is_taken(const HostDir *units, const char *device) {
         return taken;
 }
 
+/* systemd waits 90 s for a device, and that time must not begin before the network is up. The mount
+ * works without this drop-in, whose name can be too long, so a failure is ignored. */
+static void device_order(const char *root, const char *device) {
+        _cleanup_free_ char *unit = unit_name(device, ".device");
+
+        (void) !host_dropin_write(root, unit, HOST_DROPIN_NAME,
+                                  HEADER " a claim has this disk.\n\n[Unit]\n" AFTER_NETWORK, NULL);
+}
+
 static int unit_write(const Disk *disk, const HostDir *units, const char *device, MrError *err) {
         _cleanup_free_ char *where = disk_mount_point(disk->class, disk->claim),
                             *name = disk_unit_name(where);
@@ -125,13 +155,75 @@ static int unit_write(const Disk *disk, const HostDir *units, const char *device
                 mr_buf_puts(&quoted, (char[]){*p, *p == '%' ? '%' : '\0', '\0'});
         mr_buf_printf(
                 &text,
-                "# Written by millrace-disk: the disk of claim %s. Its data is beneath it, in "
-                "data/.\n\n[Unit]\nDescription=millrace claim %s\n\n[Mount]\nWhat=%s\n"
-                "Where=%s\nType=xfs\nOptions=noatime,nodev,nosuid\n\n[Install]\n"
-                "WantedBy=local-fs.target\n",
+                HEADER
+                " the disk of claim %s. Its data is beneath it, in data/.\n\n"
+                "[Unit]\n" MOUNT_ORDER "Description=millrace claim %s\n\n"
+                "[Mount]\nWhat=%s\nWhere=%s\nType=xfs\nOptions=_netdev,noatime,nodev,nosuid\n\n"
+                "[Install]\nWantedBy=remote-fs.target\n",
                 disk->claim, disk->claim, device, mr_buf_text(&quoted));
         int r = host_file_write(units, name, text.data, text.size, getegid(), 0644, err);
-        return r < 0 ? r : host_dir_sync(units, err);
+        if (r < 0)
+                return r;
+        device_order(disk->root, device);
+        return host_dir_sync(units, err);
+}
+
+int disk_unit_remove(const char *root, const char *name, MrError *err) {
+        _cleanup_dir_ HostDir units = HOST_DIR_INIT;
+
+        int r = units_open(&(Disk){.root = root}, &units, err);
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *device = unit_device(&units, name),
+                            *unit = device ? unit_name(device, ".device") : NULL;
+        if (unit)
+                (void) !host_dropin_remove(root, unit, HOST_DROPIN_NAME, NULL);
+        return host_file_remove(&units, name, err);
+}
+
+static void text_replace(char **text, const char *from, const char *to) {
+        _cleanup_free_ char *before = *text;
+        const char *at = strstr(before, from);
+
+        *text = at ? mr_strf("%.*s%s%s", (int) (at - before), before, to, at + strlen(from))
+                   : TAKE(before);
+}
+
+/* Keeps what an administrator has changed. The unit is written last, so a crash repeats all. */
+static int unit_upgrade(const char *root, const HostDir *units, const char *name, MrError *err) {
+        _cleanup_free_ char *device = unit_device(units, name),
+                            *from = mr_strf("local-fs.target.wants/%s", name),
+                            *to = mr_strf("remote-fs.target.wants/%s", name);
+        _cleanup_buf_ MrBuf found = {};
+
+        if (!device || host_file_read(units, name, UNIT_MAX, &found, NULL) <= 0)
+                return 0;
+        _cleanup_free_ char *text = mr_buf_take(&found);
+        if (!mr_starts_with(text, HEADER) || strstr(text, "\nDefaultDependencies="))
+                return 0;
+        if (!strstr(text, "_netdev"))
+                text_replace(&text, "\nOptions=", "\nOptions=_netdev,");
+        text_replace(&text, "\n[Unit]\n", "\n[Unit]\n" MOUNT_ORDER);
+        text_replace(&text, "\nWantedBy=local-fs.target", "\nWantedBy=remote-fs.target");
+        device_order(root, device);
+        /* A link that stays behind only starts the network in rescue mode. */
+        (void) mkdirat(units->fd, "remote-fs.target.wants", 0755);
+        (void) renameat(units->fd, from, units->fd, to);
+        return host_file_write(units, name, text, strlen(text), getegid(), 0644, err);
+}
+
+size_t disk_units_upgrade(const char *root, MrError *err) {
+        _cleanup_dir_ HostDir units = HOST_DIR_INIT;
+        _cleanup_names_ HostNames names = {};
+        size_t n = 0;
+
+        if (units_open(&(Disk){.root = root}, &units, err) < 0 ||
+            host_dir_list(&units, false, &names, err) < 0)
+                return 0;
+        for (size_t i = 0; i < names.n; i++)
+                n += mr_ends_with(names.items[i], ".mount") &&
+                     unit_upgrade(root, &units, names.items[i], err) > 0;
+        return n;
 }
 
 char *disk_device(const char *root, const char *where) {

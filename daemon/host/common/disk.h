@@ -28,6 +28,11 @@ char *disk_mount_point(const HostStorageClass *class, const char *claim);
 char *disk_device(const char *root, const char *where);
 /* Writes the mount unit that gives the claim this device, unless one of them has another. */
 int disk_assign(const Disk *disk, const char *device, MrError *err) _must_check_;
+/* Removes a mount unit, and the drop-in of its device. */
+int disk_unit_remove(const char *root, const char *name, MrError *err) _must_check_;
+/* Orders the mount units of earlier releases after the network. They need a reload of systemd, but
+ * no new mount. Returns how many changed. A failure sets `err`, and the others go on. */
+size_t disk_units_upgrade(const char *root, MrError *err);
 
 /* Prepares the claim's disk for mounting. Returns 1 if it formatted the disk, otherwise 0. */
 int disk_bring(const Disk *disk, MrError *err) _must_check_;

@@ -352,6 +352,7 @@ int hostd_new(const HostdArgs *args, Hostd **ret, MrError *err) {
                 r = sd_bus_request_name(args->bus, HOSTD_NAME, 0);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot offer " HOSTD_NAME " on the bus");
+        host_mounts_upgrade(args->root, hostd->units);
         /* An earlier process may have died between writing peers and loading them. After an
          * upgrade, the unit may also still run the old release. */
         (void) !host_units_restart(hostd->units, PEERS_UNIT, host_peers_told, NULL, NULL);

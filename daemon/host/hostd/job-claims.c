@@ -146,12 +146,8 @@ int job_run_claim_create(HostJob *job, const HostStep *step, MrError *err) {
 
 /* Releases the emptied disk. millrace reuses it only after its signature has been wiped. */
 static int disk_give_back(HostJob *job, MrError *err) {
-        _cleanup_dir_ HostDir units = HOST_DIR_INIT;
-
         (void) rmdir(job->mounted);
-        int r = host_dir_open(job->args.root, DISK_UNITS_DIRECTORY, false, &units, err);
-        if (r >= 0 && units.fd >= 0)
-                r = host_file_remove(&units, job->unit, err);
+        int r = disk_unit_remove(job->args.root, job->unit, err);
         job->needs_reload = true;
         job_stale_add(job, job->unit);
         free(TAKE(job->mounted));

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "host/common/artifacts.h"
+#include "host/common/disk.h"
 #include "host/common/distribution.h"
 #include "host/common/node.h"
 #include "host/common/peers.h"
@@ -48,6 +49,20 @@ void job_slices_write(HostJob *job) {
 void host_peers_told(void *userdata _unused_, int r, const MrError *err) {
         if (r < 0)
                 log_warning(NULL, NULL, "networkPolicyPeers are not enforced: %s", err->message);
+}
+
+static void reload_told(void *userdata _unused_, int r, const MrError *err) {
+        if (r < 0)
+                log_warning(NULL, NULL, "Reload of systemd failed: %s", err->message);
+}
+
+void host_mounts_upgrade(const char *root, HostUnits *units) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (disk_units_upgrade(root, &err) > 0)
+                (void) !host_units_reload(units, reload_told, NULL, NULL);
+        if (err.message)
+                log_warning(NULL, NULL, "A disk does not wait for the network: %s", err.message);
 }
 
 static void peers_told(void *userdata, int r, const MrError *err) {
@@ -125,8 +140,7 @@ static void stale_reloaded(void *userdata, int r, const MrError *err) {
                 job_part_done(job, r, err);
                 return;
         }
-        if (r < 0)
-                log_warning(NULL, NULL, "Reload of systemd failed: %s", err->message);
+        reload_told(NULL, r, err);
         job_continue(job);
 }
 

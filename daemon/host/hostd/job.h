@@ -24,6 +24,8 @@ typedef struct HostJobArgs {
 
 /* A HostUnitsDone for PEERS_UNIT that logs a failure. */
 void host_peers_told(void *userdata, int r, const MrError *err);
+/* Upgrades the mount units of earlier releases, and has systemd read them. Logs a failure. */
+void host_mounts_upgrade(const char *root, HostUnits *units);
 /* Starts in the next turn of the loop. */
 int host_job_new(const HostJobArgs *args, HostBatch *take_batch, HostJob **ret,
                  MrError *err) _must_check_;

@@ -154,6 +154,54 @@ static void a_claim_takes_the_first_blank_disk(void **state _unused_) {
         assert_true(says("/etc/systemd/system/" UNIT, "\nType=xfs\n"));
 }
 
+#define UNITS "/etc/systemd/system/"
+#define FORMER_UNIT(options)                                                                       \
+        "# Written by millrace-disk: the disk of claim data-a. Its data is beneath it, in "        \
+        "data/.\n\n[Unit]\nDescription=millrace claim data-a\n\n[Mount]\nWhat=/dev/one\n"          \
+        "Where=/srv/disks/data-a\nType=xfs\nOptions=" options "\n\n[Install]\n"                    \
+        "WantedBy=local-fs.target\n"
+
+static bool shell_passes(const char *script) {
+        _cleanup_free_ char *command = mr_strf("cd '%s" UNITS "' && %s", root, script);
+
+        return system(command) == 0;
+}
+
+static void a_disk_and_its_mount_wait_for_the_network(void **state _unused_) {
+        assert_int_equal(bring("data-a", NULL), 1);
+        assert_true(says(UNITS UNIT, "\nOptions=_netdev,"));
+        assert_true(says(UNITS UNIT, "\nAfter=network.target network-online.target"));
+        assert_true(says(UNITS "dev-one.device.d/50-millrace.conf", "network-online.target"));
+        assert_int_equal(disk_units_upgrade(root, NULL), 0);
+        assert_int_equal(disk_unit_remove(root, UNIT, NULL), 1);
+        assert_true(shell_passes("test -z \"$(ls -A)\""));
+}
+
+static void a_former_mount_unit_becomes_like_a_new_one(void **state _unused_) {
+        assert_int_equal(bring("data-a", NULL), 1);
+        _cleanup_free_ char *wanted = get(UNITS UNIT);
+        put(UNITS UNIT, FORMER_UNIT("noatime,nodev,nosuid"));
+        assert_true(shell_passes("rm -r *.d && mkdir local-fs.target.wants && "
+                                 "ln -s \"$PWD\"/*.mount local-fs.target.wants"));
+        assert_int_equal(disk_units_upgrade(root, NULL), 1);
+        _cleanup_free_ char *found = get(UNITS UNIT);
+        assert_string_equal(found, wanted);
+        assert_true(shell_passes("rmdir local-fs.target.wants && test -d dev-one.device.d && "
+                                 "test -e remote-fs.target.wants/*.mount"));
+}
+
+static void an_upgrade_keeps_what_an_administrator_wrote(void **state _unused_) {
+        static const char foreign[] = "#\n[Unit]\n[Mount]\nWhat=/dev/two\nOptions=ro\n";
+
+        assert_int_equal(bring("data-a", NULL), 1);
+        put(UNITS UNIT, FORMER_UNIT("discard,_netdev"));
+        put(UNITS "srv-own.mount", foreign);
+        assert_int_equal(disk_units_upgrade(root, NULL), 1);
+        assert_true(says(UNITS UNIT, "\nOptions=discard,_netdev\n"));
+        _cleanup_free_ char *found = get(UNITS "srv-own.mount");
+        assert_string_equal(found, foreign);
+}
+
 static void a_claim_keeps_its_disk(void **state _unused_) {
         assert_int_equal(bring("data-a", NULL), 1);
         put("/dev/one", "xfs with data\n");
@@ -264,6 +312,9 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_mount_unit_is_named_as_systemd_does),
                 TEST(a_claim_takes_the_first_blank_disk),
+                TEST(a_disk_and_its_mount_wait_for_the_network),
+                TEST(a_former_mount_unit_becomes_like_a_new_one),
+                TEST(an_upgrade_keeps_what_an_administrator_wrote),
                 TEST(a_claim_keeps_its_disk),
                 TEST(what_shows_a_signature_is_left_alone),
                 TEST(what_cannot_be_read_is_not_blank),

@@ -57,7 +57,7 @@ test_first_node() {
         before=$(reloads)
         check "one batch creates and starts a node" apply "$(claim 0)" "$(file 0 'a=b\n')" "$(unit 0)" "$(verb start 0)" '{"op":"distribution.ensure","software":"kafka","version":"3.9.1"}'
         check "the first node runs" comes_to '.instances["a-0"].state' running
-        check "creating a node does not reload systemd" same "$before" "$(reloads)"
+        check "creating a node reloads systemd once" same $((before + 1)) "$(reloads)"
         check "Observe reports a node's class, unit, drop-in and process" observes '.instances["a-0"] | [.class, .enabled, .dropin, .restarts, .unit.settings.a, .running.fingerprint, (.pid > 0), (.since > 0)] | map(tostring) | join(" ")' \
                 "kafka true intact 0 b f0 true true"
         check "Observe reports the SHA-256 of a node's file" observes '.instances["a-0"].files["server.properties"]' "$(printf 'a=b\n' | sha256sum | cut -d' ' -f1)"

@@ -162,6 +162,15 @@ int job_stale_flush(HostJob *job, MrError *err) {
         return r < 0 ? r : 1;
 }
 
+/* Until a reload, 'systemctl isolate' would stop a unit that was enabled, and start one that was
+ * disabled. No step needs that reload, so it comes last. Returns as job_stale_flush() does. */
+static int links_flush(HostJob *job, MrError *err) {
+        if (!host_units_have_unread_links(job->args.units))
+                return 0;
+        int r = host_units_reload(job->args.units, stale_reloaded, job, err);
+        return r < 0 ? r : 1;
+}
+
 /* Each of these returns 1 when it waits for an asynchronous part, 0 when the step is over. */
 
 static int run_unit_write(HostJob *job, const HostStep *step, MrError *err) {
@@ -346,7 +355,8 @@ static int job_turn(sd_event_source *source, void *userdata) {
                 job->is_ending = true;
         if (job->is_ending) {
                 if (peers_flush(job, &err) <= 0 && ports_flush(job, &err) <= 0 &&
-                    job_stale_flush(job, &err) <= 0 && artifacts_flush(job, &err) <= 0)
+                    links_flush(job, &err) <= 0 && job_stale_flush(job, &err) <= 0 &&
+                    artifacts_flush(job, &err) <= 0)
                         job_end(job);
                 return 0;
         }

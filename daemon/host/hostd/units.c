@@ -19,7 +19,7 @@ struct UnitsCall {
         UnitsCall *next;
         char *unit;
         char *job; /* the systemd job to wait for */
-        bool is_waited, is_limited, is_enable, is_question;
+        bool is_waited, is_limited, is_enable, is_disable, is_question;
         bool absent_is_done; /* a missing unit counts as stopped and disabled */
         sd_bus_slot *slot;
         sd_event_source *timer;
@@ -32,6 +32,7 @@ struct HostUnits {
         sd_bus_slot *job_removed;
         sd_bus_slot *subscribe;
         UnitsCall *calls; /* owned */
+        bool has_unread_links;
 };
 
 static void call_free(UnitsCall *call) {
@@ -138,13 +139,10 @@ static int wait_begin(UnitsCall *call, const char *job) {
                                           CLOCK_MONOTONIC, WAIT_POLL_USEC, 0, wait_poll, call);
 }
 
-static int enable_answer(sd_bus_message *m) {
-        int carries = 0;
-
-        if (sd_bus_message_read(m, "b", &carries) < 0 ||
-            sd_bus_message_enter_container(m, 'a', "(sss)") < 0)
-                return 0;
-        return sd_bus_message_at_end(m, 0) == 0;
+static bool has_changed_links(const UnitsCall *call, sd_bus_message *m) {
+        return (!call->is_enable || sd_bus_message_skip(m, "b") >= 0) &&
+               sd_bus_message_enter_container(m, 'a', "(sss)") >= 0 &&
+               sd_bus_message_at_end(m, 0) == 0;
 }
 
 static int reload_answer(sd_bus_message *m) {
@@ -176,8 +174,8 @@ static int call_answered(sd_bus_message *m, void *userdata, sd_bus_error *ret_er
                         r = host_units_fail(&err, error, call->unit);
         } else if (call->is_question)
                 r = reload_answer(m);
-        else if (call->is_enable)
-                r = enable_answer(m);
+        else if (call->is_enable || call->is_disable)
+                call->units->has_unread_links |= has_changed_links(call, m);
         else if (call->is_waited && sd_bus_message_read(m, "o", &job) >= 0 &&
                  wait_begin(call, job) >= 0)
                 return 0;
@@ -365,7 +363,7 @@ int host_units_disable(HostUnits *units, const char *unit, HostUnitsDone done, v
         UnitsCall *call = call_new(units, unit, done, userdata);
         _cleanup_message_ sd_bus_message *m = NULL;
 
-        call->absent_is_done = true;
+        call->absent_is_done = call->is_disable = true;
         int r = message_new(units, "DisableUnitFiles", &m);
         if (r >= 0)
                 r = sd_bus_message_append(m, "asb", 1, unit, false);
@@ -405,7 +403,12 @@ int host_units_reload(HostUnits *units, HostUnitsDone done, void *userdata, MrEr
         _cleanup_message_ sd_bus_message *m = NULL;
         int r = message_new(units, "Reload", &m);
 
+        units->has_unread_links = false;
         return call_send(call, r, m, err);
+}
+
+bool host_units_have_unread_links(const HostUnits *units) {
+        return units->has_unread_links;
 }
 
 static int subscribed(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {

@@ -65,6 +65,8 @@ int host_units_is_outdated(HostUnits *units, const char *unit, HostUnitsDone don
                            MrError *err) _must_check_;
 int host_units_reload(HostUnits *units, HostUnitsDone done, void *userdata,
                       MrError *err) _must_check_;
+/* Whether a unit was enabled or disabled since the last host_units_reload(). */
+bool host_units_have_unread_links(const HostUnits *units);
 
 /* Turns an error of systemd into one with advice; `unit` may be NULL. Returns the negative errno.
  */

@@ -19,6 +19,7 @@ struct HostKnown {
         sd_bus *bus;
         KnownUnit **items;
         size_t n, allocated;
+        bool is_all_outdated;
 };
 
 static void state_copy(HostUnitState *to, const HostUnitState *from) {
@@ -115,6 +116,30 @@ void host_known_keep(HostKnown *known, bool (*is_wanted)(const char *unit, void 
                 unit_free(unit);
         }
         known->n = kept;
+}
+
+static int all_outdated_answered(sd_bus_message *m, void *userdata,
+                                 sd_bus_error *ret_error _unused_) {
+        HostKnown *known = userdata;
+        int is_outdated = 0;
+
+        known->is_all_outdated = sd_bus_message_read(m, "v", "b", &is_outdated) > 0 && is_outdated;
+        if (known->is_all_outdated)
+                (void) sd_bus_call_method_async(known->bus, NULL, SYSTEMD_NAME, SYSTEMD_PATH,
+                                                SYSTEMD_MANAGER, "Reload", NULL, NULL, NULL);
+        return 0;
+}
+
+/* init.scope always exists, and has no file that could be outdated. */
+int host_known_ask_all_outdated(HostKnown *known, sd_bus_slot **ret) {
+        return sd_bus_call_method_async(
+                known->bus, ret, SYSTEMD_NAME, SYSTEMD_PATH "/unit/init_2escope",
+                "org.freedesktop.DBus.Properties", "Get", all_outdated_answered, known, "ss",
+                SYSTEMD_UNIT, "NeedDaemonReload");
+}
+
+bool host_known_is_all_outdated(const HostKnown *known) {
+        return known->is_all_outdated;
 }
 
 HostKnown *host_known_new(sd_bus *bus) {

@@ -27,3 +27,9 @@ void host_known_learn(HostKnown *known, const char *unit, const HostUnitState *s
 /* Drops the units for which `is_wanted` returns false. */
 void host_known_keep(HostKnown *known, bool (*is_wanted)(const char *unit, void *userdata),
                      void *userdata);
+
+/* From systemd 255, all units have NeedDaemonReload once anybody has enabled or disabled one. That
+ * says nothing about a node, and would hide an unread drop-in, so the answer causes a reload. Ask
+ * just before the queries of the units, whose answers then come later. `ret` cancels the call. */
+int host_known_ask_all_outdated(HostKnown *known, sd_bus_slot **ret);
+bool host_known_is_all_outdated(const HostKnown *known);

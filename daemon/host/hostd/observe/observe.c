@@ -147,7 +147,8 @@ static void set_instance(const HostObserver *observer, MrTree *instances, Instan
         host_faults_observe((HostUnit){observer->root, o->config, instance->name, node->properties},
                             &instance->state, o->n, tree);
         /* systemd neither reads nor enables a masked unit. */
-        bool is_unread = instance->state.is_outdated && !node->is_masked;
+        bool is_unread = instance->state.is_outdated && !node->is_masked &&
+                         !host_known_is_all_outdated(observer->known);
         mr_tree_set_bool(tree, "enabled", node->is_enabled || node->is_masked);
         mr_tree_set_string(tree, "dropin",
                            node->dropin == HOST_DROPIN_INTACT && is_unread
@@ -243,9 +244,8 @@ static int read_text(sd_bus_message *m, char **ret) {
 /* If the unit was unloaded meanwhile, the reply is an error and the value stays empty. */
 #define PROPERTY_READER(property, expression)                                                      \
         static int property##_answered(sd_bus_message *m, void *userdata,                          \
-                                       sd_bus_error *ret_error) {                                  \
+                                       sd_bus_error *ret_error _unused_) {                         \
                 Instance *instance = userdata;                                                     \
-                (void) ret_error;                                                                  \
                 if (sd_bus_message_is_method_error(m, NULL))                                       \
                         instance->state.as_of = HOST_KNOWN_NEVER;                                  \
                 else                                                                               \
@@ -359,8 +359,10 @@ static int list_read(Observation *o, sd_bus_message *m) {
         const char *unit, *description, *load, *active, *sub, *following, *path, *job_type,
                 *job_path;
         uint32_t job;
-        int r = sd_bus_message_enter_container(m, 'a', "(ssssssouso)");
+        int r = o->n > 0 ? host_known_ask_all_outdated(o->observer->known, slot_add(o)) : 0;
 
+        if (r >= 0)
+                r = sd_bus_message_enter_container(m, 'a', "(ssssssouso)");
         while (r >= 0 &&
                (r = sd_bus_message_read(m, "(ssssssouso)", &unit, &description, &load, &active,
                                         &sub, &following, &path, &job, &job_type, &job_path)) > 0)
@@ -372,12 +374,11 @@ static bool is_of_instance(const char *unit, void *userdata) {
         return instance_find(userdata, unit) != NULL;
 }
 
-static int list_answered(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
+static int list_answered(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
         Observation *o = userdata;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const sd_bus_error *error = sd_bus_message_get_error(m);
 
-        (void) ret_error;
         int r = error ? host_units_fail(&err, error, NULL) : list_read(o, m);
         if (r < 0) {
                 (void) mr_fail(&err, MR_TRANSIENT, NULL,

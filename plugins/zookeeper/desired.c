@@ -229,7 +229,7 @@ static int prepare_metrics(const Ensemble *ensemble, const KafkaVersion *version
                        cluster_labels(ensemble->arena, ensemble->resource, "zookeeper"));
         if (ensemble->resource->is_deleted)
                 return 0;
-        jmx_warn(parts, ensemble->spec->jmx, "spec.zookeeper.jmxOptions");
+        jmx_warn(parts, ensemble->facts, ensemble->spec->jmx, "spec.zookeeper.jmxOptions");
         return metrics_agent_rules(parts, &request, ret_rules, err);
 }
 

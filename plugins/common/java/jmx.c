@@ -2,6 +2,8 @@
 
 #include "jmx.h"
 
+#include "java.h"
+
 #define PROPERTY "-Dcom.sun.management.jmxremote"
 
 static const MrEnum types[] = {
@@ -95,10 +97,14 @@ void jmx_add(MrParts *parts, const Jmx *jmx, const char *secret, const char *gro
         mr_strings_add(arena, options, PROPERTY ".authenticate=false");
 }
 
-void jmx_warn(MrParts *parts, const Jmx *jmx, const char *where) {
+void jmx_warn(MrParts *parts, const MrFacts *facts, const Jmx *jmx, const char *where) {
         if (jmx && !jmx->authentication)
                 mr_parts_warn(parts, "JmxWithoutAuthentication",
-                              "%s: every user on the host can control the nodes through their JMX "
+                              "%s: %s can control the nodes through their JMX "
                               "ports, which are bound to 127.0.0.1 only; add authentication",
-                              where);
+                              where,
+                              java_is_in_container(facts)
+                                      ? "every container of their pods, and "
+                                        "any user who may forward a port to them,"
+                                      : "every user on the host");
 }

@@ -3,6 +3,7 @@
 /* spec.*.jmxOptions: a node's JMX port. With authentication, the credentials are in a Secret.
  * Without it, the port is bound to loopback, because a JMX client can run arbitrary code. */
 
+#include "facts.h"
 #include "part.h"
 
 typedef struct JmxAuthentication {
@@ -26,4 +27,4 @@ void jmx_add_secret(MrParts *parts, const Jmx *jmx, const char *secret, MrPairs 
 void jmx_add(MrParts *parts, const Jmx *jmx, const char *secret, const char *group,
              MrWorkload *workload);
 /* Adds the JMX warnings. Call it once per cluster. */
-void jmx_warn(MrParts *parts, const Jmx *jmx, const char *where);
+void jmx_warn(MrParts *parts, const MrFacts *facts, const Jmx *jmx, const char *where);

@@ -1,6 +1,7 @@
 operand_common_sources += files(
   'classes.c',
   'expand.c',
+  'flags.c',
   'jaas.c',
   'java.c',
   'jmx.c',

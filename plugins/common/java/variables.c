@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "expand.h"
+#include "flags.h"
 #include "quantity.h"
 #include "str.h"
 
@@ -228,6 +229,8 @@ void java_apply_variables(MrParts *parts, const MrFacts *facts, const JavaOption
         }
         workload->n_replaced = workload->jvm_options.n;
         warn_of_heap(parts, workload);
+        if (options || variables)
+                flags_warn(parts, facts, workload);
         if (!java_is_in_container(facts))
                 warn_of_tmpdir(parts, workload);
 }

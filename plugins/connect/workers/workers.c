@@ -84,7 +84,7 @@ int workers_begin(Workers *workers, MrError *err) {
                                   .version = workers->version,
                                   .facts = workers->facts};
 
-        jmx_warn(workers->parts, spec->jmx, "spec.jmxOptions");
+        jmx_warn(workers->parts, workers->facts, spec->jmx, "spec.jmxOptions");
         rack_warn(workers->parts, spec->rack, workers->facts, "spec.rack");
         int r = workers_make_log(workers, err);
         if (r >= 0 && !workers->kind->has_own_metrics)

@@ -165,7 +165,7 @@ int kafka_metrics_prepare(const KafkaCluster *cluster, MrParts *parts, const cha
                        cluster_labels(cluster->arena, cluster->resource, "kafka"));
         if (cluster->resource->is_deleted)
                 return 0;
-        jmx_warn(parts, server->jmx, "spec.kafka.jmxOptions");
+        jmx_warn(parts, cluster->facts, server->jmx, "spec.kafka.jmxOptions");
         warn(cluster, parts);
         return metrics_agent_rules(parts, &request, ret_rules, err);
 }

@@ -1,4 +1,6 @@
-# One Kafka Connect worker for the cluster my-cluster, over TLS.
+# One Kafka Connect worker for the cluster my-cluster, over TLS. The listener of kraft-single-node.yaml takes it as it is.
+# The other examples want a client certificate, so add: authentication: {type: tls, certificateAndKey: {secretName: USER,
+# certificate: user.crt, key: user.key}}
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:

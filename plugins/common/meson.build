@@ -3,6 +3,7 @@ effect_sources = files('effect.c')
 operand_common_sources += effect_sources + files(
   'access.c',
   'advisories.c',
+  'client-options.c',
   'config-map.c',
   'cron.c',
   'desired.c',

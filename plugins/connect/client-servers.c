@@ -202,6 +202,22 @@ MrPairs client_places(MrArena *arena, const MrFacts *facts, const char *ns, cons
         return places;
 }
 
+NamedKafka client_next_kafka(const Workers *workers, const char **list) {
+        const char *ns = workers->resource->ns;
+        Server server = server_next(workers->arena, ns, list);
+        MrPairs places = client_places(workers->arena, NULL, ns, server.text);
+        const char *name = places.n > 0 ? mr_below(places.items[0].key,
+                                                   mr_arena_strf(workers->arena, "Kafka/%s", ns))
+                                        : NULL;
+        bool has_services = java_is_in_container(workers->facts);
+        NamedKafka named = {.is_internal = has_services && server.cluster};
+
+        if (name && (has_services || server.is_local) &&
+            mr_parse_int(server.port, &named.port) == 0)
+                named.kafka = mr_facts_resource(workers->facts, "Kafka", name);
+        return named;
+}
+
 bool client_may_move(const Workers *workers, const char *old, const char *servers) {
         if (!old || mr_streq(old, servers))
                 return false;

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "plugins/common/client-options.h"
 #include "plugins/common/java/jaas.h"
 #include "trusted.h"
 
@@ -245,6 +246,7 @@ int client_options(Workers *workers, const Client *client, const char *where, Mr
         if (client->login)
                 r = set_login(&making, err);
         mr_buf_done(&making.jaas.text);
+        client_check_listeners(workers, client, where, ret);
         return r < 0 ? mr_error_within(err, r, "%s", where) : 0;
 }
 
@@ -277,12 +279,22 @@ static void add_option(Workers *workers, const MrPair *pair, MrPairs *options) {
                      mr_parts_literal(workers->parts, pair->value));
 }
 
+/* Plugins read options too, so an unknown name alone is no mistake. */
+static void warn_of_spelling(const Workers *workers, const char *where, const char *key) {
+        const char *name = client_option_name(key), *meant = client_option_meant(name);
+
+        if (meant)
+                java_warn(workers->parts, "UnknownOption",
+                          "%s.config: Kafka has no option %s; did you mean %.*s%s?", where, key,
+                          (int) (name - key), key, meant);
+}
+
 void client_add_config(Workers *workers, const MrPairs *config, const char *where,
                        const char *const *ours, MrPairs *options) {
         for (size_t i = 0; i < config->n; i++) {
                 const MrPair *pair = &config->items[i];
                 bool is_security = is_security_option(pair->key);
-                client_warn_of_spelling(workers, where, pair->key);
+                warn_of_spelling(workers, where, pair->key);
                 if (has_prefix(pair->key, ours) || mr_starts_with(pair->key, SERVERS_OPTION) ||
                     (is_security && mr_streq(mr_pairs_get(options, pair->key), pair->value)))
                         java_warn(workers->parts, "IgnoredOption",

@@ -77,7 +77,20 @@ void client_add_source_config(Workers *workers, const Client *client, const char
 /* Copies options, each behind a prefix. */
 void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPairs *to);
 
+/* client-listener.c */
+
+/* Warns if the client, with the `security` options of client_options(), cannot use the listener
+ * that it names. Only a Kafka of the workers' namespace is known. */
+void client_check_listeners(const Workers *workers, const Client *client, const char *where,
+                            const MrPairs *security);
+
 /* client-servers.c */
+
+typedef struct NamedKafka {
+        const MrResource *kafka; /* NULL: the server is no service of a Kafka in this namespace */
+        int64_t port;
+        bool is_internal; /* the service has only the ports of internal listeners */
+} NamedKafka;
 
 /* The servers as the workers reach them. Fails while a cluster of ours has no brokers. */
 int client_servers(const Workers *workers, const Client *client, const char **ret,
@@ -94,7 +107,7 @@ bool client_may_move(const Workers *workers, const char *old, const char *server
  * Kafka in the workers' namespace. `usual` is its default. */
 void client_check_factor(const Workers *workers, const Client *client, const char *where,
                          const MrPairs *config, const char *option, int64_t usual);
-/* Warns if a key of the config at `where` is nearly the name of a known option. */
-void client_warn_of_spelling(const Workers *workers, const char *where, const char *key);
+/* Reads the next server of a list and advances *list. */
+NamedKafka client_next_kafka(const Workers *workers, const char **list);
 /* Calls mr_parts_rely_on() if the first server is the service of a Kafka. */
 void client_rely_on_kafka(const Workers *workers, const Client *client);

@@ -1,9 +1,8 @@
-/* Finds misspelled options of workers and clients. Plugins read options too, so an unknown name
- * alone is no mistake. */
+#include "client-options.h"
 
 #include <string.h>
 
-#include "client.h"
+#include "alloc.h"
 #include "spelling.h"
 #include "str.h"
 
@@ -130,17 +129,23 @@ static const char *const names[] = {
         "worker.unsync.backoff.ms",
 };
 
-void client_warn_of_spelling(const Workers *workers, const char *where, const char *key) {
-        const char *name = mr_matches(key, "(producer|consumer|admin)\\..*") ? strchr(key, '.') + 1
-                                                                             : key,
-                   *meant = NULL;
+const char *client_option_name(const char *key) {
+        bool has_prefix = mr_starts_with(key, "producer.") || mr_starts_with(key, "consumer.") ||
+                          mr_starts_with(key, "admin.");
 
-        if (mr_is_among(name, names, MR_ELEMENTS(names)))
-                return;
+        return has_prefix ? strchr(key, '.') + 1 : key;
+}
+
+bool client_option_exists(const char *name) {
+        return mr_is_among(name, names, MR_ELEMENTS(names));
+}
+
+const char *client_option_meant(const char *name) {
+        const char *meant = NULL;
+
+        if (client_option_exists(name))
+                return NULL;
         for (size_t i = 0; i < MR_ELEMENTS(names); i++)
                 meant = mr_nearer_option(name, meant, names[i]);
-        if (meant)
-                java_warn(workers->parts, "UnknownOption",
-                          "%s.config: Kafka has no option %s; did you mean %.*s%s?", where, key,
-                          (int) (name - key), key, meant);
+        return meant;
 }

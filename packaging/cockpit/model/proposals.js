@@ -62,6 +62,8 @@ export function newCluster({ name, release, nodes, disk, login }, pools) {
     "offsets.topic.replication.factor": copies,
     "transaction.state.log.replication.factor": copies,
     "transaction.state.log.min.isr": inSync,
+    "share.coordinator.state.topic.replication.factor": copies,
+    "share.coordinator.state.topic.min.isr": inSync,
   };
   const storage = { type: "persistent-claim", size: `${Number(disk)}Gi` };
   return [

@@ -46,7 +46,9 @@ metadata:
                 "min.insync.replicas": 1,
                 "offsets.topic.replication.factor": 1,
                 "transaction.state.log.replication.factor": 1,
-                "transaction.state.log.min.isr": 1
+                "transaction.state.log.min.isr": 1,
+                "share.coordinator.state.topic.replication.factor": 1,
+                "share.coordinator.state.topic.min.isr": 1
               }
             }
           }

@@ -92,6 +92,8 @@ spec:
           offsets.topic.replication.factor: 1
           transaction.state.log.replication.factor: 1
           transaction.state.log.min.isr: 1
+          share.coordinator.state.topic.replication.factor: 1
+          share.coordinator.state.topic.min.isr: 1
 ---
 apiVersion: console.openshift.io/v1
 kind: ConsoleYAMLSample

@@ -27,7 +27,8 @@ data() { printf -- '---\n{apiVersion: v1, kind: %s, metadata: {name: s}, %s}\n' 
 kafka() { # [FIELDS OF THE LISTENER] [FIELDS OF spec.kafka] [FIELDS OF spec]
         member KafkaNodePool all "replicas: 1, roles: [controller, broker], storage: {type: ephemeral}"
         resource Kafka k "kafka: {listeners: [{name: a, port: 9093, type: internal, tls: true, ${1:-}}],
-  config: {offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: 1}, ${2:-}}, ${3:-}"
+  config: {offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: 1,
+  share.coordinator.state.topic.replication.factor: 1, ${options:-}}, ${2:-}}, ${3:-}"
 }
 rule() {
         member KafkaUser u "authentication: {type: tls}, authorization: {type: simple, acls: [{operations: [Read], $1}]}"
@@ -391,6 +392,152 @@ pools_with_templates() {
 }
 plans "pools that hide the same template share a warning" "of the pools a and b replaces" < <(pools_with_templates)
 platform=rhel-baremetal plans "pools whose placement rules have no effect share a warning" "k-a-0 and k-b-2: the placement rules" < <(pools_with_templates)
+
+# --- specs that are accepted, and cannot work
+
+brokers() { pools "$2" all "replicas: $1, roles: [controller, broker], $claim"; } # NUMBER FIELDS OF spec.kafka
+share=share.coordinator.state.topic tiers=rlmm.config.remote.log.metadata.topic.replication.factor
+plugin="tieredStorage: {type: custom, remoteStorageManager: {className: a.B, classPath: /opt/x/*}}"
+plans "share groups on one broker are a warning" "$share.replication.factor is 3 (Kafka's default)" "share groups fail; set it to 1" < <(brokers 1 "")
+plans "share groups on two brokers also need a lower minimum" "set it to 2, and lower $share.min.isr" < <(brokers 2 "")
+plans "share groups on three brokers have no warning" '!share' < <(brokers 3 "")
+plans "Kafka 4.1 has no warning about share groups" '!share' < <(brokers 1 "version: 4.1.1")
+plans "too many replicas for the metadata of tiered storage are a warning" "$tiers is 3, more" < <(options="$tiers: 3" kafka "" "$plugin")
+plans "tieredStorage suits its metadata to the brokers" "!$tiers" < <(kafka "" "$plugin")
+plans "tiered storage by options has Kafka's default" "$tiers is 3 (Kafka's default)" \
+        < <(options="remote.log.storage.system.enable: true, remote.log.storage.manager.class.name: a.B" kafka)
+for example in etc/examples/k*.yaml etc/examples/two-sites/cluster.yaml; do
+        from=$example plans "$example has no warning about its options" '!warning: spec.kafka.config' '!ANONYMOUS'
+done
+
+while IFS='|' read -r config text; do
+        plans "the brokers' options $config: ${text/!warning/no warning}" "$text" < <(options=$config kafka)
+done <<'END'
+max.request.size: 8000000|an option of producers; set it there, and use message.max.bytes
+max.poll.records: 1|an option of clients
+producer.acks: all|an option of clients
+max.message.bytes: 8000000|an option of topics; use message.max.bytes
+segment.ms: 60000|an option of topics; set it in a KafkaTopic
+compression.type: lz4, request.timeout.ms: 9000, fetch.max.bytes: 9000, producer.id.expiration.ms: 9000|!warning
+message.max.bytes: 200000000|more than socket.request.max.bytes, which is 104857600 (Kafka's default)
+socket.request.max.bytes: 500000|message.max.bytes is 1048588 (Kafka's default), more than socket
+message.max.bytes: 200000000, socket.request.max.bytes: 300000000, replica.fetch.max.bytes: 1000|!warning
+message.max.bytes: 8000000, log.segment.bytes: 2000000|larger than a segment
+log.segment.bytes: 1048576|!warning
+group.max.session.timeout.ms: 5000|no consumer can join a classic group
+broker.heartbeat.interval.ms: 10000|fences the brokers
+END
+
+tiered="remote.storage.enable: true"
+while IFS='|' read -r config defaults text; do
+        plans "a topic with $config${defaults:+ on brokers with $defaults}: ${text/!warning: spec.config/no warning}" "$text" \
+                < <(options=$defaults topic "config: {$config}" "$plugin")
+done <<END
+$tiered, cleanup.policy: compact||refuses to tier a compacted topic
+$tiered, cleanup.policy: [delete, compact]||refuses to tier a compacted topic
+$tiered|log.cleanup.policy: compact|cleanup.policy has compact on the brokers
+$tiered, cleanup.policy: delete|log.cleanup.policy: compact|!warning: spec.config
+$tiered, local.retention.ms: 2000, retention.ms: 1000||local.retention.ms is 2000, more than retention.ms, which is 1000
+$tiered, local.retention.ms: -1||is -1 (no limit), more than retention.ms, which is 604800000 on the brokers
+$tiered, retention.ms: 1000|log.local.retention.ms: 2000|local.retention.ms is 2000 on the brokers
+$tiered, local.retention.ms: 7200000|log.retention.hours: 1|which is 3600000 on the brokers
+$tiered, local.retention.bytes: 2000, retention.bytes: 1000||more than retention.bytes
+$tiered, local.retention.bytes: 2000, local.retention.ms: -1, retention.ms: -1||!warning: spec.config
+$tiered, local.retention.ms: 1000, remote.log.copy.disable: true||differs from retention.ms
+$tiered, retention.ms: 1000, remote.log.copy.disable: true||!warning: spec.config
+local.retention.ms: 2000, retention.ms: 1000||!warning: spec.config
+min.compaction.lag.ms: 2000, max.compaction.lag.ms: 1000||more than max.compaction.lag.ms
+min.compaction.lag.ms: 2000|log.cleaner.max.compaction.lag.ms: 1000|which is 1000 on the brokers
+max.message.bytes: 200000000||more than socket.request.max.bytes
+max.message.bytes: 200000000|socket.request.max.bytes: 300000000|!warning: spec.config
+max.message.bytes: 8000000, segment.bytes: 2000000||larger than a segment
+segment.bytes: 1048576||!warning: spec.config
+END
+refuses "a topic's name with _ gets advice to use topicName" "into spec.topicName" < <(member KafkaTopic a_b "")
+refuses "a name that Kafka refuses too gets no such advice" '!topicName' < <(member KafkaTopic a+b "")
+
+plans "authorization beside a listener without a login is a warning" "listeners[0]: the listener a has no authentication" \
+        < <(kafka "" "authorization: {type: simple}")
+plans "anonymous super users have no warning" '!warning' < <(kafka "" "authorization: {type: simple, superUsers: [ANONYMOUS]}")
+plans "anonymous clients have no warning if all is allowed without a rule" '!warning' \
+        < <(options="allow.everyone.if.no.acl.found: true" kafka "" "authorization: {type: simple}")
+
+ranged() { # HOST FIELDS OF spec.kafka
+        member KafkaUser u "authentication: {type: tls}, authorization: {type: simple, acls: [{operations: [Read], $orders, host: '$1'}]}"
+        kafka "authentication: {type: tls}" "authorization: {type: simple}, $2"
+}
+for range in 192.0.2.0/24 2001:db8::/64; do
+        plans "Kafka 4.4 takes the range $range as a host" '!.host' < <(ranged $range "version: 4.4.0")
+done
+for fields in "version: 4.3.2" "version: 4.4.0, metadataVersion: 4.4-IV0"; do
+        plans "a range of hosts is a warning with $fields" "only from the metadata version 4.4-IV1" < <(ranged 192.0.2.0/24 "$fields")
+done
+plans "a range with too many bits is a warning" "is not an IP address" < <(ranged 192.0.2.0/33 "version: 4.4.0")
+
+trust="tls: {trustedCertificates: [{secretName: k-cluster-ca-cert, pattern: '*.crt'}]}"
+certificate="authentication: {type: tls, certificateAndKey: {secretName: u, certificate: user.crt, key: user.key}}"
+password() { echo "authentication: {type: $1, username: u, passwordSecret: {secretName: u, password: password}}"; } # TYPE
+listeners() {
+        member KafkaNodePool all "replicas: 3, roles: [controller, broker], $claim"
+        resource Kafka k "kafka: {listeners: [{name: plain, port: 9092, type: internal, tls: false}, {name: tls, port: 9093, type: internal, tls: true},
+  {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}},
+  {name: scram, port: 9095, type: internal, tls: false, authentication: {type: scram-sha-512}},
+  {name: custom, port: 9096, type: internal, tls: false, authentication: {type: custom, sasl: true, listenerConfig: {sasl.enabled.mechanisms: PLAIN}}},
+  {name: outer, port: 9097, type: nodeport, tls: false}]}"
+}
+while IFS='|' read -r server fields text; do
+        client="bootstrapServers: '$server', $fields"
+        for kind in KafkaConnect KafkaBridge; do
+                plans "a $kind for $server with {$fields}: ${text:-no warning}" "${text:-!bootstrapServers: the}" \
+                        < <(listeners && resource $kind c "replicas: 1, $client")
+        done
+        plans "a mirror from $server with {$fields}: ${text:-no warning}" "${text:-!bootstrapServers: the}" < <(listeners && resource KafkaMirrorMaker2 m \
+                "replicas: 1, target: {alias: t, bootstrapServers: 't:1'}, mirrors: [{source: {alias: s, $client}, sourceConnector: {}}]")
+done <<END
+k-kafka-bootstrap:9092||
+k-kafka-bootstrap:9092|$trust|the listener plain of the Kafka k has no TLS
+k-kafka-bootstrap:9092|$(password plain)|takes no SASL login
+k-kafka-bootstrap:9093||needs TLS; add tls.trustedCertificates with the Secret k-cluster-ca-cert
+k-kafka-brokers.default.svc:9093|tls: {}|a CA that Java does not trust
+k-kafka-bootstrap:9093|$trust, $certificate|
+k-kafka-bootstrap:9094|$trust|the listener mtls of the Kafka k needs a client certificate
+k-kafka-bootstrap:9094|$trust, $certificate|
+k-kafka-bootstrap:9095||needs a login with SCRAM-SHA-512
+k-kafka-bootstrap:9095|$(password scram-sha-256)|needs a login with SCRAM-SHA-512
+k-kafka-bootstrap:9095|$(password scram-sha-512)|
+k-kafka-bootstrap:9096|$(password scram-sha-512)|needs a login with PLAIN
+k-kafka-bootstrap:9096|$(password plain)|
+k-kafka-bootstrap:9097||no internal listener with the port 9097; use 9092 or 9093
+k-kafka-outer-bootstrap:9097||
+k-kafka-bootstrap.other.svc:1||
+k-kafka-bootstrap.default.svc.east.local:1||
+END
+for port in 9097:'!bootstrapServers: the' 9099:"no listener with the port 9099"; do
+        platform=rhel-baremetal plans "on hosts, any listener can be named: ${port%%:*}" "${port#*:}" \
+                < <(listeners && resource KafkaConnect c "replicas: 1, bootstrapServers: 'k-kafka-bootstrap:${port%%:*}'")
+done
+plans "the security options of a mirror's source count" '!bootstrapServers: the' < <(listeners && resource KafkaMirrorMaker2 m \
+        "replicas: 1, target: {alias: t, bootstrapServers: 't:1'}, mirrors: [{sourceConnector: {}, source: {alias: s,
+  bootstrapServers: 'k-kafka-bootstrap:9095', config: {security.protocol: SASL_PLAINTEXT, sasl.mechanism: SCRAM-SHA-512}}}]")
+
+# OpenJDK 17 gave these answers.
+while IFS='|' read -r flags text; do
+        plans "the JVM flags $flags: ${text:-no warning}" "${text:-!JVM options}" < <(kafka "" "jvmOptions: {-XX: {$flags}}")
+done <<'END'
+UseConcMarkSweepGC: true|JVM options of k-all: Java 17 and newer do not start with UseConcMarkSweepGC; remove it
+MaxPermSize: 256m|do not start with MaxPermSize
+PrintGCDateStamps: false|do not start with PrintGCDateStamps
+UseCGroupMemoryLimitForHeap: true, UnlockExperimentalVMOptions: true|do not start with UseCGroupMemoryLimitForHeap
+MaxPermSize: 256m, IgnoreUnrecognizedVMOptions: true|
+PrintGCDetails: true, UseBiasedLocking: false, MaxRAMFraction: 2, UseG1GC: true, UseZGC: false|
+G1NewSizePercent: 20|add UnlockExperimentalVMOptions
+G1NewSizePercent: 20, UnlockExperimentalVMOptions: true|
+UseG1GC: true, UseZGC: true|both UseG1GC and UseZGC
+END
+plans "a flag of Java 8 in a worker's variable is a warning" "do not start with UseParNewGC" \
+        < <(connect "template: {connectContainer: {env: [{name: KAFKA_OPTS, value: '-XX:+UseParNewGC'}]}}")
+plans "open JMX in pods is a warning about pods" "every container of their pods" '!on the host' < <(kafka "" "jmxOptions: {}")
+platform=rhel-baremetal plans "open JMX on hosts is a warning about their users" "every user on the host" < <(kafka "" "jmxOptions: {}")
 
 # --- old releases
 

@@ -8,6 +8,7 @@
 
 #include "option-table.h"
 #include "options.h"
+#include "plugins/common/client-options.h"
 #include "providers.h"
 #include "quotas.h"
 #include "spelling.h"
@@ -269,25 +270,47 @@ static const char *option_meant(const char *key, const KafkaVersion *version) {
         return meant;
 }
 
-static void warn_of_spelling(const KafkaCluster *cluster, MrParts *parts) {
+/* Whose option it is, if not that of brokers, and what to do. */
+static const char *other_owner(const char *key, const KafkaVersion *version) {
+        if (option_find(key, NULL) || mr_streq(key, "listeners"))
+                return NULL;
+        if (mr_streq(key, "max.message.bytes"))
+                return "topics; use message.max.bytes";
+        if (mr_streq(client_option_name(key), "max.request.size"))
+                return "producers; set it there, and use message.max.bytes for the brokers' limit";
+        if (client_option_exists(client_option_name(key)))
+                return "clients or of Connect; set it there";
+        return topic_option_find(key, NULL) && !option_meant(key, version)
+                       ? "topics; set it in a KafkaTopic"
+                       : NULL;
+}
+
+static void warn_of_names(const KafkaCluster *cluster, MrParts *parts) {
         const MrPairs *config = &cluster->spec->kafka->config;
 
         for (size_t i = 0, n = 0; i < config->n && n < MR_ERRORS_MAX; i++) {
                 const char *key = config->items[i].key, *name = option_without_listener(key),
-                           *meant = option_meant(name, cluster->version);
-                if (!meant)
-                        continue;
-                n++;
-                mr_parts_warn(parts, "UnknownOption",
-                              "spec.kafka.config: brokers have no option %s; did you mean %.*s%s?",
-                              key, (int) (name - key), key, meant);
+                           *owner = other_owner(key, cluster->version),
+                           *meant = owner ? NULL : option_meant(name, cluster->version);
+                n += owner || meant;
+                if (owner)
+                        mr_parts_warn(parts, "IgnoredOption",
+                                      "spec.kafka.config[\"%s\"]: brokers ignore it, yet restart "
+                                      "when it changes. It is an option of %s",
+                                      key, owner);
+                else if (meant)
+                        mr_parts_warn(parts, "UnknownOption",
+                                      "spec.kafka.config: brokers have no option %s; did you mean "
+                                      "%.*s%s?",
+                                      key, (int) (name - key), key, meant);
         }
 }
 
 void options_warn(const KafkaCluster *cluster, MrParts *parts) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        warn_of_spelling(cluster, parts);
+        warn_of_names(cluster, parts);
+        option_pairs_warn(&cluster->spec->kafka->config, cluster->is_kraft, parts);
         if (check(cluster->spec->kafka, &cluster->spec->kafka->config, cluster->version, &err) < 0)
                 mr_parts_warn(parts, "InvalidOption",
                               "spec.kafka.config%s: %s; no broker starts with it", err.path,

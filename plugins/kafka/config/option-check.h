@@ -6,6 +6,11 @@
 #include "option-table.h"
 #include "plugins/kafka/cluster/cluster.h"
 
+/* The default limit of a message is so much above 1 MiB, the smallest size of a segment. */
+#define BATCH_OVERHEAD 12
+#define HARM_OF_REQUEST ", so a broker drops the connection of a producer that sends such a message"
+#define HARM_OF_SEGMENT ", so Kafka refuses a message that is larger than a segment"
+
 /* Strips the listener prefix from "listener.name.plain-9092.max.connections". */
 const char *option_without_listener(const char *key);
 /* Checks one value against the row of its option. The error has no path. */
@@ -14,7 +19,8 @@ int option_check_value(const Option *option, const char *text, MrError *err);
 int options_check_file(const MrPairs *options, const KafkaVersion *version, MrError *err);
 /* Refuses such values in a new spec, and a version that does not support ZooKeeper. */
 int kafka_admit(const MrResource *resource, const KafkaSpec *spec, MrError *err);
-/* Warns about such a value that an earlier millrace accepted. */
+/* Warns about such a value that an earlier millrace accepted, and about options that a broker
+ * ignores or that do harm together. */
 void options_warn(const KafkaCluster *cluster, MrParts *parts);
 /* Keeps ready nodes from restarting into such a value. */
 void options_hold_restarts(const KafkaCluster *cluster, MrHealth *health);
@@ -23,3 +29,5 @@ int option_pairs_check(const MrPairs *config, const KafkaVersion *version,
                        MrError *err) _must_check_;
 /* The same for tiered storage. `has_plugin`: the spec has tieredStorage. */
 int option_tiers_check(const MrPairs *config, bool has_plugin, MrError *err) _must_check_;
+/* Warns of values with which a broker starts, but fails its clients. */
+void option_pairs_warn(const MrPairs *config, bool is_kraft, MrParts *parts);

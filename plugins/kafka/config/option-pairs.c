@@ -1,6 +1,7 @@
 /* Values that their option's definition allows, but that stop a broker from starting. Many do so
  * only beside another option, or its default. From Kafka's KafkaConfig.validateValues, LogConfig
- * and the configurations of the coordinators. tests/golden/kafka/starts.tsv has Kafka's answers. */
+ * and the configurations of the coordinators. tests/golden/kafka/starts.tsv has Kafka's answers.
+ * With the pairs in `harmful` a broker starts, but fails its clients. */
 
 #include "option-check.h"
 
@@ -25,6 +26,9 @@ typedef struct Pair {
         int64_t usual_high;
         bool may_be_off; /* a value below 1 disables `high` */
         bool must_differ;
+        bool needs_kraft;
+        int64_t slack;    /* by which it may, all the same */
+        const char *harm; /* ", so …" */
 } Pair;
 
 /* clang-format off */
@@ -56,6 +60,18 @@ static const Pair pairs[] = {
         {"group.streams.num.warmup.replicas", 2, "group.streams.max.warmup.replicas", 20},
         {"group.streams.min.task.offset.interval.ms", 15000,
          "group.streams.task.offset.interval.ms", 60000},
+};
+
+static const Pair harmful[] = {
+        {"message.max.bytes", MIB + BATCH_OVERHEAD, "socket.request.max.bytes", 100 * MIB,
+         .slack = BATCH_OVERHEAD, .harm = HARM_OF_REQUEST},
+        {"message.max.bytes", MIB + BATCH_OVERHEAD, "log.segment.bytes", 1024 * MIB,
+         .slack = BATCH_OVERHEAD, .harm = HARM_OF_SEGMENT},
+        {"group.min.session.timeout.ms", 6000, "group.max.session.timeout.ms", 1800000,
+         .harm = ", so no consumer can join a classic group"},
+        {"broker.heartbeat.interval.ms", 2000, "broker.session.timeout.ms", 9000,
+         .harm = ", so the controller fences the brokers between their heartbeats",
+         .needs_kraft = true},
 };
 
 /* The value of `key` must match, unless Kafka reads another option in its place. */
@@ -134,14 +150,15 @@ static int check_pair(const Pair *pair, const MrPairs *config, MrError *err) {
 
         if (!read_option(config, pair->low, pair->usual_low, &low) ||
             !read_option(config, pair->high, pair->usual_high, &high) || low < high ||
-            (low == high && !pair->must_differ) || (pair->may_be_off && high < 1))
+            (low == high && !pair->must_differ) ||
+            (pair->slack && low > 0 && low - pair->slack <= high) || (pair->may_be_off && high < 1))
                 return 0;
         int r = mr_fail(err, MR_INVALID, NULL,
                         "%s is %" PRId64 "%s, %s %s, which is %" PRId64
-                        "%s; lower the first or raise the other",
+                        "%s%s; lower the first or raise the other",
                         pair->low, low, has_low ? "" : " (Kafka's default)",
                         low == high ? "as much as" : "more than", pair->high, high,
-                        has_high ? "" : " (Kafka's default)");
+                        has_high ? "" : " (Kafka's default)", pair->harm ?: "");
         return fail_at(has_low ? pair->low : pair->high, r, err);
 }
 
@@ -197,4 +214,14 @@ int option_pairs_check(const MrPairs *config, const KafkaVersion *version, MrErr
                 if (option_find(pairs[i].low, version) && option_find(pairs[i].high, version))
                         r = check_pair(&pairs[i], config, err);
         return r;
+}
+
+void option_pairs_warn(const MrPairs *config, bool is_kraft, MrParts *parts) {
+        for (size_t i = 0; i < MR_ELEMENTS(harmful); i++) {
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
+                if ((is_kraft || !harmful[i].needs_kraft) &&
+                    check_pair(&harmful[i], config, &err) < 0)
+                        mr_parts_warn(parts, "InvalidOption", "spec.kafka.config%s: %s", err.path,
+                                      err.message);
+        }
 }

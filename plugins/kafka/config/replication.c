@@ -2,7 +2,11 @@
 
 #include <inttypes.h>
 
+#include "sdk/own-topics.h"
+#include "spelling.h"
+
 #define USUAL_FACTOR 3
+#define TIERS "rlmm.config.remote.log.metadata.topic."
 
 /* Topics whose replication comes from broker options, with Kafka's defaults. Kafka cannot create
  * one with more replicas than brokers. Writes with acks=all need the minimum in sync, capped at the
@@ -11,6 +15,8 @@ typedef struct Topics {
         const char *factor, *minimum;
         int64_t usual_factor, usual_minimum;
         const char *unmade, *unwritten; /* the consequence of each failure, for the warning */
+        int since, until;               /* as in option-table.h */
+        bool is_of_tiers;
 } Topics;
 
 static const Topics all_topics[] = {
@@ -21,6 +27,13 @@ static const Topics all_topics[] = {
          "consumer groups fail", "consumer groups fail"},
         {"transaction.state.log.replication.factor", "transaction.state.log.min.isr", USUAL_FACTOR,
          2, "transactions fail", "transactions fail"},
+        {"share.coordinator.state.topic.replication.factor",
+         "share.coordinator.state.topic.min.isr", USUAL_FACTOR, 2, "share groups fail",
+         "share groups fail", .since = 402},
+        {TIERS "replication.factor", "min.insync.replicas", USUAL_FACTOR, 1, "tiered storage fails",
+         "tiering pauses", .until = 402, .is_of_tiers = true},
+        {TIERS "replication.factor", TIERS "min.isr", USUAL_FACTOR, 2, "tiered storage fails",
+         "tiering pauses", .since = 403, .is_of_tiers = true},
 };
 
 /* Returns false for a value that the broker resolves, such as ${env:…}. */
@@ -33,6 +46,24 @@ static bool read_option(const KafkaCluster *cluster, const char *key, int64_t us
 
 static const char *own(const KafkaCluster *cluster, const char *key) {
         return mr_pairs_get(&cluster->spec->kafka->config, key) ? "" : " (Kafka's default)";
+}
+
+/* With tieredStorage, tiered.c gives that topic a default that suits the brokers. Another metadata
+ * manager than Kafka's has no topic. */
+static bool needs_check(const KafkaCluster *cluster, const Topics *topics) {
+        const KafkaServer *server = cluster->spec->kafka;
+        const char *manager =
+                mr_pairs_get(&server->config, "remote.log.metadata.manager.class.name");
+        int release = cluster->version->major * 100 + cluster->version->minor;
+
+        if (release < topics->since || (topics->until && release > topics->until))
+                return false;
+        if (!topics->is_of_tiers)
+                return true;
+        if (server->tiered)
+                return mr_pairs_get(&server->config, topics->factor);
+        return mr_is_word(mr_pairs_get(&server->config, TIERED_STORAGE_OPTION), "true") &&
+               (!manager || mr_ends_with(manager, ".TopicBasedRemoteLogMetadataManager"));
 }
 
 static void warn_of_topics(const KafkaCluster *cluster, const Topics *topics, int64_t brokers,
@@ -89,6 +120,7 @@ void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {
         if (brokers == 0 || cluster->resource->is_deleted)
                 return;
         for (size_t i = 0; i < MR_ELEMENTS(all_topics); i++)
-                warn_of_topics(cluster, &all_topics[i], brokers, parts);
+                if (needs_check(cluster, &all_topics[i]))
+                        warn_of_topics(cluster, &all_topics[i], brokers, parts);
         warn_of_missing(cluster, brokers, parts);
 }

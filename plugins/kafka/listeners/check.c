@@ -7,8 +7,11 @@
 
 #include "environment.h"
 #include "renews-only.h"
+#include "spelling.h"
 #include "template.h"
 
+#define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
+#define PRINCIPAL_BUILDER "principal.builder.class"
 #define LABEL "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 
 static const Listener *listener_at(const KafkaCluster *cluster, size_t i) {
@@ -323,6 +326,33 @@ static void warn_of_authentication(const KafkaCluster *cluster, size_t i, MrPart
                                       i, authentication->config.items[k].key);
 }
 
+static bool is_anonymous(const Listener *listener) {
+        const ListenerAuthentication *login = listener->authentication;
+
+        return !login || (login->type == AUTHENTICATION_CUSTOM && login->sasl <= 0 &&
+                          !mr_pairs_get(&login->config, "ssl.client.auth") &&
+                          !mr_pairs_get(&login->config, PRINCIPAL_BUILDER));
+}
+
+/* Other authorizers have rules of their own, and an adopted cluster has inherited options. */
+static void warn_of_anonymous(const KafkaCluster *cluster, size_t i, MrParts *parts) {
+        const KafkaServer *server = cluster->spec->kafka;
+        const Authorization *authorization = server->authorization;
+
+        if (authorization && is_anonymous(listener_at(cluster, i)) && !cluster->spec->inherited &&
+            (authorization->type == AUTHORIZATION_SIMPLE ||
+             authorization->type == AUTHORIZATION_KEYCLOAK) &&
+            !mr_strings_has(&authorization->super_users, "ANONYMOUS") &&
+            !mr_pairs_get(&server->config, PRINCIPAL_BUILDER) &&
+            mr_is_word(mr_pairs_get(&server->config, ALLOW_EVERYONE) ?: "false", "false"))
+                mr_parts_warn(
+                        parts, "Authorizer",
+                        "spec.kafka.listeners[%zu]: the listener %s has no authentication, so "
+                        "its clients are ANONYMOUS, whom no KafkaUser can give a right under "
+                        "spec.kafka.authorization; add authentication, or remove the listener",
+                        i, listener_at(cluster, i)->name);
+}
+
 static void warn_of_super_users(const KafkaCluster *cluster, MrParts *parts) {
         const Authorization *authorization = cluster->spec->kafka->authorization;
 
@@ -349,7 +379,7 @@ static void warn_of_lockout(const KafkaCluster *cluster, MrParts *parts) {
         const KafkaServer *server = cluster->spec->kafka;
 
         if (server->authorization && server->authorization->type == AUTHORIZATION_SIMPLE &&
-            !mr_streq(mr_pairs_get(&server->config, "allow.everyone.if.no.acl.found"), "true") &&
+            !mr_streq(mr_pairs_get(&server->config, ALLOW_EVERYONE), "true") &&
             has_open_broker(cluster))
                 mr_parts_warn(parts, "AuthorizationBegins",
                               "spec.kafka.authorization locks out every client without an ACL as "
@@ -363,6 +393,7 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_of_same_address(cluster, i, parts);
                 warn_of_bootstrap(cluster, i, parts);
                 warn_of_authentication(cluster, i, parts);
+                warn_of_anonymous(cluster, i, parts);
         }
         warn_of_super_users(cluster, parts);
         warn_of_lockout(cluster, parts);

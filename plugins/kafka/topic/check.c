@@ -14,6 +14,8 @@
 #include "spelling.h"
 
 #define LAST_OF_KAFKA_3 309
+#define TIERED "remote.storage.enable"
+#define REFUSED ", so Kafka refuses these options"
 
 const KafkaVersion *topic_version(const KafkaPolicy *policy) {
         if (!policy->kafka)
@@ -139,13 +141,75 @@ static void check_tiered(MrPairs fields, const KafkaPolicy *policy, MrParts *par
         const KafkaSpec *spec = policy->kafka ? policy->kafka->spec : NULL;
 
         if (spec && !spec->kafka->tiered && !spec->inherited &&
-            strcasecmp(mr_pairs_get(&fields, "remote.storage.enable") ?: "", "true") == 0 &&
+            strcasecmp(mr_pairs_get(&fields, TIERED) ?: "", "true") == 0 &&
             strcasecmp(mr_pairs_get(&spec->kafka->config, TIERED_STORAGE_OPTION) ?: "false",
                        "false") == 0)
                 mr_parts_warn(parts, "InvalidOption",
                               "spec.config[\"remote.storage.enable\"]: the spec of the Kafka %s "
                               "has no tiered storage; give it spec.kafka.tieredStorage",
                               policy->cluster);
+}
+
+/* `low` may not exceed `high`; see LogConfig in Kafka's source. -1 is no limit. */
+static const struct Pair {
+        const char *low, *high, *harm;
+        int64_t slack;
+        bool is_of_tiers;
+} pairs[] = {
+        {"max.message.bytes", "socket.request.max.bytes", HARM_OF_REQUEST, BATCH_OVERHEAD},
+        {"max.message.bytes", "segment.bytes", HARM_OF_SEGMENT, BATCH_OVERHEAD},
+        {"min.compaction.lag.ms", "max.compaction.lag.ms", REFUSED},
+        {"local.retention.ms", "retention.ms", REFUSED, .is_of_tiers = true},
+        {"local.retention.bytes", "retention.bytes", REFUSED, .is_of_tiers = true},
+};
+
+static const char *origin(const MrPairs *fields, const char *key) {
+        return mr_pairs_get(fields, key) ? "" : " on the brokers";
+}
+
+/* The Kafka has the warning for a pair of which the topic sets neither. */
+static void check_pair(const struct Pair *pair, const MrPairs *fields, const KafkaPolicy *policy,
+                       MrParts *parts) {
+        const char *own = mr_pairs_get(fields, pair->low) ? pair->low : pair->high;
+        MrArena *arena = mr_parts_arena(parts);
+        int64_t low, high;
+
+        if (!mr_pairs_get(fields, own) ||
+            mr_parse_int(topic_value_in(arena, policy, fields, pair->low) ?: "", &low) < 0 ||
+            mr_parse_int(topic_value_in(arena, policy, fields, pair->high) ?: "", &high) < 0 ||
+            low < -1)
+                return;
+        if (high >= 0 && ((low == -1 && pair->is_of_tiers) || low - pair->slack > high))
+                mr_parts_warn(
+                        parts, "InvalidOption",
+                        "spec.config[\"%s\"]: %s is %" PRId64 "%s, more than %s, which is %" PRId64
+                        "%s%s; lower the first or raise the other",
+                        own, pair->low, low, low == -1 ? " (no limit)" : origin(fields, pair->low),
+                        pair->high, high, origin(fields, pair->high), pair->harm);
+        else if (pair->is_of_tiers && low != high &&
+                 mr_is_word(mr_pairs_get(fields, "remote.log.copy.disable"), "true"))
+                mr_parts_warn(
+                        parts, "InvalidOption",
+                        "spec.config[\"%s\"]: with remote.log.copy.disable, Kafka refuses a %s "
+                        "that differs from %s; set the first to -2",
+                        own, pair->low, pair->high);
+}
+
+static void check_pairs(const MrPairs *fields, const KafkaPolicy *policy, MrParts *parts) {
+        bool is_tiered = mr_is_word(mr_pairs_get(fields, TIERED), "true");
+
+        for (size_t i = 0; i < MR_ELEMENTS(pairs); i++)
+                if (is_tiered || !pairs[i].is_of_tiers)
+                        check_pair(&pairs[i], fields, policy, parts);
+        if (is_tiered &&
+            strstr(topic_value_in(mr_parts_arena(parts), policy, fields, TOPIC_POLICY) ?: "",
+                   "compact"))
+                mr_parts_warn(parts, "InvalidOption",
+                              "spec.config[\"" TIERED "\"]: " TOPIC_POLICY
+                              " has compact%s, and Kafka "
+                              "refuses to tier a compacted topic; remove this option, or "
+                              "set " TOPIC_POLICY " to delete",
+                              origin(fields, TOPIC_POLICY));
 }
 
 static void check_minimum(MrPairs fields, int64_t replicas, MrParts *parts) {
@@ -179,6 +243,7 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
         MrPairs fields = topic_fields(spec, mr_parts_arena(parts));
         check_minimum(fields, replicas, parts);
         check_tiered(fields, policy, parts);
+        check_pairs(&fields, policy, parts);
         check_options(spec, fields, policy, found, parts);
         check_nulls(mr_tree_get(spec, "config"), parts);
         if (!found)

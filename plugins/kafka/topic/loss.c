@@ -25,10 +25,10 @@ const MrPairs *topic_broker_options(const KafkaPolicy *policy) {
         return &((const KafkaSpec *) policy->kafka->spec)->kafka->config;
 }
 
-/* The broker option that gives the default of an option with an effect, or NULL. */
+/* The broker option that gives the default of an option, or NULL. */
 static const Option *default_of(MrArena *arena, const char *key) {
         return option_find(mr_streq(key, "max.message.bytes") ? "message.max.bytes" : key, NULL)
-                       ?: option_find(mr_arena_strf(arena, "log.%s", key), NULL);
+                       ?: option_find(mr_arena_strf(arena, "log.%s", key), NULL) ?: option_find(mr_arena_strf(arena, "log.cleaner.%s", key), NULL);
 }
 
 /* Without a `value` the brokers' default applies. That of a standalone cluster is unknown: NULL. */
@@ -43,6 +43,16 @@ static const char *in_force(MrArena *arena, const KafkaPolicy *policy, const Opt
                 return NULL;
         return retention ? retention_in(arena, retention, topic_broker_options(policy))
                          : mr_pairs_get(topic_broker_options(policy), shared->key) ?: option->effect.usual;
+}
+
+const char *topic_value_in(MrArena *arena, const KafkaPolicy *policy, const MrPairs *fields,
+                           const char *key) {
+        const char *own = mr_pairs_get(fields, key);
+
+        if (own || !policy->kafka || ((const KafkaSpec *) policy->kafka->spec)->inherited)
+                return own;
+        return in_force(arena, policy, topic_option_find(key, NULL) ?: option_find(key, NULL),
+                        NULL);
 }
 
 /* Brokers may have other defaults than their spec. A change goes from the one that keeps most to

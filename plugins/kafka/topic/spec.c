@@ -75,6 +75,21 @@ static const MrColumn columns[] = {
         {},
 };
 
+/* Kafka allows '_' and capitals in a name, and Kubernetes does not. */
+static void explain_name(const MrTree *document, MrTree *warnings _unused_, MrError *err) {
+        const char *name = mr_tree_string(mr_tree_find(document, "metadata.name", false));
+
+        if (mr_is_empty(name) || name[strspn(name, TOPIC_NAME_CHARACTERS)] ||
+            strlen(name) > NAME_LENGTH_MAX)
+                return;
+        for (; err; err = err->next)
+                if (mr_streq(err->path, "metadata.name")) {
+                        _cleanup_free_ char *former = err->message;
+                        err->message = mr_strf("%s, and put the name for Kafka into spec.topicName",
+                                               former);
+                }
+}
+
 const MrKind topic_kind = {
         .group = "kafka.strimzi.io",
         .versions = versions,
@@ -89,6 +104,7 @@ const MrKind topic_kind = {
         .about_kind = "Kafka",
         .about_label = CLUSTER_LABEL,
         .finalizer = "strimzi.io/topic-operator",
+        .explain = explain_name,
         .doc = "A topic of a Kafka cluster; the label strimzi.io/cluster names the cluster.",
 };
 

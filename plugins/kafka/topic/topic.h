@@ -108,6 +108,9 @@ void topic_foresee(const KafkaPolicy *policy, const char *name, TopicMerge merge
 /* The default that Kafka applies to the topic, if it keeps more than that of the brokers' spec. */
 const char *topic_longer_default(const TopicChange *change, const char *key, MrArena *arena);
 bool topic_is_compacted(const TopicChange *change, MrArena *arena);
+/* The value of a known option among the fields, or by the brokers' spec. NULL: it is unknown. */
+const char *topic_value_in(MrArena *arena, const KafkaPolicy *policy, const MrPairs *fields,
+                           const char *key);
 /* The policy must have a Kafka. */
 const MrPairs *topic_broker_options(const KafkaPolicy *policy);
 

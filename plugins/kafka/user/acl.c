@@ -20,6 +20,7 @@
 #define RULE_DENY 1
 #define RULE_PATH "spec.authorization.acls[%zu]"
 #define NAMED_MAX 3U
+#define RANGES_SINCE "4.4-IV1"
 
 static const MrEnum authorization_types[] = {{"simple", 0, "ACLs that Kafka's authorizer keeps."},
                                              {}};
@@ -141,10 +142,40 @@ static const char *name_problem(MrArena *arena, const AclResource *resource) {
         return NULL;
 }
 
+/* An address range in CIDR notation. */
+static bool is_range(MrArena *arena, const char *host) {
+        size_t n = strcspn(host, "/");
+        int64_t bits;
+
+        return host[n] && mr_matches(host, "[0-9A-Fa-f.:]+/[0-9]{1,3}") &&
+               mr_java_address(arena, mr_arena_strndup(arena, host, n)) &&
+               mr_parse_int(host + n + 1, &bits) == 0 && bits <= (strchr(host, ':') ? 128 : 32);
+}
+
+/* A cluster that millrace does not run may have any metadata version. */
+static bool takes_ranges(const KafkaPolicy *policy) {
+        const KafkaVersion *version = topic_version(policy);
+
+        if (!version)
+                return true;
+        const MrTree *kafka = policy->kafka->tree;
+        const KafkaMetadata *metadata = kafka_metadata(
+                mr_tree_string(mr_tree_find(kafka, "status.kafkaMetadataVersion", false))
+                        ?: mr_tree_string(mr_tree_find(kafka, "spec.kafka.metadataVersion", false))
+                        ?: version->metadata_version);
+        return !metadata || metadata->level >= kafka_metadata(RANGES_SINCE)->level;
+}
+
 /* Why the host probably matches no client; NULL: it can match. */
-static const char *host_problem(MrArena *arena, const AclRule *rule) {
+static const char *host_problem(MrArena *arena, const KafkaPolicy *policy, const AclRule *rule) {
         if (mr_is_empty(rule->host) || mr_streq(rule->host, "*"))
                 return NULL;
+        if (is_range(arena, rule->host))
+                return takes_ranges(policy)
+                               ? NULL
+                               : "a range of addresses works only from the metadata "
+                                 "version " RANGES_SINCE
+                                 "; upgrade the cluster, or write one rule for each address";
         const char *address = mr_java_address(arena, rule->host);
         if (!address)
                 return "is not an IP address, so the rule may match no client; write one address, "
@@ -172,7 +203,7 @@ void user_warn_of_acls(const User *user) {
                 if (problem)
                         mr_parts_warn(parts, "IneffectiveRule", RULE_PATH ".resource.name: %s", i,
                                       problem);
-                problem = host_problem(user->arena, rule);
+                problem = host_problem(user->arena, &user->policy, rule);
                 if (problem)
                         mr_parts_warn(parts, "IneffectiveRule", RULE_PATH ".host: %s", i, problem);
         }

@@ -227,7 +227,9 @@ static void replication_that_cannot_work_is_told(void **state _unused_) {
                 /* Kafka asks for no more replicas in sync than there are. */
                 {"1", ONE_REPLICA ", min.insync.replicas: 2", NULL},
                 {"1",
-                 "offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: 1",
+                 "offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: "
+                 "1, "
+                 "share.coordinator.state.topic.replication.factor: 1",
                  NULL},
                 {"3", "default.replication.factor: 2, min.insync.replicas: 3",
                  "min.insync.replicas is 3, more than default.replication.factor, which is 2, so "

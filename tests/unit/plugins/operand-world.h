@@ -10,7 +10,7 @@
 /* What a cluster with one broker needs, so that nothing is to be warned of. */
 #define ONE_REPLICA                                                                                \
         "offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: 1, "       \
-        "transaction.state.log.min.isr: 1"
+        "transaction.state.log.min.isr: 1, share.coordinator.state.topic.replication.factor: 1"
 
 typedef struct World {
         Plugins plugins;

@@ -185,7 +185,7 @@ static void a_drain_spares_the_last_two_voters(void **state _unused_) {
         sim_node_down(sim, node, SIM_FAILED);
         sim_lose_disk(sim, sim_claim_of(sim, node), false);
         sim_run(sim, SIM_SEC);
-        assert_int_equal(sim_quorum_size(sim), 2);
+        assert_int_equal(sim_quorum_size(sim), 3);
         sim_machine_drain(sim, sim->machines[0], true);
         sim_machine_drain(sim, sim->machines[1], true);
         sim_run(sim, 5 * SIM_SEC);
@@ -215,7 +215,7 @@ static void a_founder_that_joined_again_never_founds(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
         SimNode *node = sim_node(sim, "c-a-1");
 
-        /* The first time, the node loses its vote before it is renewed. */
+        /* The second time, no file can be written before the node is renewed. */
         for (int i = 0; i < 2; i++) {
                 sim->apply_fails = i == 0 ? 0 : 100;
                 sim_node_down(sim, node, SIM_FAILED);

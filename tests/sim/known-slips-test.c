@@ -37,6 +37,9 @@ static const Case cases[] = {
          "machines-dual; down c-dual-2; move c-dual-2"},
         {"a drain keeps the only copy of a broker that is down",
          "machines-dual; down c-dual-2; drain c-dual-2"},
+        {"a node whose disk was unmounted still votes when another node fails",
+         "machines-dual; unmount c-dual-1; wait 20; down c-dual-2 & heal c-dual-1; "
+         "expect-majority"},
         {"a discard keeps the only copy in an offline directory",
          "hosts-jbod; discard c-brokers-2 & offline c-brokers-2"},
         {"renewing the broker that was last in sync leaves the other replicas whole, with ELR",

@@ -151,6 +151,25 @@ static void the_claim_of_a_missing_controller_stays_while_it_votes(void **state 
         assert_int_equal(sim->n_data_removed, 1);
 }
 
+static void a_controller_without_its_disk_votes_until_it_is_removed(void **state _unused_) {
+        for (int has_unit = 0; has_unit < 2; has_unit++) {
+                _cleanup_(sim_freep) Sim *sim = begin();
+
+                grow(sim);
+                sim_node_down(sim, sim_node(sim, "c-b-4"), SIM_FAILED);
+                sim_lose_disk(sim, "data-c-b-4", true);
+                sim_run(sim, 120 * SIM_SEC);
+                EXPECT_VOTERS(sim, "2", "3", "4");
+                if (!has_unit)
+                        vanish(sim, "c-b-4");
+                sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 2}");
+                sim_run(sim, 120 * SIM_SEC);
+                EXPECT_VOTERS(sim, "2", "3");
+                if (sim->violation)
+                        fail_with(sim, "without a disk");
+        }
+}
+
 static void controllers_that_a_restore_left_out_vote_again_when_they_return(void **state _unused_) {
         static const char pool[] = "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
                                    "metadata: {name: d, labels: {strimzi.io/cluster: c}}\n"
@@ -351,6 +370,7 @@ int main(void) {
                 cmocka_unit_test(controllers_come_and_go),
                 cmocka_unit_test(no_vote_is_taken_while_others_are_needed),
                 cmocka_unit_test(the_claim_of_a_missing_controller_stays_while_it_votes),
+                cmocka_unit_test(a_controller_without_its_disk_votes_until_it_is_removed),
                 cmocka_unit_test(controllers_that_a_restore_left_out_vote_again_when_they_return),
                 cmocka_unit_test(one_that_does_not_come_up_gets_no_vote),
                 cmocka_unit_test(the_daemon_may_end_after_each_step),

@@ -28,3 +28,5 @@ const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings
 const char *dynamic_kept_servers(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether a running broker needs this leaving controller until the broker has restarted. */
 bool dynamic_is_needed(const KafkaCluster *cluster, const KafkaNode *leaving);
+/* quorum.c: whether the quorum lists the id as an observer, with another disk than its vote. */
+bool dynamic_follows_with_another(const KafkaCluster *cluster, const KafkaNode *node);

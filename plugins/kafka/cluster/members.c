@@ -77,10 +77,33 @@ static bool take_vote_of(const KafkaCluster *cluster, const KafkaNode *node, MrP
         return true;
 }
 
-/* Removes the vote of a lost disk. Its replacement cannot vote before that. */
+/* A missing disk may only be unmounted, and a node without a vote cannot help to elect a leader.
+ * So only the node's process shows that its disk was replaced. If the disk with the vote follows
+ * too, the observer is a clone. */
+static bool has_replaced_disk(const KafkaCluster *cluster, const KafkaNode *node) {
+        SeenMember seen = MR_GET(cluster->view->observers, ID_KEY(node->id));
+
+        return node->joins && dynamic_follows_with_another(cluster, node) &&
+               is_of_this_process(cluster, node, seen) && mr_number_or(seen.lag, -1) >= 0 &&
+               look_lags(cluster, node);
+}
+
+/* Ephemeral storage cannot return, and the next pod of a founder may format it with the old id.
+ * A container that only restarts keeps it. */
+static bool drops_ephemeral_disk(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return node->joins && kafka_vote_of(cluster, node->id) &&
+               storage_volume_at(node->storage, node->metadata)->type == STORAGE_EPHEMERAL &&
+               (!fact || fact->state == MR_NODE_ABSENT || fact->state == MR_NODE_STOPPING ||
+                fact->state == MR_NODE_STOPPED);
+}
+
+/* Removes the vote of a replaced disk. The new one cannot vote before that. */
 static bool take_lost_vote(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].joins && kafka_vote_of(cluster, cluster->nodes[i].id))
+                if (has_replaced_disk(cluster, &cluster->nodes[i]) ||
+                    drops_ephemeral_disk(cluster, &cluster->nodes[i]))
                         return take_vote_of(cluster, &cluster->nodes[i], parts);
         return false;
 }
@@ -135,6 +158,17 @@ static bool take_vanished_vote(const KafkaCluster *cluster, MrParts *parts) {
                 if (kafka_vote_of(cluster, node.id) &&
                     mr_streq(claim.identity.cluster_id, cluster->id) &&
                     mr_streq(claim.identity.role, "kafka") &&
+                    !is_member(cluster, kafka_id_text(cluster, node.id)))
+                        return take_vote_of(cluster, &node, parts);
+        }
+        return false;
+}
+
+/* The same for one whose disk is gone too. The status shows that it was ours. */
+static bool take_diskless_vote(const KafkaCluster *cluster, MrParts *parts) {
+        for (size_t i = 0; i < cluster->voters.n; i++) {
+                const KafkaNode node = {.id = cluster->voters.items[i].id};
+                if (cluster->voters.items[i].had_data && look_lags(cluster, &node) &&
                     !is_member(cluster, kafka_id_text(cluster, node.id)))
                         return take_vote_of(cluster, &node, parts);
         }
@@ -234,7 +268,8 @@ static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
                                       "the voters do not change: no controller would remain; "
                                       "take the change of the node pools back, or add a new pool "
                                       "of controllers");
-        if (take_lost_vote(cluster, parts) || take_vanished_vote(cluster, parts))
+        if (take_lost_vote(cluster, parts) || take_vanished_vote(cluster, parts) ||
+            take_diskless_vote(cluster, parts))
                 return;
         if (paused && kafka_voters_stage(cluster) != MR_STAGE_END && n_voters % 2 == 1)
                 mr_parts_block(parts, "ProcedureWaits", "the voters do not change: %s", paused);

@@ -10,6 +10,7 @@
 #include "findings.h"
 #include "ids.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/health/look.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "sdk/adoption.h"
 #include "sdk/assumed.h"
@@ -236,18 +237,16 @@ const char *kafka_vote_of(const KafkaCluster *cluster, int64_t id) {
         return NULL;
 }
 
-/* Whether the controller is an observer with a different disk than its voter entry. The directory
- * is compared because a new voter stays listed as an observer for a while. */
-static bool follows_with_another(const KafkaCluster *cluster, const KafkaNode *node) {
-
+/* The directory is compared because a new voter stays listed as an observer for a while. */
+bool dynamic_follows_with_another(const KafkaCluster *cluster, const KafkaNode *node) {
         const char *vote = kafka_vote_of(cluster, node->id),
                    *directory = MR_GET(cluster->view->observers, ID_KEY(node->id)).directory;
 
         return vote && directory && !mr_ends_with(vote, directory);
 }
 
-/* Whether the controller has lost the disk of its voter entry: the disk is missing or empty, or the
- * quorum lists it as an observer. */
+/* Whether the controller lacks the disk of its voter entry: the disk is missing or empty, or the
+ * quorum lists it as an observer. That decides how it formats a disk, and removes no vote. */
 static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
         MrClaimFact claim = metadata_claim(cluster, node);
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
@@ -255,7 +254,7 @@ static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
         /* The disk of a machine that is offline is unknown, not gone. */
         if (fact && fact->state == MR_NODE_UNKNOWN)
                 return false;
-        if (claim.lost_data.yes || follows_with_another(cluster, node))
+        if (claim.lost_data.yes || dynamic_follows_with_another(cluster, node))
                 return true;
         if (!claim.is_seen)
                 return !fact || fact->state != MR_NODE_RUNNING;
@@ -268,7 +267,7 @@ static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
 static bool rejoins(const KafkaCluster *cluster, const KafkaNode *node) {
         return cluster->is_dynamic && voters_seen(cluster) && node->entry &&
                !mr_node_is_foreign(cluster->facts, node->name) &&
-               (!kafka_may_vote(cluster, node->id) || follows_with_another(cluster, node));
+               (!kafka_may_vote(cluster, node->id) || dynamic_follows_with_another(cluster, node));
 }
 
 /* A running static quorum cannot take a new controller. In a dynamic quorum, the new controller
@@ -336,6 +335,7 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         continue;
                 }
                 if (kafka_is_joining(cluster, node) && !metadata_claim(cluster, node).is_unread &&
+                    !look_has_lost_log(cluster, node) &&
                     !kafka_has_effect(cluster, KAFKA_KEEPS_MEMBERS))
                         kafka_note(cluster, "ControllerScaling",
                                    "%s does not vote yet: it becomes a voter once it has caught up",

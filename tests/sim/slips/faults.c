@@ -1,5 +1,6 @@
 /* What happens to a cluster without its user. The table at the end lists the steps. */
 
+#include "sim/world/messages/mounts.h"
 #include "sim/world/messages/origins.h"
 #include "slips.h"
 
@@ -24,6 +25,19 @@ static void wipe(Slip *slip, const char *node, char *rest _unused_) {
         for (size_t i = 0; (disk = sim_kafka_disk(slip->sim, node, i)); i++)
                 sim_kafka_wipe(slip->sim, disk);
         sim_kafka_heal(slip->sim, node);
+}
+
+static void unmount(Slip *slip, const char *node, char *rest _unused_) {
+        sim_mounts_remove(slip->sim, node);
+}
+
+static void expect_majority(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        Sim *sim = slip->sim;
+
+        for (int i = 0; i < slip_patience_sec(sim) && !sim_mounts_cluster_serves(sim); i++)
+                sim_run(sim, SIM_SEC);
+        if (!sim_mounts_cluster_serves(sim))
+                sim_violated(sim, "Progress: two intact nodes of three do not serve");
 }
 
 /* The last one, because the first has the metadata. */
@@ -200,24 +214,26 @@ static void create_topic(Slip *slip, const char *name, char *factor) {
 }
 
 const SlipStep slip_faults[] = {
-        {"down", down},             /* NODE: it stops, and cannot start */
-        {"kill", kill_node},        /* NODE: the same without a clean shutdown */
-        {"crash", crash},           /* NODE: it is killed, and returns when its session is over */
-        {"heal", heal},             /* NODE */
-        {"wipe", wipe},             /* NODE: it is killed, and its disks lose their data */
-        {"offline", offline},       /* NODE: a disk fails, and keeps its data */
-        {"fill", fill},             /* NODE: a disk is full */
-        {"lose-files", lose_files}, /* NODE: its disks lose their data while it runs */
-        {"freeze", freeze},         /* NODE: it runs, and answers nobody */
-        {"stuck", make_stuck},      /* NODE: no follower can fetch from its process */
-        {"misname", misname},       /* NODE OTHER: its process presents the other's certificate */
-        {"stale", make_stale},      /* NODE: its metadata stays as it is */
-        {"expire", expire},         /* NODE: the same, and it loses its session */
-        {"chmod", close_files},     /* NODE: on hosts, its user cannot read its files */
-        {"chown", take_claim},      /* NODE: the top folder of its claim belongs to root */
-        {"chown-data", take_data},  /* NODE: so does all below it, until the node is healed */
-        {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */
-        {"prune", prune},           /* Argo CD prunes */
+        {"down", down},       /* NODE: it stops, and cannot start */
+        {"kill", kill_node},  /* NODE: the same without a clean shutdown */
+        {"crash", crash},     /* NODE: it is killed, and returns when its session is over */
+        {"heal", heal},       /* NODE */
+        {"wipe", wipe},       /* NODE: it is killed, and its disks lose their data */
+        {"unmount", unmount}, /* NODE: on hosts, it stops and lacks its disks until healed */
+        {"expect-majority", expect_majority}, /* the cluster serves although a node is down */
+        {"offline", offline},                 /* NODE: a disk fails, and keeps its data */
+        {"fill", fill},                       /* NODE: a disk is full */
+        {"lose-files", lose_files},           /* NODE: its disks lose their data while it runs */
+        {"freeze", freeze},                   /* NODE: it runs, and answers nobody */
+        {"stuck", make_stuck},                /* NODE: no follower can fetch from its process */
+        {"misname", misname},      /* NODE OTHER: its process presents the other's certificate */
+        {"stale", make_stale},     /* NODE: its metadata stays as it is */
+        {"expire", expire},        /* NODE: the same, and it loses its session */
+        {"chmod", close_files},    /* NODE: on hosts, its user cannot read its files */
+        {"chown", take_claim},     /* NODE: the top folder of its claim belongs to root */
+        {"chown-data", take_data}, /* NODE: so does all below it, until the node is healed */
+        {"terminate", terminate},  /* NODE: another client of Kubernetes deletes a claim */
+        {"prune", prune},          /* Argo CD prunes */
         {"daemon", restart_daemon},
         {"upgrade", upgrade},        /* [IMAGE]: of millrace. No machine can pull …/missing:… */
         {"kubernetes", set_release}, /* MINOR: it begins with 34 */

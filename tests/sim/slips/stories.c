@@ -135,6 +135,13 @@ static const struct {
         {OWN | ONCE, "add-user u; snapshot; delete KafkaUser/u; expect-passwords u 0 1; go-back"},
         {OWN | ONCE, "add-user u; snapshot; new-password u; expect-passwords u 1 1; go-back"},
         {OWN | ONCE, "snapshot; $S=4; create-topic fresh 1; go-back; $S=4"},
+        /* A disk is unmounted, and returns. */
+        {HOSTS | OWN, "unmount $A; wait 20; down $B & heal $A; expect-majority"},
+        {HOSTS | OWN,
+         "hold $A; unmount $A; daemon; down $B & heal $A; release $A; expect-majority"},
+        {HOSTS | OWN, "unmount $A; restart $B; " ROLL "; heal $A; expect-recovery"},
+        {HOSTS | OWN, "unmount $A & unmount $B & unmount $C; daemon; heal $A & heal $B & heal $C; "
+                      "expect-recovery"},
         /* Owners and modes change under a running node. */
         {HOSTS | OWN, "chmod $A; expect-return $A"},
         {HOSTS | OWN, "chown $A & chown $B; $R"},

@@ -235,6 +235,68 @@ static void a_former_node_with_the_same_id_gets_no_vote(void **state _unused_) {
         }
 }
 
+/* The process of c-a-1 began at second 100, and its vote is that of the disk d1. */
+static void only_a_process_with_another_disk_ends_a_vote(void **state _unused_) {
+#define DOWN "{\"lag\": 9, \"last_caught_up_ms\": -1}"
+#define FOLLOWS(directory, lag, sec)                                                               \
+        "\"1\": {\"directory\": \"" directory "\", \"lag\": " lag ", \"last_fetch_ms\": " sec "00" \
+        "0}"
+        static const struct {
+                const char *state, *vote, *other, *observer, *expected;
+        } cases[] = {
+                {"running", DOWN, VOTER, FOLLOWS("new", "0", "101"), "1/d1"},
+                {"starting", DOWN, VOTER, FOLLOWS("new", "5000", "101"), "1/d1"},
+                {"failed", DOWN, VOTER, "", ""},
+                {"starting", DOWN, VOTER, "", ""},
+                {"running", DOWN, VOTER, FOLLOWS("d1", "0", "101"), ""},
+                /* Kafka lists an observer for five minutes after its end. */
+                {"stopped", DOWN, VOTER, FOLLOWS("new", "0", "101"), ""},
+                {"starting", DOWN, VOTER, FOLLOWS("new", "0", "99"), ""},
+                {"starting", DOWN, VOTER, FOLLOWS("new", "-1", "101"), ""},
+                /* The observer is a clone, or the rest would have no majority. */
+                {"running", VOTER, VOTER, FOLLOWS("new", "0", "101"), ""},
+                {"running", DOWN, DOWN, FOLLOWS("new", "0", "101"), ""},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(world_freep) World *world =
+                        world_of(KRAFT_CLUSTER("") POOL("a", "3", "broker, controller", ""));
+                _cleanup_(mr_tree_freep) MrTree *nodes = mr_json_parse(THREE);
+                _cleanup_buf_ MrBuf text = {};
+                _cleanup_free_ char *view = mr_strf(
+                        "{\"quorum\": {\"leader\": 0, \"voters\": {\"0\": " VOTER ", \"1\": %s, "
+                        "\"2\": %s}}, \"voters\": {\"\": {\"0/d0\": \"votes\", \"1/d1\": "
+                        "\"votes\", \"2/d2\": \"votes\"}}, \"observers\": {%s}}",
+                        cases[i].vote, cases[i].other, cases[i].observer);
+                mr_tree_set_int(mr_tree_get(nodes, "c-a-1"), "since", 100);
+                mr_tree_set_string(mr_tree_get(nodes, "c-a-1"), "state", cases[i].state);
+                mr_json_write(nodes, 0, &text);
+                world_see_nodes(world, text.data);
+                world_see_view(world, "kafka", view);
+                assert_members(world, "voter/", cases[i].expected);
+        }
+}
+
+static void an_ephemeral_disk_loses_its_vote_with_its_pod(void **state _unused_) {
+        for (int ends = 0; ends < 2; ends++) {
+                _cleanup_(world_freep) World *world =
+                        world_of(KRAFT_CLUSTER("") EPHEMERAL("a", "3"));
+                _cleanup_(mr_tree_freep) MrTree *nodes = mr_json_parse(THREE);
+                _cleanup_buf_ MrBuf text = {};
+
+                mr_tree_set_string(mr_tree_get(nodes, "c-a-1"), "state",
+                                   ends ? "stopping" : "failed");
+                mr_json_write(nodes, 0, &text);
+                world_see_nodes(world, text.data);
+                world_see_view(world, "kafka",
+                               "{\"quorum\": {\"leader\": 0, \"voters\": {\"0\": " VOTER
+                               ", \"1\": " DOWN ", \"2\": " VOTER "}}, \"voters\": {\"\": "
+                               "{\"0/d0\": \"votes\", \"1/d1\": \"votes\", \"2/d2\": "
+                               "\"votes\"}}}");
+                assert_members(world, "voter/", ends ? "1/d1" : "");
+        }
+}
+
 static void who_leaves_loses_its_vote_first(void **state _unused_) {
         static const char yaml[] = KRAFT_CLUSTER("") POOL("a", "2", "broker, controller", "");
 
@@ -314,6 +376,8 @@ int main(void) {
                 cmocka_unit_test(a_joined_controller_without_a_vote_may_go),
                 cmocka_unit_test(who_follows_gets_a_vote),
                 cmocka_unit_test(a_former_node_with_the_same_id_gets_no_vote),
+                cmocka_unit_test(only_a_process_with_another_disk_ends_a_vote),
+                cmocka_unit_test(an_ephemeral_disk_loses_its_vote_with_its_pod),
                 cmocka_unit_test(who_leaves_loses_its_vote_first),
                 cmocka_unit_test(of_two_controllers_one_may_leave),
                 cmocka_unit_test(a_broker_that_is_gone_is_not_registered),

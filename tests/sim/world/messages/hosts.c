@@ -1,6 +1,7 @@
 /* Runs the units of the simulated hosts as processes of the model. A claim has the number of its
  * disk under the key "disk", so the disk follows wherever the host puts the claim. */
 
+#include "mounts.h"
 #include "objects.h"
 #include "origins.h"
 
@@ -186,6 +187,7 @@ void hosts_heal(Sim *sim, const char *name) {
         SimNode *node = sim_node(sim, name);
 
         sim_origin_restore(sim, name);
+        sim_mounts_restore(sim, name);
         if (!node)
                 return;
         node->is_broken = false;

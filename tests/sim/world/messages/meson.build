@@ -15,6 +15,7 @@ sim_sources += files(
   'kubernetes.c',
   'ledger.c',
   'load.c',
+  'mounts.c',
   'names.c',
   'options.c',
   'origins.c',

@@ -453,6 +453,33 @@ static void controllers_that_lost_their_disks_leave_only_the_way_back(void **sta
         assert_settled(sim, "ZooKeeper");
 }
 
+static void an_unmounted_disk_of_the_controller_begins_no_rollback(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        MrTree *claim = mr_tree_copy(mr_tree_get(sim->claims, "data-c-controller-2"));
+        sim_node_down(sim, sim_node(sim, "c-controller-2"), SIM_DOWN);
+        sim_lose_disk(sim, "data-c-controller-2", true);
+        sim_run(sim, 60 * SIM_SEC);
+        mr_tree_set(sim->claims, "data-c-controller-2", claim);
+        sim_host_changed(sim);
+        assert_string_equal(condition(sim, "procedure.phase"), "CopyingMetadata");
+        reach_despite(sim, "AwaitingApproval", NULL);
+}
+
+static void a_rollback_waits_until_a_missing_disk_is_given_up(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        sim_node_down(sim, sim_node(sim, "c-controller-2"), SIM_DOWN);
+        sim_lose_disk(sim, "data-c-controller-2", true);
+        patch(sim, ASK("disabled"));
+        sim_run(sim, 5 * SIM_SEC);
+        assert_waits(sim, "the disk of c-controller-2 is missing");
+        assert_true(sim_renew(sim, "c-controller-2") >= 0);
+        reach_despite(sim, "ZooKeeper", NULL);
+}
+
 static void the_znodes_of_a_forgotten_migration_are_removed(void **state) {
         static const char *const requests[] = {ASK("rollback"), ASK("migration")};
         Sim *sim = *state;
@@ -692,6 +719,8 @@ int main(void) {
                 WITH_POOLS(a_spec_without_a_version_does_not_upgrade_a_migrated_cluster),
                 WITH_POOLS(a_migration_without_its_pools_asks_for_them),
                 WITH_POOLS(a_migrated_broker_does_not_start_on_a_vanished_disk),
+                WITH_POOLS(an_unmounted_disk_of_the_controller_begins_no_rollback),
+                WITH_POOLS(a_rollback_waits_until_a_missing_disk_is_given_up),
                 WITH_POOLS(a_missing_topic_stops_the_migration_until_the_user_accepts_that),
                 WITH_POOLS(an_approval_lets_a_migration_go_on_without_a_topic),
                 WITH_POOLS(a_topic_that_millrace_deletes_does_not_stop_a_migration),

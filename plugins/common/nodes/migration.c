@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "claim-fact.h"
+#include "claim.h"
 #include "cluster.h"
 #include "owner.h"
 #include "plugins/common/version.h"
@@ -40,11 +40,22 @@ static void count_settings(Migration *m, const MrTree *settings) {
         modes[migration_mode(settings)] = true;
 }
 
-static void find_nodes(Migration *m, const char *name, const char *owner, const MrFacts *facts) {
+/* A node has its owner on its disk, which may be unmounted. Controllers that seem to be gone would
+ * begin a rollback. Once they are being removed, no new disk could end the wait. */
+static bool lacks_disk(const Migration *m, const MrResource *resource, const MrFacts *facts,
+                       const MrNodeFact *fact) {
+        return !fact->owner && m->recorded <= MIGRATION_REVERTING_BROKERS &&
+               mr_claim_node_had_data(facts, resource->ns, fact->node, m->cluster_id);
+}
+
+static void find_nodes(Migration *m, const MrResource *resource, const char *owner,
+                       const MrFacts *facts) {
         const MrNodeFact *fact;
 
-        for (size_t i = 0; (fact = mr_facts_next_node(facts, name, &i));) {
+        for (size_t i = 0; (fact = mr_facts_next_node(facts, resource->name, &i));) {
                 if (fact->state == MR_NODE_UNKNOWN && mr_streq(fact->owner ?: owner, owner))
+                        m->unseen_node = fact->node;
+                else if (fact->state != MR_NODE_ABSENT && lacks_disk(m, resource, facts, fact))
                         m->unseen_node = fact->node;
                 if (fact->state == MR_NODE_ABSENT || !mr_streq(fact->owner, owner))
                         continue;
@@ -88,7 +99,7 @@ static void read_record(Migration *m, const MrResource *resource, const MrFacts 
         m->recorded = procedure.kind ? (MigrationPhase) procedure.phase : MIGRATION_NONE;
         if (record.cluster_id && mr_matches(record.cluster_id, CLUSTER_ID_PATTERN))
                 m->cluster_id = mr_arena_strdup(arena, record.cluster_id);
-        if (record.kafka_version && !m->version)
+        if (record.kafka_version)
                 m->version = mr_arena_strdup(arena, record.kafka_version);
 }
 
@@ -159,9 +170,9 @@ static MigrationPhase find_phase(const Migration *m, const MrResource *resource)
 Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena *arena) {
         Migration m = {};
 
-        find_nodes(&m, resource->name, cluster_key(arena, resource), facts);
         find_claims(&m, resource, facts, arena);
         read_record(&m, resource, facts, arena);
+        find_nodes(&m, resource, cluster_key(arena, resource), facts);
         m.phase = find_phase(&m, resource);
         m.is_active = m.phase != MIGRATION_NONE && m.phase != MIGRATION_CHECKING;
         /* The status may not show the finish yet, or may come from a backup. */

@@ -275,6 +275,10 @@ static const char *advance(Run *run) {
         driven->undoes |=
                 mr_streq(run->asked, "rollback") ||
                 (mr_streq(run->asked, "disabled") && m->phase != MIGRATION_AWAITING_APPROVAL);
+        if (m->unseen_node &&
+            mr_facts_node(run->cluster->facts, m->unseen_node)->state != MR_NODE_UNKNOWN)
+                return mr_arena_strf(run->cluster->arena, "the disk of %s is missing",
+                                     m->unseen_node);
         if (m->unseen_node)
                 return mr_arena_strf(run->cluster->arena, "the host of %s is offline",
                                      m->unseen_node);

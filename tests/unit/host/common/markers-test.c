@@ -151,6 +151,26 @@ static void a_node_that_is_made_again_is_known_at_once(void **state) {
         assert_true(is_known(f));
 }
 
+static void no_new_claim_is_made_under_an_empty_mount_point(void **state) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        HostFixture *f = *state;
+        HostIdentity identity;
+        HostStep step = begin(f, &identity);
+
+        step.claim = "data-a-1";
+        shell(f, "mv " CLAIM " away");
+        assert_true(host_claim_create(f->root, f->config, &step, &err) < 0);
+        assert_non_null(strstr(err.message, "/" CLAIM " is missing"));
+        assert_true(shell_says(f, "test ! -e data/data-a-1"));
+        shell(f, "mv away " CLAIM);
+        assert_true(host_claim_create(f->root, f->config, &step, NULL) >= 0);
+
+        /* The disk is lost, and its node starts empty. */
+        shell(f, "rm -r " CLAIM " data/data-a-1");
+        make(f, &identity, 1);
+        assert_true(host_claim_create(f->root, f->config, &step, NULL) >= 0);
+}
+
 static void markers_are_found_by_their_claim(void **state _unused_) {
         static const char *const paths[] = {"/d/a-1-x/data/m", "/d/a-1/data/log/meta",
                                             "/d/a-10/data/n", "/d/a-2/other"};
@@ -192,6 +212,7 @@ int main(void) {
                 TEST(whatever_is_removed_the_node_stays_known),
                 TEST(data_that_was_given_up_is_not_waited_for),
                 TEST(a_node_that_is_made_again_is_known_at_once),
+                TEST(no_new_claim_is_made_under_an_empty_mount_point),
                 cmocka_unit_test(markers_are_found_by_their_claim),
                 TEST(a_missing_metadata_log_is_reported),
         };

@@ -9,7 +9,10 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-#define NEW_ID "'rm /etc/machine-id; systemd-machine-id-setup; reboot'"
+/* systemd would take the id from the copy that D-Bus keeps on Debian. */
+#define NEW_ID "'rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup; reboot'"
+/* A reboot would start its nodes, and they or its daemon reach the live cluster. */
+#define POWER_OFF "power it off, and make a machine from a template as hosts.md describes"
 
 static const char *fact(const Newcomer *one, const char *name) {
         return mr_tree_get_string(one->facts, name);
@@ -55,23 +58,28 @@ static bool is_same_machine(const Newcomer *one, const MrTree *host) {
                 one->port == mr_tree_int(mr_tree_find(host, "spec.port", false), 22));
 }
 
+/* Whether it was copied from a machine that millrace had begun to use. */
+static bool was_in_use(const Newcomer *one) {
+        return fact(one, "has_nodes") || fact(one, "brain");
+}
+
 static int id_check(Newcomer *one, const MrTree *hosts, MrError *err) {
         const MrTree *twin = host_with(hosts, "spec.machineId", fact(one, "machine_id"));
-        const char *name = host_text(twin, "metadata.name"), *host = one->login.host;
+        const char *name = host_text(twin, "metadata.name"), *host = one->login.host,
+                   *remedy = was_in_use(one) ? POWER_OFF : "run " NEW_ID " there";
 
         if (has_id(one, "machine_id", sd_id128_get_machine) &&
             !has_id(one, "boot_id", sd_id128_get_boot))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s has the machine id of this host, so it is a clone; run " NEW_ID
-                               " there",
-                               host);
+                               "%s has the machine id of this host, so it is a clone; %s", host,
+                               remedy);
         if (!twin)
                 return 0;
         if (!is_same_machine(one, twin))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s has the machine id of host %s; if it is a clone, run " NEW_ID
-                               " there; if %s has moved, run 'millctl host add %s=%s@%s'",
-                               host, name, name, name, one->login.user, host);
+                               "%s has the machine id of host %s; if it is a clone, %s; only if it "
+                               "is %s itself, run 'millctl host add %s=%s@%s'",
+                               host, name, remedy, name, name, one->login.user, host);
         free(one->name);
         one->name = mr_strdup(name);
         one->is_known = true;
@@ -104,12 +112,12 @@ static int name_check(Newcomer *one, const MrTree *hosts, const char *replaces, 
 int host_nodes_check(const MrTree *facts, const char *host, MrError *err) {
         if (!mr_tree_get(facts, "has_nodes"))
                 return 0;
-        return mr_fail(err, MR_INVALID, NULL,
-                       "%s has nodes already, in /etc/millrace/nodes; use a fresh machine. If "
-                       "their data is not needed, delete their resources with "
-                       "the millraced that made them. If that one is lost, add --with-nodes, and "
-                       "adopt them",
-                       host);
+        return mr_fail(
+                err, MR_INVALID, NULL,
+                "%s has nodes already, in /etc/millrace/nodes; if it is a clone, " POWER_OFF
+                ". Only if it is the original, and its control host is lost, add --with-nodes, and "
+                "adopt them",
+                host);
 }
 
 int host_brain_check(const MrTree *facts, const char *key, const char *host, MrError *err) {
@@ -145,9 +153,11 @@ int newcomer_identify(Newcomer *one, const MrTree *hosts, const char *replaces, 
                 return r;
         if (twin && !mr_streq(host_text(twin, "spec.machineId"), fact(one, "machine_id")))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s has the host key of host %s, so it is a clone; run 'rm "
-                               "/etc/ssh/ssh_host_*; ssh-keygen -A' there, and restart sshd",
-                               one->login.host, host_text(twin, "metadata.name"));
+                               "%s has the host key of host %s, so it is a clone; %s",
+                               one->login.host, host_text(twin, "metadata.name"),
+                               was_in_use(one) ? POWER_OFF
+                                               : "run 'rm /etc/ssh/ssh_host_*; ssh-keygen -A' "
+                                                 "there, and restart sshd");
         r = name_check(one, hosts, replaces, err);
         if (r < 0 || one->is_known || has_id(one, "machine_id", sd_id128_get_machine))
                 return r;

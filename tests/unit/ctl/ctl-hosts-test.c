@@ -45,6 +45,7 @@ typedef struct Case {
         const char *h2_state;
         const char *replaces;
         const char *result; /* "known NAME", "new NAME" or words of the error */
+        const char *fact;   /* that the machine has besides; may be NULL */
 } Case;
 
 static void expect_identity(const Case *c) {
@@ -62,6 +63,8 @@ static void expect_identity(const Case *c) {
         mr_tree_set_string(facts, "name", "h2");
         mr_tree_set_string(facts, "machine_id", c->id);
         mr_tree_set_string(facts, "host_key", c->key);
+        if (c->fact)
+                mr_tree_set_string(facts, c->fact, "yes");
         _cleanup_free_ char *found =
                 newcomer_identify(&one, hosts, c->replaces, &err) < 0
                         ? mr_strdup(err.message)
@@ -82,6 +85,13 @@ static void a_machine_is_known_by_its_id_and_key(void **state _unused_) {
                 {"h2", ID_9, "ssh-ed25519 nine", "Offline", NULL, "another machine"},
                 {"h2", ID_9, "ssh-ed25519 nine", "Offline", "h2", "new h2-2."},
                 {"h2", ID_2, "ssh-ed25519 two", "Offline", "h2", "known h2."},
+                /* A reboot would start the nodes or the daemon of a clone again. */
+                {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, run 'rm -f /etc/machine"},
+                {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, power it off", "has_nodes"},
+                {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, power it off", "brain"},
+                {"h9", ID_9, "ssh-ed25519 two", "Online", NULL, "clone; power it off", "has_nodes"},
+                {"h9", ID_9, "ssh-ed25519 nine", "Online", NULL, "clone, power it off",
+                 "has_nodes"},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++)

@@ -34,6 +34,7 @@
 #include "plugins/kafka/health/pace.h"
 #include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/health/survivors.h"
+#include "plugins/kafka/health/twins.h"
 #include "plugins/kafka/listeners/change.h"
 #include "plugins/kafka/listeners/exposure.h"
 #include "plugins/kafka/listeners/listener.h"
@@ -406,6 +407,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_serving(&cluster, ret);
         if (!kafka_has_effect(&cluster, KAFKA_NO_FINDINGS))
                 kafka_findings(&cluster, ret->parts);
+        twins_report(&cluster, ret);
         kafka_work_desire(&cluster, ret);
         removed_controllers_warn(&cluster, ret);
         kafka_log_end_watch(&cluster, ret);

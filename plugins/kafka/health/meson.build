@@ -9,4 +9,5 @@ kafka_sources += files(
   'starts.c',
   'stop.c',
   'survivors.c',
+  'twins.c',
 )

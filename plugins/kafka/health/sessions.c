@@ -79,6 +79,15 @@ static bool has_lapsed(const KafkaCluster *cluster, const MrTree *znodes, const 
         return observer ? mr_number_or(observer->lag, 0) < 0 : look_lags(cluster, node);
 }
 
+bool sessions_is_alive(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *znodes = cluster->is_kraft ? NULL : znodes_of(cluster);
+
+        return node->is_broker && view_lists_broker(cluster->view, node->id) &&
+               !cluster->migration.is_active &&
+               (cluster->is_kraft ? view_leader(cluster->quorum) >= 0 : znodes != NULL) &&
+               !has_lapsed(cluster, znodes, node);
+}
+
 /* A new leader lists only the observers that have fetched from it, such as this broker. */
 static bool is_unheard(const KafkaCluster *cluster, const KafkaNode *other, const KafkaNode *node) {
         const SeenMembers observers = cluster->view->observers;

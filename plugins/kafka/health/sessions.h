@@ -14,3 +14,5 @@ const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node);
 /* Names the running brokers that the metadata lists although they have no session, or returns NULL.
  */
 const char *sessions_unknown_to_view(const KafkaCluster *cluster);
+/* Whether ZooKeeper or the active controller confirms that some process has the broker's id. */
+bool sessions_is_alive(const KafkaCluster *cluster, const KafkaNode *node);

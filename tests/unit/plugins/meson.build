@@ -38,6 +38,7 @@ unit_tests += [
   'plugins/operand-starts',
   'plugins/operand-state',
   'plugins/operand-storage',
+  'plugins/operand-twins',
   'plugins/operand-trusted',
   'plugins/operand-unknown-release',
   'plugins/operand-versions',

@@ -19,8 +19,21 @@ MrTree *ids_tree(const SimIds *ids) {
         return list;
 }
 
+/* As the listener for replication advertises it. */
+static char *host_of(const SimProcess *process) {
+        static const char prefix[] = "REPLICATION-9091://";
+        const char *item =
+                strstr(mr_tree_get_string(process->file, "advertised.listeners") ?: "", prefix);
+
+        if (!item)
+                return mr_strdup(process->name);
+        item += strlen(prefix);
+        return mr_strndup(item, strcspn(item, ":"));
+}
+
 static MrTree *add_broker(MrTree *response, const char *key, const SimProcess *process) {
-        MrTree *entry = tree_add_named(response, "brokers", "host", process->name);
+        _cleanup_free_ char *host = host_of(process);
+        MrTree *entry = tree_add_named(response, "brokers", "host", host);
 
         mr_tree_set_int(entry, key, process->id);
         tree_carry(entry, "rack", process->file, "broker.rack");

@@ -1,0 +1,9 @@
+#pragma once
+
+/* A twin is a process that millrace does not run, and that holds the id of one of its brokers. It
+ * usually runs on a clone of the broker's machine, and takes the id when the broker restarts. */
+
+#include "look.h"
+
+/* Names each such broker in a warning and in the verdict. */
+void twins_report(const KafkaCluster *cluster, MrDesired *out);

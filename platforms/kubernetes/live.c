@@ -42,9 +42,18 @@ static int check_watches(const MrPlatform *platform, MrTree *unseen, MrError *er
         return r < 0 ? r : r && known && discovery_is_done(platform->discovery);
 }
 
-/* A namespaced installation may have no cluster-wide permissions. */
-static bool may_bind(const MrPlatform *platform) {
-        return !watches_are_without(platform->watches, platform->n_watches, "ClusterRoleBinding");
+/* A binding grants many rights at once. So when a namespace opens, the optional kinds are asked for
+ * before any plan, or a new cluster there would get no aliases. Returns as check_watches(). */
+static int follow_rights(MrPlatform *platform, int r, const MrTree *unseen, const MrError *err) {
+        const size_t n = r < 0 && err->kind == MR_DENIED ? SIZE_MAX : mr_tree_size(unseen);
+
+        if (n > platform->n_denied)
+                platform->n_denied = n;
+        if (r <= 0 || n == platform->n_denied)
+                return r;
+        platform->n_denied = n;
+        watches_retry_forbidden(platform->watches, platform->n_watches);
+        return watches_state(platform->watches, platform->n_watches, NULL, NULL) > 0;
 }
 
 /* Logs each kind once for each outage, also one that no resource uses. */
@@ -83,15 +92,14 @@ static int on_look(sd_event_source *source, void *userdata) {
 
         (void) source;
         int r = platform->observed ? check_watches(platform, unseen, &err) : 0;
+        r = follow_rights(platform, r, unseen, &err);
         if (r < 0)
                 finish(platform, r, &err, NULL);
         else if (r > 0) {
                 take_last(platform, &observation);
                 observation_update(&platform->cache, platform->host, &observation);
-                mr_tree_set_bool(observation.host, KUBE_KEY(binds), may_bind(platform));
-                mr_tree_set_bool(observation.host, KUBE_KEY(reads_slices),
-                                 !watches_are_without(platform->watches, platform->n_watches,
-                                                      "EndpointSlice"));
+                mr_tree_set(observation.host, KUBE_KEY(absent),
+                            watches_absent(platform->watches, platform->n_watches));
                 mr_tree_set_int(observation.host, MR_MACHINE_KEY(clock_sec),
                                 client_clock_sec(platform->client));
                 note_unreadable(platform, observation.host);

@@ -36,6 +36,7 @@ struct MrPlatform {
         Watch **watches;
         size_t n_watches;
         MrTree *unreadable; /* as last observed; see sdk/unreadable.h */
+        size_t n_denied;    /* the most forbidden namespaces since one opened; SIZE_MAX: all */
         Unseen *unseen;
         Follow *follow;      /* custom resources; NULL: not watched */
         List shown;          /* see foreign/shown.h */

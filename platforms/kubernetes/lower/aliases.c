@@ -61,9 +61,12 @@ static bool read_record(const Lowering *lowering, const MrPart *part, const char
         return service.is_seen;
 }
 
+/* Only an observation shows that the daemon can keep the slices. */
 static bool are_wanted(const Lowering *lowering) {
         MrTruth setting = lowering->kube.aliases;
 
+        if (!lowering->kube.absent || lower_is_absent(lowering, SLICE))
+                return false;
         return setting.yes || (!setting.no && lowering->flavor->dns_reads_slices);
 }
 
@@ -77,7 +80,7 @@ const char *aliases_choose(const Lowering *lowering) {
                 exists |= read_record(lowering, mr_parts_at(lowering->parts, i), &recorded);
         if (exists)
                 return recorded;
-        return are_wanted(lowering) && lowering->kube.reads_slices.yes && has_quorum(lowering) &&
+        return are_wanted(lowering) && has_quorum(lowering) &&
                                !ambiguous_node(lowering)
                        ? MR_ALIASES_CREATED
                        : NULL;
@@ -219,7 +222,7 @@ static bool add_alias(Lowering *lowering, const MrWorkload *workload) {
         bool exists =
                 add_object(lowering, workload->node, service_body(lowering, workload, service));
 
-        if (lowering->kube.reads_slices.no)
+        if (lower_does_without(lowering, SLICE))
                 return false;
         for (size_t i = 0; i < mr_tree_size(addresses); i++) {
                 const char *address = mr_tree_string(mr_tree_at(addresses, i)) ?: "";
@@ -259,6 +262,12 @@ static void list_removals(const Lowering *lowering) {
         _cleanup_free_ char *owner = mr_resource_key(adoption->resource->kind->name, lowering->ns,
                                                      adoption->resource->name);
 
+        if (lowering->aliases && lower_is_absent(lowering, SLICE))
+                return mr_adoption_add_step(
+                        lowering->parts,
+                        (MrAdoptionStep){MR_ADOPTION_RELEASING, MR_VERB_REMOVE,
+                                         .reason = "the nodes' pods have their names again",
+                                         .waits = NO_RIGHT});
         for (size_t i = 0; adoption->observed && (found = mr_manifests_at(adoption->observed, i));
              i++)
                 if (found->is_way && mr_streq(found->owner, owner) &&
@@ -281,7 +290,7 @@ int lower_aliases(Lowering *lowering, MrError *err) {
         MrAdoptionPhase phase = mr_adoption_phase(lowering->facts);
         const char *missing = NULL;
 
-        if (lowering->kube.reads_slices.no && has_quorum(lowering))
+        if (lower_is_absent(lowering, SLICE) && has_quorum(lowering))
                 mr_adoption_refuse(lowering->parts, NO_RIGHT);
         if (phase == MR_ADOPTION_RELEASING)
                 list_removals(lowering);
@@ -292,7 +301,7 @@ int lower_aliases(Lowering *lowering, MrError *err) {
                                "the node %s would have the DNS name of another node's pod; use a "
                                "pool whose name does not end in a number",
                                ambiguous_node(lowering));
-        if (lowering->kube.reads_slices.no)
+        if (lower_does_without(lowering, SLICE))
                 mr_manifests_warn(lowering->out, "Unreadable", NO_RIGHT);
         (void) lower_unreadable(lowering, SLICE);
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {

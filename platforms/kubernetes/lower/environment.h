@@ -21,9 +21,10 @@ typedef struct KubeEnvironment {
         /* Of the API server. */
         MrTruth tells_labels;    /* a pod gets the topology labels of its machine */
         MrTruth resizes;         /* pods can be resized in place */
-        MrTruth binds;           /* we may create ClusterRoleBindings */
-        MrTruth reads_slices;    /* we may read EndpointSlices */
         const MrTree *preferred; /* kind → the apiVersion for owner references */
+        /* The optional kinds that are forbidden or not installed: manifest kind → namespace ("":
+         * all) → true. NULL in an offline plan. */
+        const MrTree *absent;
 
         /* Of objects, each a map by "NS/NAME". */
         const MrTree *tlsroutes; /* see KubeService */

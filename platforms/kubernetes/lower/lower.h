@@ -207,6 +207,10 @@ Lowering lowering_of(const Flavor *flavor, const char *ns, const MrParts *parts,
                      const MrFacts *facts, MrManifests *out);
 /* Why objects of this kind cannot be read, or NULL. The resource uses the kind and is warned. */
 const char *lower_unreadable(const Lowering *lowering, const char *kind);
+/* Whether the kind is forbidden in this namespace, or not installed. */
+bool lower_is_absent(const Lowering *lowering, const char *kind);
+/* The same, and none of its objects are known here. Only then may a plan leave them out. */
+bool lower_does_without(const Lowering *lowering, const char *kind);
 /* secrets.c: true for an observed cluster, false for an offline plan. */
 bool lower_is_live(const Lowering *lowering);
 

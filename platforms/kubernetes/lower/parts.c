@@ -65,6 +65,17 @@ const char *lower_unreadable(const Lowering *lowering, const char *kind) {
         return why;
 }
 
+bool lower_is_absent(const Lowering *lowering, const char *kind) {
+        const MrTree *where = mr_tree_get(lowering->kube.absent, kind);
+
+        return mr_tree_get(where, "") || mr_tree_get(where, lowering->ns);
+}
+
+bool lower_does_without(const Lowering *lowering, const char *kind) {
+        return lower_is_absent(lowering, kind) &&
+               !mr_facts_unreadable(lowering->facts, kind, lowering->ns);
+}
+
 int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts,
                      const MrFacts *facts, MrManifests *ret, MrError *err) {
         Lowering lowering = lowering_of(ops->flavor, ns, parts, facts, ret);

@@ -92,9 +92,10 @@ Routing routing_of(const Lowering *lowering, const MrService *service) {
               spare = seen_route(lowering, service, SPARE_SUFFIX);
         const char *recorded = recorded_host(lowering, service);
         routing.is_unreadable = mr_facts_unreadable(lowering->facts, routing.kind, lowering->ns);
-        /* A gateway may be installed later or report nothing. Then no client can lose a host. */
+        /* A gateway may be installed later or report nothing. Then no client can lose a host. But
+         * a route that was admitted once may only be hidden. */
         if (service->routing == MR_ROUTING_GATEWAY && !route.admitted && !spare.name &&
-            !routing.is_unreadable)
+            !routing.is_unreadable && !(recorded && lower_is_absent(lowering, routing.kind)))
                 return routing;
         routing.host = host_in_use(wanted, recorded, &route, &spare);
         routing.is_lost = route.refused && mr_streq(route.host, routing.host) &&

@@ -61,7 +61,7 @@ void lower_account(Lowering *lowering, const MrAccount *account) {
         add_shared(lowering, "ServiceAccount", account->name, body);
         if (!account->binding || !has_asking_node(lowering, account))
                 return;
-        if (!lowering->kube.binds.no)
+        if (!lower_does_without(lowering, "ClusterRoleBinding"))
                 lower_binding(lowering, account);
         else
                 mr_manifests_warn(

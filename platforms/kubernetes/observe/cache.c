@@ -89,7 +89,7 @@ static bool is_of(const Object *object, const ApiKind *kind, const char *ns) {
 CacheRange cache_range(const Cache *cache, const ApiKind *kind, const char *ns,
                        const char *prefix) {
         bool is_there;
-        size_t first = place_of(cache, kind, ns, prefix, &is_there), end = first;
+        size_t first = place_of(cache, kind, ns ?: "", prefix, &is_there), end = first;
 
         while (end < cache->n && is_of(cache->items[end], kind, ns) &&
                mr_starts_with(cache->items[end]->name, prefix))

@@ -72,7 +72,8 @@ const Object *cache_pod(const Cache *cache, const char *ns, const char *node);
 const Object *cache_set(const Cache *cache, const char *ns, const char *node);
 /* The node of the known set with this name on the API server; otherwise `set`. */
 const char *cache_node_of_set(const Cache *cache, const char *ns, const char *set);
-/* The objects whose names have this prefix. Valid until the cache changes. */
+/* The objects whose names have this prefix. With a NULL `ns` and the prefix "", those of all
+ * namespaces. Valid until the cache changes. */
 typedef struct CacheRange {
         Object *const *items;
         size_t n;

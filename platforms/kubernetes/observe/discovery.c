@@ -80,14 +80,15 @@ static void note_stored_kinds(const Query *query, const MrTree *answer) {
                                            query->path);
 }
 
-static void on_answer(void *userdata, int r, const MrError *err, unsigned status _unused_,
+static void on_answer(void *userdata, int r, const MrError *err, unsigned status,
                       MrTree *take_answer) {
         Query *query = userdata;
         const Discovery *discovery = query->discovery;
         _cleanup_(mr_tree_freep) MrTree *answer = take_answer;
 
         query->request = NULL;
-        if (r < 0 && r != -ENOENT && err->kind == MR_TRANSIENT) {
+        /* An expired token says nothing about the server. */
+        if (r < 0 && r != -ENOENT && (err->kind == MR_TRANSIENT || status == 401)) {
                 timer_after(discovery->again, SEC);
                 return;
         }

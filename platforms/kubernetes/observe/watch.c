@@ -19,8 +19,8 @@
 #define BACKOFF_MAX_SEC 10
 /* Observations wait this long for an answer about an optional kind. */
 #define PATIENCE_SEC 5
-/* Retry intervals for optional kinds: short if forbidden or seen before, long if never seen. A
- * write of the kind triggers a retry at once. */
+/* Retry intervals for absent kinds, unless steps may wait for them: short if forbidden or seen
+ * before, long if never seen. A write of the kind triggers a retry at once. */
 #define DENIED_SEC 120
 #define UNKNOWN_SEC 3600
 /* Delays before resuming a watch that ended normally, or was cut off. */
@@ -193,6 +193,33 @@ static bool shrink_page(Watch *watch, int r, unsigned status) {
         return true;
 }
 
+CacheRange watch_hidden(const Watch *watch) {
+        return watch->is_absent && watch->args.cache
+                       ? cache_range(watch->args.cache, watch->args.kind, watch->ns, "")
+                       : (CacheRange){};
+}
+
+static unsigned absent_sec(const Watch *watch) {
+        if (watch_hidden(watch).n > 0 || (watch->is_forbidden && watch->was_known))
+                return BACKOFF_MAX_SEC;
+        return watch->is_forbidden || watch->was_known ? DENIED_SEC : UNKNOWN_SEC;
+}
+
+/* The objects stay as last seen, because the answer says nothing about them. */
+static void note_absence(Watch *watch, bool is_forbidden) {
+        bool is_news =
+                !watch->is_synced || !watch->is_absent || watch->is_forbidden != is_forbidden;
+
+        watch->is_synced = watch->is_absent = true;
+        watch->is_forbidden = is_forbidden;
+        watch->page = watch->failures = 0;
+        set_text(&watch->next_page, NULL);
+        note_success(watch);
+        timer_after(watch->timer, absent_sec(watch) * SEC);
+        if (is_news)
+                notify(watch);
+}
+
 static void on_listed(void *userdata, int r, const MrError *err, unsigned status,
                       MrTree *take_answer) {
         Watch *watch = userdata;
@@ -205,13 +232,7 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
                 return;
         }
         if (is_absence(watch, status)) {
-                watch->is_synced = watch->is_absent = true;
-                watch->is_forbidden = status == 403;
-                watch->page = watch->failures = 0;
-                note_success(watch);
-                timer_after(watch->timer,
-                            (status == 404 && !watch->was_known ? UNKNOWN_SEC : DENIED_SEC) * SEC);
-                notify(watch);
+                note_absence(watch, status == 403);
                 return;
         }
         if (shrink_page(watch, r, status)) {
@@ -228,7 +249,7 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
         set_text(&watch->next_page, mr_tree_get_string(metadata, "continue"));
         note_success(watch);
         if (!watch->next_page) {
-                bool was_synced = watch->is_synced;
+                bool was_synced = watch->is_synced && !watch->is_absent;
                 list_ends(watch);
                 watch->page = 0;
                 set_text(&watch->version, mr_tree_get_string(metadata, "resourceVersion"));
@@ -445,8 +466,13 @@ Watch *watch_free(Watch *watch) {
         return NULL;
 }
 
+/* Observations wait for the answer, or they would report a kind as absent that has come back. */
 void watch_note_written(Watch *watch, const ApiKind *kind) {
-        if (watch->is_absent && !watch->request && watch->args.kind == kind)
+        if (!watch->is_absent || watch->args.kind != kind)
+                return;
+        if (watch->args.cache)
+                watch->is_synced = false;
+        if (!watch->request)
                 timer_after(watch->timer, 0);
 }
 

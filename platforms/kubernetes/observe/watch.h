@@ -38,6 +38,8 @@ Watch *watch_free(Watch *watch);
 int watch_state(const Watch *watch, MrError *err);
 /* Whether an optional kind counts as absent because its list was refused. */
 bool watch_is_forbidden(const Watch *watch);
+/* The cached objects of a kind that is absent now. They may still exist. */
+CacheRange watch_hidden(const Watch *watch);
 /* Call after a write of this kind, even a failed one: an absent kind is then checked again. */
 void watch_note_written(Watch *watch, const ApiKind *kind);
 /* Begins the watch of an optional kind again. One on a server that hangs only stays silent. */
@@ -57,13 +59,18 @@ WatchScope watch_scope(const Watch *watch);
  * forbidden namespace while another is readable. It is added with its message to the map `unseen`,
  * which may be NULL. */
 int watches_state(Watch *const *watches, size_t n, MrTree *unseen, MrError *err);
-/* The optional kinds that have failed, as sdk/unreadable.h has them. The caller frees the map. */
+/* The optional kinds that have failed or have hidden objects, as sdk/unreadable.h has them. The
+ * caller frees the map. */
 MrTree *watches_unreadable(Watch *const *watches, size_t n);
+/* See KubeEnvironment.absent. The caller frees the map. */
+MrTree *watches_absent(Watch *const *watches, size_t n);
+/* Asks again for the kinds that are forbidden. */
+void watches_retry_forbidden(Watch *const *watches, size_t n);
 /* Call after a write of this kind that the server did not answer, or answered with 403, 404 or
  * 5xx. */
 void watches_doubt(Watch *const *watches, size_t n, const ApiKind *kind);
 /* The kind in the version that the server serves, or `kind` if unknown. Borrowed from the
  * watches. */
 const ApiKind *watches_served_kind(Watch *const *watches, size_t n, const ApiKind *kind);
-/* Whether this manifest kind is not installed or is forbidden, for any of them. */
+/* Whether the server lacks this manifest kind. */
 bool watches_are_without(Watch *const *watches, size_t n, const char *manifest);

@@ -16,7 +16,6 @@ SimWatch *sim_watch_new(const MrPlatformOps *ops) {
         watch->platform.flavor = ops->flavor;
         if (ops->settings(ops, NULL, watch->platform.host, NULL) < 0)
                 abort();
-        mr_tree_set_bool(watch->platform.host, KUBE_KEY(binds), true);
         return watch;
 }
 

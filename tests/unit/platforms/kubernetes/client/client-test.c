@@ -514,6 +514,33 @@ static void an_optional_kind_that_answers_503_stops_no_other(void **state) {
         watch_free(watches[1]);
 }
 
+static void objects_stay_known_when_their_right_is_lost(void **state) {
+        World *w = *state;
+        const ApiKind *kind = api_kind_of_manifest("TLSRoute");
+
+        fake_api_answer(w->fake.api,
+                        (FakeAnswer){.request = "limit=",
+                                     .body = LIST("\"resourceVersion\": \"4\"", OBJECT("a", "2"))});
+        fake_api_answer(w->fake.api, REFUSED("resourceVersion=4&"));
+        fake_api_answer(w->fake.api, REFUSED("limit="));
+        Watch *watch = watch_routes(w);
+        while (!watch_is_forbidden(watch))
+                assert_true(sd_event_run(w->fake.event, 20 * SEC) > 0);
+        _cleanup_(mr_tree_freep) MrTree *unreadable = watches_unreadable(&watch, 1);
+        const MrTree *where = mr_tree_get(unreadable, "TLSRoute");
+        assert_non_null(cache_find(&w->cache, kind, "d", "a"));
+        assert_int_equal(mr_tree_size(where), 1);
+        assert_non_null(strstr(mr_tree_get_string(where, "d"), "list and watch tlsroutes"));
+        assert_false(watches_are_without(&watch, 1, "TLSRoute"));
+
+        watches_retry_forbidden(&watch, 1);
+        assert_int_equal(watch_state(watch, NULL), 0);
+        wait_until_synced(w, watch);
+        _cleanup_(mr_tree_freep) MrTree *absent = watches_absent(&watch, 1);
+        assert_int_equal(mr_tree_size(absent), 0);
+        watch_free(watch);
+}
+
 static void where_all_is_refused_nothing_is_known(void **state) {
         World *w = *state;
         _cleanup_error_ MrError err = {};
@@ -566,6 +593,7 @@ int main(void) {
                 TEST(a_kind_may_be_taken_away),
                 TEST(a_namespace_that_is_refused_stops_no_other),
                 TEST(an_optional_kind_that_answers_503_stops_no_other),
+                TEST(objects_stay_known_when_their_right_is_lost),
                 TEST(where_all_is_refused_nothing_is_known),
                 cmocka_unit_test(a_refused_secret_shows_its_fields_but_no_value),
         };

@@ -18,7 +18,8 @@
 #define ALIAS "n.c-nodes.ns.svc"
 #define POD "n-0.c-nodes.ns.svc"
 #define CONTEXT "spec.template.spec.securityContext."
-#define ON "\"aliases\": true, \"reads_slices\": true"
+#define ON "\"aliases\": true, \"absent\": {}"
+#define FORBIDDEN_IN(ns) "\"absent\": {\"EndpointSlice\": {\"" ns "\": true}}"
 #define ASSIGNED "\"services\": {\"ns/n-alias\": {\"addresses\": [\"10.0.0.7\", \"fd00::7\"]}}"
 
 static KubeWorld voter_on(const char *platform, const char *host) {
@@ -62,21 +63,40 @@ static void an_alias_has_a_slice_for_each_ip_family(void **state _unused_) {
 }
 
 static void a_new_cluster_gets_no_aliases_without_the_right(void **state _unused_) {
-        _cleanup_world_ w = voter("{\"aliases\": true, \"reads_slices\": false}");
+        _cleanup_world_ w = voter("{\"aliases\": true, " FORBIDDEN_IN("ns") "}");
 
         assert_string_equal(kube_file_of(&w), POD " " POD);
         assert_null(kube_find(&w, "Service", "n-alias"));
         assert_int_equal(mr_manifests_warnings(w.out), 0);
 }
 
+static void a_right_counts_only_in_its_namespace(void **state _unused_) {
+        _cleanup_world_ w = voter("{\"aliases\": true, " FORBIDDEN_IN("other") ", " ASSIGNED "}");
+
+        assert_string_equal(kube_file_of(&w), ALIAS " " ALIAS);
+        assert_non_null(kube_find(&w, "EndpointSlice", "n-alias-ipv4"));
+        assert_int_equal(mr_manifests_warnings(w.out), 0);
+}
+
+static void slices_that_are_hidden_stay_wanted(void **state _unused_) {
+        _cleanup_world_ w = voter("{\"unreadable\": {\"EndpointSlice\": {\"ns\": \"403\"}}, "
+                                  FORBIDDEN_IN("ns") ", " ASSIGNED "}");
+
+        facts_add_node(w.facts, "n",
+                       w.node = kube_json("{\"state\": \"running\", \"aliases\": \"created\"}"));
+        assert_string_equal(kube_file_of(&w), ALIAS " " ALIAS);
+        assert_non_null(kube_find(&w, "EndpointSlice", "n-alias-ipv4"));
+        assert_int_equal(mr_manifests_warnings(w.out), 1);
+}
+
 static void only_a_new_cluster_on_openshift_gets_aliases_by_default(void **state _unused_) {
         static const struct {
                 const char *platform, *host, *claims, *names;
         } cases[] = {
-                {"openshift", "{\"reads_slices\": true}", NULL, ALIAS " " ALIAS},
-                {"openshift", "{\"reads_slices\": true}", "{\"ns/data-n\": {}}", POD " " POD},
-                {"openshift", "{\"reads_slices\": true, \"aliases\": false}", NULL, POD " " POD},
-                {"kubernetes", "{\"reads_slices\": true}", NULL, POD " " POD},
+                {"openshift", "{\"absent\": {}}", NULL, ALIAS " " ALIAS},
+                {"openshift", "{\"absent\": {}}", "{\"ns/data-n\": {}}", POD " " POD},
+                {"openshift", "{\"absent\": {}, \"aliases\": false}", NULL, POD " " POD},
+                {"kubernetes", "{\"absent\": {}}", NULL, POD " " POD},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
@@ -228,6 +248,8 @@ int main(void) {
                 cmocka_unit_test(the_variables_of_a_user_follow_that_of_the_aliases),
                 cmocka_unit_test(an_alias_has_a_slice_for_each_ip_family),
                 cmocka_unit_test(a_new_cluster_gets_no_aliases_without_the_right),
+                cmocka_unit_test(a_right_counts_only_in_its_namespace),
+                cmocka_unit_test(slices_that_are_hidden_stay_wanted),
                 cmocka_unit_test(only_a_new_cluster_on_openshift_gets_aliases_by_default),
                 cmocka_unit_test(the_launcher_learns_of_aliases_without_a_restart),
                 cmocka_unit_test(any_remaining_object_keeps_the_names_of_a_cluster),

@@ -85,7 +85,12 @@ static void labels_no_pod_is_told_are_asked_for(void **state _unused_) {
                             "@{variable:MILLRACE_LABEL_EXAMPLE_COM_SHELF}]");
         assert_asks(&w, "MILLRACE_LABEL_EXAMPLE_COM_SHELF=label:example.com/shelf");
         assert_int_equal(mr_manifests_warnings(w.out), 0);
-        kube_see_host(&w, "{\"binds\": false}");
+#define NO_BINDINGS "\"absent\": {\"ClusterRoleBinding\": {\"\": true}}"
+        kube_see_host(&w, "{" NO_BINDINGS
+                          ", \"unreadable\": {\"ClusterRoleBinding\": {\"ns\": \"403\"}}}");
+        kube_must_lower(&w);
+        assert_non_null(kube_find(&w, BINDING));
+        kube_see_host(&w, "{" NO_BINDINGS "}");
         kube_must_lower(&w);
         assert_null(kube_find(&w, BINDING));
         assert_string_equal(kube_text_at(&w, "StatefulSet", "n", INIT "name"), "place");

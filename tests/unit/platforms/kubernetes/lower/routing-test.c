@@ -97,6 +97,16 @@ static void a_node_keeps_its_host_while_routes_cannot_be_read(void **state _unus
         assert_warning(&w, "Unreadable");
 }
 
+static void a_node_keeps_its_host_while_tlsroutes_are_absent(void **state _unused_) {
+        _cleanup_world_ w = world_with("new");
+
+        mr_parts_edit(w.parts, 2)->service.routing = MR_ROUTING_GATEWAY;
+        assert_string_equal(advertised(&w, "{\"live\": true, \"absent\": {\"TLSRoute\": {\"\": "
+                                           "true}}, \"services\": {\"ns/c-out-0\": {\"recorded\": "
+                                           "\"TLSRoute/old\"}}}"),
+                            "old");
+}
+
 static const char *warning_of(const KubeWorld *w) {
         const char *reason, *message;
 
@@ -169,6 +179,7 @@ int main(void) {
                 cmocka_unit_test(a_node_keeps_its_host_until_a_router_admits_the_new_one),
                 cmocka_unit_test(a_route_drops_its_host_only_when_a_spare_has_it),
                 cmocka_unit_test(a_host_that_an_earlier_release_dropped_stays_with_a_warning),
+                cmocka_unit_test(a_node_keeps_its_host_while_tlsroutes_are_absent),
                 cmocka_unit_test(a_node_keeps_its_host_while_routes_cannot_be_read),
         };
 

@@ -48,6 +48,7 @@ static MrTree *discover(const FakeAnswer *answers, size_t n) {
 
 static void only_served_kinds_prefer_v1_and_errors_are_retried(void **state _unused_) {
         const FakeAnswer answers[] = {{.request = GROUP, .status = "500 No"},
+                                      {.request = GROUP, .status = "401 No"},
                                       {.request = GROUP, .body = FISHES}};
         _cleanup_(mr_tree_freep) MrTree *host = discover(answers, MR_ELEMENTS(answers));
         const MrTree *preferred = mr_tree_get(host, KUBE_KEY(preferred));

@@ -185,9 +185,10 @@ claim=data-0-growing-disk-0 pod=growing-disk-0-0
 patch_status() { kubectl patch "$1" --subresource=status --type=merge -p "{\"status\":$2}"; } # OBJECT STATUS
 # As a driver says it that grows no disk in use, and the kubelet of a pod that is ready.
 waits_for_start() {
-        local now=$(date -u +%FT%TZ)
+        # The earliest time that counts, so that the test waits less.
+        local now=$(date -u +%FT%TZ) since=$(field "pod/$pod" '{.metadata.creationTimestamp}')
         patch_status "pod/$pod" "{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastTransitionTime\":\"$now\"}]}" &&
-                patch_status "pvc/$claim" "{\"conditions\":[{\"type\":\"FileSystemResizePending\",\"status\":\"True\",\"lastTransitionTime\":\"$now\"}]}"
+                patch_status "pvc/$claim" "{\"conditions\":[{\"type\":\"FileSystemResizePending\",\"status\":\"True\",\"lastTransitionTime\":\"$since\"}]}"
 }
 restarts_for_disk() { grep -F "the file system of $claim grows" "$scratch/log"; }
 check "a StorageClass that allows expansion is created, with a volume" growing_class
@@ -199,7 +200,7 @@ check "the claim is bound once the spec names an existing StorageClass" eval 'gr
 check "the claim requests 20Gi when the size in the spec grows" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(field pvc/$claim {.spec.resources.requests.storage})"'
 uid=$(field "pod/$pod" "{.metadata.uid}")
 check "the claim is marked as FileSystemResizePending" waits_for_start
-check "the daemon logs a restart to grow the file system" wait_for 90 "the restart" restarts_for_disk
+check "the daemon logs a restart to grow the file system" wait_for 180 "the restart" restarts_for_disk
 check "the pod is replaced to grow the file system" wait_for 20 "the pod" is_another "pod/$pod" "$uid"
 check "the daemon logs only one restart to grow the file system" eval 'sleep 3; [ "$(restarts_for_disk | wc -l)" = 1 ]'
 check "the cluster with the grown claim is deleted" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" is_absent kubectl get sts/growing-disk-0 &&

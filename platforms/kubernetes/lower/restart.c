@@ -7,8 +7,9 @@
 #include "lower.h"
 #include "short-names.h"
 
-/* An online file system resize finishes within this time. */
-#define GROWTH_SEC 60
+/* The kubelet notices a grown disk when it next syncs the pod, after up to 90 s. The resize of a
+ * large file system then needs time too. */
+#define GROWTH_SEC 150
 
 /* A claim of the node with a pending file system resize, and when that began. */
 static const char *growing_claim(const Lowering *lowering, const char *node, int64_t *ret_since) {

@@ -266,7 +266,7 @@ static void a_node_whose_disk_has_grown_restarts_in_the_end(void **state _unused
         see_unresized(&w, same, NULL);
         facts_set_claims(w.facts, "ns", claims);
         assert_string_equal(node_of(&w)->restart, "the file system of data-n grows when it starts");
-        assert_int_equal(node_of(&w)->restart_sec, 80);
+        assert_int_equal(node_of(&w)->restart_sec, 170);
         facts_set_claims(w.facts, "ns", others);
         assert_null(node_of(&w)->restart);
 }

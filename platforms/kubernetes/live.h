@@ -45,9 +45,11 @@ struct MrPlatform {
         /* The pending observation. */
         MrObserved observed;
         void *observed_userdata;
-        sd_event_source *look;               /* checks whether it is complete */
-        sd_event_source *deadline;           /* its timeout */
-        sd_event_source *keep_claims;        /* calls kept_claims_look() */
+        sd_event_source *look;        /* checks whether it is complete */
+        sd_event_source *deadline;    /* its timeout */
+        sd_event_source *keep_claims; /* calls kept_claims_look() */
+        sd_event_source *retry_sizes; /* calls sizes_retry() */
+        unsigned n_size_tries;
         Batch *batches;                      /* in progress */
         AnnotationPatch *annotation_patches; /* in progress */
         PodWrite *pod_writes;                /* in progress, the newest first */
@@ -75,6 +77,8 @@ void orphans_expect(void *userdata, const Watched *cluster);
 /* apply/kept-claims.c: takes note of a status from the core; the second is a timer's handler. */
 void kept_claims_note(MrPlatform *platform, Watched *watched, const MrTree *status);
 int kept_claims_look(sd_event_source *source, uint64_t usec, void *userdata);
+/* apply/act-size.c: a timer's handler. */
+int sizes_retry(sd_event_source *source, uint64_t usec, void *userdata);
 /* apply/annotate.c */
 void revisions_update(MrPlatform *platform);
 void annotation_patches_done(MrPlatform *platform);

@@ -111,7 +111,8 @@ static int read_proxy(const char *name, const char *key, const char *text, MrTre
         return 0;
 }
 
-/* Kubernetes 1.33 resizes running pods. 1.35 copies topology labels from machines to pods. */
+/* Kubernetes 1.32 lowers the request of a claim. 1.33 resizes running pods. 1.35 copies topology
+ * labels from machines to pods. */
 void variable_note_release(MrTree *host, const char *major, const char *minor) {
         long first = major ? strtol(major, NULL, 10) : 0,
              second = minor ? strtol(minor, NULL, 10) : 0;
@@ -120,6 +121,7 @@ void variable_note_release(MrTree *host, const char *major, const char *minor) {
                 return;
         mr_tree_set_bool(host, KUBE_KEY(tells_labels), first > 1 || second >= 35);
         mr_tree_set_bool(host, KUBE_KEY(resizes), first > 1 || second >= 33);
+        mr_tree_set_bool(host, KUBE_KEY(lowers_claims), first > 1 || second >= 32);
 }
 
 /* Parses the lines "major=1" and "minor=34". */

@@ -5,12 +5,6 @@
 #include "act.h"
 #include "kubernetes/lower/routing.h"
 
-/* The storage class does not allow expansion. The status reports this; other steps proceed. */
-bool act_is_no_growth(const Act *act, const MrError *err) {
-        return mr_streq(act->kind->kind, "PersistentVolumeClaim") && err->message &&
-               strstr(err->message, "must support resize");
-}
-
 /* Objects that cannot be updated, hold no data, and are therefore recreated. The role of a binding
  * is immutable. A budget may have only one of its two bounds, and the old bound stays if another
  * manager also owns it. */

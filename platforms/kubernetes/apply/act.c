@@ -67,14 +67,16 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
                        MrTree *take_answer) {
         Act *act = userdata;
         _cleanup_(mr_tree_freep) MrTree *answer = take_answer;
-        const MrAction *action = action_of(act);
 
         act->request = NULL;
-        if (r >= 0)
+        if (r >= 0) {
                 note_written(act, answer);
-        else if (act_known(act) && act_is_no_growth(act, err))
-                cache_refused(cache_of(act), act_known(act), action->manifest->body);
-        else if (status == 409 && act->is_guarded && act->n_conflicts++ < CONFLICTS_MAX) {
+                act_note_size(act);
+        } else if (act_may_keep_size(act, status)) {
+                act->size_refusal = mr_strdup(err->message);
+                act_write(act, 0, NULL);
+                return;
+        } else if (status == 409 && act->is_guarded && act->n_conflicts++ < CONFLICTS_MAX) {
                 look_for_kind(act);
                 act_check_existing(act);
                 return;
@@ -277,6 +279,7 @@ static int write_object(Act *act, const MrTree *present, MrError *err) {
                 return 1;
         }
         set_replicas(act, object);
+        act_keep_size(act, object);
         mr_tree_set_string(object, "apiVersion", api_version(served(act)));
         act_send(act, "PATCH", APPLY_QUERY, APPLY_TYPE, object, on_written);
         return 1;

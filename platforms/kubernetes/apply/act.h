@@ -19,10 +19,11 @@ typedef struct Act {
         bool is_creation; /* the write fails if the object exists */
         bool is_guarded;  /* it fails if the object has another version */
         unsigned n_conflicts;
-        uint64_t version; /* of the object, as last seen */
-        unsigned n_looks; /* polls for the end of that deletion */
-        unsigned stage;   /* of a step with several requests */
-        MrTree *trial;    /* what admission.c has learned about the node's next pod */
+        uint64_t version;   /* of the object, as last seen */
+        unsigned n_looks;   /* polls for the end of that deletion */
+        unsigned stage;     /* of a step with several requests */
+        MrTree *trial;      /* what admission.c has learned about the node's next pod */
+        char *size_refusal; /* see act-size.c */
 } Act;
 
 struct Batch {
@@ -71,7 +72,6 @@ int act_add_precondition(Act *act, const Object *known, MrTree *object, MrError 
 /* act-create.c: continues a write whose precondition has failed. */
 void act_check_existing(Act *act);
 /* act-fixed.c. `err` is the answer to a write; `former` is the cached object, or NULL. */
-bool act_is_no_growth(const Act *act, const MrError *err);
 bool act_needs_recreation(const Act *act, const MrError *err);
 bool act_needs_new_route(const Object *former, const MrManifest *manifest);
 /* act-claim.c: detects and handles a change to an immutable field of a claim. */
@@ -79,6 +79,12 @@ bool act_is_fixed_claim(const Act *act, const MrError *err);
 void act_replace_claim(Act *act);
 /* Whether the claim was never bound and has no data source. Pure. */
 bool claim_is_blank(const MrTree *claim);
+/* act-size.c: whether a write may have failed for the new size of a bound claim. */
+bool act_may_keep_size(const Act *act, unsigned status);
+/* After such a failure, gives `object` the old size. */
+void act_keep_size(const Act *act, MrTree *object);
+/* After a write has succeeded, records whether the size was left out. */
+void act_note_size(Act *act);
 /* act-transfer.c. It returns like act_begin(). */
 bool act_is_transfer(const Act *act);
 int act_transfer(Act *act);

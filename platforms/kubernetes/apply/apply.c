@@ -27,6 +27,7 @@ static Batch *batch_free(Batch *batch) {
                 client_cancel(batch->platform->client, batch->acts[i].request);
                 pod_write_cancel(batch->acts[i].write);
                 free(batch->acts[i].name);
+                free(batch->acts[i].size_refusal);
                 mr_tree_free(batch->acts[i].trial);
         }
         free(batch->acts);

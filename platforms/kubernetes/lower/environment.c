@@ -13,6 +13,7 @@ const MrFactField kube_environment_fields[] = {
         MR_FACT("disruption_budgets", KubeEnvironment, disruption_budgets),
         MR_FACT("aliases", KubeEnvironment, aliases),
         MR_FACT("tells_labels", KubeEnvironment, tells_labels),
+        MR_FACT("lowers_claims", KubeEnvironment, lowers_claims),
         MR_FACT("resizes", KubeEnvironment, resizes),
         MR_FACT("absent", KubeEnvironment, absent),
         MR_FACT("preferred", KubeEnvironment, preferred),
@@ -21,6 +22,7 @@ const MrFactField kube_environment_fields[] = {
         MR_FACT("sets", KubeEnvironment, sets),
         MR_FACT("readers", KubeEnvironment, readers),
         MR_FACT("terminating", KubeEnvironment, terminating),
+        MR_FACT("growths", KubeEnvironment, growths),
         {},
 };
 

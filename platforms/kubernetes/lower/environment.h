@@ -20,6 +20,7 @@ typedef struct KubeEnvironment {
 
         /* Of the API server. */
         MrTruth tells_labels;    /* a pod gets the topology labels of its machine */
+        MrTruth lowers_claims;   /* the request of a claim can be lowered */
         MrTruth resizes;         /* pods can be resized in place */
         const MrTree *preferred; /* kind → the apiVersion for owner references */
         /* The optional kinds that are forbidden or not installed: manifest kind → namespace ("":
@@ -34,6 +35,9 @@ typedef struct KubeEnvironment {
          * missing, running, failed, done, or stale if it must go. */
         const MrTree *readers;
         const MrTree *terminating; /* claim that is deleted while its pod runs → {node, volume} */
+        /* Claim whose size does not change → {refused, failed, unfinished}. These are the words of
+         * the API server, of the provider, and of the kubelet that grows the file system. */
+        const MrTree *growths;
 } KubeEnvironment;
 
 /* An observed Service, Route or TLSRoute. */

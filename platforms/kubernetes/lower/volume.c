@@ -14,6 +14,7 @@
 
 /* How long a claim may stay unbound before a warning. */
 #define DISK_SEC 30
+#define GIB (UINT64_C(1) << 30)
 
 /* Judged from the cache. apply/act-claim.c checks again before it deletes. */
 static bool never_had_a_disk(MrClaimFact found) {
@@ -93,33 +94,96 @@ static void warn_of_no_disk(Lowering *lowering, const MrVolume *volume, MrClaimF
                                   volume->claim);
 }
 
-/* The capacity is known once the claim is bound. */
-static void warn_of_size(Lowering *lowering, const MrVolume *volume) {
-        MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
-        uint64_t capacity = (uint64_t) mr_number_or(found.capacity, 0);
-        bool is_refused = found.is_growth_refused;
+/* See KubeEnvironment.growths. */
+static const char *growth_words(const Lowering *lowering, const MrVolume *volume, const char *key) {
+        const char *claim = mr_arena_strf(lowering->arena, "%s/%s", lowering->ns, volume->claim);
 
-        if (capacity == 0 || capacity >= volume->size)
+        return mr_tree_get_string(mr_tree_get(lowering->kube.growths, claim), key);
+}
+
+/* Returns NULL if no smaller request is left to try. */
+static const char *advise_size(const Lowering *lowering, MrClaimFact found) {
+        const uint64_t least = ((uint64_t) found.capacity.value / GIB + 1) * GIB;
+
+        if (lowering->kube.lowers_claims.no || found.is_growth_refused ||
+            least >= (uint64_t) found.size.value)
+                return NULL;
+        return mr_arena_strf(lowering->arena,
+                             "Kubernetes takes a smaller size that is above the disk's, such as %s",
+                             bytes_text(lowering->arena, least));
+}
+
+static const char *why_too_small(const Lowering *lowering, const MrVolume *volume,
+                                 MrClaimFact found) {
+        const char *refused = growth_words(lowering, volume, "refused"),
+                   *failed = growth_words(lowering, volume, "failed"),
+                   *unfinished = growth_words(lowering, volume, "unfinished");
+
+        if (refused && volume->size > (uint64_t) found.size.value)
+                return mr_arena_strf(lowering->arena,
+                                     "%s; lower the size, or allow it in the storage class "
+                                     "(allowVolumeExpansion), quota or policy that refuses it",
+                                     refused);
+        if (unfinished)
+                return mr_arena_strf(lowering->arena, "its file system does not grow: %s",
+                                     unfinished);
+        if (failed)
+                return mr_arena_strf(lowering->arena, "its provider answers: %s; %s", failed,
+                                     advise_size(lowering, found) ?: "see 'kubectl describe pvc'");
+        return "the expansion is pending; see 'kubectl describe pvc'";
+}
+
+/* The capacity is known once the claim is bound. */
+static void warn_of_size(Lowering *lowering, const MrVolume *volume, MrClaimFact found,
+                         uint64_t size) {
+        uint64_t capacity = (uint64_t) mr_number_or(found.capacity, 0);
+
+        if (capacity == 0 || capacity >= size)
                 return;
         if (mr_assumed(lowering->facts))
                 return mr_remark(lowering->facts, MR_DEPENDS,
                                  "a PVC grows only if its storage class allows that, and some "
                                  "drivers need a restart");
+        if (found.is_growth_refused && size < (uint64_t) found.size.value)
+                size = (uint64_t) found.size.value;
         mr_manifests_warn(lowering->out, "DiskTooSmall", "%s asks for %s, but its disk has %s; %s",
-                          volume->claim, bytes_text(lowering->arena, volume->size),
+                          volume->claim, bytes_text(lowering->arena, size),
                           bytes_text(lowering->arena, capacity),
-                          is_refused
-                                  ? "its storage class does not allow expansion: lower the size, "
-                                    "or set allowVolumeExpansion there and restart the daemon"
-                                  : "the expansion is pending; see 'kubectl describe pvc'");
+                          why_too_small(lowering, volume, found));
 }
 
-/* A claim that lost its disk cannot be resized. Keep its size so that other changes proceed. */
-static uint64_t size_for_now(const MrVolume *volume, MrClaimFact found) {
-        uint64_t asked = (uint64_t) mr_number_or(found.size, 0);
-        bool has_disk = mr_number_or(found.capacity, 0) > 0;
+static void block_lowering(Lowering *lowering, const MrVolume *volume, MrClaimFact found,
+                           const char *why) {
+        mr_manifests_block(lowering->out, "StorageChange", "%s keeps its request of %s: %s; %s",
+                           volume->claim, bytes_text(lowering->arena, (uint64_t) found.size.value),
+                           why,
+                           advise_size(lowering, found)
+                                   ?: "put that size back, or move the data to nodes with new "
+                                      "claims");
+}
 
-        return asked > 0 && !has_disk && !never_had_a_disk(found) ? asked : volume->size;
+/* A claim that lost its disk cannot be resized, and a request can be lowered only to a size above
+ * the capacity. Otherwise keep it, so that other changes proceed. A size that the server has
+ * refused stays wanted, because apply/act-size.c tries it again. */
+static uint64_t size_for_now(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        uint64_t asked = (uint64_t) mr_number_or(found.size, 0),
+                 capacity = (uint64_t) mr_number_or(found.capacity, 0);
+        const char *refused = growth_words(lowering, volume, "refused");
+
+        if (capacity == 0)
+                return asked > 0 && !never_had_a_disk(found) ? asked : volume->size;
+        if (volume->size >= asked)
+                return volume->size;
+        if (volume->size > capacity) {
+                if (refused)
+                        block_lowering(lowering, volume, found, refused);
+                return volume->size;
+        }
+        block_lowering(lowering, volume, found,
+                       mr_arena_strf(lowering->arena,
+                                     "a claim cannot shrink to or below its disk's %s",
+                                     bytes_text(lowering->arena, capacity)));
+        return asked;
 }
 
 /* The class is immutable. Keep it, or the server would reject the whole update. A claim that named
@@ -232,7 +296,8 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
                 return;
         mr_claim_record(lowering->out, lowering->ns, volume, found);
         assume_claim(lowering, volume);
-        warn_of_size(lowering, volume);
+        const uint64_t size = size_for_now(lowering, volume, found);
+        warn_of_size(lowering, volume, found, size);
         warn_of_no_disk(lowering, volume, found);
         MrTree *body =
                 object_new(lowering, "v1", "PersistentVolumeClaim", volume->claim, &volume->tags);
@@ -245,8 +310,7 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
         set_identity(lowering, body, volume, found);
         tracking_protect(body, &volume->tags);
         mr_tree_append(mr_tree_need_list(spec, "accessModes"), mr_tree_new_string("ReadWriteOnce"));
-        mr_tree_set_string(requests, "storage",
-                           bytes_text(lowering->arena, size_for_now(volume, found)));
+        mr_tree_set_string(requests, "storage", bytes_text(lowering->arena, size));
         mr_tree_set_string(spec, "storageClassName", class_for_now(lowering, volume, found));
         mr_tree_set_string(spec, "volumeAttributesClassName", attributes_for_now(volume, found));
         if (mr_tree_size(selector) > 0)

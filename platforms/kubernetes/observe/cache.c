@@ -21,6 +21,7 @@ static Object *object_free(Object *object) {
         free(object->node);
         free(object->resource);
         free(object->revision);
+        free(object->size_refusal);
         mr_tree_free(object->unwritable);
         free(object->first_unwritable);
         free(object);
@@ -300,6 +301,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
                 free(object->uid);
                 object->uid = mr_strdup(mr_tree_get_string(metadata, "uid"));
                 object->is_refused = object->is_unpinned = false;
+                free(TAKE(object->size_refusal));
                 object->unwritable = mr_tree_free(object->unwritable);
                 is_changed = true;
         }

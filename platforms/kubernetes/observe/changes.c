@@ -93,6 +93,7 @@ static void renew_host(MrObservation *observation, const MrTree *host) {
                                     MR_ENVIRONMENT_KEY(builds),
                                     KUBE_KEY(readers),
                                     KUBE_KEY(terminating),
+                                    KUBE_KEY(growths),
                                     KUBE_KEY(streams),
                                     KUBE_KEY(sets)};
         _cleanup_(mr_tree_freep) MrTree *old = observation->host;

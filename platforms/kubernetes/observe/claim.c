@@ -109,11 +109,13 @@ static MrClaimFact present_claim(const Seen *seen, const char *key, const Object
                 .size = mr_tree_get_number(state, "size"),
                 .capacity = mr_tree_get_number(state, "capacity"),
                 .unbound_since = mr_tree_get_number(state, "unbound_since"),
-                .is_growth_refused = object->is_refused,
+                .is_growth_refused = object->size_refusal != NULL,
                 .kept = mr_truth(
                         !mr_tree_get(mr_tree_get(object->body, "metadata"), "ownerReferences")),
         };
 
+        /* Only the request may shrink, and lower/volume.c knows how far. */
+        claim.may_shrink = claim.capacity.is_known && claim.size.value > claim.capacity.value;
         add_growth(seen, object, &claim);
         add_use(seen, object->ns, key, true, &claim);
         claim.is_blank = !claim.capacity.is_known && !claim.held_data.yes;
@@ -144,6 +146,16 @@ static void note_terminating(Seen *seen, const char *key, const char *node, cons
         copy_field(entry, "volume", object->state, "volume");
 }
 
+static void note_growth(Seen *seen, const char *key, const Object *object) {
+        MrTree *all = mr_tree_get(seen->out->host, KUBE_KEY(growths));
+
+        mr_tree_remove(all, key);
+        if (object && mr_tree_get(object->state, "growth"))
+                mr_tree_set(all, key, mr_tree_copy(mr_tree_get(object->state, "growth")));
+        if (object && object->size_refusal)
+                mr_tree_set_string(mr_tree_need_map(all, key), "refused", object->size_refusal);
+}
+
 void observe_claim(Seen *seen, const char *ns, const char *name, const Object *object) {
         const char *key = seen_key(seen, ns, name),
                    *node = object ? seen_node_of(seen, object) : NULL;
@@ -156,6 +168,7 @@ void observe_claim(Seen *seen, const char *ns, const char *name, const Object *o
         else if (!object->is_deleting)
                 claim = present_claim(seen, key, object);
         note_terminating(seen, key, node, object);
+        note_growth(seen, key, object);
         observe_content(seen, key, object, &claim);
         if (claim.is_seen)
                 mr_tree_set(seen->out->claims, key,

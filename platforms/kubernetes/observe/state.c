@@ -432,6 +432,19 @@ static void set_bytes(MrTree *state, const char *key, const MrTree *amounts) {
                 mr_tree_set_int(state, key, (int64_t) bytes);
 }
 
+static void note_resize_error(MrTree *state, const char *key, const MrTree *status,
+                              const char *type, const char *final) {
+        const MrTree *error = true_condition(mr_tree_get(status, "conditions"), type);
+        const char *now =
+                mr_tree_get_string(mr_tree_get(status, "allocatedResourceStatuses"), "storage");
+
+        if (!error && !mr_streq(now, final))
+                return;
+        _cleanup_free_ char *words =
+                mr_strf("%.500s", mr_tree_get_string(error, "message") ?: (error ? type : final));
+        mr_tree_set_string(mr_tree_need_map(state, "growth"), key, words);
+}
+
 static void state_of_claim(MrTree *state, const MrTree *claim) {
         const MrTree *spec = mr_tree_get(claim, "spec"), *metadata = mr_tree_get(claim, "metadata"),
                      *status = mr_tree_get(claim, "status");
@@ -457,6 +470,10 @@ static void state_of_claim(MrTree *state, const MrTree *claim) {
         if (growing)
                 mr_tree_set_int(state, "growing",
                                 seconds_of(mr_tree_get_string(growing, "lastTransitionTime")));
+        else /* the provider's error stays after a later try has succeeded */
+                note_resize_error(state, "failed", status, "ControllerResizeError",
+                                  "ControllerResizeInfeasible");
+        note_resize_error(state, "unfinished", status, "NodeResizeError", "NodeResizeInfeasible");
         if (identity && mr_json_read(identity, strlen(identity), NULL, &tree, NULL) >= 0)
                 mr_tree_set(state, "identity", tree);
 }

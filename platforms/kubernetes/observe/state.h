@@ -8,7 +8,7 @@
  * - StatefulSet: replicas, image, role, fingerprint, claims.
  * - Service: host, port.
  * - PersistentVolumeClaim: size, capacity, identity, growing (since when a file system resize is
- * pending). */
+ * pending), growth (its errors; see KubeEnvironment.growths). */
 
 #include "kubernetes/kinds.h"
 #include "node-fact.h"

@@ -142,13 +142,15 @@ static void how_images_are_pulled(void **state _unused_) {
 /* Since when pods are told where they are, and get other sizes while they run. */
 static void which_release_it_is(void **state _unused_) {
         setenv(RELEASE, "major=1\nminor=35\ngitVersion=v1.35.2", 1);
-        assert_host(NULL, "{\"resizes\":true,\"tells_labels\":true}");
+        assert_host(NULL, "{\"lowers_claims\":true,\"resizes\":true,\"tells_labels\":true}");
         setenv(RELEASE, "major=1\nminor=34+\n", 1);
-        assert_host(NULL, "{\"resizes\":true,\"tells_labels\":false}");
+        assert_host(NULL, "{\"lowers_claims\":true,\"resizes\":true,\"tells_labels\":false}");
         setenv(RELEASE, "major=1\nminor=32\n", 1);
-        assert_host(NULL, "{\"resizes\":false,\"tells_labels\":false}");
+        assert_host(NULL, "{\"lowers_claims\":true,\"resizes\":false,\"tells_labels\":false}");
+        setenv(RELEASE, "major=1\nminor=31\n", 1);
+        assert_host(NULL, "{\"lowers_claims\":false,\"resizes\":false,\"tells_labels\":false}");
         setenv(RELEASE, "major=2\nminor=0\n", 1);
-        assert_host(NULL, "{\"resizes\":true,\"tells_labels\":true}");
+        assert_host(NULL, "{\"lowers_claims\":true,\"resizes\":true,\"tells_labels\":true}");
         setenv(RELEASE, "1.34", 1);
         assert_refused(NULL, NULL, RELEASE ": \"1.34\" does not read major=1");
 }

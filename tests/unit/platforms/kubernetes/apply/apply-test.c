@@ -173,25 +173,41 @@ static void a_pod_that_fails_with_the_image_of_somebody_is_replaced(void **state
         "{\"apiVersion\": \"v1\", \"kind\": \"PersistentVolumeClaim\", \"metadata\": "             \
         "{\"namespace\": \"d\", \"name\": \"data\", \"uid\": \"u\", \"resourceVersion\": \"2\"}}"
 
-static bool is_given_up(World *w, const Object *claim, const char *answer) {
-        fake_api_answer(w->api, (FakeAnswer){.request = "/persistentvolumeclaims/data?",
-                                             .status = "403 Forbidden",
-                                             .body = answer});
+#define SIZED(version, size)                                                                       \
+        "{\"apiVersion\": \"v1\", \"kind\": \"PersistentVolumeClaim\", \"metadata\": "             \
+        "{\"namespace\": \"d\", \"name\": \"data\", \"uid\": \"u\", \"resourceVersion\": "         \
+        "\"" version                                                                               \
+        "\", \"managedFields\": [{\"manager\": \"millrace\", \"operation\": \"Apply\", "           \
+        "\"fieldsV1\": {\"f:spec\": {}}}]}, \"spec\": {\"resources\": {\"requests\": "             \
+        "{\"storage\": \"" size "\"}}}, \"status\": {\"capacity\": {\"storage\": \"1Gi\"}}}"
+#define WRITE "/persistentvolumeclaims/data?"
+
+static void lower_request(World *w, size_t n_refusals, const char *answer) {
+        for (size_t i = 0; i < n_refusals; i++)
+                fake_api_answer(w->api, (FakeAnswer){WRITE, "422 No", "{\"message\": \"never\"}"});
+        if (answer)
+                fake_api_answer(w->api, (FakeAnswer){.request = WRITE, .body = answer});
         update(w, "PersistentVolumeClaim", "data",
-               "{\"metadata\": {}, \"spec\": {\"resources\": {}}}", NULL);
-        assert_true(w->r < 0);
-        return claim->is_refused;
+               "{\"metadata\": {\"labels\": {\"new\": \"label\"}}, \"spec\": {\"resources\": "
+               "{\"requests\": {\"storage\": \"2Gi\"}}}}",
+               NULL);
 }
 
-static void a_claim_that_cannot_grow_is_asked_once(void **state) {
+static void a_claim_whose_size_is_refused_gets_its_other_changes(void **state) {
         World *w = *state;
-        const Object *claim = put(w, "PersistentVolumeClaim", CLAIM);
+        const Object *claim = put(w, "PersistentVolumeClaim", SIZED("2", "9Gi"));
 
-        assert_false(is_given_up(w, claim, "{\"message\": \"exceeded quota\"}"));
-        assert_true(is_given_up(w, claim,
-                                "{\"message\": \"only dynamically provisioned pvc can be resized "
-                                "and the storageclass that provisions the pvc must support "
-                                "resize\"}"));
+        lower_request(w, 2, NULL);
+        assert_true(w->r < 0);
+        assert_null(claim->size_refusal);
+        lower_request(w, 1, SIZED("3", "9Gi"));
+        assert_int_equal(w->r, 0);
+        assert_non_null(strstr(fake_api_last(w->api, WRITE), "\"storage\":\"9Gi\""));
+        assert_non_null(strstr(fake_api_last(w->api, WRITE), "\"new\":\"label\""));
+        assert_non_null(strstr(claim->size_refusal, "never"));
+        lower_request(w, 0, SIZED("4", "2Gi"));
+        assert_null(claim->size_refusal);
+        assert_int_equal(fake_api_heard(w->api, "DELETE"), 0);
 }
 
 /* Each write conflicts, and each read shows a newer claim with this uid. */
@@ -451,7 +467,7 @@ int main(void) {
                 TEST(one_that_may_not_is_left_as_it_is),
                 TEST(one_that_goes_on_is_noted_as_if_it_were_new),
                 TEST(a_pod_that_fails_with_the_image_of_somebody_is_replaced),
-                TEST(a_claim_that_cannot_grow_is_asked_once),
+                TEST(a_claim_whose_size_is_refused_gets_its_other_changes),
                 TEST(an_update_of_a_claim_is_retried_three_times),
                 TEST(an_update_skips_a_claim_that_was_replaced_meanwhile),
                 TEST(it_is_asked_for_one_thing_first),

@@ -69,8 +69,10 @@ static void a_disk_that_is_smaller_than_asked_for_is_told(void **state _unused_)
         assert_size_warning(&w, "{\"size\": 2147483648}", NULL);
         assert_size_warning(&w, "{\"capacity\": 1073741824}",
                             "data-n asks for 2Gi, but its disk has 1Gi; the expansion is pending");
-        assert_size_warning(&w, "{\"capacity\": 1073741824, \"refused\": true}",
-                            "its storage class does not allow expansion");
+        kube_see_host(&w, "{\"growths\": {\"ns/data-n\": {\"refused\": \"no room\"}}}");
+        assert_size_warning(&w, "{\"capacity\": 1073741824, \"refused\": true}", "no room; lower");
+        kube_see_host(&w, "{\"growths\": {\"ns/data-n\": {\"unfinished\": \"bad block\"}}}");
+        assert_size_warning(&w, "{\"capacity\": 1073741824}", "does not grow: bad block");
         assert_size_warning(&w, "{\"capacity\": 2147483648}", NULL);
 }
 
@@ -86,6 +88,43 @@ static void a_claim_that_has_lost_its_disk_grows_later(void **state _unused_) {
         assert_string_equal(kube_text_at(&w, "PersistentVolumeClaim", "data-n", ASKED), "2Gi");
         assert_size_warning(&w, "{\"size\": 1073741824, \"capacity\": 1073741824}", "");
         assert_string_equal(kube_text_at(&w, "PersistentVolumeClaim", "data-n", ASKED), "2Gi");
+}
+
+static void a_request_is_lowered_only_to_a_size_above_the_capacity(void **state _unused_) {
+#define GROWTH(words) "\"growths\": {\"ns/data-n\": {" words "}}"
+        static const struct {
+                int capacity; /* GiB, of a claim that requests 9 */
+                const char *host, *request, *text;
+        } cases[] = {
+                {1, "{}", "2Gi", "the expansion is pending"},
+                {1, "{" GROWTH("\"failed\": \"too large\"") "}", "2Gi", "answers: too large"},
+                {1, "{" GROWTH("\"refused\": \"422\"") "}", "2Gi",
+                 "of 9Gi: 422; put that size back"},
+                {2, "{}", "9Gi", "such as 3Gi"},
+                {3, "{}", "9Gi", "such as 4Gi"},
+                {2, "{\"lowers_claims\": false}", "9Gi", "put that size back"},
+                {8, "{}", "9Gi", "put that size back"},
+                {9, "{}", "9Gi", "put that size back"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ w = kube_world("kubernetes");
+                _cleanup_free_ char *claims = mr_strf(
+                        "{\"ns/data-n\": {\"size\": %lld, \"capacity\": %lld, \"refused\": %s}}",
+                        9LL << 30, (long long) cases[i].capacity << 30,
+                        strstr(cases[i].host, "refused") ? "true" : "false");
+                const char *reason, *message;
+
+                add_node_with_disk(&w);
+                kube_see_host(&w, cases[i].host);
+                facts_set_claims(w.facts, "ns", w.node = kube_json(claims));
+                kube_must_lower(&w);
+                assert_string_equal(kube_text_at(&w, "PersistentVolumeClaim", "data-n", ASKED),
+                                    cases[i].request);
+                mr_manifests_warning_at(w.out, 0, &reason, &message);
+                if (!strstr(message, cases[i].text))
+                        fail_msg("%s is not in %s", cases[i].text, message);
+        }
 }
 
 /* The server would refuse it, and all that comes after it. */
@@ -281,6 +320,7 @@ int main(void) {
                 cmocka_unit_test(volumes_differ_from_node_to_node),
                 cmocka_unit_test(a_disk_that_is_smaller_than_asked_for_is_told),
                 cmocka_unit_test(a_claim_that_has_lost_its_disk_grows_later),
+                cmocka_unit_test(a_request_is_lowered_only_to_a_size_above_the_capacity),
                 cmocka_unit_test(a_claim_keeps_what_cannot_change),
                 cmocka_unit_test(a_claim_keeps_the_class_nobody_names_any_more),
                 cmocka_unit_test(a_claim_that_never_had_a_disk_is_told_and_follows_the_spec),

@@ -39,6 +39,22 @@ static bool is_changing(const Followed *kind) {
         return enabled != SD_EVENT_OFF;
 }
 
+static size_t n_versions(const MrKind *kind) {
+        size_t n = 0;
+
+        while (kind->versions[n])
+                n++;
+        return n;
+}
+
+/* Whether a cluster may have parts of this kind. Only a missing CRD shows that it has none. */
+static bool may_hide_parts(const Followed *kind) {
+        const char *name = kind->kind->is_task ? NULL : kind->kind->owner_kind;
+        const Followed *owners = name ? follow_find_kind(kind->follow, name) : NULL;
+
+        return owners && owners->n > 0 && kind->n_missing < n_versions(kind->kind);
+}
+
 /* Whether plans of other kinds depend on this kind. An installation from an earlier release lacks
  * the rights for newer kinds, and has no tenants of them. */
 static bool is_needed(const Followed *kind) {
@@ -63,7 +79,7 @@ static int kind_state(const Followed *kind, MrError *err) {
         /* Planning from a partial list would remove the nodes of the missing resources. */
         if (kind->error && is_needed(kind) && kind->n > 0)
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s", kind->error);
-        if (kind->error)
+        if (kind->error && !may_hide_parts(kind))
                 return 1;
         int r = is_changing(kind) ? 0 : watches_state(kind->watches, kind->n_watches, NULL, &own);
         if (r >= 0 || r == -ENOENT)
@@ -87,14 +103,6 @@ int follow_state(const Follow *follow, MrTree *unseen, MrError *err) {
                         (void) watches_state(kind->watches, kind->n_watches, unseen, NULL);
         }
         return r;
-}
-
-static size_t n_versions(const MrKind *kind) {
-        size_t n = 0;
-
-        while (kind->versions[n])
-                n++;
-        return n;
 }
 
 /* The server may serve the kind in another version, or its CRD may not be installed yet. */

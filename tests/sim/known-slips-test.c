@@ -143,6 +143,11 @@ static const Case cases[] = {
          "pods-dual; " SLIP_SAFE_DRAIN "; terminate c-dual-2; evict c-dual-2"},
         {"a broker that is down holds no drain",
          "pods-zookeeper; " SLIP_SAFE_DRAIN "; down c-kafka-0; evict c-kafka-0; expect-evicted"},
+        {"a right that is lost in another namespace removes no alias",
+         "aliases-dual; lose-right EndpointSlice other; wait 40; expect-served; regain-rights"},
+        {"a right that is lost removes no alias, also after a restart of the daemon",
+         "aliases-dual; lose-right EndpointSlice; wait 40; expect-served; daemon; "
+         "expect-no-stop c-dual-2 40; expect-served; regain-rights"},
         {"a claim that cannot shrink names the way out",
          "pods-dual; set KafkaNodePool/dual spec.storage.size=\"2Gi\""},
         {"a pod that never got its certificate can be scaled away",

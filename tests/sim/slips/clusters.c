@@ -5,6 +5,7 @@
 #include "sim/world/machines.h"
 #include "sim/world/messages/origins.h"
 #include "sim/world/messages/private.h"
+#include "sim/world/messages/rights.h"
 #include "slips.h"
 
 #define CLAIM(more) "type: persistent-claim, size: 1Gi" more
@@ -93,6 +94,8 @@ const SlipCluster slip_clusters[] = {
         {"pods-jbod", SIM_KUBERNETES, 0, SPLIT("3.9.1", JBOD), NODES("brokers"), VOTERS},
         {"pods-zookeeper", SIM_KUBERNETES, 0, ZOOKEEPER(KEPT), NODES("kafka"), NODES("zookeeper")},
         {"routes-dual", SIM_OPENSHIFT, 0, ROUTES, NODES("dual"), .is_special = true},
+        {"aliases-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual"),
+         .is_special = true},
         {},
 };
 
@@ -237,6 +240,8 @@ static Slip set_up(const SlipCluster *cluster, uint64_t seed, bool has_past) {
         Sim *sim = slip.sim;
 
         start(sim, cluster->platform, cluster->n_machines);
+        if (mr_starts_with(cluster->name, "aliases-"))
+                sim_kubernetes_use_aliases(sim);
         create(&slip, has_past);
         fill(sim);
         return slip;

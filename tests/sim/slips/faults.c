@@ -2,6 +2,7 @@
 
 #include "sim/world/messages/mounts.h"
 #include "sim/world/messages/origins.h"
+#include "sim/world/messages/rights.h"
 #include "slips.h"
 
 static void down(Slip *slip, const char *node, char *rest _unused_) {
@@ -133,6 +134,14 @@ static void upgrade(Slip *slip, const char *image, char *rest _unused_) {
         sim_start(sim);
 }
 
+static void lose_right(Slip *slip, const char *kind, char *ns) {
+        sim_kubernetes_lose_right(slip->sim, kind, ns ?: "default");
+}
+
+static void regain_rights(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        sim_kubernetes_regain_rights(slip->sim);
+}
+
 static void set_release(Slip *slip, const char *minor, char *rest _unused_) {
         sim_kubernetes_set_release(slip->sim, minor);
 }
@@ -251,6 +260,8 @@ const SlipStep slip_faults[] = {
         {"webhook", webhook},
         {"throttle", throttle},
         {"router", router},
+        {"lose-right", lose_right}, /* KIND [NAMESPACE]: the daemon may not list it there */
+        {"regain-rights", regain_rights},
         {"noise", noise},
         {},
 };

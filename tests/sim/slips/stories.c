@@ -17,6 +17,7 @@ enum {
         NATIVE = 1 << 8,   /* it was never adopted, so it uses the certificates of millrace */
         MACHINES = 1 << 9, /* the same, on several hosts */
         USUAL = 1 << 10,   /* it is not special, so it can be deleted and created again */
+        ALIASES = 1 << 11, /* such a cluster gets no other story */
 };
 
 #define CONFIG(key, value) "set Kafka/c spec.kafka.config[\"" key "\"]=" value
@@ -39,6 +40,7 @@ enum {
 #define CLOCK(days, steps)                                                                         \
         "clock " days " & " steps "; expect-clock-warning yes; clock 0; expect-clock-warning no"
 #define UNMOVED "expect-no-stop $A 90"
+#define WITHOUT(right, steps) "lose-right " right "; " steps "; regain-rights"
 #define RACK "set Kafka/c spec.kafka.rack.topologyKey=\"topology.kubernetes.io/zone\""
 #define LIMIT(cpu) "$P.resources={\"requests\":{\"cpu\":\"10m\"},\"limits\":{\"cpu\":\"" cpu "\"}}"
 /* Certificates last 365 days. They are due after 335, and overdue after 350. */
@@ -179,6 +181,15 @@ static const struct {
         {PODS, "throttle; $R; wait 30"},
         {ROUTES, "router $A"},
         {ROUTES, "router $B; $R"},
+        /* The daemon loses a right, and gets it back. */
+        {ALIASES | ONCE, WITHOUT("EndpointSlice other", "wait 40")},
+        {ALIASES | ONCE, WITHOUT("EndpointSlice", "wait 40; daemon")},
+        {ALIASES, WITHOUT("EndpointSlice", "$R")},
+        {ALIASES | ONCE, WITHOUT("EndpointSlice", "$S=4")},
+        {ROUTES | ONCE, WITHOUT("Route", "daemon; " UNMOVED)},
+        {PODS | ONCE, WITHOUT("Service", "daemon; " UNMOVED)},
+        {PODS | ONCE, WITHOUT("PersistentVolumeClaim", "daemon; " UNMOVED)},
+        {PODS, WITHOUT("Pod", "crash $B; $R")},
         /* Drains of Kubernetes */
         {PODS, SAFE EVICT_ALL "; expect-evicted"},
         {PODS, SAFE "noise $A & evict $A; evict $B & evict $C; wait 40; heal $A; expect-evicted"},
@@ -315,6 +326,7 @@ static unsigned traits_of(const Cast *cast) {
                (are_brokers ? BROKERS : 0) | (are_brokers && cast->node == 0 ? ONCE : 0) |
                (cluster->n_adopted > 0 ? 0 : NATIVE | (cluster->n_machines > 0 ? MACHINES : 0)) |
                (cluster->platform == SIM_OPENSHIFT ? ROUTES : 0) |
+               (mr_starts_with(cluster->name, "aliases-") ? ALIASES : 0) |
                (cluster->is_special ? 0 : USUAL);
 }
 
@@ -338,7 +350,8 @@ void slips_of_stories(const SlipCluster *cluster, SlipLists lists) {
                 const Cast cast = {cluster, documents, i < 3 ? cluster->brokers : cluster->voters,
                                    i % 3};
                 for (size_t k = 0; k < MR_ELEMENTS(stories); k++)
-                        if ((stories[k].needs & ~traits_of(&cast)) == 0)
+                        if ((stories[k].needs & ~traits_of(&cast)) == 0 &&
+                            (traits_of(&cast) & ALIASES) == (stories[k].needs & ALIASES))
                                 add_story(cast, stories[k].steps, lists);
         }
 }

@@ -4,6 +4,7 @@
 #include <ctype.h>
 
 #include "objects.h"
+#include "rights.h"
 #include "sim/world/machines.h"
 
 #define DOMAIN ".default.svc"
@@ -34,7 +35,7 @@ static bool is_endpoint(const MrTree *service, const MrTree *pod) {
                                      "True"));
 }
 
-/* The host of a Route, SERVICE.default.svc, or POD.SERVICE.default.svc */
+/* The host of a Route, SERVICE.default.svc, or POD.SERVICE.default.svc, or an alias */
 static bool is_name_of_pod(const SimKafka *kafka, const char *host, const SimProcess *process) {
         const MrTree *pod = pod_of(kafka, process->name);
 
@@ -48,6 +49,8 @@ static bool is_name_of_pod(const SimKafka *kafka, const char *host, const SimPro
         char *service = names;
         const char *own = strchr(names, '.') ? strsep(&service, ".") : NULL;
 
+        if (own && aliases_resolve(kafka, own, service))
+                return is_endpoint(aliases_resolve(kafka, own, service), pod);
         return (!own || mr_streq(own, object_name(pod))) &&
                is_endpoint(mr_tree_get(objects_of(kafka, "Service"), service), pod);
 }

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "objects.h"
+#include "rights.h"
 #include "sim/world/clocks.h"
 #include "sim/world/ports.h"
 
@@ -132,6 +133,24 @@ void sim_kubernetes_set_launcher(Sim *sim, const char *image) {
         sim_watch_set_launcher(sim->kafka->kubernetes->watch, image);
 }
 
+void sim_kubernetes_lose_right(Sim *sim, const char *kind, const char *ns) {
+        sim_note(sim, "the daemon may not list the kind %s in %s", kind, ns);
+        sim_watch_lose_right(sim->kafka->kubernetes->watch, kind, ns);
+        tell_soon(sim->kafka);
+}
+
+void sim_kubernetes_regain_rights(Sim *sim) {
+        const MrTree *kinds = sim->kafka->kubernetes->objects;
+
+        sim_note(sim, "the daemon has all its rights");
+        sim_watch_regain_rights(sim->kafka->kubernetes->watch);
+        TREE_EACH (objects, kinds)
+                TREE_EACH (object, objects)
+                        if (!mr_streq(mr_tree_key(kinds, objects_at), PULLED))
+                                object_changed(sim->kafka, mr_tree_key(kinds, objects_at), object,
+                                               NULL);
+}
+
 /* Argo CD prunes what has its label, is not in Git and has no owner. */
 void sim_kubernetes_prune(Sim *sim) {
         TREE_EACH (claim, objects_of(sim->kafka, CLAIM)) {
@@ -209,6 +228,8 @@ static const char *write_object(SimKafka *kafka, const Call *call, const MrManif
                 routers_generate_host(object);
         tree_carry(mr_tree_get(object, "spec"), "volumeName", mr_tree_get(former, "spec"),
                    "volumeName");
+        if (mr_streq(manifest->kind, "Service"))
+                aliases_assign_address(kafka, object, former);
         tree_carry(object, "status", former, "status");
         if (mr_streq(manifest->kind, SET))
                 note_revision(object);
@@ -300,6 +321,8 @@ static void end_call(Sim *sim, void *data) {
 
         if (call->client->is_gone)
                 return;
+        if (call->observed && (r = sim_watch_state(sim->kafka->kubernetes->watch, &err)) < 0)
+                return call->observed(call->userdata, r, &err, NULL);
         if (call->observed) {
                 sim_watch_observe(sim->kafka->kubernetes->watch, call->client->args.last,
                                   &observation);

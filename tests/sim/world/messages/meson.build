@@ -1,4 +1,5 @@
 sim_sources += files(
+  'aliases.c',
   'aside.c',
   'brokers.c',
   'client.c',

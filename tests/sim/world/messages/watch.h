@@ -13,6 +13,7 @@ void sim_watch_free(SimWatch *watch);
 /* The platform says that Strimzi could run here. So a hand-back stops the nodes; its later steps
  * are not imitated. */
 void sim_watch_allow_hand_back(SimWatch *watch);
+void sim_watch_use_aliases(SimWatch *watch);
 void sim_watch_set_release(SimWatch *watch, const char *minor);
 void sim_watch_set_launcher(SimWatch *watch, const char *image);
 /* The object that an apply of the manifest sends. */
@@ -22,6 +23,11 @@ void sim_watch_put(SimWatch *watch, const char *kind, const MrTree *object, cons
 void sim_watch_drop(SimWatch *watch, const char *kind, const char *name);
 /* `last` is as in MrPlatformArgs. */
 void sim_watch_observe(SimWatch *watch, MrObservation *last, MrObservation *ret);
+
+/* The daemon may not list the kind in `ns`. It may still write, so no wrong step is refused. */
+void sim_watch_lose_right(SimWatch *watch, const char *kind, const char *ns);
+void sim_watch_regain_rights(SimWatch *watch);            /* the caller puts the objects again */
+int sim_watch_state(const SimWatch *watch, MrError *err); /* negative: it cannot observe */
 
 /* For one life of the daemon. */
 void sim_watch_open(SimWatch *watch, const MrPlatformArgs *args, SimServe serve);

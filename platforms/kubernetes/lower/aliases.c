@@ -80,8 +80,7 @@ const char *aliases_choose(const Lowering *lowering) {
                 exists |= read_record(lowering, mr_parts_at(lowering->parts, i), &recorded);
         if (exists)
                 return recorded;
-        return are_wanted(lowering) && has_quorum(lowering) &&
-                               !ambiguous_node(lowering)
+        return are_wanted(lowering) && has_quorum(lowering) && !ambiguous_node(lowering)
                        ? MR_ALIASES_CREATED
                        : NULL;
 }

@@ -41,10 +41,10 @@ int watches_state(Watch *const *watches, size_t n, MrTree *unseen, MrError *err)
 
 /* The kinds of one API group depend on each other: a BuildConfig says which Build is wanted. */
 static void add_unreadable(MrTree *all, const ApiKind *kind, const char *ns, const MrError *why) {
-        _cleanup_free_ char *text = why->kind == MR_DENIED
-                                            ? mr_strf("%s; let the daemon's account list and watch %s",
-                                                      why->message, kind->plural)
-                                            : mr_strdup(why->message);
+        _cleanup_free_ char *text =
+                why->kind == MR_DENIED ? mr_strf("%s; let the daemon's account list and watch %s",
+                                                 why->message, kind->plural)
+                                       : mr_strdup(why->message);
 
         for (size_t i = 0; i < api_kinds_size(); i++)
                 if (mr_streq(api_kinds[i].group, kind->group))
@@ -116,7 +116,7 @@ bool watches_are_without(Watch *const *watches, size_t n, const char *manifest) 
         for (size_t i = 0; i < n; i++) {
                 WatchScope scope = watch_scope(watches[i]);
                 if (!scope.served && !watch_is_forbidden(watches[i]) &&
- mr_streq(scope.kind->manifest, manifest))
+                    mr_streq(scope.kind->manifest, manifest))
                         return true;
         }
         return false;

@@ -79,8 +79,9 @@ static void a_right_counts_only_in_its_namespace(void **state _unused_) {
 }
 
 static void slices_that_are_hidden_stay_wanted(void **state _unused_) {
-        _cleanup_world_ w = voter("{\"unreadable\": {\"EndpointSlice\": {\"ns\": \"403\"}}, "
-                                  FORBIDDEN_IN("ns") ", " ASSIGNED "}");
+        _cleanup_world_ w =
+                voter("{\"unreadable\": {\"EndpointSlice\": {\"ns\": \"403\"}}, " FORBIDDEN_IN(
+                        "ns") ", " ASSIGNED "}");
 
         facts_add_node(w.facts, "n",
                        w.node = kube_json("{\"state\": \"running\", \"aliases\": \"created\"}"));

@@ -4,7 +4,6 @@
 
 #include "act.h"
 #include "kubernetes/client/pace.h"
-#include "spelling.h"
 #include "timer.h"
 
 #define REQUESTS "spec.resources.requests"

@@ -10,6 +10,7 @@ kubernetes_sources += files(
   'owned.c',
   'reader.c',
   'state-build.c',
+  'state-claim.c',
   'state-route.c',
   'state-serving.c',
   'state.c',

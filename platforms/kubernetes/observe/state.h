@@ -24,6 +24,10 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
 const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState state);
 /* Adds full, {path, size, free}, if the node is down and its termination message says so. */
 void state_of_full_volume(MrTree *state, const char *message);
+/* state-claim.c */
+void state_of_claim(MrTree *state, const MrTree *claim);
+/* The condition of this type if its status is True, or NULL. */
+const MrTree *true_condition(const MrTree *conditions, const char *type);
 /* state-route.c */
 void state_of_route(MrTree *state, const MrTree *route);
 void state_of_tls_route(MrTree *state, const MrTree *route);

@@ -267,34 +267,6 @@ static int mount_check(const HostStep *step, const HostDir *base, const HostDir 
                        step->claim, unit);
 }
 
-/* If all claims that had data in a storage class are gone, its disk is probably not mounted. A new
- * claim would fill the file system below, and be hidden by the mount. */
-static int base_check(const char *root, const HostStep *step, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *markers = mr_tree_new_map();
-        _cleanup_free_ char *own = mr_strf("%s/%s", step->base, step->claim), *missing = NULL;
-
-        host_markers_read_all(root, markers);
-        /* The data of a known claim is guarded where its node starts. */
-        if (step->begins_anew == 1 || host_markers_find(markers, own) ||
-            (step->storage && step->storage->devices.n > 0))
-                return 0;
-        for (size_t i = 0; i < mr_tree_size(markers); i++) {
-                const char *rest = mr_below(mr_tree_key(markers, i), step->base);
-                if (!rest)
-                        continue;
-                free(missing);
-                missing = mr_strf("%s%s/%.*s", root, step->base, (int) strcspn(rest, "/"), rest);
-                if (access(missing, F_OK) == 0)
-                        return 0;
-        }
-        return missing ? mr_fail(err, MR_TRANSIENT, NULL,
-                                 "%s is missing, like all data of storage class %s, so no new "
-                                 "claim is made there; mount its disk. If the data is lost, run "
-                                 "'millctl start-empty' for its node, or create that directory",
-                                 missing + strlen(root), step->storage_class)
-                       : 0;
-}
-
 /* The root of a new file system has no SELinux label, and new files inherit that. It gets the label
  * of its storage class. If the policy refuses, 'millctl check' reports the claim. */
 static void label_inherit(const HostDir *base, const HostDir *claim) {
@@ -315,8 +287,8 @@ int host_claim_create(const char *root, const HostConfig *config, const HostStep
         int changed = 0;
 
         int r = elsewhere_check(root, config, step, err);
-        if (r >= 0)
-                r = base_check(root, step, err);
+        if (r >= 0 && step->begins_anew != 1 && !(step->storage && step->storage->devices.n > 0))
+                r = host_markers_check_base(root, step->base, step->claim, err);
         if (r >= 0)
                 r = host_dir_open(root, step->base, true, &base, err);
         if (r >= 0)

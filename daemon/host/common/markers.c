@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "config.h"
 #include "sdk/str.h"
@@ -70,6 +71,31 @@ const char *host_markers_find(const MrTree *markers, const char *claim_path) {
                         return rest;
         }
         return NULL;
+}
+
+int host_markers_check_base(const char *root, const char *base, const char *claim, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *markers = mr_tree_new_map();
+        _cleanup_free_ char *own = mr_strf("%s/%s", base, claim), *missing = NULL;
+
+        host_markers_read_all(root, markers);
+        /* The data of a known claim is guarded where its node starts. */
+        if (host_markers_find(markers, own))
+                return 0;
+        for (size_t i = 0; i < mr_tree_size(markers); i++) {
+                const char *rest = mr_below(mr_tree_key(markers, i), base);
+                if (!rest)
+                        continue;
+                free(missing);
+                missing = mr_strf("%s%s/%.*s", root, base, (int) strcspn(rest, "/"), rest);
+                if (access(missing, F_OK) == 0)
+                        return 0;
+        }
+        return missing ? mr_fail(err, MR_TRANSIENT, NULL,
+                                 "%s is missing, like all data of its storage class, so no new "
+                                 "claim is made there; mount its disk. If the data is lost, run "
+                                 "'millctl start-empty' for its node, or create that directory",
+                                 missing + strlen(root))
+                       : 0;
 }
 
 static int forget_of(const HostDir *node, const char *data, MrError *err) {

@@ -18,5 +18,9 @@ int host_markers_write(const HostDir *node, const MrTree *markers, MrError *err)
 void host_markers_read_all(const char *root, MrTree *markers);
 /* The marker of the claim at this path, relative to its data; NULL: none was seen. Borrowed. */
 const char *host_markers_find(const MrTree *markers, const char *claim_path);
+/* Refuses a new claim if all claims that had data beneath `base` are gone. Their disk is probably
+ * not mounted, so the claim would fill the file system below, and be hidden by the mount. */
+int host_markers_check_base(const char *root, const char *base, const char *claim,
+                            MrError *err) _must_check_;
 /* Removes the markers beneath a data directory from the lists of all nodes. */
 int host_markers_forget(const char *root, const char *data, MrError *err) _must_check_;

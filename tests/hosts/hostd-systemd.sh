@@ -30,13 +30,14 @@ in_order() { # BOOT TEXT...
         done
 }
 
-# a-0 is a controller that waits for the broker a-1, and a-1 is slow to stop. a-2 floods the journal, and crashes.
+# a-0 is a controller that waits for the broker a-1, and a-1 is slow to stop. a-2 floods the journal, and crashes
+# with a status that prevents a restart.
 java_roles() {
         sed -i '/^s = socket/i\
 import time\
 if sys.argv[-1] == "9102":\
-    print("INFO noise\\n" * 100000 + "2026-12-24 08:00:00,123 ERROR the last words (a.B) [main]", flush=True)\
-    sys.exit(1)\
+    print("2026-12-24 08:00:00,000 ERROR noise (a.B) [main]\\n" * 100000 + "2026-12-24 08:00:00,123 ERROR the last words (a.B) [main]", flush=True)\
+    sys.exit(65)\
 if sys.argv[-1] == "9101":\
     signal.signal(signal.SIGTERM, lambda *a: time.sleep(1) or sys.exit(143))\
 for _ in range(20 if sys.argv[-1] == "9100" and os.path.exists("/opt/fake/late") else 0):\
@@ -66,7 +67,7 @@ test_links() {
 test_flood() {
         check "journald has its default limits" lacks '^RateLimit' -- h1 systemd-analyze cat-config systemd/journald.conf
         apply "$(unit 2 1)" "$(verb start 2)" >/dev/null
-        check "a crash after a flood of logs has its cause" comes_to '.instances["a-2"].message | contains("the last words")' true 15
+        check "a crash after a flood of logs has its cause" comes_to '.instances["a-2"].message | contains("the last words")' true 30
         apply "$(verb unit.remove 2)" >/dev/null
         check "journald has dropped no line" lacks Suppressed -- logged -u systemd-journald
 }
@@ -115,7 +116,7 @@ test_order() {
         check "a lock blocks the shutdown" wait_for 5 "the lock" says test h1 systemd-inhibit --list
         h1 systemctl start poweroff.target --job-mode=replace-irreversibly --no-block
         must "the manual's command for a UPS passes the lock" wait_for 20 "the end" lacks ' up$' -- host list
-        must "the host boots" host boot h1
+        set_up "the next boot" wait_for 5 "the boot" host boot h1
         check "the broker stops, then its disk, then the initiator" in_order -1 "Stopped.*node a-1" "Unmounting.*data-a-1" \
                 "Unmounted.*data-a-1" "Stopped.*initiator"
         check "the broker stops before the controller" in_order -1 "Stopped.*node a-1" "Stopping.*node a-0"

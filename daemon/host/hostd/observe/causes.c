@@ -4,6 +4,7 @@
 #include <string.h>
 #include <systemd/sd-journal.h>
 
+#include "base/clock.h"
 #include "cause.h"
 #include "host/common/node.h"
 #include "sdk/str.h"
@@ -11,8 +12,9 @@
 /* An error older than this did not cause the exit. */
 #define NEAR_USEC UINT64_C(60000000)
 #define LINES_MAX 2000U
-/* A node's last lines may reach the journal after systemd has reported its exit. */
-#define TRIES_MAX 3U
+/* After a flood, a node's last lines reach the journal long after its exit. So the journal is read
+ * again until that run has had no new line for this time. */
+#define QUIET_USEC UINT64_C(10000000)
 #define LINE_MAX_SIZE 4000U
 #define SECRETS_FILE_MAX (1024U * 1024)
 /* The launcher logs at error priority. java's output has the default priority. */
@@ -25,7 +27,9 @@ typedef struct Known {
         char *unit;
         char *text;
         uint32_t restarts, pid;
-        unsigned tries;
+        uint64_t last_usec;  /* of the run's last line */
+        uint64_t quiet_usec; /* monotonic; when that line was first seen */
+        bool is_final;
 } Known;
 
 struct HostCauses {
@@ -126,7 +130,8 @@ static bool line_look(HostCause *cause, sd_journal *journal) {
         return line && host_cause_look(cause, line, priority && atoi(priority) <= PRIORITY_ERROR);
 }
 
-static void journal_look(const char *unit, uint32_t pid, HostCause *cause) {
+/* Returns the time of the run's last line, or 0. */
+static uint64_t journal_look(const char *unit, uint32_t pid, HostCause *cause) {
         _cleanup_(journal_close) sd_journal *journal = NULL;
         _cleanup_free_ char *match = mr_strf("_SYSTEMD_UNIT=%s", unit);
         Run run = {.pid = pid};
@@ -135,13 +140,14 @@ static void journal_look(const char *unit, uint32_t pid, HostCause *cause) {
         if (sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY) < 0 ||
             sd_journal_set_data_threshold(journal, LINE_MAX_SIZE) < 0 ||
             sd_journal_add_match(journal, match, 0) < 0 || sd_journal_seek_tail(journal) < 0)
-                return;
+                return 0;
         for (unsigned i = 0; i < LINES_MAX && sd_journal_previous(journal) > 0; i++) {
                 of_run = run_holds(&run, journal);
                 if (of_run < 0 || (of_run > 0 && line_look(cause, journal)))
                         break;
         }
         free(run.invocation);
+        return run.last_usec;
 }
 
 /* --- secrets to mask */
@@ -181,12 +187,13 @@ static char *signal_text(const char *signal) {
         return mr_strf("it was killed by signal %.16s", name ?: signal);
 }
 
-static char *cause_read(const char *root, const char *instance, const char *unit, uint32_t pid) {
+static char *cause_read(const char *root, const char *instance, const char *unit, uint32_t pid,
+                        uint64_t *ret_last_usec) {
         _cleanup_(mr_buf_wipe) MrBuf secrets = {};
         _cleanup_free_ char *signal = signal_read(unit);
         _cleanup_cause_ HostCause cause = {.was_killed = signal};
 
-        journal_look(unit, pid, &cause);
+        *ret_last_usec = journal_look(unit, pid, &cause);
         if (signal && !cause.said)
                 return signal_text(signal);
         if ((!cause.said && !cause.thrown) || !secrets_of(root, instance, &secrets))
@@ -215,6 +222,21 @@ static void known_drop(HostCauses *causes, const char *unit) {
                 }
 }
 
+/* The lines of the next run may hide the cause later, so it is only ever replaced. */
+static void known_read(Known *known, const char *root, const char *instance) {
+        uint64_t last_usec = 0;
+        char *text = cause_read(root, instance, known->unit, known->pid, &last_usec);
+
+        if (text) {
+                free(known->text);
+                known->text = text;
+        }
+        if (known->quiet_usec == 0 || last_usec != known->last_usec)
+                known->quiet_usec = now_usec();
+        known->last_usec = last_usec;
+        known->is_final = now_usec() - known->quiet_usec >= QUIET_USEC;
+}
+
 const char *host_causes_get(HostCauses *causes, const char *instance, const char *unit,
                             const HostUnitState *state) {
         if (!host_unit_state_has_failed(state)) {
@@ -223,13 +245,12 @@ const char *host_causes_get(HostCauses *causes, const char *instance, const char
         }
         Known *known = known_need(causes, unit);
         if (known->restarts != state->restarts || known->pid != state->pid) {
-                free(TAKE(known->text));
-                known->restarts = state->restarts;
-                known->pid = state->pid;
-                known->tries = 0;
+                free(known->text);
+                *known = (Known){
+                        .unit = known->unit, .restarts = state->restarts, .pid = state->pid};
         }
-        if (!known->text && known->tries++ < TRIES_MAX)
-                known->text = cause_read(causes->root, instance, unit, state->pid);
+        if (!known->is_final)
+                known_read(known, causes->root, instance);
         return known->text;
 }
 

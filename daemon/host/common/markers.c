@@ -75,11 +75,12 @@ const char *host_markers_find(const MrTree *markers, const char *claim_path) {
 
 int host_markers_check_base(const char *root, const char *base, const char *claim, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *markers = mr_tree_new_map();
-        _cleanup_free_ char *own = mr_strf("%s/%s", base, claim), *missing = NULL;
+        _cleanup_free_ char *own = mr_strf("%s/%s", base, claim),
+                            *path = mr_strf("%s%s", root, own), *missing = NULL;
 
         host_markers_read_all(root, markers);
-        /* The data of a known claim is guarded where its node starts. */
-        if (host_markers_find(markers, own))
+        /* The claim is not new. The data of a known one is guarded where its node starts. */
+        if (host_markers_find(markers, own) || access(path, F_OK) == 0)
                 return 0;
         for (size_t i = 0; i < mr_tree_size(markers); i++) {
                 const char *rest = mr_below(mr_tree_key(markers, i), base);

@@ -165,8 +165,12 @@ static void no_new_claim_is_made_under_an_empty_mount_point(void **state) {
         shell(f, "mv away " CLAIM);
         assert_true(host_claim_create(f->root, f->config, &step, NULL) >= 0);
 
+        /* A claim without a marker is still there, so the disk is. */
+        shell(f, "rm -r " CLAIM);
+        assert_true(host_claim_create(f->root, f->config, &step, NULL) >= 0);
+
         /* The disk is lost, and its node starts empty. */
-        shell(f, "rm -r " CLAIM " data/data-a-1");
+        shell(f, "rm -r data/data-a-1");
         make(f, &identity, 1);
         assert_true(host_claim_create(f->root, f->config, &step, NULL) >= 0);
 }

@@ -141,7 +141,8 @@ listen
 must "a claim gets a disk" wait_for 15 "the disk" apply "$(jq -nc "{op: \"claim.create\", claim: \"data-a-1\", class: \"kafka\",
         storage_class: \"disks\", identity: {cluster: \"default/a\", cluster_id: \"$id\", role: \"kafka\", node_id: 1}}")"
 check "a new mount comes after the network" says network-online.target property "$mount" After
-check "so does the wait for its device" says network-online.target property "dev-${loop##*/}.device" After
+check "so does the wait for its device" says network-online.target property \
+        "$(property "dev-${loop##*/}.device" After | grep -o 'millrace-device@[^ ]*')" After
 must "a controller and a broker run" eval 'runs 0 0 && runs 1 1 "volumes: [{name: \"data\", claim: \"data-a-1\", storage_class: \"disks\"}]"'
 
 test_links

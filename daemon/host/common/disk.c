@@ -22,17 +22,18 @@
 #define SECTOR_SIZE 512 /* the kernel's unit, regardless of the disk's sector size */
 
 #define HEADER "# Written by millrace-disk:"
+#define DEVICE_TARGET "millrace-device@%s.target"
 /* Any disk may be on the network, beneath LVM, multipath or LUKS, and nodes wait for the network
  * anyway. So all disks get the order of _netdev. It is spelled out, because systemd ignores that
- * option while a disk is mounted without it. Some initiators do not start remote-fs-pre.target. */
-#define AFTER_NETWORK                                                                              \
-        "Wants=network-online.target remote-fs-pre.target\n"                                       \
-        "After=network.target network-online.target remote-fs-pre.target\n"
-/* The stop of blk-availability unmounts disks. Upstream's iscsi.service is not ordered before
+ * option while a disk is mounted without it. Some initiators do not start remote-fs-pre.target.
+ *
+ * The stop of blk-availability unmounts disks. Upstream's iscsi.service is not ordered before
  * remote-fs-pre.target. hostd must not report a disk as missing at boot. Logins wait for
  * remote-fs.target, so that does not wait for a disk. */
 #define MOUNT_ORDER                                                                                \
-        "DefaultDependencies=no\n" AFTER_NETWORK                                                   \
+        "\n[Unit]\nDefaultDependencies=no\n"                                                       \
+        "Wants=network-online.target remote-fs-pre.target " DEVICE_TARGET "\n"                     \
+        "After=network.target network-online.target remote-fs-pre.target\n"                        \
         "After=local-fs-pre.target blk-availability.service iscsi.service\n"                       \
         "Before=umount.target millrace-hostd.service\nConflicts=umount.target\n"
 
@@ -136,18 +137,27 @@ static bool is_taken(const HostDir *units, const char *device) {
         return taken;
 }
 
-/* systemd waits 90 s for a device, and that time must not begin before the network is up. The mount
- * works without this drop-in, whose name can be too long, so a failure is ignored. */
+/* millrace-device@.target says why. The mount works without this drop-in, whose name can be too
+ * long, so a failure is ignored. */
 static void device_order(const char *root, const char *device) {
-        _cleanup_free_ char *unit = unit_name(device, ".device");
+        _cleanup_free_ char *unit = unit_name(device, ".device"), *instance = unit_name(device, ""),
+                            *text = mr_strf(
+                                    HEADER " a claim has this disk.\n\n[Unit]\nAfter=" DEVICE_TARGET
+                                           "\n",
+                                    instance);
 
-        (void) !host_dropin_write(root, unit, HOST_DROPIN_NAME,
-                                  HEADER " a claim has this disk.\n\n[Unit]\n" AFTER_NETWORK, NULL);
+        (void) !host_dropin_write(root, unit, HOST_DROPIN_NAME, text, NULL);
+}
+
+static char *mount_order(const char *device) {
+        _cleanup_free_ char *instance = unit_name(device, "");
+
+        return mr_strf(MOUNT_ORDER, instance);
 }
 
 static int unit_write(const Disk *disk, const HostDir *units, const char *device, MrError *err) {
         _cleanup_free_ char *where = disk_mount_point(disk->class, disk->claim),
-                            *name = disk_unit_name(where);
+                            *name = disk_unit_name(where), *order = mount_order(device);
         _cleanup_buf_ MrBuf text = {}, quoted = {};
 
         /* systemd treats '%' as a specifier, so double it. */
@@ -156,11 +166,11 @@ static int unit_write(const Disk *disk, const HostDir *units, const char *device
         mr_buf_printf(
                 &text,
                 HEADER
-                " the disk of claim %s. Its data is beneath it, in data/.\n\n"
-                "[Unit]\n" MOUNT_ORDER "Description=millrace claim %s\n\n"
+                " the disk of claim %s. Its data is beneath it, in data/.\n"
+                "%sDescription=millrace claim %s\n\n"
                 "[Mount]\nWhat=%s\nWhere=%s\nType=xfs\nOptions=_netdev,noatime,nodev,nosuid\n\n"
                 "[Install]\nWantedBy=remote-fs.target\n",
-                disk->claim, disk->claim, device, mr_buf_text(&quoted));
+                disk->claim, order, disk->claim, device, mr_buf_text(&quoted));
         int r = host_file_write(units, name, text.data, text.size, getegid(), 0644, err);
         if (r < 0)
                 return r;
@@ -198,12 +208,12 @@ static int unit_upgrade(const char *root, const HostDir *units, const char *name
 
         if (!device || host_file_read(units, name, UNIT_MAX, &found, NULL) <= 0)
                 return 0;
-        _cleanup_free_ char *text = mr_buf_take(&found);
+        _cleanup_free_ char *text = mr_buf_take(&found), *order = mount_order(device);
         if (!mr_starts_with(text, HEADER) || strstr(text, "\nDefaultDependencies="))
                 return 0;
         if (!strstr(text, "_netdev"))
                 text_replace(&text, "\nOptions=", "\nOptions=_netdev,");
-        text_replace(&text, "\n[Unit]\n", "\n[Unit]\n" MOUNT_ORDER);
+        text_replace(&text, "\n[Unit]\n", order);
         text_replace(&text, "\nWantedBy=local-fs.target", "\nWantedBy=remote-fs.target");
         device_order(root, device);
         /* A link that stays behind only starts the network in rescue mode. */

@@ -171,7 +171,10 @@ static void a_disk_and_its_mount_wait_for_the_network(void **state _unused_) {
         assert_int_equal(bring("data-a", NULL), 1);
         assert_true(says(UNITS UNIT, "\nOptions=_netdev,"));
         assert_true(says(UNITS UNIT, "\nAfter=network.target network-online.target"));
-        assert_true(says(UNITS "dev-one.device.d/50-millrace.conf", "network-online.target"));
+        assert_true(says(UNITS UNIT, " millrace-device@dev-one.target\n"));
+        /* The drop-in may outlive the mount unit, so it names nothing that others start. */
+        assert_true(shell_passes("test \"$(grep = dev-one.device.d/50-millrace.conf)\" = "
+                                 "After=millrace-device@dev-one.target"));
         assert_int_equal(disk_units_upgrade(root, NULL), 0);
         assert_int_equal(disk_unit_remove(root, UNIT, NULL), 1);
         assert_true(shell_passes("test -z \"$(ls -A)\""));

@@ -14,6 +14,7 @@
 #include "node-began.h"
 #include "node-fact.h"
 #include "node-notes.h"
+#include "node-start.h"
 #include "node-version.h"
 #include "owner.h"
 #include "sdk/restart.h"
@@ -121,7 +122,7 @@ void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
                 (SeenNode){.name = mr_arena_strdup(facts->arena, node), .observed = observed};
 }
 
-static const MrNodeFact *decode(const MrFacts *facts, const char *name, const MrTree *observed) {
+static MrNodeFact *decode(const MrFacts *facts, const char *name, const MrTree *observed) {
         MrObservedNode *node = mr_arena_new_array(facts->arena, MrObservedNode, 1);
 
         *node = mr_node_read(observed);
@@ -194,7 +195,33 @@ const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, 
                        : NULL;
 }
 
+static bool has_key(const MrFacts *facts, const char *node, const char *key) {
+        return mr_facts_node(facts, node) &&
+               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, key, false);
+}
+
+bool mr_node_is_unprobed(const MrFacts *facts, const char *node) {
+        return has_key(facts, node, MR_UNPROBED_KEY);
+}
+
+bool mr_node_is_unplaced(const MrFacts *facts, const char *node) {
+        return has_key(facts, node, MR_UNPLACED_KEY);
+}
+
+void facts_count_node_as(MrFacts *facts, const char *node, MrNodeState state, int64_t since) {
+        if (!mr_facts_node(facts, node))
+                return;
+        MrNodeFact *fact = facts->nodes[place_of(facts, node)].fact;
+
+        fact->state = state;
+        fact->since = since;
+}
+
 const char *facts_node_unready(const MrFacts *facts, const char *node) {
+        if (mr_node_is_unprobed(facts, node))
+                return mr_facts_node(facts, node)->state == MR_NODE_RUNNING
+                               ? "it runs, but its machine reports it as not started"
+                               : NULL;
         return mr_facts_node(facts, node)
                        ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
                                             MR_UNREADY_KEY)
@@ -223,9 +250,7 @@ const char *facts_node_start_fault(const MrFacts *facts, const char *node, const
 }
 
 bool facts_node_has_other_clock(const MrFacts *facts, const char *node) {
-        return mr_facts_node(facts, node) &&
-               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_OTHER_CLOCK_KEY,
-                                false);
+        return has_key(facts, node, MR_OTHER_CLOCK_KEY);
 }
 
 const char *facts_node_process(MrArena *arena, const MrFacts *facts, const char *node) {
@@ -252,15 +277,13 @@ const MrTree *facts_node_limits(const MrFacts *facts, const char *node) {
 }
 
 bool mr_node_has_fixed_limits(const MrFacts *facts, const char *node) {
-        return mr_facts_node(facts, node) &&
-               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_FIXED_LIMITS_KEY,
-                                false);
+        return has_key(facts, node, MR_FIXED_LIMITS_KEY);
 }
 
 bool mr_node_fails_check(const MrFacts *facts, const char *node) {
-        return mr_facts_node(facts, node) &&
-               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_FAILS_CHECK_KEY,
-                                false);
+        if (mr_node_is_unprobed(facts, node))
+                return mr_facts_node(facts, node)->state == MR_NODE_RUNNING;
+        return has_key(facts, node, MR_FAILS_CHECK_KEY);
 }
 
 bool mr_node_is_unready(const MrFacts *facts, const char *node) {
@@ -268,9 +291,7 @@ bool mr_node_is_unready(const MrFacts *facts, const char *node) {
 }
 
 bool mr_node_passed_check(const MrFacts *facts, const char *node) {
-        return mr_facts_node(facts, node) &&
-               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_PASSED_CHECK_KEY,
-                                false);
+        return has_key(facts, node, MR_PASSED_CHECK_KEY);
 }
 
 void facts_set_all_nodes(MrFacts *facts, const MrTree *nodes) {

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "facts-private.h"
+#include "node-fact.h"
+#include "node-start.h"
 #include "str.h"
 
 size_t facts_resources(const MrFacts *facts) {
@@ -30,6 +32,11 @@ MrTree *facts_to_tree(const MrFacts *facts) {
         for (size_t i = 0; i < facts->n_nodes; i++) {
                 MrTree *node = mr_tree_append(nodes, mr_tree_copy(facts->nodes[i].observed));
                 mr_tree_set_string(node, "name", facts->nodes[i].name);
+                if (!mr_tree_get(node, MR_UNPROBED_KEY))
+                        continue;
+                const MrNodeFact *fact = mr_facts_node_at(facts, i);
+                mr_tree_set_string(node, MR_NODE_KEY(fact.state), mr_node_state_name(fact->state));
+                mr_tree_set_int(node, MR_NODE_KEY(fact.since), fact->since);
         }
         mr_tree_set(tree, "claims", facts->claims ? mr_tree_copy(facts->claims) : NULL);
         mr_tree_set(tree, "host", facts->host ? mr_tree_copy(facts->host) : NULL);

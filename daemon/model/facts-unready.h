@@ -4,6 +4,8 @@
 
 /* Why the platform calls the node unready, or NULL; see sdk/unready.h. */
 const char *facts_node_unready(const MrFacts *facts, const char *node);
+/* Corrects the state of an unprobed node; see sdk/node-start.h. */
+void facts_count_node_as(MrFacts *facts, const char *node, MrNodeState state, int64_t since);
 /* The reason in the health of a node that does its work, if only its platform calls it unready. */
 #define HEALTH_WORKS_UNREADY "WorksUnready"
 /* How many logs a starting node has loaded, or -1. Launchers and platforms report that only as

@@ -26,6 +26,8 @@
         "set KafkaNodePool/dual "                                                                  \
         "spec.resources={\"requests\":{\"cpu\":\"10m\"},\"limits\":{\"cpu\":\"" cpu "\"}}"
 
+#define RESTART_WAITS "freeze c-brokers-1; wait 130; restart c-brokers-0; "
+
 typedef struct Case {
         const char *name, *slip;
 } Case;
@@ -139,6 +141,24 @@ static const Case cases[] = {
          "heal c-dual-0; expect-evicted"},
         {"a drain takes only one broker while the daemon is down",
          "pods-dual; " SLIP_SAFE_DRAIN "; noise & evict c-dual-0 & evict c-dual-1 & no-daemon 60"},
+        {"a kubelet that restarts lets no waiting restart through",
+         "pods-jbod; " RESTART_WAITS "kubelet c-brokers-0 & expect-no-stop c-brokers-0 10"},
+        {"a broker that serves is not restarted, however long its kubelet calls it not started",
+         "pods-jbod; " RESTART_WAITS "kubelet c-brokers-0 400 & wait 140 & daemon & wait 140"},
+        {"a new daemon restarts no broker whose pod does not show that it has served",
+         "pods-jbod; sidecar; crash c-brokers-0; " RESTART_WAITS
+         "kubelet c-brokers-0 400 & wait 0.5 & daemon & wait 140"},
+        {"a stuck broker is restarted two minutes after it has stopped serving",
+         "pods-jbod; " RESTART_WAITS "kubelet c-brokers-0 900 & wait 60 & freeze c-brokers-0 & "
+         "expect-no-stop c-brokers-0 110 & expect-start c-brokers-0"},
+        {"a kubelet that restarts under all nodes costs no quorum",
+         "pods-dual; freeze c-dual-1; wait 130; restart c-dual-0; kubelet all & wait 10"},
+        {"a kubelet that restarts costs ZooKeeper no quorum",
+         "pods-zookeeper; freeze c-zookeeper-1; wait 130; restart c-zookeeper-0; kubelet "
+         "c-zookeeper-0 & wait 10"},
+        {"a stuck controller is restarted two minutes after it has stopped serving",
+         "pods-jbod; freeze c-brokers-0; wait 130; freeze c-voters-3 & kubelet c-voters-3 900 & "
+         "restart c-voters-3 & expect-no-stop c-voters-3 110 & expect-start c-voters-3"},
         {"a drain spares a pod whose claim is being deleted",
          "pods-dual; " SLIP_SAFE_DRAIN "; terminate c-dual-2; evict c-dual-2"},
         {"a broker that is down holds no drain",

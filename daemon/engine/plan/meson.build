@@ -7,5 +7,6 @@ core_sources += files(
   'kept-claims.c',
   'plan.c',
   'trials.c',
+  'unprobed.c',
   'users.c',
 )

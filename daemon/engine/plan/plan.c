@@ -25,6 +25,8 @@ const char *planner_pause_reason(const Planner *planner, const Tracked *tracked)
  * result. */
 static int make_desire(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret,
                        MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *processes =
+                planner_assume_running(planner, tracked, facts);
         _cleanup_error_ MrError why = {};
         int r, more, known;
 
@@ -35,12 +37,16 @@ static int make_desire(Planner *planner, Tracked *tracked, MrFacts *facts, Desir
                                 tracked->document, facts, observer_last(planner->observer)->found,
                                 ret, &why);
                 more = planner_complete_facts(planner, tracked, *ret, facts, err);
+                if (more == 0)
+                        more = planner_check_running(tracked, processes, r < 0 ? NULL : *ret,
+                                                     facts);
                 known = more < 0 ? more
                                  : planner_follow(planner, tracked, facts, r < 0 ? NULL : *ret,
                                                   more == 0, err);
                 if (more > 0)
                         facts_clear_lookups(facts);
         } while (more > 0 && known > 0);
+        planner_keep_running(tracked, &processes);
         /* The next tenant has the same authority. */
         if (!tracked->tenant)
                 certificate_memo_rest(tracked->certificates);
@@ -182,5 +188,6 @@ void planner_forget(Tracked *tracked) {
         mr_tree_free(tracked->planning->users);
         mr_tree_free(tracked->planning->trials);
         mr_tree_free(tracked->planning->proven);
+        mr_tree_free(tracked->planning->processes);
         free(TAKE(tracked->planning));
 }

@@ -6,6 +6,7 @@ typedef struct PlanState {
         char *planned_spec;      /* JSON; see change.c */
         MrTree *users;           /* USERS_FACT, until a secret changes; may be NULL */
         MrTree *trials, *proven; /* see trials.c; may be NULL */
+        MrTree *processes;       /* see unprobed.c; may be NULL */
         /* Of a binding; see bindings.c. */
         char *cluster; /* its key */
         MrTree *read;  /* set of the keys that passes over this spec have looked up */
@@ -51,6 +52,14 @@ void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *fa
 void planner_note_trials(Tracked *tracked, const Desire *desire, const MrFacts *facts);
 /* Adds PROVEN_LIMITS_FACT, as of the last pass. */
 void planner_add_proven(const Tracked *tracked, MrFacts *facts);
+
+/* unprobed.c. Call these three around the making of a desire. The first returns the records for the
+ * others, or NULL, and the last may take them. The second returns whether the desire, which may be
+ * NULL, must be made again. */
+MrTree *planner_assume_running(const Planner *planner, const Tracked *tracked, MrFacts *facts);
+bool planner_check_running(const Tracked *tracked, MrTree *records, const Desire *desire,
+                           MrFacts *facts);
+void planner_keep_running(Tracked *tracked, MrTree **records);
 
 /* users.c */
 /* Adds what an earlier pass has read. */

@@ -12,20 +12,19 @@
 #include "resize.h"
 #include "sdk/adoption.h"
 #include "sdk/effects.h"
+#include "sdk/node-start.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "str.h"
 
-/* A starting node is not restarted, because log recovery can take any time. A misconfigured node
- * exits and reads the corrected files at its next start. After this time a user can force the
- * restart. */
-#define STARTING_PATIENCE_SEC 120
 /* A node that takes longer may itself be waiting for an expired or unready node. */
 #define LATE_PATIENCE_SEC 30
 /* The end of a node's minute with new limits causes no event. */
 #define TRIAL_RECHECK_SEC 5
 #define WAIT_MOVING "MovingData"
 #define STARTING_WAITS "it is still starting, and may be recovering its storage"
+#define UNPROBED_WAITS                                                                             \
+        "its machine reports it as not started, and it gets two minutes to serve again"
 
 const MrNodeHealth *gates_health(const PlanInput *input, const char *node) {
         const MrHealth *health = input->health;
@@ -96,6 +95,18 @@ bool gates_is_slow(const PlanInput *input, const char *node) {
         return gates_has_reason(input, node, MR_HEALTH_CATCHING_UP) ||
                gates_has_reason(input, node, MR_HEALTH_RESUMING) ||
                gates_has_reason(input, node, MR_HEALTH_LAGGING);
+}
+
+bool gates_serves(const MrNodeHealth *health) {
+        static const char *const reasons[] = {HEALTH_WORKS_UNREADY, MR_HEALTH_CATCHING_UP,
+                                              MR_HEALTH_RESUMING,   MR_HEALTH_LAGGING,
+                                              MR_HEALTH_DAMAGED,    MR_HEALTH_IMPAIRED,
+                                              MR_HEALTH_UNFOLLOWED, MR_HEALTH_READDRESSED};
+
+        for (size_t i = 0; health && i < MR_ELEMENTS(reasons); i++)
+                if (mr_streq(health->reason, reasons[i]))
+                        return true;
+        return health && health->is_ready;
 }
 
 /* Whether an urgent restart still waits for this unready node. */
@@ -344,6 +355,10 @@ static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNo
         bool is_asked = is_asked_to_interrupt(input, fact);
         int64_t patience = fact->since + STARTING_PATIENCE_SEC - mr_facts_now(input->facts);
 
+        /* The engine counts it as starting when that has lasted. */
+        if (fact->state == MR_NODE_RUNNING && mr_node_is_unprobed(input->facts, fact->node) &&
+            !gates_serves(gates_health(input, fact->node)))
+                return plan_wait(plan, (Wait){WAIT_HEALTH, "Starting", .message = UNPROBED_WAITS});
         if (fact->state != MR_NODE_STARTING)
                 return NULL;
         const char *needed = mr_parts_restart_refusal(input->parts, fact->node);

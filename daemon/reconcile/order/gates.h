@@ -5,6 +5,11 @@
 
 #include "reconcile/plan.h"
 
+/* A starting node is not restarted, because log recovery can take any time. A misconfigured node
+ * exits and reads the corrected files at its next start. After this time a user can force the
+ * restart. */
+#define STARTING_PATIENCE_SEC 120
+
 const MrNodeHealth *gates_health(const PlanInput *input, const char *node); /* NULL: unknown */
 bool gates_has_reason(const PlanInput *input, const char *node, const char *reason);
 MrNodeState gates_state(const PlanInput *input, const char *node);
@@ -30,6 +35,8 @@ bool gates_is_urgent(const PlanInput *input, const char *node);
 bool gates_is_repair(const PlanInput *input, const char *node);
 /* Whether the node is unready only because it is slow. */
 bool gates_is_slow(const PlanInput *input, const char *node);
+/* Whether the operand sees a running node serve, at least in part. `health` may be NULL. */
+bool gates_serves(const MrNodeHealth *health);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
 const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* Why a running node cannot get lower limits in place yet; see resize.h. */

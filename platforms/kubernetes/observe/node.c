@@ -201,6 +201,7 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         mr_node_set_applied_image(node, set ? named_image(seen->arena, set) : NULL);
         mr_tree_set_string(node, MR_UNREADY_KEY,
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
+        state_copy_start(node, pod ? pod->state : NULL, fact.state);
         add_limits(set, pod, node);
         if (set && set->killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, set->killed);

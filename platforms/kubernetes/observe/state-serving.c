@@ -8,11 +8,17 @@
 
 #include "frozen-text.h"
 #include "latest-time.h"
+#include "node-began.h"
+#include "node-start.h"
+#include "observe.h"
 #include "state.h"
 #include "str.h"
 
 /* With less than the default of set_check(), a busy machine alone may fail the probe. */
 #define AMPLE_TIMEOUT_SEC 5
+/* After a failed liveness probe, the kubelet starts the next container before it reports the end of
+ * the last one. */
+#define LATE_REPORT_SEC 30
 
 static const MrTree *condition_of(const MrTree *status, const char *type) {
         return mr_tree_element(mr_tree_get(status, "conditions"), "type", type);
@@ -63,6 +69,37 @@ static bool has_other_clock(const MrTree *status) {
         return bound > 0 && accepted > 0 && llabs(accepted - bound) > MR_CLOCK_TOLERANCE_SEC;
 }
 
+/* When the containers stopped being ready, or the kubelet accepted the pod. Else 0. */
+static int64_t unready_since(const MrTree *status) {
+        const MrTree *ready =
+                condition_of(status, "ContainersReady") ?: condition_of(status, "Ready");
+
+        return mr_streq(mr_tree_get_string(ready, "status"), "False")
+                       ? seconds_of(mr_tree_get_string(ready, "lastTransitionTime"))
+                       : 0;
+}
+
+/* Up to Kubernetes 1.34, a kubelet that restarts reports each container as not started, until its
+ * probes have run again. Returns whether this container has been ready before. */
+static bool note_unprobed(MrTree *state, const MrTree *status, const MrTree *own) {
+        const int64_t since = unready_since(status),
+                      began = mr_tree_get_int(state, MR_BEGAN_KEY, 0);
+
+        if (since > mr_tree_get_int(state, "since", 0))
+                mr_tree_set_int(state, "since", since);
+        if (!mr_tree_find(own, "state.running", false))
+                return false;
+        mr_tree_set_bool(state, MR_UNPROBED_KEY, true);
+        return began > 0 && since > began + LATE_REPORT_SEC;
+}
+
+void state_copy_start(MrTree *node, const MrTree *from, MrNodeState state) {
+        copy_field(node, MR_BEGAN_KEY, from, MR_BEGAN_KEY);
+        copy_field(node, MR_UNPLACED_KEY, from, MR_UNPLACED_KEY);
+        if (state == MR_NODE_RUNNING || state == MR_NODE_STARTING)
+                copy_field(node, MR_UNPROBED_KEY, from, MR_UNPROBED_KEY);
+}
+
 void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container) {
         const MrTree *status = mr_tree_get(pod, "status"),
                      *own = mr_tree_element(mr_tree_get(status, "containerStatuses"), "name",
@@ -72,9 +109,13 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
         bool is_bound =
                 mr_tree_get_bool(own, "ready", false) ||
                 (mr_tree_get(container, "startupProbe") && mr_tree_get_bool(own, "started", false));
-        bool serves =
-                is_ready || (is_bound && !mr_streq(mr_tree_get_string(status, "phase"), "Failed"));
+        const int64_t since =
+                seconds_of(mr_tree_string(mr_tree_find(own, "state.running.startedAt", false)));
 
+        if (since > 0)
+                mr_tree_set_int(state, MR_BEGAN_KEY, since);
+        const bool serves = is_ready || (!mr_streq(mr_tree_get_string(status, "phase"), "Failed") &&
+                                         (is_bound || note_unprobed(state, status, own)));
         mr_tree_set_bool(state, "serves", serves);
         if (has_other_clock(status))
                 mr_tree_set_bool(state, MR_OTHER_CLOCK_KEY, true);
@@ -84,8 +125,6 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
         if (!serves || is_ready)
                 return;
         _cleanup_free_ char *cause = unready_cause(status);
-        int64_t since =
-                seconds_of(mr_tree_string(mr_tree_find(own, "state.running.startedAt", false)));
         mr_tree_set_string(state, "unready", cause);
         if (!mr_tree_get_bool(own, "ready", false))
                 mr_tree_set_bool(state, "fails_check", true);

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "kubernetes/lower/aliases.h"
+#include "node-start.h"
 #include "observe.h"
 #include "owned.h"
 #include "spelling.h"
@@ -171,6 +172,7 @@ static void note_unplaced(MrTree *state, const MrTree *conditions) {
         bool waits = message && (strstr(message, "unbound immediate") ||
                                  strstr(message, "\" is being deleted"));
         mr_tree_set_bool(state, "failed", !waits);
+        mr_tree_set_bool(state, MR_UNPLACED_KEY, !waits);
         if (waits)
                 mr_tree_set_string(state, "message", "its pod waits for a claim to be bound");
         else

@@ -12,6 +12,7 @@
 #include "plugins/kafka/relocation/relocation.h"
 #include "probe.h"
 #include "retained.h"
+#include "sdk/node-start.h"
 #include "sdk/restart.h"
 #include "sessions.h"
 #include "stop.h"
@@ -64,7 +65,9 @@ static const char *waits_of_controller(const KafkaCluster *cluster, const KafkaN
         if (!MR_FIND(cluster->quorum->voters, ID_KEY(node->id)))
                 return node->joins ? "is not a voter of the controller quorum yet"
                                    : "is not in the quorum of controllers yet";
-        if (!has_followed(cluster, node))
+        /* Only the quorum shows whether an unprobed voter still works. */
+        if (!has_followed(cluster, node) ||
+            (mr_node_is_unprobed(cluster->facts, node->name) && look_lags(cluster, node)))
                 return "has not caught up with the other controllers yet";
         return NULL;
 }

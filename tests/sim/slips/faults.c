@@ -1,6 +1,7 @@
 /* What happens to a cluster without its user. The table at the end lists the steps. */
 
 #include "sim/world/messages/mounts.h"
+#include "sim/world/messages/objects.h"
 #include "sim/world/messages/origins.h"
 #include "sim/world/messages/rights.h"
 #include "slips.h"
@@ -191,6 +192,12 @@ static void noise(Slip *slip, const char *node, char *rest _unused_) {
         slip->sim->kafka->fault_usec = fault_usec;
 }
 
+/* It harms no process, so it excuses no outage as a fault would. */
+static void restart_kubelet(Slip *slip, const char *node, char *seconds) {
+        kubernetes_restart_kubelet(slip->sim->kafka, mr_streq(node, "all") ? NULL : node,
+                                   atoi(seconds ?: "5"));
+}
+
 static void evict(Slip *slip, const char *node, char *rest _unused_) {
         sim_kubernetes_drain(slip->sim, node);
 }
@@ -252,6 +259,7 @@ const SlipStep slip_faults[] = {
         {"elect", elect},                   /* Kafka elects the preferred leaders */
         {"vanish", vanish},                 /* NODE: the unit that it was adopted from is removed */
         {"create-topic", create_topic}, /* NAME REPLICAS: by a client, first on the highest id */
+        {"kubelet", restart_kubelet},   /* NODE or all [SECONDS until its probes pass again] */
         {"sidecar", sidecar}, /* [NODE], as the rest: see sim_kubernetes_add_neighbour() */
         {"gate", gate},
         {"quota", quota},

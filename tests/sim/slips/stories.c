@@ -190,6 +190,12 @@ static const struct {
         {PODS | ONCE, WITHOUT("Service", "daemon; " UNMOVED)},
         {PODS | ONCE, WITHOUT("PersistentVolumeClaim", "daemon; " UNMOVED)},
         {PODS, WITHOUT("Pod", "crash $B; $R")},
+        /* A kubelet restarts. */
+        {PODS, "freeze $B; wait 130; $R; kubelet all & wait 10"},
+        {PODS, "freeze $B; restart $A; kubelet $A 300 & wait 60 & daemon & wait 130"},
+        {PODS | ONCE, "sidecar; freeze $B; wait 130; restart $A; kubelet $A & daemon & wait 10"},
+        {PODS, "$R & wait 0.5 & kubelet all"},
+        {PODS | ONCE, SAFE "down $B; evict $A; kubelet all & wait 10"},
         /* Drains of Kubernetes */
         {PODS, SAFE EVICT_ALL "; expect-evicted"},
         {PODS, SAFE "noise $A & evict $A; evict $B & evict $C; wait 40; heal $A; expect-evicted"},

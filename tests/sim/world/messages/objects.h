@@ -60,6 +60,8 @@ const char *routers_service(const SimKafka *kafka,
 
 /* pods.c */
 MrTree *pod_of(const SimKafka *kafka, const char *node);
+/* Of the node's machine, or with NULL of all. Its startup probes pass after `sec`. */
+void kubernetes_restart_kubelet(SimKafka *kafka, const char *node, int64_t sec);
 bool pod_has_failed(const MrTree *pod);
 void pod_end(SimKafka *kafka, const MrTree *pod);
 

@@ -147,6 +147,16 @@ static void review_set(SimKafka *kafka, const MrTree *set) {
 
 /* --- pods */
 
+static void date_condition(MrTree *condition, const MrTree *pod) {
+        const MrTree *last = mr_tree_element(find(pod, "status.conditions"), "type",
+                                             mr_tree_get_string(condition, "type"));
+
+        if (mr_tree_equal(mr_tree_get(last, "status"), mr_tree_get(condition, "status")))
+                tree_carry(condition, "lastTransitionTime", last, "lastTransitionTime");
+        else
+                set_time(condition, "lastTransitionTime");
+}
+
 static void set_status(SimKafka *kafka, MrTree *pod, MrTree *take_status) {
         _cleanup_(mr_tree_freep) MrTree *status = take_status;
 
@@ -154,7 +164,7 @@ static void set_status(SimKafka *kafka, MrTree *pod, MrTree *take_status) {
                 return;
         mr_tree_set(hidden(pod), "status", mr_tree_copy(status));
         TREE_EACH_IN (condition, status, "conditions")
-                set_time(condition, "lastTransitionTime");
+                date_condition(condition, pod);
         mr_tree_set(pod, "status", TAKE(status));
         object_changed(kafka, POD, pod, NULL);
 }
@@ -186,7 +196,8 @@ static void report(SimKafka *kafka, MrTree *pod, bool is_ready, int exit_code) {
                            report_neighbours(kafka, pod, status) && is_ready ? "True" : "False");
         mr_tree_set_bool(container, "ready", is_ready);
         if (exit_code == 0)
-                mr_tree_need_map(state, "running");
+                tree_carry(mr_tree_need_map(state, "running"), "startedAt", hidden(pod),
+                           "startedAt");
         else {
                 mr_tree_set_string(mr_tree_need_map(state, "waiting"), "reason",
                                    "CrashLoopBackOff");
@@ -208,7 +219,7 @@ static void report_failed_probe(SimKafka *kafka, MrTree *pod) {
                            "status", "False");
         mr_tree_set_bool(container, "started", true);
         tree_carry(mr_tree_need_map(mr_tree_need_map(container, "state"), "running"), "startedAt",
-                   mr_tree_get(pod, "metadata"), "creationTimestamp");
+                   hidden(pod), "startedAt");
         set_status(kafka, pod, status);
 }
 
@@ -305,6 +316,8 @@ static int launch(SimKafka *kafka, MrTree *pod) {
                 launch.mounts[launch.n_mounts++] = (SimDir){mr_arena_strdup(arena, path), disk};
         }
         process_start(kafka, &launch);
+        set_time(hidden(pod), "startedAt");
+        mr_tree_remove(hidden(pod), "unprobed");
         return 0;
 }
 
@@ -333,6 +346,24 @@ static void follow_spec(SimKafka *kafka, MrTree *pod) {
         process_limit(kafka, process_find(kafka, node_of(pod)), (int64_t) milli);
 }
 
+/* Up to Kubernetes 1.34, a kubelet that restarts forgets the results of its probes. It reports each
+ * container as not started until the startup probe has passed again. */
+void kubernetes_restart_kubelet(SimKafka *kafka, const char *node, int64_t sec) {
+        if (!kafka->kubernetes || kafka->kubernetes->tells_zone)
+                return;
+        TREE_EACH (pod, objects_of(kafka, POD))
+                if (!node || mr_streq(node, node_of(pod)))
+                        mr_tree_set_int(hidden(pod), "unprobed",
+                                        (int64_t) (kafka->sim->now + (uint64_t) sec * SIM_SEC));
+}
+
+static bool is_unprobed(const SimKafka *kafka, MrTree *pod, const SimProcess *process) {
+        if ((int64_t) kafka->sim->now >= mr_tree_get_int(hidden(pod), "unprobed", 0) &&
+            !process->is_starved && files_pass_probe(kafka, process))
+                mr_tree_remove(hidden(pod), "unprobed");
+        return find(pod, "sim.unprobed");
+}
+
 static void run_node(SimKafka *kafka, MrTree *pod) {
         SimProcess *process = process_find(kafka, node_of(pod));
 
@@ -344,6 +375,8 @@ static void run_node(SimKafka *kafka, MrTree *pod) {
         } else if (process && process->failure) {
                 process_end(kafka, process, false);
                 report(kafka, pod, false, 1);
+        } else if (process && find(pod, "sim.unprobed") && is_unprobed(kafka, pod, process)) {
+                report(kafka, pod, false, 0);
         } else if (process && process->is_ready &&
                    (process->is_starved || !files_pass_probe(kafka, process)))
                 report_failed_probe(kafka, pod);
@@ -437,6 +470,8 @@ void kubernetes_take_down(SimKafka *kafka, const char *name, bool is_clean) {
 }
 
 void kubernetes_heal(SimKafka *kafka, const char *name) {
+        if (find(pod_of(kafka, name), "sim.unprobed"))
+                mr_tree_remove(hidden(pod_of(kafka, name)), "unprobed");
         mr_tree_remove(kafka->kubernetes->broken, name);
         mr_tree_remove(kafka->kubernetes->neighbours, name);
         mr_tree_remove(kafka->kubernetes->neighbours, "");

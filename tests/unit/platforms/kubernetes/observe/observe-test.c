@@ -153,6 +153,8 @@ static void what_cannot_start_has_failed(void **state _unused_) {
                 const MrTree *node = look(&cache, &seen);
                 assert_string_equal(mr_tree_get_string(node, "state"), "failed");
                 assert_string_equal(mr_tree_get_string(node, "message"), cases[i].message);
+                assert_int_equal(mr_tree_get_bool(node, "unplaced", false),
+                                 mr_starts_with(cases[i].message, "Unschedulable"));
         }
 }
 
@@ -415,6 +417,34 @@ static void a_check_that_has_passed_is_told_from_a_wrong_probe(void **state _unu
         }
 }
 
+/* The pod was created on the second day, and its container began on the third. */
+static void a_container_that_was_ready_runs_although_its_kubelet_forgets(void **state _unused_) {
+        static const struct {
+                const char *unready_since;
+                const char *state;
+                int64_t since;
+        } cases[] = {{"04T00:00:00", "running", 1767398400},
+                     {"03T00:00:02", "starting", 1767398402},
+                     {"01T00:00:00", "starting", 1767323045}};
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(cache_done) Cache cache = {};
+                _cleanup_(mr_observation_done) MrObservation seen = {};
+                _cleanup_free_ char *status = mr_strf(
+                        "\"conditions\": [{\"type\": \"ContainersReady\", \"status\": \"False\", "
+                        "\"lastTransitionTime\": \"2026-01-%sZ\"}], "
+                        "\"containerStatuses\": [{\"name\": \"fish\", \"started\": false, "
+                        "\"state\": {\"running\": {\"startedAt\": \"2026-01-03T00:00:00Z\"}}}]",
+                        cases[i].unready_since);
+                put_set(&cache, 1);
+                put_pod(&cache, "1", "", status);
+                const MrTree *node = look(&cache, &seen);
+                assert_string_equal(mr_tree_get_string(node, "state"), cases[i].state);
+                assert_int_equal(mr_tree_get_int(node, "since", 0), cases[i].since);
+                assert_true(mr_tree_get_bool(node, "unprobed", false));
+        }
+}
+
 static void a_pod_that_cannot_end_on_a_lost_machine_names_the_way_out(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         _cleanup_(mr_observation_done) MrObservation seen = {};
@@ -558,6 +588,7 @@ int main(void) {
                 cmocka_unit_test(a_node_runs_whatever_else_keeps_its_pod_unready),
                 cmocka_unit_test(a_node_runs_once_its_startup_probe_has_passed),
                 cmocka_unit_test(a_check_that_has_passed_is_told_from_a_wrong_probe),
+                cmocka_unit_test(a_container_that_was_ready_runs_although_its_kubelet_forgets),
                 cmocka_unit_test(a_pod_that_cannot_end_on_a_lost_machine_names_the_way_out),
                 cmocka_unit_test(a_stuck_resize_of_an_autoscaler_is_no_reason_to_restart),
                 cmocka_unit_test(a_claim_is_full_while_its_node_keeps_exiting_on_it),

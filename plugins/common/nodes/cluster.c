@@ -256,7 +256,9 @@ bool cluster_node_stays_down(const MrFacts *facts, const char *node) {
 
         if (!fact || fact->state == MR_NODE_RUNNING)
                 return !fact;
+        /* Its hostd may only be restarting. */
+        if (fact->state == MR_NODE_UNKNOWN)
+                return mr_facts_now(facts) - fact->since > RESTART_SEC;
         return fact->restarts > 0 || fact->state == MR_NODE_FAILED || fact->state == MR_NODE_HELD ||
-               fact->state == MR_NODE_UNKNOWN ||
                (fact->since > 0 && mr_facts_now(facts) - fact->since > RESTART_SEC);
 }

@@ -143,8 +143,29 @@ static void the_time_until_a_hand_back_begins_again_after_loading(void **state _
         assert_true(is_handed_back(data, 2600, DOWN));
 }
 
+static void a_node_gets_ten_minutes_to_find_a_machine(void **state _unused_) {
+        static const char unplaced[] = TAKEN("\"failed\", \"own\": true, \"unplaced\": true");
+        _cleanup_(mr_tree_freep) MrTree *data = mr_tree_new_map();
+
+        assert_false(is_handed_back(data, 1000, unplaced));
+        assert_false(is_handed_back(data, 1599, unplaced));
+        assert_true(is_handed_back(data, 1600, unplaced));
+        mr_tree_remove(data, "taken");
+        assert_true(is_handed_back(data, 1000, TAKEN("\"failed\", \"own\": true")));
+}
+
+static void a_node_on_a_silent_host_has_not_failed(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *data = mr_json_parse("{\"taken\": 1000}");
+
+        assert_false(
+                is_handed_back(data, 1600, TAKEN("\"unknown\", \"own\": true, \"restarts\": 2")));
+        assert_false(is_handed_back(data, 1601, DOWN));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_node_gets_ten_minutes_to_find_a_machine),
+                cmocka_unit_test(a_node_on_a_silent_host_has_not_failed),
                 cmocka_unit_test(an_undo_waits_until_a_returned_node_exists_and_is_ready),
                 cmocka_unit_test(an_undo_does_not_wait_for_a_node_that_was_down_before),
                 cmocka_unit_test(an_undo_repeats_a_phase_only_on_complete_facts),

@@ -9,6 +9,7 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/environment.h"
+#include "sdk/node-start.h"
 #include "sdk/standstill.h"
 #include "sdk/verdict.h"
 
@@ -210,13 +211,16 @@ static const char *find_failure(Adoption *adoption) {
         bool has_own = mr_foreign_fact(adoption->facts, adoption->node).has_own;
         MrTree *data = adoption->out->procedure.data;
         const int64_t sec = standstill_clock_sec(adoption->facts, data, data, DATA_TAKEN);
+        const bool is_unseen = fact->state == MR_NODE_UNKNOWN;
 
-        if (fact->state == MR_NODE_FAILED || (fact->restarts > 1 && fact->state != MR_NODE_RUNNING))
+        /* An autoscaler may need minutes to add a machine. */
+        if ((fact->state == MR_NODE_FAILED && !mr_node_is_unplaced(adoption->facts, fact->node)) ||
+            (fact->restarts > 1 && fact->state != MR_NODE_RUNNING && !is_unseen))
                 return mr_is_empty(fact->message) ? "its process keeps exiting" : fact->message;
         if (!has_own && adoption->frozen)
                 return adoption->frozen;
         /* Its time starts again afterwards. It may need the other node to catch up. */
-        if (has_own && (is_slow(adoption) || is_other_node_down(adoption))) {
+        if (has_own && (is_unseen || is_slow(adoption) || is_other_node_down(adoption))) {
                 mr_tree_remove(data, DATA_TAKEN);
                 return NULL;
         }

@@ -84,9 +84,12 @@ come_forward() {
         apply spec && apply spec_kept -1 && res delete kafkauser leaver --timeout 240s && accept_review && recovers
 }
 
+# Kubernetes ends each pod that is newer than the copy, and starts the old one.
+put_back() { state_restore && linger && wait_for 300 "all replicas to be in sync" is_in_sync && linger; }
+
 goes_back() {
         check "step $number: a retention grows and a user is deleted after a copy of the state" outgrow_copy &&
-                check "step $number: the copy of the state is put back" eval 'state_restore && linger && linger' &&
+                check "step $number: the copy of the state is put back" put_back &&
                 check "step $number: the old state deletes no message" wait_for 30 "the messages" holds kept 100 &&
                 check "step $number: the old state revives no user" has_leaver 0 &&
                 check "step $number: the cluster recovers with today's files" come_forward &&

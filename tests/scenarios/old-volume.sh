@@ -12,10 +12,9 @@ cluster_growing() { # BROKERS-OF-THE-SECOND-POOL
         kafka_resource "min.insync.replicas: 1"
 }
 verdict_says() { wait_for 40 "the verdict" eval "status verdict | contains ${1@Q}"; } # TEXT
+restore() { "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" eval "! nodes | grep $added"; }
 # A daemon that runs meanwhile remembers the broker's claim, and treats it as lost.
-goes_back() {
-        daemon_down && "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" eval "! nodes | grep $added" && daemon_up
-}
+goes_back() { daemon_down && restore && daemon_up; }
 is_held_back() { apply cluster_growing 1 && warns "VolumesMissing: $added is new" && is_absent kubectl get "pvc/data-$added" && is_absent kubectl get "sts/$added"; }
 # The controller of volumes ignores the restored version of an object, so the volume gets a newer one.
 claim_old_volume() {
@@ -37,7 +36,11 @@ check "the discard waits for an approval" status_becomes 'approvals[0].reason' L
 check "the request and its annotation outlast the daemon" eval 'kill_daemon && status_becomes "approvals[0].reason" LoseMessages && same true "$(annotation)"'
 check "removing the annotation withdraws the discard" eval 'annotate "sts/$added" "$discard-" && status_becomes requests null && settled 60'
 
-must "etcd goes back" goes_back
+must "etcd goes back under a running daemon" restore
+check "the daemon sees that the broker's partition is offline" status_becomes verdict.state Offline 90
+check "it makes no StatefulSet from the spec that it had" is_absent kubectl get "sts/$added"
+
+must "etcd goes back without a daemon" goes_back
 check "the verdict advises to restore the broker's volume first" verdict_says "restore its old volume"
 check "the broker that is added again gets no claim" is_held_back
 check "it starts when its old volume is claimed" settle claim_old_volume

@@ -342,6 +342,10 @@ static void on_watched(void *userdata, int r, const MrError *err, unsigned statu
         /* A permission or a CRD may return much later, so list again. */
         if (status == 410 || status == 403 || status == 404)
                 require_list(watch);
+        /* A server that stays away may return from a backup. It would then accept the watch, and
+         * say only afterwards, or never, that it does not have this version. */
+        if (r < 0 && watch->error < 0 && (status == 0 || status >= 500))
+                require_list(watch);
         if (r < 0 && watch->version && watch->has_begun && !watch->is_ended)
                 note_cut(watch);
         else if (r < 0 && watch->version)

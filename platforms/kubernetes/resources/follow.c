@@ -68,13 +68,14 @@ static bool is_needed(const Followed *kind) {
         return kind->kind->owner_kind && !kind->kind->is_task;
 }
 
-/* Returns 1 if planning need not wait for this kind, 0 while listing, or a negative errno. */
+/* Returns 1 if planning need not wait for this kind, 0 while listing, or a negative errno. After an
+ * outage the watches return one by one, and an old spec must not meet the objects of a restore. */
 static int kind_state(const Followed *kind, MrError *err) {
         _cleanup_error_ MrError own = {};
 
         if (kind->n_reading > 0)
                 return pruned_state(kind, err);
-        if (kind->is_listed)
+        if (kind->is_listed && watches_state(kind->watches, kind->n_watches, NULL, NULL) > 0)
                 return 1;
         /* Planning from a partial list would remove the nodes of the missing resources. */
         if (kind->error && is_needed(kind) && kind->n > 0)
@@ -84,7 +85,7 @@ static int kind_state(const Followed *kind, MrError *err) {
         int r = is_changing(kind) ? 0 : watches_state(kind->watches, kind->n_watches, NULL, &own);
         if (r >= 0 || r == -ENOENT)
                 return 0;
-        if (!is_needed(kind))
+        if (!is_needed(kind) && !(kind->is_listed && kind->n > 0))
                 return 1;
         mr_error_move(err, &own);
         return r;

@@ -136,7 +136,7 @@ int follow_new(sd_event *event, Client *client, const MrPlatformArgs *args,
                void (*changed)(void *userdata), void *userdata, Follow **ret,
                MrError *err) _must_check_;
 Follow *follow_free(Follow *follow);
-/* Returns 1 when each kind is listed, or is unreadable but no other kind needs it. Returns 0 while
+/* Returns 1 when each kind is up to date, or unreadable but needed by no other. Returns 0 while
  * listing, or a negative errno. Adds to `unseen` as watches_state() does. */
 int follow_state(const Follow *follow, MrTree *unseen, MrError *err);
 Followed *follow_find_kind(const Follow *follow, const char *name);

@@ -333,6 +333,23 @@ static void a_server_that_was_restored_is_believed(void **state) {
         watch_free(watch);
 }
 
+/* It would accept a watch from a version that it has yet to reach, and stay silent. */
+static void a_server_that_was_away_is_asked_for_a_new_list(void **state) {
+        World *w = *state;
+
+        fake_api_answer(w->fake.api, (FakeAnswer){.request = "limit=",
+                                                  .body = LIST("\"resourceVersion\": \"40\"",
+                                                               OBJECT("a", "39"))});
+        for (int i = 0; i < 2; i++)
+                fake_api_answer(w->fake.api, (FakeAnswer){"resourceVersion=40&", "502 No", "{}"});
+        Watch *watch = watch_config_maps(w);
+        fake_api_wait(w->fake.api, "resourceVersion=40&", 2);
+        while (watch_state(watch, NULL) <= 0)
+                assert_true(sd_event_run(w->fake.event, 20 * SEC) > 0);
+        assert_false(has(w, "a"));
+        watch_free(watch);
+}
+
 static void a_watch_goes_on_from_the_last_bookmark(void **state) {
         static const char events[] =
                 EVENT("ADDED", OBJECT("a", "2")) EVENT("BOOKMARK", OBJECT("", "9"));
@@ -587,6 +604,7 @@ int main(void) {
                 TEST(a_quiet_watch_is_left_alone),
                 TEST(a_silent_server_is_asked_whether_it_is_there),
                 TEST(a_server_that_was_restored_is_believed),
+                TEST(a_server_that_was_away_is_asked_for_a_new_list),
                 TEST(what_the_server_has_forgotten_is_listed_anew),
                 TEST(also_when_it_says_so_at_once),
                 TEST(a_kind_is_taken_in_the_version_there_is),

@@ -160,6 +160,26 @@ static void part_of_a_list_is_not_acted_on(void **state) {
         assert_non_null(strstr(mr_buf_text(&w->told), "seen sea/left\n"));
 }
 
+/* After a restore of etcd, the watches of the objects may be back before this one. */
+static void no_plan_is_made_from_a_spec_whose_watch_is_broken(void **state) {
+        static const FakeAnswer breaks[] = {{"watch=true", "502 No", "{}"},
+                                            {"watch=true", "410 Gone", "{\"code\": 410}"}};
+        World *w = *state;
+
+        mr_tree_remove(w->settings, "namespace_selector");
+        fake_api_answer(w->fake.api,
+                        (FakeAnswer){.request = "&limit", .body = LIST(FISH("sea", "cod"))});
+        for (size_t i = 0; i < MR_ELEMENTS(breaks); i++)
+                fake_api_answer(w->fake.api, breaks[i]);
+        begin(w);
+        wait_for(w, "listed\n");
+        while (watch_state(w->follow->kinds[0].watches[0], NULL) > 0)
+                assert_true(sd_event_run(w->fake.event, 20 * SEC) > 0);
+        while (follow_state(w->follow, NULL, NULL) <= 0)
+                assert_true(sd_event_run(w->fake.event, 20 * SEC) > 0);
+        assert_non_null(strstr(mr_buf_text(&w->told), "gone sea/cod\n"));
+}
+
 /* --- which are there */
 
 #define LABELLED(ns, name, label, value)                                                           \
@@ -332,6 +352,7 @@ int main(void) {
                 TEST(nor_does_one_that_has_no_tenants),
                 TEST(but_those_that_need_it),
                 TEST(part_of_a_list_is_not_acted_on),
+                TEST(no_plan_is_made_from_a_spec_whose_watch_is_broken),
                 TEST(parts_are_listed_after_their_owners),
                 TEST(each_namespace_has_its_own_list),
                 TEST(the_end_of_the_former_one_is_not_that_of_the_next),

@@ -11,8 +11,10 @@
 #include <cmocka.h>
 
 #include "base/build-id.h"
+#include "played.h"
 #include "sdk/str.h"
 #include "several-hosts.h"
+#include "sim/world/messages/objects.h"
 
 #define SPEC(heap)                                                                                 \
         "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec:\n"          \
@@ -269,6 +271,34 @@ static void what_is_learned_late_is_no_news(void **state) {
         assert_null(sim->violation);
 }
 
+static void nor_does_a_pod_that_a_policy_keeps_from_being_written(void **state _unused_) {
+        const SlipCluster *cluster = cluster_named("pods-dual");
+        _cleanup_slip_ slip = slip_set_up(cluster, 1);
+        Sim *sim = slip.sim;
+
+        play(&slip, cluster->name, "mirror");
+        sim_stop(sim);
+        for (size_t i = 0; i < 3; i++) {
+                MrTree *pod = pod_of(sim->kafka, cluster->brokers[i]);
+                mr_tree_set_string(mr_tree_get(mr_tree_get(pod, "metadata"), "annotations"),
+                                   "millrace.io/fingerprint", "0123abcd");
+                object_changed(sim->kafka, POD, pod, NULL);
+        }
+        assert_true(store_remember(sim->store, "version", "0.0.1", NULL) >= 0);
+        sim_start(sim);
+        sim_run(sim, 10 * SIM_SEC);
+        sim_kick(sim); /* as the real platform does when it has marked a pod */
+        sim_run(sim, 10 * SIM_SEC);
+        for (size_t i = 0; i < 3; i++) {
+                _cleanup_free_ char *key = mr_strf("counts/default/%s", cluster->brokers[i]);
+                assert_true(store_remember(sim->store, key, NULL, NULL) > 0);
+        }
+        play(&slip, cluster->name, "daemon; wait 30");
+        for (size_t i = 0; i < 3; i++)
+                CHECK(sim, count_starts(sim, cluster->brokers[i]) == 1);
+        CHECK(sim, plan_says(sim, "\"steps\":[]"));
+}
+
 #define KRAFT(version)                                                                             \
         "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: "        \
         "{" version "listeners: [{name: plain, port: 9092, type: internal, tls: false}]}}\n"
@@ -315,10 +345,12 @@ int main(void) {
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(a_status_without_a_build_is_no_upgrade, set_up,
                                                 tear_down),
+                cmocka_unit_test(nor_does_a_pod_that_a_policy_keeps_from_being_written),
                 cmocka_unit_test_teardown(
                         stopped_nodes_on_several_hosts_keep_their_release_without_a_status,
                         tear_down),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
 #include "kubernetes/observe/observe.h"
+#include "kubernetes/observe/state.h"
 #include "pod-write.h"
 #include "short-names.h"
 
@@ -146,6 +147,17 @@ static void annotate(MrPlatform *platform, const char *kind, const char *ns, con
         begin_patch(platform, kind, ns, name, annotation, patch);
 }
 
+/* A new daemon would restart a node for what only this one knows of its pod. */
+static void update_records(MrPlatform *platform, const Object *set, const Object *pod) {
+        const char *counts = pod_counts_as(set, pod);
+
+        if (counts)
+                annotate(platform, "Pod", pod->ns, pod->name, FINGERPRINT_ANNOTATION, counts);
+        if (set->first_unwritable && !mr_tree_get(set->state, "unwritable"))
+                annotate(platform, "StatefulSet", set->ns, set->name, UNWRITABLE_ANNOTATION,
+                         set->first_unwritable);
+}
+
 /* A template may change without a restart, as for a new launcher. Kubernetes would then report a
  * rollout that never ends, and the stock alert KubeStatefulSetUpdateNotRolledOut would fire.
  * An unwritable pod is tried again instead, because the policy may have gone. */
@@ -154,6 +166,8 @@ void revisions_update(MrPlatform *platform) {
                 const Object *set = platform->cache.items[i],
                              *pod = set->revision ? cache_pod(&platform->cache, set->ns, set->name)
                                                   : NULL;
+                if (pod)
+                        update_records(platform, set, pod);
                 if (pod && pod->unwritable)
                         patch_pod(platform, pod, "trial", mr_tree_get(pod->unwritable, "patch"),
                                   true);
@@ -175,5 +189,12 @@ void kubernetes_answer(MrPlatform *platform, const char *kind, const char *ns, c
 
 void kubernetes_count_as(MrPlatform *platform, const char *ns, const char *node,
                          const char *fingerprint) {
-        annotate(platform, "Pod", ns, mr_pod_name(node).text, FINGERPRINT_ANNOTATION, fingerprint);
+        const Object *pod = cache_pod(&platform->cache, ns, node);
+        const char *own = pod ? mr_tree_get_string(pod->state, "fingerprint") : NULL;
+
+        if (!own || !pod->unwritable)
+                return annotate(platform, "Pod", ns, mr_pod_name(node).text, FINGERPRINT_ANNOTATION,
+                                fingerprint);
+        _cleanup_free_ char *record = mr_strf(COUNTS_FORMAT, pod->uid, own, fingerprint);
+        annotate(platform, "StatefulSet", ns, node, COUNTS_ANNOTATION, record);
 }

@@ -107,15 +107,9 @@ void pod_mark(Cache *cache, const Object *pod, const MrTree *patch, const char *
                             patch ? mr_tree_copy(patch) : mr_tree_new_map());
         }
         if (why && set && !set->first_unwritable)
-                set->first_unwritable = mr_strdup(pod->uid);
+                set->first_unwritable =
+                        mr_strdup(mr_tree_get_string(set->state, "unwritable") ?: pod->uid);
         cache_touch(cache, pod);
         if (cache->changed)
                 cache->changed(cache->userdata, pod);
-}
-
-void pod_note_written(Cache *cache, const Object *pod) {
-        Object *set = set_of(cache, pod);
-
-        if (set)
-                free(TAKE(set->first_unwritable));
 }

@@ -12,5 +12,3 @@ char *pod_change_beyond(const MrTree *before, const MrTree *patch, const MrTree 
 /* Marks the pod as unwritable. `patch` is tried again later, and may be NULL. A NULL `why` takes
  * the mark away. */
 void pod_mark(Cache *cache, const Object *pod, const MrTree *patch, const char *why);
-/* A write has succeeded, so a restart may help again if a later one does not. */
-void pod_note_written(Cache *cache, const Object *pod);

@@ -2,6 +2,7 @@
 
 #include "act.h"
 #include "kubernetes/lower/ample.h"
+#include "kubernetes/observe/state.h"
 #include "pod-change.h"
 
 #define TIMEOUT_SEC 30
@@ -154,6 +155,20 @@ static void fail_write(PodWrite *write, int r, const MrError *err, unsigned stat
         finish(write, r, err, NULL);
 }
 
+/* A write has succeeded, so a restart may help again if a later one does not. */
+static void note_written(MrPlatform *platform, const Object *pod) {
+        const char *node = mr_tree_get_string(pod->state, "set");
+        Object *set = node ? cache_find(&platform->cache, api_kind_of_manifest("StatefulSet"),
+                                        pod->ns, node)
+                           : NULL;
+
+        if (!set)
+                return;
+        free(TAKE(set->first_unwritable));
+        if (mr_tree_get(set->state, "unwritable"))
+                kubernetes_answer(platform, "StatefulSet", set->ns, node, UNWRITABLE_ANNOTATION);
+}
+
 static void take_turns(MrPlatform *platform);
 static void send_patch(PodWrite *write);
 
@@ -173,7 +188,7 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
                 return send_patch(write);
         }
         if (r >= 0 && pod_of(write))
-                pod_note_written(&platform->cache, pod_of(write));
+                note_written(platform, pod_of(write));
         if (r >= 0)
                 finish(write, 0, NULL, TAKE(answer));
         else

@@ -70,10 +70,18 @@ bool pod_is_as_set(const Object *set, const Object *pod) {
                (!image || !set || mr_streq(image, mr_tree_get_string(set->state, "image")));
 }
 
+const char *pod_counts_as(const Object *set, const Object *pod) {
+        const char *record = set && pod ? mr_tree_get_string(set->state, "counts") : NULL,
+                   *own = record ? mr_tree_get_string(pod->state, "fingerprint") : NULL;
+        _cleanup_free_ char *head = own ? mr_strf(COUNTS_FORMAT, pod->uid, own, "") : NULL;
+
+        return head && mr_starts_with(record, head) ? record + strlen(head) : NULL;
+}
+
 /* The fingerprint of the running pod. A rejected resize or an unknown fingerprint gives a value
  * that forces a restart. */
 static const char *running_fingerprint(const Seen *seen, const Object *set, const Object *pod) {
-        const char *own = mr_tree_get_string(pod->state, "fingerprint");
+        const char *own = pod_counts_as(set, pod) ?: mr_tree_get_string(pod->state, "fingerprint");
 
         if (!own && is_of_revision(set, pod))
                 return mr_tree_get_string(set->state, "fingerprint");

@@ -60,5 +60,7 @@ bool observe_reader(Seen *seen, const ApiKind *kind, const char *ns, const char 
 /* Whether the pod needs no restart for the set's template, but has another revision. `pod` may be
  * NULL. */
 bool pod_lacks_revision(const Object *set, const Object *pod);
+/* The fingerprint that an upgrade could not write to the pod, or NULL. Both may be NULL. */
+const char *pod_counts_as(const Object *set, const Object *pod);
 /* Whether the set would create the same pod again. `set` may be NULL. */
 bool pod_is_as_set(const Object *set, const Object *pod);

@@ -343,6 +343,9 @@ static void state_of_set(MrTree *state, const MrTree *set) {
         mr_tree_set_string(state, "without_scc",
                            mr_tree_get_string(annotations, WITHOUT_SCC_ANNOTATION));
         mr_tree_set_string(state, "resolved", mr_tree_get_string(annotations, RESOLVED_ANNOTATION));
+        mr_tree_set_string(state, "counts", mr_tree_get_string(annotations, COUNTS_ANNOTATION));
+        mr_tree_set_string(state, "unwritable",
+                           mr_tree_get_string(annotations, UNWRITABLE_ANNOTATION));
         mr_tree_set_string(state, "scc",
                            mr_tree_get_string(mr_tree_find(template, "metadata.annotations", false),
                                               REQUIRED_SCC_ANNOTATION));

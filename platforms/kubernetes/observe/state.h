@@ -14,6 +14,12 @@
 #include "node-fact.h"
 #include "tree.h"
 
+/* What a set records about a pod that cannot be written, for later daemons. The first is
+ * "UID FINGERPRINT as FINGERPRINT"; see pod_counts_as(). The second is Object.first_unwritable. */
+#define COUNTS_ANNOTATION "millrace.io/pod-counts-as"
+#define COUNTS_FORMAT "%s %s as %s"
+#define UNWRITABLE_ANNOTATION "millrace.io/unwritable-pod"
+
 MrTree *state_of(const ApiKind *kind, const MrTree *object);
 /* state-build.c: adds to what state_of() has found, if the object belongs to a build. */
 void state_of_build(MrTree *state, const ApiKind *kind, const MrTree *object);

@@ -125,6 +125,29 @@ static void a_dropped_write_is_made_when_the_policy_has_gone(void **state) {
         assert_non_null(strstr(fake_api_last(w->api, WRITE("n")), "revision-hash\":\"new\""));
 }
 
+static void a_set_records_its_first_unwritable_pod_until_one_is_written(void **state) {
+        static const char recorded[] =
+                "{" META("n") "\"uid\": \"s\", \"resourceVersion\": \"3\", \"annotations\": "
+                              "{\"millrace.io/unwritable-pod\": \"former\"}}}";
+        World *w = *state;
+
+        pod_mark(&w->platform.cache, put_n(w), NULL, "a policy");
+        revisions_update(&w->platform);
+        fake_api_wait(w->api, "unwritable-pod\":\"u\"", 1);
+        finish_patches(w);
+
+        /* A new daemon finds the successor of that pod. */
+        cache_done(&w->platform.cache);
+        const Object *pod = put_n(w), *set = put(w, "StatefulSet", recorded);
+        pod_mark(&w->platform.cache, pod, NULL, "a policy");
+        assert_string_equal(set->first_unwritable, "former");
+
+        always(w, "PATCH", NULL, POD("n"));
+        update(w, LABEL);
+        fake_api_wait(w->api, "unwritable-pod\":null", 1);
+        finish_patches(w);
+}
+
 static void a_change_by_another_client_marks_no_pod(void **state) {
         World *w = *state;
         const Object *pod = put_n(w);
@@ -279,6 +302,7 @@ int main(void) {
                 TEST(no_write_reaches_a_pod_whose_image_it_would_change),
                 TEST(a_dropped_write_is_logged_once),
                 TEST(a_dropped_write_is_made_when_the_policy_has_gone),
+                TEST(a_set_records_its_first_unwritable_pod_until_one_is_written),
                 TEST(a_change_by_another_client_marks_no_pod),
                 TEST(a_pod_that_takes_no_write_at_all_is_marked),
                 TEST(a_resize_that_would_change_more_is_not_made),

@@ -87,6 +87,25 @@ static void it_also_waits_while_the_running_brokers_do_not_answer(void **state) 
         assert_null(sim_kafka_disk(slip.sim, LAST, 0));
 }
 
+static void it_also_waits_while_all_other_brokers_have_failed(void **state) {
+        _cleanup_(slip_done) Slip slip = forget_broker(*state);
+
+        play(&slip, "down c-brokers-0; down c-brokers-1; wait 60; " BROKERS(3) "; wait 60");
+        assert_null(sim_kafka_disk(slip.sim, LAST, 0));
+        play(&slip, "heal c-brokers-0; heal c-brokers-1; wait 120");
+        assert_waits_for_request(&slip);
+}
+
+static void start_empty_adds_a_broker_to_brokers_that_have_all_failed(void **state) {
+        _cleanup_(slip_done) Slip slip = set_up_cluster(*state);
+
+        play(&slip,
+             "down c-brokers-0; down c-brokers-1; down " LAST "; wait 60; " BROKERS(4) "; wait 60");
+        assert_false(runs(&slip, "c-brokers-6"));
+        play(&slip, "renew c-brokers-6; wait 10; approve Kafka/c; wait 60");
+        assert_true(runs(&slip, "c-brokers-6"));
+}
+
 /* After a restore of etcd, the controller of sets can make a pod for a set that is gone. */
 static void it_also_waits_when_it_has_a_pod_without_a_set(void **state) {
         Slip before = set_up_cluster(*state);
@@ -146,6 +165,8 @@ int main(void) {
                 ON_BOTH(it_also_waits_when_it_is_added_to_a_stopped_cluster),
                 ON_BOTH(it_also_waits_when_it_is_added_while_the_daemon_is_down),
                 ON_BOTH(it_also_waits_while_the_running_brokers_do_not_answer),
+                ON_BOTH(it_also_waits_while_all_other_brokers_have_failed),
+                ON_BOTH(start_empty_adds_a_broker_to_brokers_that_have_all_failed),
                 ON(it_also_waits_when_it_has_a_pod_without_a_set, "pods-jbod"),
                 ON_BOTH(a_new_broker_without_partitions_starts_with_a_stopped_cluster),
                 ON(removing_the_annotation_of_a_set_withdraws_its_discard, "pods-jbod"),

@@ -3,6 +3,7 @@
 #include "reconcile/order/stops.h"
 #include "records.h"
 #include "sdk/claim.h"
+#include "sdk/node-exists.h"
 #include "sdk/owner.h"
 
 static int claims_of(const NodeRecords *records, const char *ns, const char *node,
@@ -61,22 +62,16 @@ int records_has_data_again(NodeRecords *records, const char *ns, const char *nod
         return r < 0 ? r : 0;
 }
 
-/* A pod without its set does not count. */
-static bool exists(const NodeRecords *records, const char *ns, const char *node) {
-        MrObservedNode seen = observer_node(records->observer, ns, node);
-
-        return seen.is_seen && (!seen.fact.object || seen.fact.applied);
-}
-
 int records_may_renew(NodeRecords *records, const char *ns, const char *node, MrError *err) {
+        const MrObservedNode seen = observer_node(records->observer, ns, node);
+        const bool exists = seen.is_seen && mr_node_exists(&seen.fact);
         int r = records_has_data(records, ns, node, true, err);
 
         if (r == 0)
                 r = awaits_empty_start(records, ns, node, err);
         /* A node that is wanted again has no record of its data, after its removal or in a state
          * from before its time. */
-        return r != 0 ? r
-                      : records_is_gone(records, ns, node, NULL) == 0 && !exists(records, ns, node);
+        return r != 0 ? r : records_is_gone(records, ns, node, NULL) == 0 && !exists;
 }
 
 int records_add_storage(NodeRecords *records, const char *ns, const char *node, MrArena *arena,

@@ -8,6 +8,7 @@
 #include "assumed.h"
 #include "claim.h"
 #include "kubernetes/observe/reader.h"
+#include "node-exists.h"
 #include "relocation.h"
 #include "short-names.h"
 #include "tracking.h"
@@ -246,9 +247,7 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
 
 /* A set would make the node count as one that exists, so all its objects wait with the claim. */
 const char *lower_held_back(const Lowering *lowering, const char *node) {
-        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
-
-        if (fact && fact->applied)
+        if (mr_node_exists(mr_facts_node(lowering->facts, node)))
                 return NULL;
         PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
                 const char *claim = part->volume.claim;

@@ -10,6 +10,7 @@
 #include "environment.h"
 #include "sdk/aside.h"
 #include "sdk/assumed.h"
+#include "sdk/node-exists.h"
 #include "sdk/owner.h"
 #include "sdk/records.h"
 
@@ -41,14 +42,12 @@ static bool is_listed(const KafkaCluster *cluster, const KafkaNode *node) {
         return false;
 }
 
-/* A node that is emptied or moved has passed the checks of that request. A process for which
- * nothing is applied has not: a restore can leave one behind. */
+/* A node that is emptied or moved has passed the checks of that request. */
 static bool is_new(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         const char *ns = cluster->resource->ns,
                    *home = mr_record_get(cluster->facts, MR_RECORD_HOME, ns, node->name);
 
-        return (!fact || (fact->object && !fact->applied)) &&
+        return !mr_node_exists(mr_facts_node(cluster->facts, node->name)) &&
                !mr_claim_node_had_data(cluster->facts, ns, node->name, cluster->id) &&
                !mr_record_get(cluster->facts, MR_RECORD_DISCARD, ns, node->name) &&
                mr_home_record_read(cluster->arena, home).state == MR_HOME_NORMAL;
@@ -86,24 +85,27 @@ static bool has_had_data(const KafkaCluster *cluster, const KafkaNode *node) {
         return false;
 }
 
-static bool may_answer(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+/* Whether the quorum cannot come up without a new voter, so that no view would come. */
+static bool needs_new_voter(const KafkaCluster *cluster) {
+        size_t n = 0, n_old = 0;
 
-        return fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_STOPPED ||
-                        fact->state == MR_NODE_STARTING);
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                n += node->is_controller && !node->joins;
+                n_old += node->is_controller && !node->joins && has_had_data(cluster, node);
+        }
+        return n_old <= n / 2;
 }
 
-/* Whether a broker with data may still show the partitions. One failed probe says nothing, because
- * it may have asked a broker that has just gone. New brokers may be the repair of a cluster whose
- * brokers have all failed, and the others may need the vote of an initial controller to come up. */
+/* Whether a broker with data may yet show the partitions. That includes one that has failed: it
+ * would cut its log to that of an empty leader, and a new broker repairs nothing without it. */
 static bool is_view_near(const KafkaCluster *cluster, const KafkaNode *node) {
-        for (size_t i = 0; !mr_assumed(cluster->facts) && i < cluster->n_nodes; i++) {
-                const KafkaNode *other = &cluster->nodes[i];
-                if (other->is_broker && has_had_data(cluster, other) &&
-                    (!cluster->view->is_asked ||
-                     ((!node->is_controller || node->joins) && may_answer(cluster, other))))
+        if (cluster->view->is_asked && node->is_controller && !node->joins &&
+            needs_new_voter(cluster))
+                return false;
+        for (size_t i = 0; !mr_assumed(cluster->facts) && i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].is_broker && has_had_data(cluster, &cluster->nodes[i]))
                         return true;
-        }
         return false;
 }
 

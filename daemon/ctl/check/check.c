@@ -98,6 +98,7 @@ void check_run(Check *check) {
         check_java(check);
         check_software(check);
         check_storage(check);
+        check_folders(check);
         check_clock(check);
         check_network(check);
         check_namespaces(check);

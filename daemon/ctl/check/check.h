@@ -26,6 +26,7 @@ typedef struct Finding {
 typedef struct Check {
         const char *root; /* "" or, in tests, a directory with proc, sys, etc … below it */
         const char *data; /* where claims are made, unless hostd.yaml says otherwise */
+        const char *user; /* of the daemon; may be NULL */
         MrTree *config;   /* hostd.yaml; NULL when there is none that can be read */
         uint64_t heap;    /* total heap in bytes; 0: that of the existing nodes */
         Finding *findings;
@@ -56,6 +57,7 @@ void check_memory(Check *check);
 void check_java(Check *check);
 void check_software(Check *check); /* the distributions that hostd.yaml names */
 void check_storage(Check *check);
+void check_folders(Check *check); /* of the daemon */
 void check_network(Check *check); /* names, ports, firewall */
 void check_clock(Check *check);
 void check_namespaces(Check *check); /* user namespaces */

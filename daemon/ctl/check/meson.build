@@ -1,5 +1,6 @@
 ctl_sources += files(
   'check.c',
+  'folders.c',
   'isolation.c',
   'java.c',
   'kernel.c',

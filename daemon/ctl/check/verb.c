@@ -9,7 +9,7 @@
 int verb_check(Ctl *ctl) {
         static const char *const levels[_CHECK_LEVEL_MAX] = {
                 [CHECK_OK] = "OK  ", [CHECK_WARN] = "WARN", [CHECK_FAIL] = "FAIL"};
-        Check check = {.root = "", .data = "/var/lib/millrace-data"};
+        Check check = {.root = "", .data = "/var/lib/millrace-data", .user = "millrace"};
         size_t n[_CHECK_LEVEL_MAX] = {};
 
         if (ctl->options.n_arguments > 0)

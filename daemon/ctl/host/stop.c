@@ -19,6 +19,11 @@ static int host_check(Ctl *ctl, const char *name, MrError *err) {
         const MrTree *host = NULL;
 
         int r = hosts_list(ctl, &hosts, err);
+        if (r >= 0 && mr_tree_size(hosts) == 0)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "this command needs several hosts, and none was added; a single "
+                               "machine cannot stop without an outage, so only check that 'millctl "
+                               "describe' shows no warning CannotStart");
         return r < 0 ? r : hosts_find(hosts, name, &host, err);
 }
 

@@ -135,6 +135,8 @@ static void ok_to_stop_succeeds_only_on_a_fresh_yes(void **state) {
         static const char *const names[] = {"h2", "waits", "breaks"};
         CtlFixture *fixture = *state;
 
+        assert_int_equal(type(fixture, "host ok-to-stop h2"), CTL_FAILED);
+        assert_says(fixture->errors, "a single machine cannot stop without an outage");
         for (size_t i = 0; i < MR_ELEMENTS(names); i++) {
                 _cleanup_free_ char *host =
                         mr_strf(H2 "\"metadata\": {\"name\": \"%s\"}}", names[i]);

@@ -518,6 +518,26 @@ static void nodes_must_be_able_to_read_kafka(void **state) {
         assert_int_equal(level_of(host, "kafka 4.3.1 is in /var/lib/millrace-dist/"), CHECK_OK);
 }
 
+static void the_daemon_must_be_able_to_use_its_own_files(void **state) {
+        static const char *const paths[] = {"/etc/millrace", "/etc/millrace/millraced.yaml",
+                                            "/etc/millrace/resources.d", "/var/lib/millrace"};
+        Host *host = *state;
+
+        host->check.user = "nobody";
+        put(host, paths[1], "");
+        put(host, "/etc/millrace/resources.d/x", "");
+        put(host, "/var/lib/millrace/x", "");
+        for (size_t i = 0; i < MR_ELEMENTS(paths); i++) {
+                _cleanup_free_ char *full = mr_strf("%s%s", host->root, paths[i]),
+                                    *words = mr_strf("the daemon cannot use %s,", paths[i]);
+                assert_int_equal(chmod(full, 0700), 0);
+                expect_advice(host, words, "run '");
+                assert_int_equal(level_of(host, words), CHECK_FAIL);
+                assert_int_equal(chmod(full, 0777), 0);
+                expect_advice(host, words, NULL);
+        }
+}
+
 static void what_cannot_be_read_is_said(void **state) {
         Host *host = *state;
         Check empty = {.root = "/tmp/there-is-no-such-host", .data = "/data"};
@@ -553,6 +573,7 @@ int main(void) {
                 TEST(an_unsigned_package_is_found_where_dnf_wants_signatures),
                 TEST(an_old_systemd_is_told_the_release_of_rhel),
                 TEST(nodes_must_be_able_to_read_kafka),
+                TEST(the_daemon_must_be_able_to_use_its_own_files),
                 TEST(what_cannot_be_read_is_said),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);

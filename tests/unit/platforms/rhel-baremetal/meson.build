@@ -17,6 +17,7 @@ unit_tests += [
   'platforms/rhel-baremetal/placement/homes',
   'platforms/rhel-baremetal/placement/placement',
   'platforms/rhel-baremetal/placement/properties',
+  'platforms/rhel-baremetal/transport/brain',
   'platforms/rhel-baremetal/transport/link-reply',
   'platforms/rhel-baremetal/transport/ssh-text',
 ]

@@ -2,6 +2,7 @@ core_sources += files(
   'desire.c',
   'diff.c',
   'entities.c',
+  'expiry.c',
   'grace.c',
   'identity.c',
   'ignored.c',

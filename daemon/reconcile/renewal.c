@@ -157,6 +157,19 @@ bool renewal_is_returning(const MrFacts *facts, const char *node) {
                 (fact->pid > 0 || !fact->message));
 }
 
+int64_t renewal_loaded_end(MrArena *arena, const MrNodeFact *fact) {
+        int64_t end = INT64_MAX;
+
+        for (char *rest = mr_arena_strdup(arena, note_of_process(fact)); rest;) {
+                const char *word = strsep(&rest, " ");
+                const Entry entry =
+                        entry_noted(arena, word, mr_arena_strndup(arena, word, strcspn(word, "/")));
+                if (entry.source && entry.end < end)
+                        end = entry.end;
+        }
+        return end;
+}
+
 bool renewal_is_loaded(const Loading *loading, const MrFile *file) {
         const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
         const char *note = fact ? mr_tree_get_string(fact->settings, RENEWAL_NOTE) : NULL;

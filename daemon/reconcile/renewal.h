@@ -28,6 +28,8 @@ bool renewal_has_passed(const MrFacts *facts, int64_t sec);
 /* Whether the node is restarting with its present configuration, so it may be unready without
  * a fault. */
 bool renewal_is_returning(const MrFacts *facts, const char *node);
+/* When the first certificate in the note of the process expires, or INT64_MAX. */
+int64_t renewal_loaded_end(MrArena *arena, const MrNodeFact *fact);
 /* Whether the note of the process has the wanted certificates of this file. */
 bool renewal_is_loaded(const Loading *loading, const MrFile *file);
 /* Whether a restart with the present configuration gets this file: it comes from a Secret whose

@@ -7,8 +7,10 @@
 #include "model/kind-names.h"
 #include "model/overrides.h"
 #include "model/protections.h"
+#include "reconcile/expiry.h"
 #include "refusal.h"
 #include "store/amend.h"
+#include "store/credentials.h"
 #include "takeover.h"
 #include "tree/yaml-parts.h"
 
@@ -80,6 +82,15 @@ int protect_stand_in(const Registry *registry, Store *store, const MrTree *resou
         refusal_recall_protections(copy);
         protection_set(copy, &(MrPair){ANNOTATION_REFUSED, "true"});
         return store_put_platform_resource(store, copy, NULL, NULL);
+}
+
+void protect_warn_of_expiry(Store *store, const char *ns, const char *key, const MrTree *refusal,
+                            MrTree *status) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        _cleanup_(mr_tree_freep) MrTree *stored = store_certificates_of(store, ns, key);
+
+        refusal_warn_of_expiry(refusal, expiry_warning(arena, key, stored, NULL, INT64_MAX),
+                               status);
 }
 
 /* --- files */

@@ -8,6 +8,10 @@
 void protect_copy(const Registry *registry, Store *store, const MrTree *resource);
 /* Stores a refused resource of the platform that has no copy yet. Fails if it cannot be decoded. */
 int protect_stand_in(const Registry *registry, Store *store, const MrTree *resource);
+/* Without a stored copy no pass runs, and none can warn later. So the status of the refusal says at
+ * once when the resource's certificates expire. */
+void protect_warn_of_expiry(Store *store, const char *ns, const char *key, const MrTree *refusal,
+                            MrTree *status);
 
 typedef struct ProtectedFile {
         const Registry *registry;

@@ -6,6 +6,8 @@
 #include "io/command-name.h"
 #include "model/failed.h"
 #include "model/protections.h"
+#include "reconcile/expiry.h"
+#include "reconcile/status/judgement.h"
 #include "sdk/alloc.h"
 #include "sdk/frozen-text.h"
 #include "sdk/str.h"
@@ -104,6 +106,16 @@ MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_show
         mr_tree_set(result, "conditions", conditions);
         mr_tree_set_int(result, "observedGeneration", mr_tree_get_int(refusal, "generation", 0));
         return result;
+}
+
+void refusal_warn_of_expiry(const MrTree *refusal, const char *warning, MrTree *status) {
+        if (!warning)
+                return;
+        MrTree *conditions = mr_tree_get(status, "conditions"),
+               *own = mr_tree_element(conditions, "reason", REASON_RENEWAL)
+                              ?: mr_tree_append(conditions, condition_of(refusal, CONDITION_WARNING,
+                                                                         "True", REASON_RENEWAL));
+        mr_tree_set_string(own, "message", warning);
 }
 
 /* It is not shown as Stalled, because its last valid spec still serves its members and tasks. */

@@ -17,6 +17,9 @@ void refusal_recall_protections(MrTree *resource);
 /* The status as it was (NULL: there was none) with the refusal in it. For `is_shown`, see
  * registry_shows_failure(). */
 MrTree *refusal_status(const MrTree *refusal, const MrTree *status, bool is_shown);
+/* Gives such a status this warning about its certificates, which may be NULL, for any earlier one.
+ */
+void refusal_warn_of_expiry(const MrTree *refusal, const char *warning, MrTree *status);
 /* The refused resource, with the status of `stored` (may be NULL) and the refusal in it. */
 MrTree *refusal_as_written(const MrTree *refusal, const MrTree *stored);
 /* Fails if the resource is to be refused. */

@@ -45,14 +45,17 @@ static const char *namespace_of(const MrTree *resource) {
         return ns ? ns : "default";
 }
 
+static const char *name_of(const MrTree *resource) {
+        return mr_tree_get_string(metadata_of(resource), "name");
+}
+
 static bool is_foreign(const MrTree *resource) {
         return mr_tree_get(mr_tree_get(metadata_of(resource), "annotations"),
                            MR_FOREIGN_ANNOTATION);
 }
 
 static char *key_of(const MrKind *kind, const MrTree *resource) {
-        return mr_resource_key(kind->name, namespace_of(resource),
-                               mr_tree_get_string(metadata_of(resource), "name"));
+        return mr_resource_key(kind->name, namespace_of(resource), name_of(resource));
 }
 
 /* --- the status, on its way back */
@@ -73,6 +76,8 @@ static void write_status(Resources *resources, const MrKind *kind, const char *n
         if (refusal)
                 status = refused = refusal_status(
                         refusal, status, registry_shows_failure(resources->registry, kind));
+        if (refusal && !stored.tree && !kind->about_kind)
+                protect_warn_of_expiry(resources->store, ns, key, refusal, status);
         status_export(status);
         if (status)
                 resources->ops->write_status(resources->platform, kind->name, ns, name, status);
@@ -109,9 +114,8 @@ static void tell_refusal(Resources *resources, const MrKind *kind, const char *k
 static bool is_absent(const Resources *resources, const MrKind *kind, const MrTree *resource) {
         _cleanup_resource_ StoreResource stored = {};
 
-        return store_get(resources->store, kind->name, namespace_of(resource),
-                         mr_tree_get_string(metadata_of(resource), "name"), &stored,
-                         NULL) == -ENOENT;
+        return store_get(resources->store, kind->name, namespace_of(resource), name_of(resource),
+                         &stored, NULL) == -ENOENT;
 }
 
 /* A member that has run and cannot be decoded is missing from the spec of its owner. */
@@ -149,8 +153,7 @@ static void refuse(Resources *resources, const MrKind *kind, const char *key,
         mr_tree_set(resources->refusals, key, TAKE(refusal));
         if (resources->is_active)
                 tell_refusal(resources, kind, key);
-        write_status(resources, kind, namespace_of(resource),
-                     mr_tree_get_string(metadata_of(resource), "name"));
+        write_status(resources, kind, namespace_of(resource), name_of(resource));
 }
 
 /* --- into the store */
@@ -200,12 +203,10 @@ static int delete_stored(Resources *resources, const MrKind *kind, const char *n
 static void wait_for_former(Resources *resources, const MrKind *kind, const char *key,
                             const MrTree *resource) {
         mr_tree_set(resources->waiting, key, mr_tree_copy(resource));
-        (void) delete_stored(resources, kind, namespace_of(resource),
-                             mr_tree_get_string(metadata_of(resource), "name"),
+        (void) delete_stored(resources, kind, namespace_of(resource), name_of(resource),
                              "was deleted and created again");
         /* Its successor takes over the entities, as after a restore from a backup. */
-        decline_deletion(resources, kind, namespace_of(resource),
-                         mr_tree_get_string(metadata_of(resource), "name"));
+        decline_deletion(resources, kind, namespace_of(resource), name_of(resource));
 }
 
 static void take_status(Resources *resources, const MrKind *kind, const MrTree *resource) {
@@ -215,8 +216,7 @@ static void take_status(Resources *resources, const MrKind *kind, const MrTree *
         status_reword(status, command_from_cluster);
         if (status && !kind->is_data)
                 (void) store_update_status(resources->store, kind->name, namespace_of(resource),
-                                           mr_tree_get_string(metadata_of(resource), "name"),
-                                           status, 0, NULL);
+                                           name_of(resource), status, 0, NULL);
 }
 
 static void accepted(Resources *resources, const MrKind *kind, const char *key,
@@ -226,8 +226,7 @@ static void accepted(Resources *resources, const MrKind *kind, const char *key,
         mr_tree_remove(resources->refusals, key);
         if (!resources->is_active || is_old)
                 take_status(resources, kind, resource);
-        write_status(resources, kind, namespace_of(resource),
-                     mr_tree_get_string(metadata_of(resource), "name"));
+        write_status(resources, kind, namespace_of(resource), name_of(resource));
 }
 
 static void put(Resources *resources, const MrKind *kind, const char *key, const MrTree *resource) {
@@ -257,8 +256,7 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
 /* A finalizer may keep the resource for us. Its objects must go even if this process has never
  * seen it. */
 static void take_down(Resources *resources, const MrKind *kind, const MrTree *resource) {
-        const char *ns = namespace_of(resource),
-                   *name = mr_tree_get_string(metadata_of(resource), "name");
+        const char *ns = namespace_of(resource), *name = name_of(resource);
         bool is_refused = refusal_check(resources->registry, resource, NULL) < 0;
 
         /* After a gap in the watch, a protection arrives together with the deletion. */
@@ -323,8 +321,7 @@ static void on_seen(void *userdata, const MrKind *kind, const MrTree *found) {
         mr_tree_remove(resources->waiting, key);
         if (kind->about_kind &&
             !mr_labels_match(mr_tree_get(resources->standalone, "labels"), resource))
-                on_left(resources, kind, namespace_of(resource),
-                        mr_tree_get_string(metadata_of(resource), "name"));
+                on_left(resources, kind, namespace_of(resource), name_of(resource));
         else if (mr_tree_get_string(metadata_of(resource), "deletionTimestamp"))
                 take_down(resources, kind, resource);
         else

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "sdk/alloc.h"
+#include "sdk/secret-notes.h"
 #include "sdk/str.h"
 #include "store/credentials.h"
 #include "store/private.h"
@@ -280,6 +281,23 @@ bool store_secret_is_of_user(Store *store, const char *ns, const char *name) {
 
         return store_secret_get(store, ns, name, "user.crt", &value, NULL) > 0 ||
                store_secret_get(store, ns, name, "sasl.jaas.config", &value, NULL) > 0;
+}
+
+MrTree *store_certificates_of(Store *store, const char *ns, const char *owner) {
+        _cleanup_(mr_tree_freep) MrTree *notes = NULL;
+        MrTree *all = mr_tree_new_map();
+
+        (void) store_secret_annotations(store, ns, NULL, &notes, NULL);
+        for (size_t i = 0; i < mr_tree_size(notes); i++) {
+                const char *name = mr_tree_key(notes, i);
+                _cleanup_free_ char *key = mr_strf("%s.crt", name);
+                _cleanup_buf_ MrBuf pem = {};
+                if (mr_streq(mr_tree_get_string(mr_tree_at(notes, i), MR_OWNER_NOTE), owner) &&
+                    (store_secret_get(store, ns, name, key, &pem, NULL) > 0 ||
+                     store_secret_get(store, ns, name, "ca.crt", &pem, NULL) > 0))
+                        mr_tree_set_string(all, name, mr_buf_text(&pem));
+        }
+        return all;
 }
 
 /* Separate queries, because "ns = ?1 OR ?1 IS NULL" would scan the whole table. */

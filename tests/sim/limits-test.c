@@ -188,6 +188,25 @@ static void the_first_node_that_fails_stops_the_others_until_the_revert(void **s
         assert_int_equal(count(sim, CPU, 0), 3);
 }
 
+static void the_status_names_the_limit_under_which_the_only_node_fails(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim =
+                cluster((Spec){COMBINED, 0, 1}, "resources: {limits: {cpu: 2, memory: 4Gi}}");
+
+        sim->look_fails = 1000;
+        run(sim, 120);
+        assert_false(says(sim_status(sim, "Kafka", "c"), "its limit"));
+        sim->look_fails = 0;
+        run(sim, 120);
+        set_pool(sim, "resources: {limits: {cpu: 20m}}");
+        await_next(sim, CPU, 20);
+        sim->look_fails = 1000;
+        for (int i = 0; i < 2; i++) {
+                run(sim, 120);
+                assert_true(says(sim_status(sim, "Kafka", "c"), "its limit of 20m of CPU; if so"));
+                sim_crash(sim);
+        }
+}
+
 static void the_minute_begins_again_when_the_node_recovers(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = three_nodes(NULL);
         SimNode *node = starve_one(sim);
@@ -319,6 +338,7 @@ int main(void) {
                 cmocka_unit_test(restarts_that_bring_a_lower_limit_keep_the_minute_too),
                 cmocka_unit_test(the_cluster_stays_ready_and_its_plan_names_the_minute),
                 cmocka_unit_test(the_first_node_that_fails_stops_the_others_until_the_revert),
+                cmocka_unit_test(the_status_names_the_limit_under_which_the_only_node_fails),
                 cmocka_unit_test(the_minute_begins_again_when_the_node_recovers),
                 cmocka_unit_test(a_new_daemon_does_not_shorten_the_minute),
                 cmocka_unit_test(a_node_that_is_down_starts_with_its_former_limit),

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "reconcile/grace.h"
 #include "sim/world/clocks.h"
 #include "sim/world/tls.h"
 #include "tls-cluster.h"
@@ -567,6 +568,55 @@ static void so_does_a_pause(void **state _unused_) {
         assert_warns(sim, "is due, and is not renewed");
 }
 
+#define UNPLANNABLE "spec: {roles: [broker]}"
+
+static void assert_warns_of_end(Sim *sim, const char *pem) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+
+        assert_int_equal(certificate_facts_read(pem, &facts, NULL), 0);
+        assert_warns(sim, "none is renewed until the error");
+        assert_warns(sim, grace_time(arena, facts.not_after));
+}
+
+static void a_spec_without_a_plan_warns_of_the_date(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim =
+                begin(WITHOUT_ZOOKEEPER("  clusterCa: {validityDays: 40}\n"));
+        _cleanup_free_ char *pem = value_of(sim, "c-cluster-ca-cert", "ca.crt");
+
+        sim_patch(sim, "KafkaNodePool", "p", UNPLANNABLE);
+        (void) wait_hours(sim, 9 * 24);
+        assert_string_equal(warning(sim), "");
+        sim_crash(sim);
+        sim->now += 2 * DAY;
+        sim_run(sim, 600 * SIM_SEC);
+        assert_warns_of_end(sim, pem);
+        sim_patch(sim, "KafkaNodePool", "p", "spec: {roles: [controller, broker]}");
+        settle(sim);
+        assert_string_equal(warning(sim), "");
+}
+
+static void that_date_is_of_the_certificate_that_a_node_still_has(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+        _cleanup_free_ char *pem = value_of(sim, "c-p-0", "c-p-0.crt");
+
+        sim_patch(sim, "Kafka", "c", NEVER);
+        assert_int_equal(wait_hours(sim, 9 * 24), 0);
+        sim_patch(sim, "KafkaNodePool", "p", UNPLANNABLE);
+        (void) wait_hours(sim, 0);
+        assert_warns_of_end(sim, pem);
+}
+
+/* As on Kubernetes, where a new daemon stores the refused spec with this mark. */
+static void so_does_a_refused_spec_that_stands_in(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+        _cleanup_free_ char *pem = value_of(sim, "c-cluster-ca-cert", "ca.crt");
+
+        sim_patch(sim, "Kafka", "c", "metadata: {annotations: {millrace.io/refused: 'true'}}");
+        (void) wait_hours(sim, 0);
+        assert_warns_of_end(sim, pem);
+}
+
 static void a_wrong_clock_ends_no_wait(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
 
@@ -680,6 +730,9 @@ int main(void) {
                 cmocka_unit_test(a_node_keeps_the_name_that_it_still_advertises),
                 cmocka_unit_test(a_hold_still_holds_and_the_status_warns),
                 cmocka_unit_test(so_does_a_pause),
+                cmocka_unit_test(a_spec_without_a_plan_warns_of_the_date),
+                cmocka_unit_test(that_date_is_of_the_certificate_that_a_node_still_has),
+                cmocka_unit_test(so_does_a_refused_spec_that_stands_in),
                 cmocka_unit_test(a_wrong_clock_ends_no_wait),
                 cmocka_unit_test(nodes_of_an_earlier_release_follow_the_same_rule),
         };

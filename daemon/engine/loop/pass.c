@@ -90,7 +90,7 @@ static void fail(Engine *engine, Tracked *tracked, Failure failure) {
                 failure.reason = REASON_UNCONFIRMED;
         meter_count_pass(engine->meter, tracked->kind, true);
         emitter_failure(engine->emitter, tracked, &failure);
-        status_report_failure(&engine->reporter, tracked, &failure);
+        status_report_failure(&engine->reporter, tracked, &failure, planner_would_renew(tracked));
         engine_unload(tracked);
         tracked_set_settled(tracked, false);
         workqueue_back_off(tracked);

@@ -126,8 +126,10 @@ static int make_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire 
                 .is_deleted = resource->is_deleted && !desire_defers_deletion(*ret_desire),
         };
         r = desire_plan(*ret_desire, &input, ret_plan, err);
-        if (r >= 0 && mr_facts_renews_only(facts) && !renew_has_work(&input, *ret_plan))
+        if (r >= 0 && mr_facts_renews_only(facts) && !renew_has_work(&input, *ret_plan)) {
+                TRACKED_STATE(tracked->planning)->would_renew = true;
                 return -ENODATA;
+        }
         if (r >= 0)
                 renew_hold_others(&input, *ret_plan);
         if (r >= 0)
@@ -161,6 +163,8 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
         _cleanup_(plan_freep) Plan *plan = NULL;
         _cleanup_error_ MrError again = {};
 
+        if (tracked->planning)
+                tracked->planning->would_renew = false;
         int r = make_plan(planner, tracked, facts, ret_desire, ret_plan, err);
         if (r >= 0 || !err || !err->message || resource->kind->about_kind || resource->is_deleted ||
             tracked->instead)
@@ -177,6 +181,10 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
         *ret_desire = TAKE(desire);
         *ret_plan = TAKE(plan);
         return 0;
+}
+
+bool planner_would_renew(const Tracked *tracked) {
+        return tracked->planning && tracked->planning->would_renew;
 }
 
 void planner_forget(Tracked *tracked) {

@@ -34,6 +34,8 @@ const char *planner_pause_reason(const Planner *planner, const Tracked *tracked)
 /* Returns 1 with a plan, or 0 while an input is still unknown. */
 int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
                  Plan **ret_plan, MrError *err) _must_check_;
+/* After that has failed: whether a plan for certificates alone would be made when one is due. */
+bool planner_would_renew(const Tracked *tracked);
 void planner_forget(Tracked *tracked);
 
 /* For bindings. The first and the last do nothing for another resource. */

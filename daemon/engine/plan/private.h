@@ -7,6 +7,7 @@ typedef struct PlanState {
         MrTree *users;           /* USERS_FACT, until a secret changes; may be NULL */
         MrTree *trials, *proven; /* see trials.c; may be NULL */
         MrTree *processes;       /* see unprobed.c; may be NULL */
+        bool would_renew;        /* see planner_would_renew() */
         /* Of a binding; see bindings.c. */
         char *cluster; /* its key */
         MrTree *read;  /* set of the keys that passes over this spec have looked up */

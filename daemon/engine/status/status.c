@@ -7,7 +7,11 @@
 #include "model/annotations.h"
 #include "model/host-states.h"
 #include "private.h"
+#include "reconcile/expiry.h"
 #include "reconcile/readiness.h"
+#include "store/credentials.h"
+
+#define EXPIRY_WARNING_SEC (INT64_C(30) * 86400)
 
 /* One status in the making. */
 typedef struct Draft {
@@ -64,12 +68,26 @@ static void gather_pass(Draft *draft, const Desire *desire) {
         input->pace.has_crash_loop = progress_has_crash_loop(tracked);
 }
 
+/* For a pass that renews no certificate. */
+static void gather_expiry(Draft *draft) {
+        const Tracked *tracked = draft->tracked;
+        _cleanup_(mr_tree_freep) MrTree *stored =
+                store_certificates_of(draft->reporter->args->store, tracked->ns, tracked->key);
+
+        draft->input.expiry = expiry_warning(draft->input.arena, tracked->key, stored,
+                                             observer_last(draft->reporter->observer)->nodes,
+                                             now_realtime_sec() + EXPIRY_WARNING_SEC);
+}
+
 static void gather_plan(Draft *draft, const Plan *plan, const MrFacts *facts) {
         const Tracked *tracked = draft->tracked;
         const Desire *desire = draft->input.desire;
         JudgeInput *input = &draft->input;
 
+        if (input->refusal)
+                gather_expiry(draft);
         input->plan = plan;
+        input->facts = facts;
         input->effects = mr_effects(desire->parts);
         input->pace.is_planned_outage = progress_is_planned_outage(tracked);
         input->pace.nodes_move = progress_is_healthy(tracked) ||
@@ -332,7 +350,8 @@ static JudgeCase case_of(const Failure *failure) {
                                                                      : JUDGE_UNPLANNED;
 }
 
-void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *failure) {
+void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *failure,
+                           bool renews) {
         _cleanup_(draft_done) Draft draft = draft_from_store(reporter, tracked);
         const char *reason = failure->reason ?: "Error",
                    *of_tenant = tracked->tenant ? status_tenant_failure(reporter, tracked, failure)
@@ -346,6 +365,9 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
         draft.input.stays_stopped = stays_stopped(&draft);
         progress_note_failure(tracked, draft.input.stays_stopped);
         gather_pass(&draft, NULL);
+        if (tracked->document && !tracked->tenant &&
+            (draft.input.refusal || (!renews && !failure->is_of_steps)))
+                gather_expiry(&draft);
         const Judgement judgement =
                 tracked->tenant
                         ? judge_tenant(&draft.input, (Standing){text, reason, of_tenant}, NULL)

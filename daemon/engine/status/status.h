@@ -39,8 +39,10 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
 /* `reason` is that of a guard that holds the plan; NULL: none does. */
 void status_report_tenant(Reporter *reporter, Tracked *tracked, const Desire *desire,
                           const Plan *plan, const MrFacts *facts, const char *reason);
-/* Keeps the error and makes it the reason why the resource is not ready. */
-void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *failure);
+/* Keeps the error and makes it the reason why the resource is not ready. `renews`: the error does
+ * not keep its certificates from being renewed. */
+void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *failure,
+                           bool renews);
 /* The platform cannot be observed, so no pass runs. Every verdict becomes Unknown. */
 void status_report_unobserved(Reporter *reporter, const char *why);
 

@@ -1,5 +1,7 @@
 #include "resize.h"
 
+#include <inttypes.h>
+
 #include "gates.h"
 #include "model/limits.h"
 #include "reconcile/report/words.h"
@@ -52,6 +54,28 @@ bool resize_is_done(const PlanInput *input, const char *node) {
         const Resize resize = resize_of(input, node);
 
         return !limits_equal(resize.from, (Limits){}) && !limits_fall(resize.from, resize.to);
+}
+
+/* A new daemon or node has no proven limits, and most failures have other causes. So limits then
+ * count only for a process that keeps ending, or that has less than a core. */
+const char *resize_suspects(const MrFacts *facts, const char *node, MrArena *arena) {
+        const MrTree *proven = mr_tree_get(mr_facts_stored(facts, PROVEN_LIMITS_FACT), node);
+        const MrNodeFact *fact = mr_facts_node(facts, node);
+        const Limits now = limits_read(facts_node_limits(facts, node)),
+                     enough = proven ? limits_read(proven) : (Limits){.cpu_limit = ONE_CORE},
+                     loosest = limits_loosest(enough, now);
+        _cleanup_buf_ MrBuf text = {};
+
+        if (now.cpu_limit != loosest.cpu_limit)
+                mr_buf_printf(&text, "%" PRIu64 "m of CPU", now.cpu_limit);
+        if (now.memory_limit != loosest.memory_limit && (proven || fact->restarts > 0))
+                mr_buf_printf(&text, "%s%" PRIu64 "Mi of memory", text.size > 0 ? " and " : "",
+                              now.memory_limit >> 20);
+        return text.size > 0 ? mr_arena_strf(arena,
+                                             "%s may fail for its limit of %s; if so, raise that "
+                                             "in resources.limits",
+                                             node, mr_buf_text(&text))
+                             : NULL;
 }
 
 /* --- the steps */

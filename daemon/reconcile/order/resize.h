@@ -15,5 +15,7 @@ bool resize_ends_starving(const PlanInput *input, const char *node);
 bool resize_is_unproven(const PlanInput *input, const char *node);
 /* Whether it has limits, and needs no lower ones. */
 bool resize_is_done(const PlanInput *input, const char *node);
+/* For a node that fails: names its limits if they may be the cause. Otherwise NULL. */
+const char *resize_suspects(const MrFacts *facts, const char *node, MrArena *arena);
 /* Applies these rules to the steps of all nodes. */
 void resize_take_turns(Order *order);

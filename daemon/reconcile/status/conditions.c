@@ -7,6 +7,7 @@
 #include "model/failed.h"
 #include "model/file-grace.h"
 #include "private.h"
+#include "reconcile/expiry.h"
 #include "reconcile/ignored.h"
 #include "sdk/ca-keys.h"
 #include "sdk/name-check.h"
@@ -160,6 +161,7 @@ static void keep_warnings(Conditions *list, const JudgeInput *input) {
                 if (mr_streq(last->type, CONDITION_WARNING) && !mr_streq(last->reason, HELD_UP) &&
                     !mr_streq(last->reason, APPROVAL_NEEDED) &&
                     !mr_streq(last->reason, REASON_FILE_REMOVED) &&
+                    !(input->expiry && mr_streq(last->reason, REASON_RENEWAL)) &&
                     !conditions_find_like(list, last))
                         keep(list, last);
 }
@@ -211,6 +213,7 @@ Conditions judge_conditions(const JudgeInput *input, const Standing *standing,
                 conditions_add(&list, input->desire->condition, "True", NULL, NULL);
         add_document_warnings(&list, input);
         add_key_warnings(&list, paused);
+        add_warning(&list, REASON_RENEWAL, input->expiry);
         if (input->desire)
                 add_desire_warnings(&list, input->desire);
         else

@@ -48,11 +48,13 @@ typedef struct JudgeInput {
         const char *error_reason; /* if this pass has failed */
         const char *refusal;      /* why nothing is done for a refused spec */
         const char *held_up;      /* why a restart has waited for too long */
+        const char *expiry;       /* see reconcile/expiry.h */
         const MrTree *approvals;  /* as in the status */
 
         /* These are only set with JUDGE_PLANNED. */
         const Desire *desire;
-        const Plan *plan; /* NULL for a tenant */
+        const Plan *plan;     /* NULL for a tenant */
+        const MrFacts *facts; /* may be NULL */
         MrEffects effects;
         Sight sight;
         MrPair strays;          /* the reason and message of a warning about unowned entities */

@@ -5,6 +5,7 @@
 #include "private.h"
 #include "reconcile/entities.h"
 #include "reconcile/order/empty.h"
+#include "reconcile/order/resize.h"
 
 /* A node that restarts for a change comes back by itself, unless it fails. */
 static bool is_broken(const NodeState *node) {
@@ -134,6 +135,14 @@ static const char *missing_of(const JudgeInput *input) {
         const char *missing =
                 input->error ?: status_missing(input->desire, input->plan, input->nodes);
 
+        MR_EACH (node, *input->nodes) {
+                const char *limits =
+                        missing && input->facts && (node->is_late || is_broken(node))
+                                ? resize_suspects(input->facts, node->name, input->arena)
+                                : NULL;
+                if (limits)
+                        return mr_arena_strf(input->arena, "%s; %s", missing, limits);
+        }
         if (!missing && input->sight.is_outdated)
                 return "the changed settings are being read back";
         /* A view from before the last steps may show a restarted node as still ready. */

@@ -10,8 +10,12 @@
 
 #include <cmocka.h>
 
+#include "crypto/certificate.h"
+#include "crypto/key.h"
+#include "crypto/secret.h"
 #include "model/annotations.h"
 #include "sdk/alloc.h"
+#include "sdk/secret-notes.h"
 #include "sdk/str.h"
 #include "source/resources.h"
 
@@ -444,6 +448,33 @@ static void an_edit_while_no_daemon_ran_is_refused_alike(void **state) {
         assert_true(is_stand_in(*state));
 }
 
+static void put_certificate(Fixture *fixture, const char *name, const char *owner, int days) {
+        _cleanup_(secret_text_freep) char *key = NULL;
+        _cleanup_free_ char *pem = NULL, *file = mr_strf("%s.crt", name);
+        CertificateRequest request = {.common_name = name, .validity_days = days};
+
+        assert_int_equal(key_generate(KEY_EC_P256, &key, NULL), 0);
+        assert_int_equal(certificate_issue(&request, key, NULL, NULL, &pem, NULL), 0);
+        StoreSecretPut put = {name, &(StoreSecretValue){file, pem, strlen(pem)}, 1};
+        assert_int_equal(store_secrets_put(fixture->store, "sea", &put, 1, NULL), 1);
+        assert_int_equal(
+                store_secret_annotate(fixture->store, "sea", name, MR_OWNER_NOTE, owner, NULL), 1);
+}
+
+/* No pass runs for it, so nothing renews them. */
+static void an_undecodable_spec_warns_of_its_certificates(void **state) {
+        Fixture *fixture = *state;
+
+        put_certificate(fixture, "fin", "Fish/sea/nemo", 300);
+        put_certificate(fixture, "gill", "Fish/sea/nemo", 200);
+        put_certificate(fixture, "tail", "Fish/sea/other", 100);
+        see(fixture, "u-1", 2, "R2", STATUS("InvalidResource", "\"scales\":1,"));
+        const MrTree *warning = mr_tree_element(mr_tree_get(fixture->platform.status, "conditions"),
+                                                "reason", "CertificateRenewal");
+        assert_non_null(strstr(mr_tree_get_string(warning, "message") ?: "",
+                               "the Secret gill is valid only until 1970-07-20"));
+}
+
 static void what_never_ran_needs_no_stand_in(void **state) {
         _cleanup_resource_ StoreResource none = {};
 
@@ -629,6 +660,8 @@ int main(void) {
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(a_refusal_outlasts_the_store, set_up, tear_down),
                 cmocka_unit_test_setup_teardown(an_edit_while_no_daemon_ran_is_refused_alike,
+                                                set_up, tear_down),
+                cmocka_unit_test_setup_teardown(an_undecodable_spec_warns_of_its_certificates,
                                                 set_up, tear_down),
                 cmocka_unit_test_setup_teardown(what_never_ran_needs_no_stand_in, set_up,
                                                 tear_down),

@@ -6,6 +6,10 @@
 
 #include "environment.h"
 
+/* A key for mr_facts_remembered(). The cluster has no task among its facts, but may have one that
+ * is refused or cannot be listed. */
+#define MR_HIDDEN_TASKS_FACT "tasks/hidden"
+
 /* Why objects of this kind cannot be read, or NULL. MrEnvironment.unreadable is a map:
  * manifest kind → namespace ("": all) → why. */
 static inline const char *mr_facts_unreadable(const MrFacts *facts, const char *kind,

@@ -318,6 +318,25 @@ static void a_stop_or_a_deletion_cancels_the_limited_batch(void **state) {
         }
 }
 
+static bool has_all_but_tasks(void *userdata _unused_, const char *kind) {
+        return !mr_streq(kind, KIND);
+}
+
+/* So it is for a daemon that starts without the right to list them. */
+static void the_batch_of_a_task_that_cannot_be_read_runs_to_its_end(void **state) {
+        Sim *sim = *state;
+
+        propose(sim, SLOW ", concurrentPartitionMovementsPerBroker: 2");
+        ask(sim, "approve");
+        run(sim, 30);
+        sim->engine->args.has_all = has_all_but_tasks;
+        sim_delete(sim, KIND, "r");
+        run(sim, 30);
+        assert_int_equal(sim_count_moving(sim), 2);
+        finish(sim);
+        assert_int_equal(count_on(sim, 3, NULL), 2);
+}
+
 /* Crashes after each write, and after each change of the phase or of the state at `path`. */
 static void crash_until(Sim *sim, const char *kind, const char *name, const char *path,
                         const char *end) {
@@ -527,6 +546,7 @@ int main(void) {
                 UNEVEN(a_proposal_warns_if_it_leaves_racks_less_even),
                 UNEVEN(a_cordoned_broker_gets_nothing),
                 UNEVEN(a_stop_or_a_deletion_cancels_the_limited_batch),
+                UNEVEN(the_batch_of_a_task_that_cannot_be_read_runs_to_its_end),
                 UNEVEN(a_crash_around_every_phase_of_a_rebalance_repeats_no_move),
                 UNEVEN(a_new_broker_gets_its_share_despite_a_crash_around_every_phase),
                 UNEVEN(a_scale_up_waits_for_its_template_and_follows_it),

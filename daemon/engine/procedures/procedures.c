@@ -12,6 +12,7 @@
 #include "reconcile/readiness.h"
 #include "reconcile/work.h"
 #include "sdk/request.h"
+#include "sdk/unreadable.h"
 
 #define NEXT_PASS_USEC (SEC / 10)
 #define SAVE_POLL_USEC SEC
@@ -53,12 +54,17 @@ static bool is_same(const MrTree *a, const MrTree *b) {
 }
 
 static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *facts, MrError *err) {
-        for (const MrKind *const *kind = registry_kinds(procedures->args->registry); *kind;
-             kind++) {
+        const EngineArgs *args = procedures->args;
+
+        for (const MrKind *const *kind = registry_kinds(args->registry); *kind; kind++) {
                 const MrResource *const *tasks = NULL;
                 size_t n = (*kind)->is_task
                                    ? mr_facts_members(facts, (*kind)->name, cluster->name, &tasks)
                                    : 0;
+                /* For the kind of a task, has_all() is about those tasks. */
+                if ((*kind)->is_task && n == 0 && args->has_all &&
+                    !args->has_all(args->userdata, (*kind)->name))
+                        facts_remember(facts, MR_HIDDEN_TASKS_FACT, "true");
                 for (size_t i = 0; i < n; i++) {
                         _cleanup_free_ char *key =
                                 mr_resource_key((*kind)->name, cluster->ns, tasks[i]->name);

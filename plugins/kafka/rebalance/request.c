@@ -8,6 +8,7 @@
 #include "proposal.h"
 #include "sdk/labels.h"
 #include "sdk/stored.h"
+#include "sdk/unreadable.h"
 
 #define PENDING "PendingProposal"
 #define PROPOSED "ProposalReady"
@@ -148,13 +149,23 @@ static int rank_of(const Job *job, const MrTaskReport *task) {
         return is_in(task, RUNNING) ? 2 + is_noted(job, task) : is_in(task, PENDING);
 }
 
-/* job->own is the task whose turn it is. */
+/* A task that cannot be read is not deleted, so its batch runs to the end at its rate. */
+static bool has_hidden_task(const Job *job) {
+        if (!job->has_batch || !mr_facts_remembered(job->cluster->facts, MR_HIDDEN_TASKS_FACT))
+                return false;
+        job->mover->rate = mr_number_or(job->mover->record->first_rate, 0);
+        return true;
+}
+
+/* job->own is the task whose turn it is, or NULL. */
 static bool wants(Job *job) {
         const MrResource *const *all;
         size_t n = mr_facts_members(job->cluster->facts, REBALANCE_KIND,
                                     job->cluster->resource->name, &all);
         MrTaskReport *first = NULL;
 
+        if (has_hidden_task(job))
+                return true;
         for (size_t i = 0; i < n; i++) {
                 if (request_has(all[i], TEMPLATE_ANNOTATION))
                         continue;
@@ -215,7 +226,9 @@ static void run(Job *job, MrTaskReport *task) {
 static const char *plan(Job *job) {
         MrTaskReport *task = job->own;
 
-        if (!is_noted(job, task)) {
+        if (!task) {
+                job->waits = "its KafkaRebalance cannot be read";
+        } else if (!is_noted(job, task)) {
                 job->notes->session = mr_arena_strdup(job->cluster->arena, session_of(task));
                 job->notes->electing = (MrNumber){};
         } else if (is_in(task, PENDING)) {

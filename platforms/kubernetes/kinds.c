@@ -42,6 +42,9 @@ const ApiKind api_kinds[] = {
         /* Only Events have the output of a startup probe. */
         {"Event", "ProbeEvent", "/apis/events.k8s.io/v1", "events", RANK_SET, true, false, false,
          "fieldSelector=regarding.kind%3DPod%2Creason%3DUnhealthy"},
+        /* Before Kubernetes 1.32, and for an exhausted quota, only Events quote the provider. */
+        {"Event", "ResizeEvent", "/apis/events.k8s.io/v1", "events", RANK_CLAIM, true, false, false,
+         "fieldSelector=regarding.kind%3DPersistentVolumeClaim%2Creason%3DVolumeResizeFailed"},
         {"Route", "Route", "/apis/route.openshift.io/v1", "routes", RANK_SERVICE, true, false,
          true},
         {"Secret", SECRET_OBJECT, CORE, "secrets", RANK_FILES, false, false, true},

@@ -126,8 +126,11 @@ static const char *why_too_small(const Lowering *lowering, const MrVolume *volum
                                      "(allowVolumeExpansion), quota or policy that refuses it",
                                      refused);
         if (unfinished)
-                return mr_arena_strf(lowering->arena, "its file system does not grow: %s",
-                                     unfinished);
+                return mr_arena_strf(
+                        lowering->arena,
+                        "its file system does not grow: %s; a restart of the node tries "
+                        "again, but its pod may not start while that error lasts",
+                        unfinished);
         if (failed)
                 return mr_arena_strf(lowering->arena, "its provider answers: %s; %s", failed,
                                      advise_size(lowering, found) ?: "see 'kubectl describe pvc'");

@@ -2,6 +2,7 @@
  * converted again, so a change costs the same among any number of clusters. */
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "artifacts.h"
 #include "observe.h"
@@ -51,9 +52,27 @@ static void add_dependents(const Seen *seen, const char *ns, const char *node, M
         add_change(changes, SECRET_OBJECT, ns, mr_arena_strf(seen->arena, "%s-files", node));
 }
 
+/* An Event may be gone by now, so its name must tell its claim. */
+static void add_resized(const Seen *seen, MrTree *changes) {
+        _cleanup_(mr_tree_freep) MrTree *claims = mr_tree_new_map();
+
+        for (size_t i = mr_tree_place(changes, "ResizeEvent/");
+             i < mr_tree_size(changes) && mr_below(mr_tree_key(changes, i), "ResizeEvent"); i++) {
+                Change event = change_at(seen, changes, i);
+                const char *dot = strrchr(event.name, '.');
+                if (dot)
+                        add_change(claims, "PersistentVolumeClaim", event.ns,
+                                   mr_arena_strndup(seen->arena, event.name,
+                                                    (size_t) (dot - event.name)));
+        }
+        for (size_t i = 0; i < mr_tree_size(claims); i++)
+                mr_tree_set(changes, mr_tree_key(claims, i), NULL);
+}
+
 static void convert_changes(Seen *seen, MrTree *changes) {
         _cleanup_(mr_tree_freep) MrTree *nodes = mr_tree_new_map();
 
+        add_resized(seen, changes);
         for (size_t i = 0; i < mr_tree_size(changes); i++) {
                 Change change = change_at(seen, changes, i);
                 const char *node =

@@ -82,14 +82,16 @@ static void add_use(const Seen *seen, const char *ns, const char *name, bool is_
                 held_data && (!is_there || (pod && mr_tree_get_bool(pod->state, "lost", false))));
 }
 
-/* A file system resize is pending. If the pod started after that, another restart is useless. */
+/* A file system resize is pending. If the pod started after that, another restart is useless. If
+ * the kubelet has tried and failed, it would try again for the next pod, and refuse its mount. */
 static void add_growth(const Seen *seen, const Object *object, MrClaimFact *claim) {
         const char *name = seen_key(seen, object->ns, object->name),
                    *set = mr_tree_key(mr_tree_get(seen->index->users, name), 0);
         const Object *pod = set ? cache_pod(seen->cache, object->ns, set) : NULL;
         int64_t since = mr_tree_get_int(object->state, "growing", 0);
 
-        if (since > 0 && pod && mr_tree_get_int(pod->state, "created", 0) <= since)
+        if (since > 0 && pod && mr_tree_get_int(pod->state, "created", 0) <= since &&
+            !mr_tree_find(object->state, "growth.unfinished", false))
                 claim->growing_since = mr_number(since);
 }
 
@@ -146,13 +148,29 @@ static void note_terminating(Seen *seen, const char *key, const char *node, cons
         copy_field(entry, "volume", object->state, "volume");
 }
 
+/* An Event has the name of its object, a dot and its creation time. So the newest is last. */
+static const char *last_resize_event(const Seen *seen, const Object *claim) {
+        CacheRange events = cache_range(seen->cache, api_kind_of_manifest("ResizeEvent"), claim->ns,
+                                        claim->name);
+
+        for (size_t i = events.n; i-- > 0;)
+                if (mr_streq(mr_tree_get_string(events.items[i]->state, "claim"), claim->uid))
+                        return mr_tree_get_string(events.items[i]->state, "message");
+        return NULL;
+}
+
 static void note_growth(Seen *seen, const char *key, const Object *object) {
         MrTree *all = mr_tree_get(seen->out->host, KUBE_KEY(growths));
 
         mr_tree_remove(all, key);
-        if (object && mr_tree_get(object->state, "growth"))
+        if (!object)
+                return;
+        if (mr_tree_get(object->state, "growth"))
                 mr_tree_set(all, key, mr_tree_copy(mr_tree_get(object->state, "growth")));
-        if (object && object->size_refusal)
+        else if (!mr_tree_get(object->state, "growing") && last_resize_event(seen, object))
+                mr_tree_set_string(mr_tree_need_map(all, key), "failed",
+                                   last_resize_event(seen, object));
+        if (object->size_refusal)
                 mr_tree_set_string(mr_tree_need_map(all, key), "refused", object->size_refusal);
 }
 

@@ -58,3 +58,11 @@ void state_of_claim(MrTree *state, const MrTree *claim) {
         if (identity && mr_json_read(identity, strlen(identity), NULL, &tree, NULL) >= 0)
                 mr_tree_set(state, "identity", tree);
 }
+
+void state_of_resize(MrTree *state, const MrTree *event) {
+        _cleanup_free_ char *words = mr_strf("%.500s", mr_tree_get_string(event, "note") ?: "");
+
+        mr_tree_set_string(state, "claim",
+                           mr_tree_get_string(mr_tree_get(event, "regarding"), "uid"));
+        mr_tree_set_string(state, "message", words);
+}

@@ -447,6 +447,7 @@ MrTree *state_of(const ApiKind *kind, const MrTree *object) {
                 {"ConfigMap", state_of_files},
                 {"Event", state_of_event},
                 {"ProbeEvent", state_of_probe},
+                {"ResizeEvent", state_of_resize},
                 {"ImageStream", state_of_stream},
                 {"Service", state_of_service},
                 {"Route", state_of_route},

@@ -34,6 +34,8 @@ const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState stat
 void state_of_full_volume(MrTree *state, const char *message);
 /* state-claim.c */
 void state_of_claim(MrTree *state, const MrTree *claim);
+/* Of an Event about a failed growth: claim (its uid) and message. */
+void state_of_resize(MrTree *state, const MrTree *event);
 /* The condition of this type if its status is True, or NULL. */
 const MrTree *true_condition(const MrTree *conditions, const char *type);
 /* state-route.c */

@@ -248,6 +248,53 @@ static void a_claim_whose_file_system_waits_for_a_start_says_so(void **state _un
         assert_int_equal(growing_since(&cache, "3", "2026-01-02T03:04:03Z"), 0);
 }
 
+/* The kubelet refuses the mount of a volume whose file system it fails to grow. */
+static void a_file_system_that_failed_to_grow_asks_for_no_restart(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", "", "\"phase\": \"Running\"");
+        assert_true(put(&cache, "PersistentVolumeClaim", "1", "\"name\": \"data-n\"",
+                        "\"status\": {\"conditions\": [{\"type\": \"FileSystemResizePending\", "
+                        "\"status\": \"True\", \"lastTransitionTime\": \"2026-01-02T03:04:07Z\"}, "
+                        "{\"type\": \"NodeResizeError\", \"status\": \"True\"}]}"));
+        (void) look(&cache, &seen);
+        assert_int_equal(mr_tree_get_int(mr_tree_get(seen.claims, "d/data-n"), "growing", 0), 0);
+}
+
+static void put_resize_event(Cache *cache, const char *name, const char *uid, const char *note) {
+        _cleanup_free_ char *metadata = mr_strf("\"name\": \"%s\"", name),
+                            *rest = mr_strf("\"regarding\": {\"uid\": \"%s\"}, \"note\": \"%s\"",
+                                            uid, note);
+
+        assert_true(put(cache, "ResizeEvent", "1", metadata, rest));
+}
+
+/* It updates the observation, as the daemon does. */
+static const char *provider_words(Cache *cache, MrObservation *seen) {
+        observation_update(cache, NULL, seen);
+        return mr_tree_get_string(mr_tree_get(mr_tree_get(seen->host, "growths"), "d/data-n"),
+                                  "failed");
+}
+
+static void the_newest_event_of_a_claim_quotes_its_provider(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        assert_true(put(&cache, "PersistentVolumeClaim", "1", "\"name\": \"data-n\"", ""));
+        const char *uid =
+                cache_find(&cache, api_kind_of_manifest("PersistentVolumeClaim"), "d", "data-n")
+                        ->uid;
+        put_resize_event(&cache, "data-n.1", "former", "of a former claim");
+        assert_null(provider_words(&cache, &seen));
+        put_resize_event(&cache, "data-n.2", uid, "too large");
+        put_resize_event(&cache, "data-n.3", uid, "no quota");
+        assert_string_equal(provider_words(&cache, &seen), "no quota");
+        cache_drop(&cache, api_kind_of_manifest("ResizeEvent"), "d", "data-n.3");
+        assert_string_equal(provider_words(&cache, &seen), "too large");
+}
+
 static void a_claim_that_may_not_grow_says_so(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         _cleanup_(mr_observation_done) MrObservation seen = {};
@@ -260,7 +307,8 @@ static void a_claim_that_may_not_grow_says_so(void **state _unused_) {
         Object *claim =
                 cache_find(&cache, api_kind_of_manifest("PersistentVolumeClaim"), "d", "data-n");
         mr_tree_set_string(sent, "size", "2Gi");
-        cache_refused(&cache, claim, sent);
+        claim->size_refusal = mr_strdup("no room");
+        cache_sent(&cache, claim, sent);
         (void) look(&cache, &seen);
         const MrTree *fact = mr_tree_get(seen.claims, "d/data-n");
         assert_true(mr_tree_get_bool(fact, "refused", false));
@@ -302,6 +350,8 @@ int main(void) {
                 cmocka_unit_test(assigned_addresses_are_facts),
                 cmocka_unit_test(one_router_that_admits_a_route_is_enough),
                 cmocka_unit_test(an_answer_about_an_earlier_host_does_not_count),
+                cmocka_unit_test(a_file_system_that_failed_to_grow_asks_for_no_restart),
+                cmocka_unit_test(the_newest_event_of_a_claim_quotes_its_provider),
                 cmocka_unit_test(a_claim_that_may_not_grow_says_so),
                 cmocka_unit_test(a_claim_whose_file_system_waits_for_a_start_says_so),
                 cmocka_unit_test(paths_of_the_api),

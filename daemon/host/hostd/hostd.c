@@ -324,6 +324,8 @@ static int hostd_sources_add(Hostd *hostd) {
                 r = sd_bus_add_object_vtable(args->bus, &hostd->object, HOSTD_PATH, HOSTD_NAME,
                                              hostd_vtable, hostd);
         if (r >= 0)
+                r = host_hold_new(args, &hostd->hold);
+        if (r >= 0)
                 r = host_inhibitor_new(args, &hostd->inhibitor);
         if (r >= 0)
                 r = host_purger_new(args, (HostPurgerCalls){purger_config, purger_changed, hostd},
@@ -369,6 +371,7 @@ Hostd *hostd_free(Hostd *hostd) {
         host_observer_free(hostd->observer);
         host_growth_free(hostd->growth);
         host_watch_free(hostd->watch);
+        host_hold_free(hostd->hold);
         host_inhibitor_free(hostd->inhibitor);
         host_purger_free(hostd->purger);
         host_signings_done(&hostd->signings);

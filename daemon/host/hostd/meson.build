@@ -2,6 +2,8 @@ host_sources += files(
   'brain.c',
   'call.c',
   'config.c',
+  'hold.c',
+  'holder.c',
   'hostd.c',
   'inhibit.c',
   'job-claims.c',

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "config.h"
+#include "hold.h"
 #include "host/common/batch.h"
 #include "host/hostd/observe/observe.h"
 #include "hostd.h"
@@ -30,6 +31,7 @@ struct Hostd {
         HostGrowth *growth;
         HostObserver *observer;
         HostWatch *watch;
+        HostHold *hold;
         HostInhibitor *inhibitor;
         HostPurger *purger;
         HostSignings signings;

@@ -22,6 +22,7 @@ unit_tests += [
   'host/fetch/source',
   'host/fetch/unpack',
   'host/hostd/brain',
+  'host/hostd/holder',
   'host/hostd/inspect',
   'host/hostd/observe/cause',
   'host/hostd/observe/facts',

@@ -179,13 +179,20 @@ static void storage_add(MrTree *facts, const char *root, const HostConfig *confi
 }
 
 /* What identifies the host to a daemon on another one. */
-static void machine_add(MrTree *facts, const char *root) {
+char *host_machine_id(const char *root) {
         _cleanup_free_ char *etc = mr_strf("%s/etc", root);
         _cleanup_buf_ MrBuf id = {};
-        struct timespec now = {};
 
         if (file_text(etc, "machine-id", &id) && strspn(mr_buf_text(&id), "0123456789abcdef") == 32)
-                mr_tree_set(facts, "machine_id", mr_tree_new_string_n(id.data, 32));
+                return mr_strndup(id.data, 32);
+        return NULL;
+}
+
+static void machine_add(MrTree *facts, const char *root) {
+        _cleanup_free_ char *id = host_machine_id(root);
+        struct timespec now = {};
+
+        mr_tree_set_string(facts, "machine_id", id);
         (void) clock_gettime(CLOCK_REALTIME, &now);
         mr_tree_set_int(facts, "time", (int64_t) now.tv_sec * 1000 + now.tv_nsec / 1000000);
         mr_tree_set_string(facts, "package", MILLRACE_VERSION);

@@ -10,6 +10,8 @@ typedef bool (*HostIsFetching)(const HostDistribution *distribution, void *userd
 MrTree *host_facts(const char *root, const HostConfig *config, HostIsFetching is_fetching,
                    void *userdata);
 
+/* NULL if it cannot be read. Free it. */
+char *host_machine_id(const char *root);
 /* Reads the version from the runtime's "release" file. On failure, returns NULL and a message. */
 char *host_java_version(const char *java, char **ret_message);
 /* Finds the host's fully qualified name in text in /etc/hosts format, or returns NULL. */

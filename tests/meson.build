@@ -31,6 +31,7 @@ test_libraries += static_library('test-support', test_support_sources, kwargs: t
 sim_libraries = [static_library('sim', sim_sources, kwargs: test_build)]
 sim_libraries += static_library('sim-fleet', files(
   '../platforms/rhel-baremetal/fleet/apply.c',
+  '../platforms/rhel-baremetal/fleet/contest.c',
   '../platforms/rhel-baremetal/fleet/observe.c',
   '../platforms/rhel-baremetal/fleet/fleet.c',
   '../platforms/rhel-baremetal/fleet/machines.c',

@@ -7,6 +7,7 @@ sim_tests += [
   'before',
   'changes',
   'claim-changes',
+  'clones',
   'cluster-stop',
   'crash',
   'deletions',
@@ -103,7 +104,8 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
   'listeners', 'preview_losses', 'topics', 'users']
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
 sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
-  'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops']
+  'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops',
+  'clones']
 sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',

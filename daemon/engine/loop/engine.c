@@ -161,8 +161,10 @@ void engine_platform_changed(void *userdata, const char *ns, const char *name) {
         workqueue_wake(engine->queue);
 }
 
+/* On hosts, the warning is of a clone that waits. After a rise its state is an old one, so what was
+ * edited or deleted there needs a review if it takes over. */
 static void on_warned(void *userdata, const MrError *err) {
-        (void) userdata;
+        serial_make_due(((Engine *) userdata)->serial);
         log_warning(NULL, NULL, "%s.", err->message);
 }
 

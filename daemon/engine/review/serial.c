@@ -136,6 +136,11 @@ bool serial_compare(Serial *serial) {
 
 /* --- the rise */
 
+void serial_make_due(Serial *serial) {
+        serial->is_due = true;
+        workqueue_wake(serial->queue);
+}
+
 uint64_t serial_due_usec(const Serial *serial) {
         Keeper keeper;
         size_t i = 0;

@@ -13,6 +13,8 @@ int serial_load(Serial *serial, MrError *err) _must_check_;
 void serial_free(Serial *serial);
 /* Call it after each observation. Returns true, once, if a machine has seen a newer state. */
 bool serial_compare(Serial *serial);
+/* Asks for a rise without an edit. */
+void serial_make_due(Serial *serial);
 /* When the serial is due to rise, or 0. */
 uint64_t serial_due_usec(const Serial *serial);
 /* Call it when that time has come. Without `is_allowed`, or on a full disk, it is due again later.

@@ -381,6 +381,11 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
 void status_report_unobserved(Reporter *reporter, const char *why) {
         TRACKED_EACH (tracked, cache_resources(reporter->cache)) {
                 _cleanup_(draft_done) Draft draft = draft_from_store(reporter, tracked);
+                if (tracked->kind->is_machine) {
+                        _cleanup_(mr_tree_freep) MrTree *fields = fields_of(draft.old);
+                        status_report_state(reporter, tracked, fields, HOST_OFFLINE, why);
+                        continue;
+                }
                 draft.input.pass = JUDGE_UNOBSERVED;
                 draft.input.error = why;
                 draft.input.stays_stopped = stays_stopped(&draft);

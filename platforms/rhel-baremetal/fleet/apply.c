@@ -68,6 +68,9 @@ static int send_next(Fleet *fleet, MrError *err) {
         const MrAction *first = fleet->actions + fleet->n_done;
         Member *member = fleet_member(fleet, first->machine);
 
+        int r = contest_check(fleet, err);
+        if (r < 0)
+                return r;
         if (!member || member->offline)
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s",
                                member ? member->offline : "it is not a Host any more");
@@ -77,7 +80,7 @@ static int send_next(Fleet *fleet, MrError *err) {
                mr_streq(first[fleet->n_sent].machine, first->machine) &&
                count_joint_ends(fleet, fleet->n_done + fleet->n_sent) == 0)
                 fleet->n_sent++;
-        int r = link_apply(member->link, first, fleet->n_sent, on_applied, member, err);
+        r = link_apply(member->link, first, fleet->n_sent, on_applied, member, err);
         if (r < 0)
                 return r;
         member->is_applying = member->is_changed = true;

@@ -16,6 +16,7 @@ static Member *member_free(Member *member) {
         link_free(member->link);
         mr_tree_free(member->document);
         mr_tree_free(member->answer);
+        mr_tree_free(member->other);
         free(member->name);
         free(member->offline);
         free(member->outranked);
@@ -68,7 +69,7 @@ static bool is_this_machine(const MrTree *document) {
 }
 
 static void connect_member(Member *member) {
-        const Fleet *fleet = member->fleet;
+        Fleet *fleet = member->fleet;
         const LinkTarget target = {
                 .name = member->name,
                 .address = spec_text(member->document, "address"),
@@ -77,10 +78,12 @@ static void connect_member(Member *member) {
                 .port = port_of(member->document),
         };
 
-        member->link = link_new(fleet->event, fleet->config, member->is_local ? NULL : &target,
-                                on_changed, member);
-        member->is_asked = member->is_applying = member->is_late = false;
+        member->link = link_new(fleet->event, fleet->config, &fleet->self,
+                                member->is_local ? NULL : &target, on_changed, member);
+        member->is_asked = member->is_applying = member->is_late = member->is_reached = false;
         member->failures = 0;
+        member->other = mr_tree_free(member->other);
+        free(TAKE(member->outranked));
         free(TAKE(member->offline));
 }
 
@@ -224,6 +227,7 @@ Fleet *fleet_new(const MrPlatformArgs *args) {
         fleet->config = args->config ? mr_tree_copy(args->config) : NULL;
         fleet->changed = args->changed;
         fleet->userdata = args->userdata;
+        contest_begin(fleet, args);
         fleet_set_machines(fleet, NULL);
         return fleet;
 }
@@ -237,6 +241,7 @@ Fleet *fleet_free(Fleet *fleet) {
         sd_event_source_disable_unref(fleet->watch);
         sd_event_unref(fleet->event);
         mr_tree_free(fleet->config);
+        free(fleet->rival);
         free(fleet);
         return NULL;
 }

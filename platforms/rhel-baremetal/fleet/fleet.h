@@ -2,7 +2,7 @@
 
 /* The links to all hosts. Without any Host there is one, to the daemon's own machine, and its
  * failure fails the observation. With Hosts, a machine that fails is offline and delays no other.
- */
+ * The observation then fails only while another daemon manages the hosts. */
 
 #include "platform.h"
 

@@ -48,5 +48,6 @@ int fleet_store_copy(Fleet *fleet, const char *host, const MrTree *part, MrAnswe
 
         if (!member || member->offline)
                 return mr_fail(err, MR_TRANSIENT, NULL, "the host is offline");
-        return link_store_copy(member->link, part, done, userdata, err);
+        int r = contest_check(fleet, err);
+        return r < 0 ? r : link_store_copy(member->link, part, done, userdata, err);
 }

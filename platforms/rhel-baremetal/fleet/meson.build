@@ -1,6 +1,7 @@
 rhel_baremetal_sources += files(
   'apply.c',
   'batch.c',
+  'contest.c',
   'fleet.c',
   'inhibit.c',
   'logs.c',

@@ -15,12 +15,15 @@
 #include "batch.h"
 #include "environment.h"
 #include "private.h"
+#include "str.h"
 
 /* The first call includes the login. */
 #define FIRST_PATIENCE_USEC (5 * SEC)
 #define PATIENCE_USEC (3 * SEC)
 #define LATE_USEC (SEC / 4)
 #define RETRY_MAX_SEC 8U
+/* While the answer decides whether this daemon may act. */
+#define RETRY_SOON_SEC 2U
 /* A machine that loses power or its network reports nothing. Polling finds that. */
 #define POLLED_MAX 8U
 /* A smaller difference between clocks counts as none. */
@@ -72,9 +75,12 @@ static void note_answer(Member *member, MrTree *take_answer) {
 }
 
 /* Returns whether the reason is new. */
-static bool note_failure(Member *member, const MrError *err) {
+static bool note_failure(Member *member, int r, const MrError *err) {
         unsigned sec = member->failures < 3 ? 1U << member->failures : RETRY_MAX_SEC;
 
+        if (sec > RETRY_SOON_SEC && err->kind == MR_TRANSIENT &&
+            (r == LINK_NOT_HELD || !member->fleet->has_seen_others))
+                sec = RETRY_SOON_SEC;
         member->failures++;
         member->retry_usec = fleet_now_usec() + sec * SEC;
         return member_set_offline(member, err->message);
@@ -87,16 +93,21 @@ static void ask(Member *member) {
 
         member->asked_usec = fleet_now_usec();
         member->is_late = member->is_stale = false;
-        member->is_asked = link_observe(member->link, on_answer, member, &err) >= 0;
-        if (!member->is_asked)
-                note_failure(member, &err);
+        int r = link_observe(member->link, on_answer, member, &err);
+        member->is_asked = r >= 0;
+        if (member->is_asked)
+                return;
+        note_failure(member, r, &err);
+        contest_note(member, r, NULL);
 }
 
 /* --- retries */
 
-/* A machine stays offline until its batch has ended, or its answer could show half of it. */
+/* A machine stays offline until its batch has ended, or its answer could show half of it. A
+ * daemon that yields asks the others too, which frees them. */
 static bool needs_retry(const Member *member) {
-        return member->offline && member->link && !member->is_asked && !member->is_applying;
+        return (member->offline || member->fleet->self.yields) && member->link &&
+               !member->is_asked && !member->is_applying;
 }
 
 static uint64_t silent_usec(const Member *member) {
@@ -139,33 +150,13 @@ void fleet_schedule_retry(Fleet *fleet) {
 
 /* --- the observation */
 
-/* Another daemon has taken over if a host admits this one's key and follows a newer term. This
- * daemon's state is then old, so it must not use the hosts that the other has not reached yet. */
-static void leave_to_successor(const Fleet *fleet, Machine *machines, MrBuf *why) {
-        const Member *witness = NULL;
-
-        for (size_t i = 0; !witness && i < fleet->n; i++)
-                if (fleet->members[i]->outranked && !fleet->members[i]->is_local)
-                        witness = fleet->members[i];
-        if (!witness)
-                return;
-        mr_buf_printf(why, "it is left alone, because %s reports: %s", witness->name,
-                      witness->outranked);
-        for (size_t i = 0; i < fleet->n; i++) {
-                if (machines[i].offline)
-                        continue;
-                machines[i].offline = why->data;
-                machines[i].offline_since = witness->offline_since;
-                machines[i].is_late = false;
-        }
-}
-
 static void finish(Fleet *fleet) {
         _cleanup_free_ Machine *machines = mr_new(Machine, fleet->n);
-        _cleanup_buf_ MrBuf why = {};
+        _cleanup_error_ MrError refusal = {};
         MrObserved done = TAKE(fleet->observed);
         MrObservation observation;
 
+        fleet->has_observed = true;
         fleet->deadline = sd_event_source_disable_unref(fleet->deadline);
         for (size_t i = 0; i < fleet->n; i++) {
                 Member *member = fleet->members[i];
@@ -187,14 +178,11 @@ static void finish(Fleet *fleet) {
                 };
         }
         fleet_schedule_retry(fleet);
-        leave_to_successor(fleet, machines, &why);
+        int r = contest_check(fleet, &refusal);
+        if (r < 0)
+                return done(fleet->observed_userdata, r, &refusal, NULL);
         observation_of_machines(machines, fleet->n, &observation);
         done(fleet->observed_userdata, 0, NULL, &observation);
-}
-
-static int on_deadline(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
-        finish(userdata);
-        return 0;
 }
 
 /* The last answer can stand in only if it shows all that the daemon has done there. */
@@ -214,32 +202,49 @@ static uint64_t deadline_of(const Fleet *fleet) {
         return deadline;
 }
 
-static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
-        Member *member = userdata;
-        Fleet *fleet = member->fleet;
-        _cleanup_error_ MrError incomplete = {};
-        bool was_awaited = member->is_awaited, is_news = true;
+static int on_deadline(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
+        Fleet *fleet = userdata;
 
-        member->is_asked = member->is_awaited = false;
+        if (!contest_is_open(fleet) ||
+            fleet_set_timer(fleet, &fleet->deadline, fleet_now_usec() + LATE_USEC, on_deadline) < 0)
+                finish(fleet);
+        return 0;
+}
+
+/* Takes note of the end of a call. Returns whether the engine should observe again. */
+static bool note_result(Member *member, int r, const MrError *err, MrTree *take_answer) {
+        _cleanup_error_ MrError incomplete = {};
+
         /* The last complete answer stays, or the nodes of the machine would seem to be gone. */
-        if (r >= 0 && (r = answer_check(take_answer, &incomplete)) < 0) {
-                mr_tree_free(take_answer);
+        if (r >= 0 && (r = answer_check(take_answer, &incomplete)) < 0)
                 err = &incomplete;
-        }
         if (r == -EOWNERDEAD && !member->outranked)
                 member->outranked = mr_strdup(err->message);
-        if (r < 0) {
-                is_news = note_failure(member, err);
-                fleet_schedule_retry(fleet);
-        } else if (member->offline && member->is_applying) {
-                /* A late answer must not bring it online before its abandoned batch has ended. */
+        /* A late answer must not bring it online before its abandoned batch has ended. */
+        if (r < 0 || (member->offline && member->is_applying)) {
                 mr_tree_free(take_answer);
-                is_news = false;
-        } else {
-                fleet->needs_patience |= member->is_late;
-                note_answer(member, take_answer);
+                return r < 0 && note_failure(member, r, err);
         }
-        if (was_awaited && deadline_of(fleet) == 0)
+        member->fleet->needs_patience |= member->is_late;
+        note_answer(member, take_answer);
+        return true;
+}
+
+static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
+        _cleanup_error_ MrError before = {}, after = {};
+        Member *member = userdata;
+        Fleet *fleet = member->fleet;
+        const bool was_awaited = member->is_awaited;
+
+        member->is_asked = member->is_awaited = false;
+        (void) !contest_check(fleet, &before);
+        contest_note(member, r, take_answer);
+        bool is_news = note_result(member, r, err, take_answer);
+        (void) !contest_check(fleet, &after);
+        is_news |= !mr_streq(before.message, after.message);
+        if (r < 0 || member->offline || fleet->self.yields)
+                fleet_schedule_retry(fleet);
+        if (was_awaited && deadline_of(fleet) == 0 && !contest_is_open(fleet))
                 finish(fleet);
         else if (was_awaited)
                 (void) fleet_set_timer(fleet, &fleet->deadline, deadline_of(fleet), on_deadline);
@@ -263,6 +268,12 @@ static bool has_current_answer(const Member *member) {
 }
 
 static int observe_all(Fleet *fleet, MrError *err) {
+        /* Retries find out when a refusal has ended. */
+        int r = contest_check(fleet, err);
+        if (r < 0) {
+                fleet_schedule_retry(fleet);
+                return r;
+        }
         fleet->is_patient = fleet->needs_patience;
         fleet->needs_patience = false;
         for (size_t i = 0; i < POLLED_MAX; i++)
@@ -280,7 +291,7 @@ static int observe_all(Fleet *fleet, MrError *err) {
         }
         uint64_t deadline = deadline_of(fleet);
         fleet_schedule_retry(fleet);
-        int r = fleet_set_timer(fleet, &fleet->deadline, deadline, on_deadline);
+        r = fleet_set_timer(fleet, &fleet->deadline, deadline, on_deadline);
         /* Without the timer, the calls still end the observation. */
         return r < 0 && deadline == 0 ? mr_fail_errno(err, -r, NULL, "cannot set a timer") : 0;
 }
@@ -291,9 +302,12 @@ static void on_single_answer(void *userdata, int r, const MrError *failure, MrTr
         MrObservation observation = {};
         _cleanup_error_ MrError err = {};
 
+        fleet->has_observed = true;
         if (r >= 0) {
                 r = observation_of_host(take_answer, &observation, &err);
                 failure = &err;
+        } else {
+                mr_tree_free(take_answer);
         }
         if (r >= 0 && observation.host)
                 mr_tree_set_int(observation.host, MR_MACHINE_KEY(clock_sec),

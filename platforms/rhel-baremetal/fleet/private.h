@@ -18,6 +18,8 @@ typedef struct Member {
         int64_t offline_since, clock_sec;
         uint64_t answered_usec;
         char *outranked;  /* its refusal, if it last followed a newer term; may be NULL */
+        MrTree *other;    /* the answer to Hold, if that ended its last call; may be empty */
+        bool is_reached;  /* its hostd answered that call */
         bool is_asked;    /* a call is under way */
         bool is_awaited;  /* the current observation waits for that call */
         bool is_applying; /* a batch is under way, even one that the fleet has given up */
@@ -38,6 +40,13 @@ struct Fleet {
         void *userdata;
         Member **members;
         size_t n;
+        /* See contest.c. */
+        Contender self;
+        char *rival;         /* the name of a living process that a host admits; NULL: none */
+        uint64_t quiet_usec; /* this process yields until then */
+        uint64_t started_usec;
+        bool has_observed;    /* the first observation has ended */
+        bool has_seen_others; /* another machine has answered since the start */
         /* The pending observation. */
         sd_event_source *deadline, *retry;
         MrObserved observed;
@@ -70,3 +79,11 @@ int fleet_set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
 uint64_t fleet_now_usec(void);
 /* Sets the timer for the next member that can be asked again, or has been late for too long. */
 void fleet_schedule_retry(Fleet *fleet);
+
+void contest_begin(Fleet *fleet, const MrPlatformArgs *args);
+/* Call it with the result of each link_observe(). */
+void contest_note(Member *member, int r, const MrTree *answer);
+/* Whether the first observation should wait, because it is not known yet who may act. */
+bool contest_is_open(const Fleet *fleet);
+/* Fails if this process must not act. */
+int contest_check(const Fleet *fleet, MrError *err) _must_check_;

@@ -12,7 +12,7 @@ void link_disconnect(Link *link) {
         link->ping_slot = sd_bus_slot_unref(link->ping_slot);
         link->bus = sd_bus_close_unref(link->bus);
         link->ssh = ssh_free(link->ssh);
-        link->has_answered = link->is_up = false;
+        link->has_answered = link->is_up = link->is_held = false;
         free(TAKE(link->inhibited));
 }
 
@@ -57,7 +57,7 @@ static int subscribe(Link *link) {
                                         "Subscribe", NULL, NULL, NULL);
 }
 
-/* A stopped hostd loses its jobs. A new one needs our subscription. */
+/* A stopped hostd loses its jobs. A new one needs our subscription and our hold. */
 static int on_owner_changed(sd_bus_message *message, void *userdata, sd_bus_error *error _unused_) {
         _cleanup_(link_unrefp) Link *link = link_ref(userdata);
         _cleanup_error_ MrError err = {};
@@ -66,6 +66,7 @@ static int on_owner_changed(sd_bus_message *message, void *userdata, sd_bus_erro
         if (sd_bus_message_read(message, "sss", &name, &before, &after) < 0)
                 return 0;
         free(TAKE(link->inhibited));
+        link->is_held = false;
         if (*after)
                 (void) subscribe(link);
         if (*before)
@@ -83,6 +84,9 @@ static int add_matches(Link *link) {
         if (r >= 0)
                 r = sd_bus_match_signal_async(link->bus, NULL, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME,
                                               "Changed", on_changed, NULL, link);
+        if (r >= 0)
+                r = sd_bus_match_signal_async(link->bus, NULL, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME,
+                                              "Contested", link_on_contested, NULL, link);
         if (r >= 0)
                 r = sd_bus_match_signal_async(link->bus, NULL, "org.freedesktop.DBus.Local", NULL,
                                               "org.freedesktop.DBus.Local", "Disconnected",

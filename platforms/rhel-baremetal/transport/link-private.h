@@ -13,6 +13,7 @@ struct Link {
         const LinkTarget *target; /* NULL: the local bus */
         const char *bus_address;  /* NULL: the system bus */
         const char *brain_directory;
+        Contender *self;
         LinkChanged changed;
         void *userdata;
         /* The connection. */
@@ -20,6 +21,8 @@ struct Link {
         Ssh *ssh;
         bool has_answered; /* with an observation or an error */
         bool is_up;        /* the right machine has answered on it */
+        bool is_held;      /* this hostd has admitted it, or cannot tell processes apart */
+        bool has_yielded;  /* in its last Hold */
         int64_t protocol;  /* negotiated at the last observation */
         char *inhibited;   /* the last Inhibit that this hostd got on it; NULL: none */
         /* The pending observation. */
@@ -46,6 +49,15 @@ int link_connect(Link *link, MrError *err) _must_check_;
 /* Connects to the local bus. Over ssh, fails unless the right machine has answered. */
 int link_need(Link *link, MrError *err) _must_check_;
 void link_disconnect(Link *link);
+
+/* `body` is sent as JSON, and may be NULL. Without `slot` and `handler` no answer is asked for. */
+int link_call(Link *link, sd_bus_slot **slot, const char *member, const MrTree *body,
+              sd_bus_message_handler_t handler, MrError *err);
+/* Calls Hold and returns 1. Returns 0 for a daemon without an identity, which shares no host. */
+int link_hold(Link *link, sd_bus_slot **slot, sd_bus_message_handler_t handler, MrError *err);
+/* Fails unless the reply admits this process. Free `*ret_other` in any case. */
+int link_hold_read(Link *link, sd_bus_message *reply, MrTree **ret_other, MrError *err);
+int link_on_contested(sd_bus_message *message, void *userdata, sd_bus_error *error);
 
 void link_tell_changed(Link *link);
 void link_finish_apply(Link *link, int r, const MrError *err, MrResults results);

@@ -23,8 +23,8 @@ static const LinkTarget *target_copy(MrArena *arena, const LinkTarget *target) {
         return copy;
 }
 
-Link *link_new(sd_event *event, const MrTree *config, const LinkTarget *target, LinkChanged changed,
-               void *userdata) {
+Link *link_new(sd_event *event, const MrTree *config, Contender *self, const LinkTarget *target,
+               LinkChanged changed, void *userdata) {
         const char *brain = mr_tree_get_string(config, "brain");
         MrArena *arena = mr_arena_new();
         Link *link = mr_new(Link, 1);
@@ -36,6 +36,7 @@ Link *link_new(sd_event *event, const MrTree *config, const LinkTarget *target, 
                 .target = target ? target_copy(arena, target) : NULL,
                 .bus_address = mr_arena_strdup(arena, mr_tree_get_string(config, "bus")),
                 .brain_directory = mr_arena_strdup(arena, brain ? brain : BRAIN_DIRECTORY),
+                .self = self,
                 .changed = changed,
                 .userdata = userdata,
                 .protocol = PROTOCOL_OLDEST,
@@ -107,9 +108,8 @@ static bool is_lost(const Link *link) {
         return sd_bus_is_open(link->bus) <= 0;
 }
 
-/* `body` is sent as JSON, and may be NULL. Without `slot` and `handler` no answer is asked for. */
-static int call(Link *link, sd_bus_slot **slot, const char *member, const MrTree *body,
-                sd_bus_message_handler_t handler, MrError *err) {
+int link_call(Link *link, sd_bus_slot **slot, const char *member, const MrTree *body,
+              sd_bus_message_handler_t handler, MrError *err) {
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
         if (body)
@@ -141,6 +141,31 @@ static int machine_check(const LinkTarget *target, const MrTree *observed, MrErr
 
 static int on_observed(sd_bus_message *message, void *userdata, sd_bus_error *error);
 
+static int on_held(sd_bus_message *message, void *userdata, sd_bus_error *error _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *other = NULL;
+        _cleanup_error_ MrError err = {};
+        Link *link = userdata;
+
+        if (is_lost(link))
+                return 0;
+        link->has_answered = true;
+        int r = link_hold_read(link, message, &other, &err);
+        if (r >= 0)
+                r = link_call(link, &link->observe_slot, "Observe", NULL, on_observed, &err);
+        if (r < 0)
+                finish_observe(link, r, &err, r == LINK_NOT_HELD ? TAKE(other) : NULL);
+        return 0;
+}
+
+/* The hold comes first, so the answer shows all that a former holder has done. */
+static int hold_and_observe(Link *link, MrError *err) {
+        int r = link->is_held && !link->self->yields
+                        ? 0
+                        : link_hold(link, &link->observe_slot, on_held, err);
+
+        return r != 0 ? r : link_call(link, &link->observe_slot, "Observe", NULL, on_observed, err);
+}
+
 /* Another brain may have acted until now, so the host is observed again. */
 static int on_claimed(sd_bus_message *message, void *userdata, sd_bus_error *error _unused_) {
         Link *link = userdata;
@@ -148,9 +173,10 @@ static int on_claimed(sd_bus_message *message, void *userdata, sd_bus_error *err
 
         if (is_lost(link))
                 return 0;
+        link->is_held = false;
         int r = reply_check(message, &err);
         if (r >= 0)
-                r = call(link, &link->observe_slot, "Observe", NULL, on_observed, &err);
+                r = hold_and_observe(link, &err);
         if (r < 0)
                 finish_observe(link, r, &err, NULL);
         return 0;
@@ -177,11 +203,11 @@ static int claim(Link *link, const MrTree *observed, MrError *err) {
                 return r;
         if (!ours)
                 ours = mr_tree_new_null();
-        r = call(link, &link->observe_slot, "Claim", ours,
-                 mr_tree_get_int(theirs, "term", 0) > mr_tree_get_int(ours, "term", 0)
-                         ? on_outranked
-                         : on_claimed,
-                 err);
+        r = link_call(link, &link->observe_slot, "Claim", ours,
+                      mr_tree_get_int(theirs, "term", 0) > mr_tree_get_int(ours, "term", 0)
+                              ? on_outranked
+                              : on_claimed,
+                      err);
         return r < 0 ? r : 1;
 }
 
@@ -215,7 +241,7 @@ int link_observe(Link *link, LinkObserved done, void *userdata, MrError *err) {
                 return mr_fail(err, MR_BUG, NULL, "an observation is under way already");
         int r = link_connect(link, err);
         if (r >= 0)
-                r = call(link, &link->observe_slot, "Observe", NULL, on_observed, err);
+                r = hold_and_observe(link, err);
         if (r < 0)
                 return r;
         link->observed = done;
@@ -250,7 +276,7 @@ static int send_batch(Link *link, const MrAction *actions, size_t n, sd_bus_slot
                 r = brain_read(link->brain_directory, &brain, err);
         if (brain)
                 mr_tree_set(batch, "brain", brain);
-        return r < 0 ? r : call(link, slot, "Apply", batch, handler, err);
+        return r < 0 ? r : link_call(link, slot, "Apply", batch, handler, err);
 }
 
 void link_send_ahead(Link *link, const MrAction *actions, size_t n) {

@@ -5,6 +5,8 @@
  * A link connects on demand and never calls back before the call returns. It does not retry. A
  * callback may free the link. */
 
+#include <errno.h>
+
 #include "platform.h"
 
 typedef struct Link Link;
@@ -14,17 +16,32 @@ typedef struct LinkTarget {
         int64_t port; /* 0 or less: 22 */
 } LinkTarget;
 
+/* This process, as it asks for hosts. All links borrow the same one. */
+typedef struct Contender {
+        char token[33], name[201];
+        int64_t started;
+        bool yields;     /* it frees each host that it asks */
+        MrWarned warned; /* is told of a rival that waits; may be NULL */
+        void *userdata;
+        uint64_t warn_usec; /* not before this */
+} Contender;
+
+#define LINK_NOT_HELD (-EUSERS)
+#define CLONE_ADVICE                                                                               \
+        "one of the two machines is a clone, so shut that one down, and delete no resource there"
+
 /* hostd signalled a change, or the link came up or went down. A failed attempt to connect is not a
  * change. */
 typedef void (*LinkChanged)(void *userdata);
 /* `take_observed` is hostd's parsed answer, or NULL after a failure. `r` is -EOWNERDEAD if a daemon
- * with a newer term manages the host. */
+ * with a newer term manages the host. It is LINK_NOT_HELD if this process yields, or another holds
+ * the host. `take_observed` is then the answer to Hold, if there is one. */
 typedef void (*LinkObserved)(void *userdata, int r, const MrError *err, MrTree *take_observed);
 
 /* `target` NULL: this machine's system bus, or the "bus" of `config`. `config` is the platform's
- * section and may be NULL. Copies what it needs. */
-Link *link_new(sd_event *event, const MrTree *config, const LinkTarget *target, LinkChanged changed,
-               void *userdata);
+ * section and may be NULL. Copies what it needs, except `self`. */
+Link *link_new(sd_event *event, const MrTree *config, Contender *self, const LinkTarget *target,
+               LinkChanged changed, void *userdata);
 /* Never blocks and calls no callback. */
 Link *link_free(Link *link);
 

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 
+#include "hold.h"
 #include "large.h"
 #include "machines.h"
 
@@ -17,6 +18,8 @@
 #define KEEPALIVE_USEC (20 * SIM_SEC)
 #define RESEND_USEC (500 * SIM_MSEC)
 
+int (*sim_hold_machine)(const Contender *process, const SimMachine *machine, MrTree **ret_other);
+
 struct Wire {
         unsigned n_refs;
         SimMachine *machine;
@@ -28,6 +31,7 @@ struct Wire {
         LinkObserved observed;
         MrApplied applied;
         void *userdata, *observed_userdata, *applied_userdata, *pinged_userdata;
+        const Contender *self;
 };
 
 /* A call, its answer or a signal, on its way. */
@@ -36,6 +40,7 @@ typedef struct Message {
         unsigned session;
         void (*arrive)(Sim *sim, struct Message *take_message);
         MrTree *tree;
+        int refusal;
         size_t n_done;
         bool is_stopping;
         uint64_t seen_usec; /* Sim.batch_seen_usec of its batch */
@@ -140,9 +145,24 @@ static void answer_arrives(Sim *sim _unused_, Message *take_message) {
         message_free(take_message);
 }
 
+static void refusal_arrives(Sim *sim _unused_, Message *take_message) {
+        _cleanup_error_ MrError err = {};
+        Wire *wire = take_message->wire;
+        const LinkObserved done = TAKE(wire->observed);
+
+        (void) mr_fail(&err, MR_TRANSIENT, NULL, "it refuses the call");
+        done(wire->observed_userdata, take_message->refusal, &err, TAKE(take_message->tree));
+        message_free(take_message);
+}
+
 static void question_arrives(Sim *sim, Message *take_message) {
         Wire *wire = take_message->wire;
 
+        if (sim_hold_machine)
+                take_message->refusal =
+                        sim_hold_machine(wire->self, wire->machine, &take_message->tree);
+        if (take_message->refusal < 0)
+                return post(sim, take_message, refusal_arrives);
         wire->boots = wire->machine->boots;
         take_message->tree = sim_machine_observe(sim, wire->machine);
         if (sim_chance(sim, sim->observe_fails))
@@ -260,14 +280,15 @@ void wire_ping(Wire *wire, LinkChanged done, void *userdata) {
 
 /* --- the link */
 
-Wire *wire_new(sd_event *event _unused_, const MrTree *config _unused_, const LinkTarget *target,
-               LinkChanged changed, void *userdata) {
+Wire *wire_new(sd_event *event _unused_, const MrTree *config _unused_, Contender *self,
+               const LinkTarget *target, LinkChanged changed, void *userdata) {
         Wire *wire = mr_new(Wire, 1);
         size_t at = 0;
 
         while (target && !mr_streq(sim_now->machines[at]->id, target->machine_id))
                 at++;
-        *wire = (Wire){1, sim_now->machines[at], .changed = changed, .userdata = userdata};
+        *wire = (Wire){1, sim_now->machines[at], .changed = changed, .userdata = userdata,
+                       .self = self};
         return wire->machine->wire = wire;
 }
 

@@ -55,11 +55,13 @@ link_remove() { # NAME
 
 # --- disks: this machine's root below, a tmpfs above
 
-disk_make() { # NAME
+disk_make() { # NAME [ORIGINAL]
         local disk=$base/$1
         mkdir -p "$disk"
         mount -t tmpfs -o size="${MILLRACE_STACK_DISK:-4g}",mode=755 "millrace_${stack}_$1" "$disk"
         mkdir "$disk/upper" "$disk/work" "$disk/root"
+        # A running original may remove a file meanwhile.
+        [ $# = 1 ] || cp -a "$base/$2/upper/." "$disk/upper" || true
         mount -t overlay -o "lowerdir=/,upperdir=$disk/upper,workdir=$disk/work" \
                 "millrace_${stack}_$1" "$disk/root"
         [ -z "${MILLRACE_OWN_USERS:-}" ] || touch "$disk/own-users"

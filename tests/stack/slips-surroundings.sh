@@ -50,9 +50,11 @@ day_lasts() { # SECONDS
 slip_short_lives() {
         short_lives=", clusterCa: {validityDays: 24, renewalDays: 15}"
         remedy day_lasts 86400
-        day_lasts 20 && apply jq -n --arg serial $((++serial)) '{apiVersion: "v1", kind: "Secret",
-                metadata: {name: "my-cluster-cluster-ca-cert", annotations: {"strimzi.io/force-renew": $serial}}}' && settle apply spec
+        settle apply spec && day_lasts 20 && apply jq -n --arg serial $((++serial)) '{apiVersion: "v1", kind: "Secret",
+                metadata: {name: "my-cluster-cluster-ca-cert", annotations: {"strimzi.io/force-renew": $serial}}}' &&
+                wait_for 240 "short certificates" are_lives_short
 }
+are_lives_short() { [ "$(served_ends | tail -n 1)" -lt $((EPOCHSECONDS + 600)) ]; }
 slip_closed_window() {
         remedy annotate kafka my-cluster millrace.io/roll-windows-
         annotate kafka my-cluster "millrace.io/roll-windows=* * * 1 1 ? 2099"
@@ -68,7 +70,7 @@ served_ends() {
 }
 slip_outlast() {
         local last ends
-        last=$(served_ends | tail -n 1) && [ "$last" -lt $((EPOCHSECONDS + 600)) ] || { echo "no broker has a short certificate"; return 1; }
+        are_lives_short && last=$(served_ends | tail -n 1) || return
         while [ "$EPOCHSECONDS" -lt $((last + 20)) ] && sleep 10; do
                 ends=$(served_ends) || continue
                 [ "${ends%%$'\n'*}" -gt "$EPOCHSECONDS" ] || { echo "a broker has an expired certificate"; return 1; }

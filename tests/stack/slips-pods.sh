@@ -109,8 +109,11 @@ slip_quota() {
 }
 slip_all_run() { linger && wait_for 30 "the nodes" are_up "${running[@]}"; }
 
+slip_kubelet() { node kubelet 1 TERM; }
+
 draw_platform_slip() { # sets $step
-        pick "policy + edit "{probe,probe,queue} "quota + "{"edit queue","verb restart"}" + all_run" && step=$picked
+        pick "policy + edit "{probe,probe,queue} "quota + "{"edit queue","verb restart"}" + all_run" "verb restart + wait "{5,20}" + kubelet" &&
+                step=$picked
 }
 
 take_port() { kubectl create service nodeport "other-$1" --tcp 80 --node-port "$1"; } # PORT

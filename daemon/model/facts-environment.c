@@ -1,8 +1,11 @@
 /* The environment among the facts. */
 
+#include <stdlib.h>
+
 #include "aside.h"
 #include "facts-private.h"
 #include "issuer.h"
+#include "java-release.h"
 #include "node-notes.h"
 #include "retained.h"
 #include "str.h"
@@ -161,11 +164,17 @@ bool mr_facts_has_final_stop(const MrFacts *facts) {
         return mr_tree_get_bool(facts->host, MR_FINAL_STOP, false);
 }
 
-const char *mr_facts_java(const MrFacts *facts, const char *machine) {
-        const MrTree *host =
-                machine ? mr_tree_get(facts->environment.machines, machine) : facts->host;
+static const MrTree *java_of(const MrFacts *facts, const char *machine) {
+        return mr_tree_get(
+                machine ? mr_tree_get(facts->environment.machines, machine) : facts->host, "java");
+}
 
-        return mr_tree_get_string(mr_tree_get(host, "java"), "path");
+const char *mr_facts_java(const MrFacts *facts, const char *machine) {
+        return mr_tree_get_string(java_of(facts, machine), "path");
+}
+
+long mr_facts_java_release(const MrFacts *facts, const char *machine) {
+        return strtol(mr_tree_get_string(java_of(facts, machine), "version") ?: "", NULL, 10);
 }
 
 const char *facts_issuer(const MrFacts *facts, const char *issuer, const char *key) {

@@ -4,10 +4,10 @@
 #include "flags.h"
 
 #include <fnmatch.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "environment.h"
+#include "java-release.h"
 #include "str.h"
 #include "variables.h"
 
@@ -61,10 +61,8 @@ static bool applies(const Refusal *refusal, const MrFacts *facts) {
         const MrTree *machines = mr_environment(facts)->machines;
 
         for (size_t i = 0; i == 0 || i < mr_tree_size(machines); i++) {
-                const MrTree *machine =
-                        mr_tree_size(machines) > 0 ? mr_tree_at(machines, i) : mr_facts_host(facts);
-                const char *text = mr_tree_get_string(mr_tree_get(machine, "java"), "version");
-                long release = text ? strtol(text, NULL, 10) : 0;
+                long release = mr_facts_java_release(
+                        facts, mr_tree_size(machines) > 0 ? mr_tree_key(machines, i) : NULL);
                 if (release < refusal->since ||
                     (refusal->until && (!release || release > refusal->until)))
                         return false;
@@ -131,8 +129,7 @@ void flags_warn(MrParts *parts, const MrFacts *facts, const MrWorkload *workload
                 if (collector)
                         java_warn(parts, "InvalidOption",
                                   "JVM options of %s: Java does not start with both %s and %s; "
-                                  "choose one "
-                                  "collector, in jvmOptions",
+                                  "choose one collector, in jvmOptions",
                                   group, collector, name);
                 collector = name;
         }

@@ -354,6 +354,17 @@ static void the_spec_says_how_long_an_end_may_take(void **state _unused_) {
         assert_int_equal(end_of(&with_pool, "c-p-0"), 99);
 }
 
+static void a_flag_is_judged_by_the_java_of_the_host(void **state _unused_) {
+        const char *yaml = KAFKA(", jvmOptions: {-XX: {UseBiasedLocking: \"true\"}}", "");
+        _cleanup_seen_ unknown = seen(yaml, NULL);
+        _cleanup_seen_ older = seen(yaml, "{\"java\": {\"version\": \"17.0.9\"}}");
+        _cleanup_seen_ newer = seen(yaml, "{\"java\": {\"version\": \"21.0.1\"}}");
+
+        assert_false(is_warned(&unknown, "InvalidOption", "UseBiasedLocking"));
+        assert_false(is_warned(&older, "InvalidOption", "UseBiasedLocking"));
+        assert_true(is_warned(&newer, "InvalidOption", "UseBiasedLocking"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_agent_of_prometheus),
@@ -368,6 +379,7 @@ int main(void) {
                 cmocka_unit_test(quotas_of_strimzis_plugin_are_options),
                 cmocka_unit_test(quotas_that_make_no_sense),
                 cmocka_unit_test(the_spec_says_how_long_an_end_may_take),
+                cmocka_unit_test(a_flag_is_judged_by_the_java_of_the_host),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

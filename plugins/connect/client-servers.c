@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "plugins/common/nodes/pools.h"
@@ -202,6 +203,26 @@ MrPairs client_places(MrArena *arena, const MrFacts *facts, const char *ns, cons
         return places;
 }
 
+/* The Kafka of this namespace with a broker that advertises the server. */
+static NamedKafka advertiser_of(const Workers *workers, const Server *server) {
+        const char *owners = mr_arena_strf(workers->arena, "Kafka/%s", workers->resource->ns),
+                   *address = mr_arena_strf(workers->arena, "://%s:%s", server->host, server->port);
+        const MrNodeFact *node;
+
+        for (size_t i = 0; (node = mr_facts_node_at(workers->facts, i)); i++) {
+                const char *name = node->owner ? mr_below(node->owner, owners) : NULL,
+                           *all = mr_tree_get_string(mr_node_told(node), "advertised.listeners"),
+                           *at = name && all ? strstr(all, address) : NULL;
+                if (!at || isdigit((unsigned char) at[strlen(address)]))
+                        continue;
+                while (at > all && isdigit((unsigned char) at[-1]))
+                        at--;
+                return (NamedKafka){mr_facts_resource(workers->facts, "Kafka", name),
+                                    strtol(at, NULL, 10)};
+        }
+        return (NamedKafka){};
+}
+
 NamedKafka client_next_kafka(const Workers *workers, const char **list) {
         const char *ns = workers->resource->ns;
         Server server = server_next(workers->arena, ns, list);
@@ -215,7 +236,7 @@ NamedKafka client_next_kafka(const Workers *workers, const char **list) {
         if (name && (has_services || server.is_local) &&
             mr_parse_int(server.port, &named.port) == 0)
                 named.kafka = mr_facts_resource(workers->facts, "Kafka", name);
-        return named;
+        return named.kafka ? named : advertiser_of(workers, &server);
 }
 
 bool client_may_move(const Workers *workers, const char *old, const char *servers) {

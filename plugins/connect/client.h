@@ -87,7 +87,7 @@ void client_check_listeners(const Workers *workers, const Client *client, const 
 /* client-servers.c */
 
 typedef struct NamedKafka {
-        const MrResource *kafka; /* NULL: the server is no service of a Kafka in this namespace */
+        const MrResource *kafka; /* NULL: the server belongs to no Kafka of this namespace */
         int64_t port;
         bool is_internal; /* the service has only the ports of internal listeners */
 } NamedKafka;

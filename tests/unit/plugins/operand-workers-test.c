@@ -104,6 +104,17 @@ static void a_host_gets_the_brokers_for_the_service(void **state _unused_) {
         assert_has(early.err.message, "no broker with a listener of port 9093");
 }
 
+static void a_listener_is_found_by_the_address_of_a_broker(void **state _unused_) {
+        static const char nodes[] = "{" BROKER("0", "9093") "," BROKER("1", "9103") "}";
+        _cleanup_run_ ours = run_of(HOST, nodes, KAFKA CONNECT("c", "bootstrapServers: 'h1:9103'")),
+                      other = run_of(HOST, nodes, KAFKA CONNECT("c", "bootstrapServers: 'h1:910'"));
+        _cleanup_buf_ MrBuf text = {};
+
+        parts_write(ours.desired.parts, &text);
+        assert_has(text.data, "the listener t of the Kafka a needs TLS");
+        assert_int_equal(warnings_of(&other, "NoListener"), 0);
+}
+
 static void one_cluster_has_a_group(void **state _unused_) {
 #define RUNS(name)                                                                                 \
         "{\"" name "-connect-0\": {\"owner\": \"KafkaConnect/default/" name "\", "                 \
@@ -410,6 +421,7 @@ static void a_stored_loop_keeps_its_workers_and_gets_a_warning(void **state _unu
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_host_gets_the_brokers_for_the_service),
+                cmocka_unit_test(a_listener_is_found_by_the_address_of_a_broker),
                 cmocka_unit_test(one_cluster_has_a_group),
                 cmocka_unit_test(running_workers_keep_their_group_across_namespaces),
                 cmocka_unit_test(a_worker_beyond_the_replicas_may_go),

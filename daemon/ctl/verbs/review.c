@@ -97,7 +97,9 @@ static void print_advice(Ctl *ctl, const MrTree *review) {
                 fprintf(ctl->out,
                         "%sTo go on with a newer state, stop millraced. Then run 'millctl host "
                         "promote' on a standby,\n"
-                        "or restore a newer backup.\n",
+                        "or restore a newer backup.\n"
+                        "If this machine is a clone of the control host, accept nothing, and shut "
+                        "it down.\n",
                         changes_trust(review) ? "But no spec brings back a CA key that millrace "
                                                 "made after this state.\n"
                                               : "");

@@ -28,7 +28,8 @@ typedef struct Contender {
 
 #define LINK_NOT_HELD (-EUSERS)
 #define CLONE_ADVICE                                                                               \
-        "one of the two machines is a clone, so shut that one down, and delete no resource there"
+        "either machine may be the clone, so find it by its new address, shut that one down, "     \
+        "and delete no resource there"
 
 /* hostd signalled a change, or the link came up or went down. A failed attempt to connect is not a
  * change. */

@@ -296,6 +296,7 @@ static void review_says_how_to_keep_a_newer_ca(void **state) {
         assert_int_equal(type(fixture, "review"), CTL_OK);
         assert_says(fixture->out, "has gone back in time");
         assert_says(fixture->out, "'millctl host promote' on a standby");
+        assert_says(fixture->out, "is a clone of the control host");
 }
 
 static void wait_warns_of_the_worst_once_also_if_it_times_out(void **state) {

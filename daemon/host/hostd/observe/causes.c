@@ -245,7 +245,7 @@ const char *host_causes_get(HostCauses *causes, const char *instance, const char
         }
         Known *known = known_need(causes, unit);
         if (known->restarts != state->restarts || known->pid != state->pid) {
-                free(known->text);
+                free(TAKE(known->text));
                 *known = (Known){
                         .unit = known->unit, .restarts = state->restarts, .pid = state->pid};
         }

@@ -246,8 +246,10 @@ const char *host_causes_get(HostCauses *causes, const char *instance, const char
         Known *known = known_need(causes, unit);
         if (known->restarts != state->restarts || known->pid != state->pid) {
                 free(TAKE(known->text));
-                *known = (Known){
-                        .unit = known->unit, .restarts = state->restarts, .pid = state->pid};
+                known->restarts = state->restarts;
+                known->pid = state->pid;
+                known->quiet_usec = 0;
+                known->is_final = false;
         }
         if (!known->is_final)
                 known_read(known, causes->root, instance);

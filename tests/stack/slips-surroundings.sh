@@ -50,9 +50,11 @@ day_lasts() { # SECONDS
 slip_short_lives() {
         short_lives=", clusterCa: {validityDays: 24, renewalDays: 15}"
         remedy day_lasts 86400
-        settle apply spec && day_lasts 20 && apply jq -n --arg serial $((++serial)) '{apiVersion: "v1", kind: "Secret",
-                metadata: {name: "my-cluster-cluster-ca-cert", annotations: {"strimzi.io/force-renew": $serial}}}' &&
-                wait_for 240 "short certificates" are_lives_short
+        settle apply spec && day_lasts 20 && apply renewals $((++serial)) && wait_for 240 "short certificates" are_lives_short
+}
+renewals() { # VALUE
+        broker_nodes | jq -R --arg value "$1" '{apiVersion: "v1", kind: "Secret", metadata: {name: ., annotations: {"strimzi.io/force-renew": $value}}}' |
+                jq -s '{apiVersion: "v1", kind: "List", items: .}'
 }
 are_lives_short() { [ "$(served_ends | tail -n 1)" -lt $((EPOCHSECONDS + 600)) ]; }
 slip_closed_window() {

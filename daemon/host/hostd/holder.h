@@ -9,7 +9,7 @@
 #include "sdk/tree.h"
 
 typedef struct HostHolder {
-        char *connection;         /* NULL: nobody holds the host */
+        char *connection;         /* of the admitted daemon; NULL: none */
         MrTree *brain;            /* the hold counts only in this term */
         MrTree *daemon;           /* {token, started, name, calls}, as a rival gets it */
         uint64_t challenged_usec; /* the first challenge that it has not answered; 0: none */

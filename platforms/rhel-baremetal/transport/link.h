@@ -21,7 +21,7 @@ typedef struct Contender {
         char token[33], name[201];
         int64_t started;
         bool yields;     /* it frees each host that it asks */
-        MrWarned warned; /* is told of a rival that waits; may be NULL */
+        MrWarned warned; /* called when another daemon asks for a host; may be NULL */
         void *userdata;
         uint64_t warn_usec; /* not before this */
 } Contender;

@@ -157,7 +157,7 @@ static bool has_hidden_task(const Job *job) {
         return true;
 }
 
-/* job->own is the task whose turn it is, or NULL. */
+/* job->own is the one KafkaRebalance that may run, or NULL. */
 static bool wants(Job *job) {
         const MrResource *const *all;
         size_t n = mr_facts_members(job->cluster->facts, REBALANCE_KIND,

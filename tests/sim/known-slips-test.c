@@ -263,6 +263,8 @@ static const Case cases[] = {
          "c-dual-2 & no-daemon 20 & expect-running c-dual-2"},
         {"a node is not restarted while its data belongs to another user",
          "machines-dual; chown-data c-dual-2; wait 40; restart c-dual-2; expect-running c-dual-2"},
+        {"a drain does not stop a node whose data belongs to another user",
+         "machines-adopted; chown-data c-dual-2; wait 40; drain c-dual-2; expect-running c-dual-2"},
         {"the status warns when a running pod has lost the Secret of a variable",
          "pods-dual; inputs & use pool-secret-variable; expect-recovery; no-inputs; expect-return "
          "c-dual-1 pod; inputs"},

@@ -224,6 +224,19 @@ static void a_node_that_could_not_start_is_not_stopped(void **state _unused_) {
         AWAIT(sim, sim_node(sim, "c-dual-1")->state != SIM_RUNNING);
 }
 
+static void maintenance_waits_for_a_ready_node_that_could_not_start(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        SimNode *node = sim_node(sim, "c-dual-1");
+
+        report_faults(sim, "c-dual-1", "[{\"message\": \"run chmod\"}]");
+        sim_patch(sim, "Host", node->machine->name, "spec: {maintenance: true}");
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, node->state == SIM_RUNNING && plan_says(sim, "run chmod"));
+        step(&slip, "expire c-dual-1");
+        AWAIT(sim, node->state != SIM_RUNNING);
+}
+
 static void a_silent_disk_is_named_and_holds_all_restarts(void **state _unused_) {
         _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
         Sim *sim = slip.sim;
@@ -317,6 +330,7 @@ int main(void) {
                 cmocka_unit_test(a_silent_disk_is_named_without_a_plan),
                 cmocka_unit_test(a_wrong_mode_is_repaired_unless_the_node_is_held),
                 cmocka_unit_test(a_node_that_could_not_start_is_not_stopped),
+                cmocka_unit_test(maintenance_waits_for_a_ready_node_that_could_not_start),
                 cmocka_unit_test(a_discard_does_not_wait_for_the_data_that_it_replaces),
                 cmocka_unit_test(repeated_starts_back_off_and_are_no_change),
         };

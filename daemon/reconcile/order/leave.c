@@ -8,6 +8,7 @@
 #include "empty.h"
 #include "gates.h"
 #include "incomplete.h"
+#include "internal/observed.h"
 #include "naming.h"
 #include "records.h"
 #include "str.h"
@@ -130,6 +131,17 @@ static const Wait *machine_waits(Order *order, const MrNodeWanted *wanted) {
                          (Wait){WAIT_DEPENDENCY, "Pending", wanted->pending, wanted->pending});
 }
 
+/* A node that rests must start again later. An unready one may need the maintenance first. */
+static const Wait *return_waits(Order *order, const char *node) {
+        const MrNodeHealth *health = gates_health(order->input, node);
+        const char *fault = mr_observed_node(order->input->facts, node)->cannot_start;
+
+        if (!fault || !health || !health->is_ready)
+                return NULL;
+        return plan_waitf(order->plan, (Wait){WAIT_DEPENDENCY, "Pending"},
+                          "it could not start again: %s", fault);
+}
+
 static const Wait *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
         if (order->leaving)
                 return gates_behind(order->plan, order->leaving);
@@ -142,7 +154,8 @@ static const Wait *waits_of(Order *order, const MrNodeWanted *wanted, bool disca
         if (wanted->leaves)
                 return move_waits(order, wanted);
         if (!discards)
-                return gates_turn(order->input, order->plan, wanted);
+                return gates_turn(order->input, order->plan, wanted)
+                               ?: return_waits(order, wanted->node);
         return gates_discard(order->input, order->plan, wanted->node)
                        ?: machine_waits(order, wanted);
 }

@@ -287,11 +287,19 @@ static void add_named(Masks *masks, const Value *value) {
                 masks_add_named(masks, value->path, value->name, value->lead, value->text);
 }
 
-/* A value such as "password" would match too many texts. */
-static void add_mask(Masks *masks, const Value *value) {
-        bool is_long = strlen(value->text) >= INLINE_MIN && !mr_is_secret_name(value->text);
+/* A short value, or the bare word "password", would match too many texts. "password1" would not. */
+static bool is_too_common(const char *text) {
+        const size_t n = strlen(text);
 
-        if (!value->name || is_long)
+        if (n < INLINE_MIN)
+                return true;
+        _cleanup_free_ char *shorter = mr_strndup(text, n - 1);
+        return mr_is_secret_name(text) && !mr_is_secret_name(text + 1) &&
+               !mr_is_secret_name(shorter);
+}
+
+static void add_mask(Masks *masks, const Value *value) {
+        if (!value->name || !is_too_common(value->text))
                 masks_add(masks, value->path, value->text, value->is_made);
 }
 

@@ -56,23 +56,24 @@ renewals() { # VALUE
         broker_nodes | jq -R --arg value "$1" '{apiVersion: "v1", kind: "Secret", metadata: {name: ., annotations: {"strimzi.io/force-renew": $value}}}' |
                 jq -s '{apiVersion: "v1", kind: "List", items: .}'
 }
-are_lives_short() { [ "$(served_ends | tail -n 1)" -lt $((EPOCHSECONDS + 600)) ]; }
+are_lives_short() { same "$(broker_nodes | wc -l)" "$(served_ends | awk -v latest=$((EPOCHSECONDS + 600)) '$1 < latest' | wc -l)"; }
 slip_closed_window() {
         remedy annotate kafka my-cluster millrace.io/roll-windows-
         annotate kafka my-cluster "millrace.io/roll-windows=* * * 1 1 ? 2099"
 }
 
-# Prints when the certificate of each broker that answers ends, in seconds.
+# Prints when the certificate of each broker that answers ends, in seconds. In pods, the bootstrap address leads to any one of them.
 served_ends() {
-        local address
-        for address in $(status 'listeners[] | select(.name == "tls").bootstrapServers' | tr , ' '); do
+        local address bootstrap
+        bootstrap=$(status 'listeners[] | select(.name == "tls").bootstrapServers')
+        for address in $(kcat -L -J -m 8 -X security.protocol=ssl -X enable.ssl.certificate.verification=false | jq -r '.brokers[].name'); do
                 client timeout 10 openssl s_client -connect "$address" </dev/null 2>/dev/null | openssl x509 -noout -enddate 2>/dev/null |
                         cut -d= -f2 | date -f - +%s
         done | sort -n | grep .
 }
 slip_outlast() {
         local last ends
-        are_lives_short && last=$(served_ends | tail -n 1) || return
+        wait_for 60 "short certificates" are_lives_short && last=$(served_ends | tail -n 1) || return
         while [ "$EPOCHSECONDS" -lt $((last + 20)) ] && sleep 10; do
                 ends=$(served_ends) || continue
                 [ "${ends%%$'\n'*}" -gt "$EPOCHSECONDS" ] || { echo "a broker has an expired certificate"; return 1; }

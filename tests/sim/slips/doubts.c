@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "sim/world/messages/objects.h"
+#include "sim/world/ports.h"
 #include "slips.h"
 
 /* One step in so many is followed by each experiment, and by a copy of the state. */
@@ -39,7 +40,7 @@ static void start_daemon(Slip *slip) {
 
 /* A pod mounts the user's own objects. If the user has deleted one, the status must name it. One
  * that never existed is no excuse, because no running pod can need it. */
-static bool says_it_cannot(const Slip *slip) {
+static bool says_it_cannot(const Slip *slip, const Experiment *experiment) {
         Sim *sim = slip->sim;
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
         bool says = false;
@@ -49,6 +50,8 @@ static bool says_it_cannot(const Slip *slip) {
                            *message = mr_tree_get_string(condition, "message") ?: "";
                 sim_note(sim, "the user reads: %s: %s", reason, message);
                 says |= mr_streq(reason, "CannotStart") ||
+                        (experiment->deletes_pod && mr_streq(reason, "ClaimTerminating") &&
+                         strstr(message, experiment->node)) ||
                         (sim->kafka->kubernetes && slip->has_lost_inputs &&
                          strstr(message, " input"));
         }
@@ -79,6 +82,13 @@ static bool has_returned(const Sim *sim, const char *node, bool had_quorum) {
                (!had_quorum || sim->is_large || (process->is_ready && process->cluster));
 }
 
+/* Another program takes the node's port as soon as it is free, which nobody can see beforehand. */
+static bool loses_its_port(Sim *sim, const char *name) {
+        const SimNode *node = sim_node(sim, name);
+
+        return node && sim_ports_refusal(sim, node->running);
+}
+
 static void try_return(Slip *slip, const Experiment *experiment) {
         Sim *sim = slip->sim;
 
@@ -88,7 +98,8 @@ static void try_return(Slip *slip, const Experiment *experiment) {
                 sim_stop(sim);
         }
         const SimProcess *process = process_find(sim->kafka, experiment->node);
-        if (!process || !process_serves(process) || says_it_cannot(slip))
+        if (!process || !process_serves(process) || says_it_cannot(slip, experiment) ||
+            loses_its_port(sim, experiment->node))
                 return;
         const bool had_quorum = process->cluster->leader;
 

@@ -210,6 +210,14 @@ static const char *draw_node(const Slip *slip) {
         return n > 0 ? nodes[draw(slip, "node", n)] : NULL;
 }
 
+/* Kubernetes starts the old pods without the daemon. Only log.retention.ms, which Kafka stores,
+ * outranks the retention in their files. The manual names that limit. */
+static bool old_pods_decide_retention(const SimKafka *kafka) {
+        const MrTree *options = mr_tree_get(mr_tree_get(kafka->documents, "Kafka/c"), "options");
+
+        return kafka->kubernetes && !mr_tree_get(options, "log.retention.ms");
+}
+
 void slip_doubt(Slip *slip) {
         if (!slip->line)
                 return;
@@ -218,7 +226,7 @@ void slip_doubt(Slip *slip) {
         const char *node = draw_node(slip);
         if (node && is_due(slip, "kill", STEPS_PER_KILL))
                 check_return(slip, node, draw(slip, "pod", 2) == 0);
-        if (is_due(slip, "back", STEPS_PER_RESTORE))
+        if (is_due(slip, "back", STEPS_PER_RESTORE) && !old_pods_decide_retention(slip->sim->kafka))
                 (void) holds(slip, (Experiment){try_going_back}, true);
         if (draw(slip, "copy", STEPS_PER_COPY) == 0)
                 slip_state_take(slip->sim, &slip->earlier);

@@ -85,6 +85,9 @@ void slip_check_progress(Slip *slip) {
                         return;
                 if (step && mr_tree_size(taken) < ADVICE_MAX) {
                         mr_tree_set_bool(taken, step, true);
+                        /* An earlier document lacks the annotation that asks to finish. */
+                        if (mr_starts_with(step, "put-back"))
+                                mr_tree_remove(taken, "finish c");
                         sim_note(sim, "the user reads: %s", text);
                         slip_step(slip, step);
                         (void) slip_calm(sim, true);

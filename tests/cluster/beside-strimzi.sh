@@ -131,6 +131,9 @@ check "the reader pods report one volume with data, one empty, one with other fi
 check "a volume with other files keeps all nodes from starting" nothing_starts "claim data-0-my-cluster-dual-5 is not used: it has pgdata"
 check "two empty voters do not start beside one with data" eval 'reads_again 5 0 "{\"prepared\": false}" && nothing_starts "only 1 of 3 voters have their data"'
 check "a second of three voters reports data on its volume" reads_again 5 0 "$(data dynamic)"
+check "the empty broker waits while no other broker shows its partitions" eval 'wait_for 30 "the nodes with data" kubectl get sts my-cluster-dual-{0,5} &&
+        status_says "the id of my-cluster-dual-2 has no partitions" && is_absent kubectl get sts my-cluster-dual-2'
+check "start-empty is requested and approved for the empty broker" eval 'millctl start-empty --yes my-cluster-dual-2 && approve kafka my-cluster'
 check "the nodes are created with the ids that they had under Strimzi" wait_for 30 "the nodes" kubectl get sts my-cluster-dual-{0,2,5}
 check "the claims record the data's cluster id, and one dynamic volume sets the quorum" same "3 $cluster_id kraft-dynamic" "$(identities)"
 check "the ConfigMap of a node with data lists its meta.properties as known" eval 'kubectl get cm my-cluster-dual-0 -o "jsonpath={.data.known}" | contains kafka-log0/meta.properties'

@@ -98,7 +98,6 @@ stranger() { # comes with a certificate of his own making
 
 # --- in which order
 
-mark() { mark=$(h1 date +%s.%N); }
 # The daemon's log, and each reload in the brokers' own words. The daemon logs no request that timed out, yet a broker may have obeyed it.
 reloaded='Created new SERVER SSL engine'
 journal() { h1 journalctl --no-pager -o with-unit --since "@$mark" | matching -E " millraced\.service\[|$reloaded"; }

@@ -11,9 +11,6 @@ nodes="my-cluster-zookeeper-0 my-cluster-kafka-0"
 change() { sed -i "$1" "$spec" && again apply_spec; } # SED
 again() { "$@" || { sleep 1; "$@"; } || { sleep 3; "$@"; }; }
 
-# Only the journal is asked here, and it knows more than seconds.
-mark() { mark=$(h1 date +%s.%N); }
-
 # --- dying
 
 preload() {

@@ -30,7 +30,6 @@ unit_logs() { # UNIT TEXT: within 20 s, since the last mark
         return 1
 }
 never_said() { lacks -iF -e "$2" -- h1 journalctl -q -u "$1" --no-pager -o cat; }
-mark() { mark=$(h1 date +%s); }
 
 # --- the host
 

@@ -19,9 +19,9 @@ saved_after() { # HOST SECONDS
 }
 # A change in the next second makes a copy that is certain to have all earlier ones.
 copy_follows() { # HOST
-        mark
-        until [ "$(date +%s)" -gt "$mark" ]; do sleep .1; done
-        ctl annotate kafkauser ann "changed=$mark" && wait_for 30 "the copy" saved_after "$1" "$mark"
+        local second=$EPOCHSECONDS
+        until [ "$EPOCHSECONDS" -gt "$second" ]; do sleep .1; done
+        ctl annotate kafkauser ann "changed=$second" && wait_for 30 "the copy" saved_after "$1" "$second"
 }
 
 hosts_fresh h1 h2 h3

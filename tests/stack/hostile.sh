@@ -1,7 +1,6 @@
 # What tests of hostile and bad input share, beside lib.sh: one host h1, one small cluster my-cluster.
 
 resources() { echo "$root/etc/millrace/resources.d"; }
-mark() { mark=$(h1 date +%s.%N); }
 said() { h1 journalctl -u millraced -u millrace-hostd --no-pager -o cat --since "@$mark"; }
 
 put() { # FILE, content from stdin: written aside, then moved in, as careful editors do

@@ -29,6 +29,7 @@ producer() { "$MILLRACE_REPOSITORY/tests/stack/producer" "$@"; }
 on() { host exec "$@"; } # HOST CMD...
 root_of() { host root "$1"; }
 h1() { on h1 "$@"; }
+mark() { mark=$(h1 date +%s.%N); } # the time from which later checks read the journal
 ctl() { h1 millctl "$@"; }
 res() { ctl "$@"; } # the user's own tool for resources; on Kubernetes it is kubectl
 apply() { "$@" | res apply -f -; } # CMD...: applies what it prints

@@ -1,4 +1,4 @@
-# A pool without a CPU limit gets 20m under load. Only one broker gets it, writes go on, and the revert ends it.
+# A pool without a CPU limit gets 10m under load. Only one broker gets it, writes go on, and the revert ends it.
 # worlds: one-host pods
 # needs: nothing
 # leaves: changed
@@ -9,15 +9,15 @@ limited() { # [LIMITS]
                 resources: {requests: {memory: 128Mi}${1:+, limits: {$1\}}}"
         kafka_resource "min.insync.replicas: 2"
 }
-# The nodes whose process has 20m, and those whose next process would have it.
+# The nodes whose process has 10m, and those whose next process would have it.
 starved() {
         local node
         for node in my-cluster-dual-{0,1,2}; do
                 if on_hosts; then
-                        [ "$(processors "kafka@$node.service")" != 0.02 ] || echo "$node"
+                        [ "$(processors "kafka@$node.service")" != 0.01 ] || echo "$node"
                 else
                         kubectl get "pod/$node-0" "statefulset/$node" --ignore-not-found -o json |
-                                jq -r --arg node "$node" 'select(any(.items[].spec | .template.spec // . | .containers[0].resources.limits.cpu; . == "20m")) | $node'
+                                jq -r --arg node "$node" 'select(any(.items[].spec | .template.spec // . | .containers[0].resources.limits.cpu; . == "10m")) | $node'
                 fi
         done
 }
@@ -30,8 +30,8 @@ must "a topic with three replicas is created" new_topic counted 3 3
 must "the load starts" load_start counted
 before=$(processes)
 
-check "the preview shows that the nodes take turns" eval 'limited "cpu: 20m" | millctl plan -o wide -f - | tee /dev/stderr | contains "comes first"'
-must "a limit of 20m reaches a node" eval 'apply limited "cpu: 20m" && wait_for 150 "the first node" is_any_starved'
+check "the preview shows that the nodes take turns" eval 'limited "cpu: 10m" | millctl plan -o wide -f - | tee /dev/stderr | contains "comes first"'
+must "a limit of 10m reaches a node" eval 'apply limited "cpu: 10m" && wait_for 150 "the first node" is_any_starved'
 first=$(starved)
 check "the limit reaches only one node, and no other template" same 1 "$(wc -l <<<"$first")"
 check "the limit needs no restart" still_run "$before"

@@ -70,6 +70,7 @@ else
 fi
 must "the cluster settles after the recovery" settles
 check "the status and the disks have the voters' ids from before the loss" eval 'records_disks && same "$voters" "$(recorded)"'
+! on_hosts || check "the daemon logs the recovery's election" says 'topics elect "--unclean"' daemon_log
 check "every message has outlasted the recovery" holds orders 300
 check "the recovered cluster takes new messages" eval 'write && holds orders 600'
 must "the scenario's topic is deleted" millctl kafka topics delete orders --yes

@@ -47,13 +47,18 @@ int recovery_elect(const Recovery *recovery, const char *survivors, MrTree *answ
         const char *ns = ctl->options.ns;
         Admin admin = {.ctl = ctl,
                        .options = mr_tree_new_map(),
+                       .words = mr_tree_new_list(),
                        .rows = mr_tree_new_list(),
                        .problems = mr_tree_new_list()};
 
+        mr_tree_append(admin.words, mr_tree_new_string("topics"));
+        mr_tree_append(admin.words, mr_tree_new_string("elect"));
         mr_tree_append(mr_tree_need_list(admin.options, "cluster"),
                        mr_tree_new_string(recovery->cluster));
         mr_tree_append(mr_tree_need_list(admin.options, "unclean"), mr_tree_new_string(""));
-        int r = admin_connect(&admin, err);
+        int r = admin_choose(&admin, err);
+        if (r >= 0)
+                r = admin_connect(&admin, err);
         if (r >= 0)
                 r = brokers_check(&admin, survivors, err);
         if (r >= 0)

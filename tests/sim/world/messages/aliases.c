@@ -11,9 +11,9 @@ void sim_kubernetes_use_aliases(Sim *sim) {
         sim_watch_use_aliases(sim->kafka->kubernetes->watch);
 }
 
-/* Only aliases need an address here. */
+/* Only aliases need an address here. The write of a hand-back has no name in its body. */
 void aliases_assign_address(SimKafka *kafka, MrTree *service, const MrTree *former) {
-        if (!mr_ends_with(object_name(service), "-alias"))
+        if (!mr_ends_with(object_name(service) ?: "", "-alias"))
                 return;
         const char *old = text_at(former, "spec.clusterIPs[0]");
         _cleanup_free_ char *address = mr_strf("fd00::%x", (unsigned) ++kafka->n_serials);

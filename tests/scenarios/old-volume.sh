@@ -38,8 +38,7 @@ check "removing the annotation withdraws the discard" eval 'annotate "sts/$added
 
 must "etcd goes back under a running daemon" restore
 check "the daemon sees that the broker's partition is offline" status_becomes verdict.state Offline 90
-# For this daemon the restored spec is a scale-down. So the broker stays, because it has a partition.
-check "the removal of the broker waits for an approval" status_becomes 'approvals | length' 1
+check "the daemon takes the restored spec" wait_for 60 "the spec" eval 'daemon_log | contains "pool more replicas 1 → 0"'
 check "the broker gets no empty claim" is_absent kubectl get "pvc/data-$added"
 
 must "etcd goes back without a daemon" goes_back

@@ -87,7 +87,7 @@ check "a user has its team's transactional ids" gets "done" shop.app transact sh
 check "a user reads in its team's group" gets "apple apple" shop.app read shop.orders shop.readers
 check "a user with a certificate writes to its team's topic" eval 'soon "done" billing.app write billing.invoices invoice && gets "done" billing.app write billing.invoices paid'
 check "a user reads a topic that the owner has granted" gets "invoice paid" shop.app read billing.invoices shop.readers
-check "Kafka Streams counts exactly once, and purges its repartition topic" gets "{apple=2}" shop.app count shop.orders shop.totals
+check "Kafka Streams counts exactly once, and purges its repartition topic" gets "{apple=2}" shop.app count shop.orders shop.totals 2
 check "the team's quota is its user's default" gets "[{producer_byte_rate=5242880.0}]" auditor quota shop.app
 check "a user within its quota is not throttled" gets "not throttled" shop.app flood shop.orders
 

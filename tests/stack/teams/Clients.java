@@ -90,8 +90,8 @@ public class Clients {
         }
     }
 
-    /** Counts the texts of a topic exactly once, through a repartition topic and a changelog, until it has purged the first. */
-    static String count(String topic, String id) throws Exception {
+    /** Counts the texts of a topic exactly once, through a repartition topic and a changelog. Ends after `total` texts and a purge. */
+    static String count(String topic, String id, int total) throws Exception {
         var counts = new ConcurrentSkipListMap<String, Long>();
         var failure = new CompletableFuture<>();
         var builder = new StreamsBuilder();
@@ -109,7 +109,7 @@ public class Clients {
             await(() -> {
                 failure.getNow(null);
                 Thread.sleep(POLL.toMillis());
-                return !counts.isEmpty() && isPurged(admin, id + "-words-repartition");
+                return counts.values().stream().mapToLong(n -> n).sum() >= total && isPurged(admin, id + "-words-repartition");
             });
             return counts.toString();
         }
@@ -152,7 +152,7 @@ public class Clients {
         case "transact": return transact(words[2], words[3], words[4]);
         case "flood": return flood(words[2]);
         case "read": return read(words[2], words[3]);
-        case "count": return count(words[2], words[3]);
+        case "count": return count(words[2], words[3], Integer.parseInt(words[4]));
         default:
             try (var admin = Admin.create(options())) {
                 return administer(admin, words[1], words[words.length - 1]);

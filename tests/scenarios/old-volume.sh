@@ -45,7 +45,8 @@ must "etcd goes back without a daemon" goes_back
 check "the verdict advises to restore the broker's volume first" verdict_says "restore its old volume"
 check "the broker that is added again gets no claim" is_held_back
 check "it starts when its old volume is claimed" settle claim_old_volume
-check "its partition has every message" holds only 100
+# The broker's name may not resolve at once.
+check "its partition has every message" wait_for 30 "the messages" holds only 100
 
 must "etcd goes back again, and the old volume is lost" eval 'goes_back && kubectl delete "pv/$volume"'
 check "the broker waits again" is_held_back

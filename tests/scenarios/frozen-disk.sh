@@ -12,7 +12,8 @@ readiness() { h1 curl -s -w '%{http_code}' --unix-socket /run/millrace/api.sock 
 for name in h2 h3; do must "$name gets a data disk" eval "disk_new $name 3G && disk_mount $name $name /var/lib/millrace-data"; done
 must "the daemon's state gets a disk" eval 'disk_new state 32M -e remount-ro && h1 systemctl stop millraced &&
         disk_take_over state h1 /var/lib/millrace && h1 systemctl start millraced && wait_for 60 "the daemon" ctl get kafka'
-cluster_up brokers 3
+# By default, Kafka drops a frozen follower from the in-sync replicas after 30 s. ok-to-stop would then name that, not the disk.
+small_options="$small_options, replica.lag.time.max.ms: 300000" cluster_up brokers 3
 must "the load starts" eval 'new_topic counted 3 3 && new_topic spare 3 3 && load_start counted'
 stuck=h2
 [ "$(host_of my-cluster-voter-100)" != h2 ] || stuck=h3

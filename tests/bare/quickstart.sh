@@ -71,4 +71,4 @@ check "quickstart enter fails after quickstart remove" eval 'has_line "its host 
 inside 'tests/run; echo "tests: $?"' 2>&1 </dev/null | tee "$scratch/said" | sed -u 's/^/# /'
 check "tests/run passes" has_line '^tests: 0$'
 check "tests/run has run a real cluster" has_line '^passed  journeys/tenants '
-check "tests/run skips only the formatter" lacks -P '^skipped: (?!lint/format)' -- cat "$scratch/said"
+check "tests/run skips only the formatter and what needs the history" lacks -P '^skipped: (?!lint/format|.*: it needs a full clone$)' -- cat "$scratch/said"

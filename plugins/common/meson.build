@@ -8,6 +8,7 @@ operand_common_sources += effect_sources + files(
   'cron.c',
   'desired.c',
   'former.c',
+  'in-force.c',
   'probe.c',
   'secret-keys.c',
   'tags.c',

@@ -1,0 +1,29 @@
+#pragma once
+
+/* What the nodes of a Kafka run. A spec reaches them one restart at a time, and a roll may wait for
+ * days. So whatever depends on a cluster asks here before it relies on the spec.
+ *
+ * The answer comes from the platform's observation and not from a status, so it is never older than
+ * the spec, and it covers a cluster in another namespace. It has the settings that need a restart.
+ * A dynamic option is not among them. */
+
+#include "facts.h"
+
+/* One configuration that a node runs, or that it would start with. A node in its turn has both. */
+typedef struct InForce {
+        const MrNodeFact *node;
+        const MrTree *settings; /* a map, never NULL */
+        bool is_broker;
+        size_t cursor;
+} InForce;
+
+/* Skips a node whose settings are unknown, such as a foreign one. `kafka` may be NULL. */
+bool in_force_next(const MrFacts *facts, const MrResource *kafka, InForce *one);
+
+#define IN_FORCE_EACH(one, facts, kafka)                                                           \
+        for (InForce one = {}; in_force_next((facts), (kafka), &(one));)
+
+/* NULL: the option is not set. */
+static inline const char *in_force_get(const InForce *one, const char *key) {
+        return mr_tree_get_string(one->settings, key);
+}

@@ -79,7 +79,7 @@ static void expect_passwords(Slip *slip, const char *name, char *counts) {
         const SimKafka *kafka = slip->sim->kafka;
         const MrTree *user = mr_tree_get(kafka->clusters.items[kafka->clusters.n - 1]->users, name);
         _cleanup_free_ char *has =
-                mr_strf("%d %zu", !!mr_tree_get(user, "password"), tree_count(user, "former"));
+                mr_strf("%d %zu", !!mr_tree_get(user, "credential"), tree_count(user, "former"));
 
         if (!mr_streq(has, counts))
                 sim_violated(slip->sim, "Progress: the present and former passwords of %s are %s",

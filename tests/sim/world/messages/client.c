@@ -157,6 +157,8 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
                                       request->take_body, response});
         if (is_step)
                 service_after(sim->kafka, NULL, kafka_message(request->api)->name);
+        if (write && sim->kafka->observe)
+                sim->kafka->observe(sim, sim->kafka->observer);
         if (decode(call, response) < 0)
                 sim_violated(sim, "the simulated Kafka gives a malformed %s: %s",
                              kafka_message(request->api)->name, mr_error_text(&call->failure.err));

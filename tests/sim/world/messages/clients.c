@@ -55,7 +55,7 @@ static bool is_name_of_pod(const SimKafka *kafka, const char *host, const SimPro
                is_endpoint(mr_tree_get(objects_of(kafka, "Service"), service), pod);
 }
 
-static bool leads_to(const SimKafka *kafka, const char *address, const SimProcess *process) {
+bool address_leads_to(const SimKafka *kafka, const char *address, const SimProcess *process) {
         _cleanup_free_ char *host = mr_strndup(address, strcspn(address, ":"));
 
         return kafka->kubernetes ? is_name_of_pod(kafka, host, process)
@@ -69,7 +69,7 @@ static bool is_found(const SimKafka *kafka, const SimProcess *process) {
                 mr_strdup(mr_tree_get_string(process->file, "advertised.listeners"));
 
         for (char *rest = list, *item; (item = strsep(&rest, ","));)
-                if (!leads_to(kafka, strstr(item, "://") + strlen("://"), process))
+                if (!address_leads_to(kafka, strstr(item, "://") + strlen("://"), process))
                         return false;
         return true;
 }
@@ -80,7 +80,7 @@ static bool can_bootstrap(const SimKafka *kafka, const SimCluster *cluster, cons
         for (char *rest = list, *address; (address = strsep(&rest, ","));)
                 SIM_EACH (broker, cluster->brokers)
                         if (broker_process(cluster, broker->id) &&
-                            leads_to(kafka, address, broker->process) &&
+                            address_leads_to(kafka, address, broker->process) &&
                             (kafka->kubernetes || process_listens(broker->process, address)))
                                 return true;
         return false;

@@ -51,6 +51,8 @@ static void tick(Sim *sim, void *data _unused_) {
         quorum_review(kafka);
         SIM_EACH (cluster, kafka->clusters) {
                 brokers_review(kafka, cluster);
+                if (kafka->observe)
+                        kafka->observe(sim, kafka->observer);
                 PARTITION_EACH (partition, cluster) {
                         partition_review(kafka, partition);
                         produce(kafka, partition);
@@ -190,6 +192,7 @@ SimCluster *cluster_free(SimCluster *cluster) {
         mr_tree_free(cluster->configs);
         mr_tree_free(cluster->quotas);
         mr_tree_free(cluster->users);
+        mr_tree_free(cluster->acls);
         free(cluster->owner);
         free(cluster);
         return NULL;

@@ -8,7 +8,7 @@
  * name. ledger.c checks it, and wishes.c and consent.c say what counts as asking. A test can also
  * turn on the invariants of restarts.c, service.c and truth.c.
  *
- * Not modelled: the migration from ZooKeeper, ACLs, the page cache, and retention by size.
+ * Not modelled: the migration from ZooKeeper, the page cache, and retention by size.
  * The name of a cluster must have no dash. */
 
 #include "election.h"
@@ -45,6 +45,8 @@ typedef struct SimMessages {
         uint64_t bits[SIM_MESSAGES_MAX / 64];
 } SimMessages;
 
+typedef enum SimLoss { SIM_LOST_NOWHERE, SIM_LOST_IN_BROKER, SIM_LOST_IN_SNAPSHOT } SimLoss;
+
 typedef struct SimDisk {
         char *name; /* of its claim; an ephemeral one has the name that a claim would have */
         char *node; /* that last used it; may be NULL */
@@ -68,6 +70,9 @@ typedef struct SimDisk {
         bool is_of_voter;    /* a controller or a ZooKeeper server wrote that */
         int64_t clean_epoch; /* of the broker that shut down cleanly on it; 0: none */
         bool needs_recovery; /* see load.c */
+        /* See users.c: */
+        int64_t passwords_lost_before; /* the serial up to which its snapshot lacks them */
+        SimLoss next_loss;
 } SimDisk;
 
 typedef struct SimLog {
@@ -136,8 +141,10 @@ struct SimProcess {
         SimCluster *cluster; /* that it has joined */
         bool is_ready;       /* its ports are open */
         bool has_ended;
-        int64_t fetched_ms;  /* when it last fetched the metadata */
-        const char *failure; /* why it exits by itself; its platform then ends it */
+        uint64_t started_usec;
+        int64_t fetched_ms;            /* when it last fetched the metadata */
+        const char *failure;           /* why it exits by itself; its platform then ends it */
+        int64_t passwords_lost_before; /* the serial up to which its broker lacks them */
         /* Its certificate lacks a name; see names.c: */
         bool is_refused;       /* by other nodes and the daemon */
         bool fails_clients;    /* on a listener */
@@ -180,6 +187,7 @@ struct SimCluster {
         MrTree *configs;         /* ID → {KEY: VALUE}; "" is for all brokers */
         MrTree *quotas;          /* of the default user */
         MrTree *users;           /* see users.c; may be NULL */
+        MrTree *acls;            /* see acls.c; may be NULL */
         size_t n_working_voters; /* before the step; see quorum_count_if_working() */
         SIM_ARRAY(SimBroker) brokers;
         SIM_ARRAY(SimKafkaTopic) topics;
@@ -213,6 +221,9 @@ struct SimKafka {
         bool checks_service, checks_truth;
         uint64_t fault_usec;  /* of the last fault; 0: the user has asked for something since */
         uint64_t served_usec; /* when clients last got all that they need */
+        /* Called after each write to Kafka, and before brokers delete old messages. May be NULL. */
+        SimFunction observe;
+        void *observer;
         /* With two daemons: */
         bool is_split; /* hosts and pods cannot talk */
         void (*on_write)(Sim *daemon, const char *api, const MrTree *body); /* may be NULL */

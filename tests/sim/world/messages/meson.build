@@ -1,5 +1,7 @@
 sim_sources += files(
+  'acls.c',
   'aliases.c',
+  'applications.c',
   'aside.c',
   'brokers.c',
   'client.c',

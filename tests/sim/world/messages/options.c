@@ -12,6 +12,7 @@ typedef struct Option {
 /* Synonyms follow each other by falling precedence. */
 static const Option table[] = {
         {"cleanup.policy", "log.cleanup.policy", "delete"},
+        {"max.message.bytes", "message.max.bytes", "1048588"},
         {MINIMUM, MINIMUM, "1"},
         {"retention.bytes", "log.retention.bytes", "-1"},
         {"retention.ms", "log.retention.ms"},
@@ -87,6 +88,10 @@ int64_t options_retention_ms(SimOptions options) {
         const int64_t ms = number_of(in_force(options, "retention.ms"));
 
         return ms < 0 || !strstr(in_force(options, "cleanup.policy").text, "delete") ? FOREVER : ms;
+}
+
+int64_t options_message_bytes(SimOptions options) {
+        return number_of(in_force(options, "max.message.bytes"));
 }
 
 size_t options_minimum(SimOptions options) {

@@ -91,6 +91,7 @@ typedef struct SimOptions {
 
 SimOptions options_of(const SimProcess *process, const SimKafkaTopic *topic);
 int64_t options_retention_ms(SimOptions options);
+int64_t options_message_bytes(SimOptions options);
 size_t options_minimum(SimOptions options);
 bool options_allow_unclean(SimOptions options);
 /* Adds the entries of a DescribeConfigs result: of the topic if there is one. */
@@ -128,6 +129,9 @@ bool process_catches_up(const SimKafka *kafka, const SimProcess *process);
 /* patience.c. Call it before a large broker ends. It also works in a world without messages. */
 void patience_check_stop(Sim *sim, const char *node, bool is_killed);
 
+/* clients.c. Whether the host of "HOST:PORT" leads to the process. */
+bool address_leads_to(const SimKafka *kafka, const char *address, const SimProcess *process);
+
 /* truth.c */
 void truth_review(SimKafka *kafka);
 
@@ -140,6 +144,7 @@ void ledger_owe_again(SimKafka *kafka); /* all that was set aside is back */
 void ledger_check(SimKafka *kafka);
 
 /* wishes.c */
+MrTree *wishes_as_text(const MrTree *config);
 void wishes_follow(void *userdata, const StoreEvent *event);
 void wishes_review(SimKafka *kafka);
 bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster);
@@ -169,6 +174,13 @@ SimHandler writes_handler(KafkaApi api);
 /* users.c */
 void users_describe(const SimRequest *r);
 void users_alter(const SimRequest *r);
+void users_load(SimKafka *kafka, SimProcess *process); /* it starts */
+bool users_accept(const SimProcess *process, const char *name, const char *password);
+/* acls.c */
+void acls_describe(const SimRequest *r);
+void acls_create(const SimRequest *r);
+void acls_delete(const SimRequest *r);
+bool acls_allow(const SimProcess *process, const char *principal, const char *topic, bool reads);
 MrTree *ids_tree(const SimIds *ids);
 
 /* hosts.c and kubernetes.c */

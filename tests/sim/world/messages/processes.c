@@ -38,7 +38,7 @@ void disk_erase(SimKafka *kafka, SimDisk *disk) {
         disk->is_formatted = disk->is_of_voter = disk->is_unlinked = false;
         disk->founders = mr_tree_free(disk->founders);
         disk->cluster = NULL;
-        disk->clean_epoch = 0;
+        disk->clean_epoch = disk->passwords_lost_before = 0;
         disk->cluster_id[0] = '\0';
 }
 
@@ -236,6 +236,7 @@ SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch) {
                 .version = mr_strdup(launch->version),
                 .file = read_properties(launch->properties),
                 .loggers = mr_tree_new_map(),
+                .started_usec = kafka->sim->now,
         };
         (launch->is_zookeeper ? configure_zookeeper : configure_kafka)(process);
         open_dirs(process, launch);
@@ -254,6 +255,7 @@ SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch) {
         if (process->failure)
                 return process;
         model_changed(kafka, "%s runs with id %d", process->name, process->id);
+        users_load(kafka, process);
         names_check_start(kafka, process);
         load_start(kafka, process);
         return process;

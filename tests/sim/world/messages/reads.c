@@ -273,13 +273,10 @@ static void describe_quotas(const SimRequest *r) {
                             "value", mr_tree_copy(value));
 }
 
-static void list_nothing(const SimRequest *r _unused_) {
-}
-
 SimHandler reads_handler(KafkaApi api) {
         static const SimHandler handlers[] = {
                 [KAFKA_API_VERSIONS] = api_versions,
-                [KAFKA_DESCRIBE_ACLS] = list_nothing,
+                [KAFKA_DESCRIBE_ACLS] = acls_describe,
                 [KAFKA_DESCRIBE_CLIENT_QUOTAS] = describe_quotas,
                 [KAFKA_DESCRIBE_CLUSTER] = describe_cluster,
                 [KAFKA_DESCRIBE_CONFIGS] = describe_configs,

@@ -26,7 +26,7 @@ static bool is_about(const MrTree *resource, const SimKafkaTopic *topic) {
 }
 
 /* YAML has numbers and booleans where Kafka has only text. */
-static MrTree *as_text(const MrTree *config) {
+MrTree *wishes_as_text(const MrTree *config) {
         MrTree *texts = mr_tree_new_map();
 
         TREE_EACH (value, config) {
@@ -231,8 +231,8 @@ void wishes_follow(void *userdata, const StoreEvent *event) {
         MrTree *resource = mr_tree_set(kafka->documents, key, mr_json_parse(event->json));
 
         mr_tree_set(resource, "options",
-                    as_text(mr_tree_find(resource, "spec.kafka.config", false)
-                                    ?: mr_tree_find(resource, "spec.config", false)));
+                    wishes_as_text(mr_tree_find(resource, "spec.kafka.config", false)
+                                           ?: mr_tree_find(resource, "spec.config", false)));
         review_all(kafka);
         if (is_deleted(resource))
                 note_deletion(kafka, event, resource);

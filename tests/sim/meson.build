@@ -9,6 +9,7 @@ sim_tests += [
   'claim-changes',
   'clones',
   'cluster-stop',
+  'commits',
   'crash',
   'deletions',
   'disks',
@@ -99,6 +100,7 @@ sim_tests += [
   'wording',
 ]
 
+subdir('commits')
 subdir('slips')
 subdir('world')
 
@@ -110,7 +112,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
 sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
   'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops',
   'clones']
-sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
+sim_longest = ['commits', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',
   'stalls', 'volumes', 'votes']

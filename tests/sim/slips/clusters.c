@@ -99,6 +99,13 @@ const SlipCluster slip_clusters[] = {
         {},
 };
 
+const SlipCluster *slip_cluster(const char *name) {
+        for (const SlipCluster *cluster = slip_clusters; cluster->name; cluster++)
+                if (mr_streq(cluster->name, name))
+                        return cluster;
+        return NULL;
+}
+
 MrTree *slip_documents(const SlipCluster *cluster) {
         _cleanup_free_ char *yaml = mr_strf("%s%s", cluster->yaml, TOPICS);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
@@ -228,6 +235,15 @@ void slip_adopt(Slip *slip, size_t n_nodes) {
                 sim_run(sim, 30 * SIM_SEC);
 }
 
+Slip slip_set_up_empty(const SlipCluster *cluster, uint64_t seed) {
+        Slip slip = {sim_new(seed), slip_documents(cluster), mr_tree_new_map()};
+
+        start(slip.sim, cluster->platform, cluster->n_machines);
+        if (mr_starts_with(cluster->name, "aliases-"))
+                sim_kubernetes_use_aliases(slip.sim);
+        return slip;
+}
+
 static Slip set_up(const SlipCluster *cluster, uint64_t seed, bool has_past) {
         if (cluster->n_adopted > 0) {
                 Slip foreign = set_up_foreign(seed, cluster->yaml, cluster->n_machines);
@@ -236,14 +252,10 @@ static Slip set_up(const SlipCluster *cluster, uint64_t seed, bool has_past) {
                         slip_play(&foreign, "finish");
                 return foreign;
         }
-        Slip slip = {sim_new(seed), slip_documents(cluster), mr_tree_new_map()};
-        Sim *sim = slip.sim;
+        Slip slip = slip_set_up_empty(cluster, seed);
 
-        start(sim, cluster->platform, cluster->n_machines);
-        if (mr_starts_with(cluster->name, "aliases-"))
-                sim_kubernetes_use_aliases(sim);
         create(&slip, has_past);
-        fill(sim);
+        fill(slip.sim);
         return slip;
 }
 

@@ -62,7 +62,9 @@ extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_inputs
 extern const SlipStep slip_doubts[], slip_past[], slip_ports[];
 
 /* clusters.c. The caller frees the documents. */
+const SlipCluster *slip_cluster(const char *name); /* NULL: there is none */
 MrTree *slip_documents(const SlipCluster *cluster);
+Slip slip_set_up_empty(const SlipCluster *cluster, uint64_t seed); /* only its platform */
 Slip slip_set_up(const SlipCluster *cluster, uint64_t seed);
 /* It has a snapshot too. Unless it is adopted, that has shorter retentions and a deleted user. */
 Slip slip_set_up_with_past(const SlipCluster *cluster, uint64_t seed);

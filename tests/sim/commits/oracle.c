@@ -1,0 +1,382 @@
+/* Tries every application whenever the world has changed. An application is a port, a protocol and
+ * a login that some set has had, with a request for a topic. Another one reads the Secret of the
+ * KafkaAccess. The check fails
+ *
+ *   - if an application that all sets of the change serve is refused,
+ *   - if one that no set serves gets in, or
+ *   - if a broker would delete a message that all sets keep.
+ *
+ * These are all its exceptions:
+ *
+ *   - A topic that needs all its replicas takes no writes during a restart.
+ *   - Documents that arrive one by one form mixed sets, and those count too. So an order that
+ *     removes before it adds is excused. It still excuses no deleted message.
+ *   - A broker that has lost its passwords may refuse them for REPAIR_USEC.
+ *   - A KafkaAccess needs a listener that the change keeps: the one that it uses, or each that it
+ *     may use afterwards.
+ *   - One set may give the login, and another the right. A new password works at once, also on
+ *     brokers that have no authorizer yet. */
+
+#include "commits.h"
+#include "sim/world/messages/objects.h"
+
+#define REPAIR_USEC (60 * SIM_SEC)
+
+static const char *const topics[] = {"orders", "pairs"};
+
+typedef struct Address {
+        Endpoint endpoint;
+        const char *bootstrap; /* when the last change ended; NULL: it had no such listener */
+} Address;
+
+typedef struct Credentials {
+        Login login;
+        const char *password; /* NULL: its Secret has had none yet */
+} Credentials;
+
+typedef struct Trial {
+        SimApplication application;
+        const Address *address; /* NULL: the Secret of the KafkaAccess has it */
+        const Credentials *credentials;
+        bool is_served;    /* by all sets; otherwise by none */
+        bool is_too_large; /* only its message keeps it out */
+} Trial;
+
+struct Oracle {
+        Sim *sim;
+        MrArena *arena;
+        MrTree *sets;   /* of the change, with the mixed ones */
+        MrTree *access; /* the Secret of the KafkaAccess */
+        TopicLimits least[MR_ELEMENTS(topics)];
+        int64_t most_bytes[MR_ELEMENTS(topics)];
+        SIM_ARRAY(Address) addresses;
+        SIM_ARRAY(Credentials) logins;
+        SIM_ARRAY(Trial) trials;
+        const Address *accessed; /* by the KafkaAccess when the last change ended; may be NULL */
+        uint64_t checked;        /* the state of the world at the last check; 0: there was none */
+};
+
+/* --- what the sets expect */
+
+static bool is_same(Endpoint a, Endpoint b) {
+        return a.port == b.port && mr_streq(a.protocol, b.protocol);
+}
+
+static bool serves(const MrTree *set, Endpoint endpoint, Login login, const SimApplication *a) {
+        const char *name = set_authenticates(set, endpoint, login);
+
+        return name && set_has_user(set, login) && set_authorizes(set, name, a->topic, a->reads);
+}
+
+static bool all_serve(const Oracle *o, Endpoint endpoint, Login login, const SimApplication *a) {
+        TREE_EACH (set, o->sets)
+                if (!serves(set, endpoint, login, a))
+                        return false;
+        return true;
+}
+
+static bool any_serves(const Oracle *o, Endpoint endpoint, Login login, const SimApplication *a) {
+        TREE_EACH (set, o->sets) {
+                const char *name = set_authenticates(set, endpoint, login);
+                TREE_EACH (other, o->sets)
+                        if (name && set_authorizes(other, name, a->topic, a->reads))
+                                return true;
+        }
+        return false;
+}
+
+/* Whether all sets serve the application at each listener that this one offers. */
+static bool keeps_offers(const Oracle *o, const MrTree *set, Login login, const SimApplication *a) {
+        TREE_EACH (listener, set_listeners(set))
+                if (set_offers_access(set, login, listener) &&
+                    !all_serve(o, endpoint_of(listener), login, a))
+                        return false;
+        return true;
+}
+
+static bool serves_by_access(const MrTree *set, Login login, const SimApplication *a) {
+        TREE_EACH (listener, set_listeners(set))
+                if (set_offers_access(set, login, listener))
+                        return serves(set, endpoint_of(listener), login, a);
+        return false;
+}
+
+static bool all_serve_by_access(const Oracle *o, Login login, const SimApplication *a) {
+        const bool keeps_listener = o->accessed && all_serve(o, o->accessed->endpoint, login, a);
+
+        TREE_EACH (set, o->sets)
+                if (!serves_by_access(set, login, a) ||
+                    (set_at > 0 && !keeps_listener && !keeps_offers(o, set, login, a)))
+                        return false;
+        return true;
+}
+
+static void add_trials(Oracle *o, const Credentials *credentials, size_t topic, bool reads) {
+        const Login login = credentials->login;
+        SimApplication a = {.user = login.name,
+                            .topic = topics[topic],
+                            .reads = reads,
+                            .bytes = o->least[topic].message_bytes};
+
+        if (all_serve_by_access(o, login, &a))
+                *SIM_APPEND(o->trials, Trial) = (Trial){a, NULL, credentials, true};
+        SIM_EACH (address, o->addresses) {
+                Trial trial = {a, address, credentials};
+                if (login.is_scram != mr_starts_with(address->endpoint.protocol, "SASL_") ||
+                    (login.name && mr_streq(address->endpoint.protocol, "PLAINTEXT")))
+                        continue;
+                trial.application.protocol = address->endpoint.protocol;
+                trial.is_served = all_serve(o, address->endpoint, login, &a);
+                if (trial.is_served || !any_serves(o, address->endpoint, login, &a))
+                        *SIM_APPEND(o->trials, Trial) = trial;
+                trial.application.bytes = o->most_bytes[topic] + 1;
+                if (trial.is_served && !reads)
+                        *SIM_APPEND(o->trials, Trial) = (Trial){trial.application, address,
+                                                                credentials, .is_too_large = true};
+        }
+}
+
+static void plan_trials(Oracle *o) {
+        SIM_EACH (trial, o->trials)
+                free(trial);
+        o->trials.n = 0;
+        o->checked = 0;
+        SIM_EACH (credentials, o->logins)
+                for (size_t i = 0; i < 2 * MR_ELEMENTS(topics); i++)
+                        add_trials(o, credentials, i / 2, i % 2);
+}
+
+/* --- what the world does */
+
+static int add_value(void *userdata, const char *ns _unused_, const char *name _unused_,
+                     const char *key, const void *data, size_t size) {
+        mr_tree_set(userdata, key, mr_tree_new_string_n(data, strnlen(data, size)));
+        return 0;
+}
+
+static MrTree *secret_of(const Oracle *o, const char *name) {
+        MrTree *values = mr_tree_new_map();
+
+        (void) store_secret_each(o->sim->store, "default", name, add_value, values, NULL);
+        return values;
+}
+
+static void read_password(Oracle *o, Credentials *credentials) {
+        _cleanup_(mr_tree_freep) MrTree *secret = secret_of(o, credentials->login.resource);
+        const char *password = mr_tree_get_string(secret, "password");
+
+        if (password)
+                credentials->password = mr_arena_strdup(o->arena, password);
+}
+
+static bool is_excused(const Oracle *o, const Trial *trial, const char *why) {
+        for (size_t i = 0; i < MR_ELEMENTS(topics); i++)
+                if (topics[i] == trial->application.topic && !o->least[i].survives_restart &&
+                    strstr(why, "too few replicas"))
+                        return true;
+        RUNNING_EACH (process, o->sim->kafka)
+                if (process->passwords_lost_before > 0 && mr_starts_with(why, process->name) &&
+                    strstr(why, "refuses the password") &&
+                    o->sim->now < process->started_usec + REPAIR_USEC)
+                        return true;
+        return false;
+}
+
+static char *refusal_of(const Oracle *o, const Trial *trial) {
+        SimApplication a = trial->application;
+
+        if (trial->address) {
+                a.bootstrap = trial->address->bootstrap;
+                a.password = trial->credentials->password;
+        } else {
+                a.bootstrap = mr_tree_get_string(o->access, "bootstrap.servers");
+                a.protocol = mr_tree_get_string(o->access, "security.protocol");
+                a.password = mr_tree_get_string(o->access, "password");
+                if (!mr_tree_get(o->access, "ssl.keystore.crt"))
+                        a.user = mr_tree_get_string(o->access, "username");
+        }
+        return a.bootstrap ? sim_application_refusal(o->sim, &a) : mr_strdup("it has no address");
+}
+
+static void report(const Oracle *o, const Trial *trial, const char *what, const char *detail) {
+        const SimApplication *a = &trial->application;
+        _cleanup_free_ char *where =
+                trial->address ? mr_strf("%s port %d", a->protocol, trial->address->endpoint.port)
+                               : mr_strdup("the KafkaAccess");
+
+        sim_violated(o->sim, "%s: %s %s %s through %s%s: %s", what, a->user ?: "ANONYMOUS",
+                     a->reads ? "reads" : "writes", a->topic, where,
+                     mr_tree_size(o->sets) == 1 ? " after the change" : "", detail);
+}
+
+/* Returns whether the outcome can change with time alone. */
+static bool run_trial(const Oracle *o, const Trial *trial) {
+        if (trial->is_served) {
+                _cleanup_free_ char *why = refusal_of(o, trial);
+                if (why && !is_excused(o, trial, why))
+                        report(o, trial, "Refused", why);
+                return why;
+        }
+        SimApplication a = trial->application;
+        a.password = trial->credentials->password;
+        const SimProcess *broker = sim_application_entry(o->sim, &a, trial->address->endpoint.port);
+
+        if (broker)
+                report(o, trial, trial->is_too_large ? "Too large, but let in" : "Let in",
+                       broker->name);
+        return false;
+}
+
+static void check_messages(const Oracle *o, const SimPartition *partition, int64_t kept_ms) {
+        SIM_EACH (broker, partition->topic->cluster->brokers) {
+                const SimProcess *process = broker_process(partition->topic->cluster, broker->id);
+                const SimLog *log = log_find(partition, process);
+                if (!log)
+                        continue;
+                const int64_t ms = options_retention_ms(options_of(process, partition->topic));
+                SimMessages kept = log->messages, left = log->messages;
+                messages_drop_older(&kept, partition, kept_ms);
+                messages_drop_older(&left, partition, ms);
+                if (messages_count(&left) < messages_count(&kept))
+                        sim_violated(o->sim, "Deleted: %s keeps %s for only %" PRId64 " hours",
+                                     process->name, partition->topic->name, ms / 3600000);
+        }
+}
+
+static void observe(Sim *sim, void *data) {
+        Oracle *o = data;
+        const SimKafka *kafka = sim->kafka;
+        const uint64_t state =
+                kafka->n_changes + (uint64_t) (kafka->kubernetes ? kafka->kubernetes->version : 0);
+        _cleanup_(mr_tree_freep) MrTree *former = o->access;
+
+        o->access = secret_of(o, "access");
+        if (state == o->checked && mr_tree_equal(former, o->access))
+                return;
+        o->checked = state;
+        SIM_EACH (credentials, o->logins)
+                if (credentials->login.is_scram && !credentials->password)
+                        read_password(o, credentials);
+        SIM_EACH (trial, o->trials)
+                if (run_trial(o, trial))
+                        o->checked = 0;
+        for (size_t i = 0; i < MR_ELEMENTS(topics); i++)
+                PARTITION_EACH (partition, kafka->clusters.items[0])
+                        if (mr_streq(partition->topic->name, topics[i]))
+                                check_messages(o, partition, o->least[i].retention_ms);
+}
+
+/* --- the sets of a change */
+
+static Address *need_address(Oracle *o, const MrTree *listener) {
+        SIM_EACH (address, o->addresses)
+                if (is_same(address->endpoint, endpoint_of(listener)))
+                        return address;
+        Address *address = SIM_APPEND(o->addresses, Address);
+
+        address->endpoint = endpoint_of(listener);
+        return address;
+}
+
+static void need_login(Oracle *o, Login login) {
+        SIM_EACH (known, o->logins)
+                if (mr_streq(known->login.name, login.name) &&
+                    mr_streq(known->login.resource, login.resource))
+                        return;
+        SIM_APPEND(o->logins, Credentials)->login = login;
+}
+
+static void add_limits(Oracle *o, const MrTree *set, size_t topic, bool is_mix) {
+        const TopicLimits limits = set_limits(set, topics[topic]);
+        TopicLimits *least = &o->least[topic];
+
+        if (mr_tree_size(o->sets) == 0) {
+                *least = limits;
+                o->most_bytes[topic] = 0;
+        }
+        if (!is_mix && limits.retention_ms < least->retention_ms)
+                least->retention_ms = limits.retention_ms;
+        if (limits.message_bytes < least->message_bytes)
+                least->message_bytes = limits.message_bytes;
+        if (limits.message_bytes > o->most_bytes[topic])
+                o->most_bytes[topic] = limits.message_bytes;
+        least->survives_restart &= limits.survives_restart;
+}
+
+static void add_set(Oracle *o, const MrTree *set, bool is_mix) {
+        for (size_t i = 0; i < MR_ELEMENTS(topics); i++)
+                add_limits(o, set, i, is_mix);
+        mr_tree_append(o->sets, mr_tree_copy(set));
+        TREE_EACH (listener, set_listeners(set))
+                need_address(o, listener);
+        TREE_EACH (document, set)
+                if (mr_streq(mr_tree_get_string(document, "kind"), "KafkaUser"))
+                        need_login(o, login_of(o->arena, document));
+        plan_trials(o);
+}
+
+void oracle_add(Oracle *oracle, const MrTree *set) {
+        add_set(oracle, set, false);
+}
+
+void oracle_add_mix(Oracle *oracle, const MrTree *set) {
+        add_set(oracle, set, true);
+}
+
+static void read_addresses(Oracle *o, const MrTree *set) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(o->sim, "Kafka", "c"),
+                                        *access = secret_of(o, "access");
+
+        o->accessed = NULL;
+        TREE_EACH (listener, set_listeners(set)) {
+                Address *address = need_address(o, listener);
+                const char *servers =
+                        mr_tree_get_string(mr_tree_element(mr_tree_get(status, "listeners"), "name",
+                                                           mr_tree_get_string(listener, "name")),
+                                           "bootstrapServers");
+                address->bootstrap = servers ? mr_arena_strdup(o->arena, servers) : NULL;
+                if (mr_streq(servers, mr_tree_get_string(access, "bootstrap.servers")))
+                        o->accessed = address;
+        }
+}
+
+void oracle_settle(Oracle *oracle, const MrTree *set) {
+        mr_tree_free(oracle->sets);
+        oracle->sets = mr_tree_new_list();
+        oracle_add(oracle, set);
+        read_addresses(oracle, set);
+        SIM_EACH (credentials, oracle->logins)
+                if (credentials->login.is_scram && set_has_user(set, credentials->login))
+                        read_password(oracle, credentials);
+        observe(oracle->sim, oracle);
+}
+
+Oracle *oracle_new(Sim *sim) {
+        Oracle *oracle = mr_new(Oracle, 1);
+
+        *oracle = (Oracle){sim, mr_arena_new(), mr_tree_new_list()};
+        need_login(oracle, (Login){});
+        sim->kafka->observe = observe;
+        sim->kafka->observer = oracle;
+        return oracle;
+}
+
+Oracle *oracle_free(Oracle *oracle) {
+        if (!oracle)
+                return NULL;
+        oracle->sim->kafka->observe = NULL;
+        SIM_EACH (trial, oracle->trials)
+                free(trial);
+        SIM_EACH (address, oracle->addresses)
+                free(address);
+        SIM_EACH (credentials, oracle->logins)
+                free(credentials);
+        free(oracle->trials.items);
+        free(oracle->addresses.items);
+        free(oracle->logins.items);
+        mr_tree_free(oracle->sets);
+        mr_tree_free(oracle->access);
+        mr_arena_free(oracle->arena);
+        free(oracle);
+        return NULL;
+}

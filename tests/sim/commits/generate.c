@@ -135,50 +135,125 @@ static void add_commit(Draw *d, const char *before, MrTree *take_settings) {
         move_to(d, take_settings);
 }
 
-static void add_forgetting(Draw *d, const char *before) {
-        const bool is_lasting = sim_chance(d->sim, 40), of_voter = sim_chance(d->sim, 30);
-        const size_t i = sim_random(d->sim, 3);
-
-        mr_buf_printf(&d->line, "%sforget%s %s", before, is_lasting ? "-for-good" : "",
-                      (of_voter ? d->cluster->voters[i] : NULL) ?: d->cluster->brokers[i]);
+static bool has_zookeeper(const Draw *d) {
+        return strstr(d->cluster->name, "zookeeper");
 }
 
-/* A commit, and what happens while it is under way. */
-static void add_change(Draw *d) {
-        _cleanup_(mr_tree_freep) MrTree *before = mr_tree_copy(d->settings);
-        const uint64_t course = sim_random(d->sim, 12);
-        const bool is_closed = course < 2;
+/* --- the courses of a change */
+
+static MrTree *next_settings(Draw *d) {
         MrTree *settings = draw_settings(d, 45);
 
         mr_tree_remove(settings, "pause");
-        if (is_closed || course == 2)
-                mr_tree_set_string(settings, is_closed ? "window" : "pause",
-                                   is_closed ? "closed" : "2m");
-        if (course == 3 && d->cluster->n_machines == 0)
-                mr_tree_set_string(settings, "brokers", "4");
-        if (course == 4 && (d->subjects & RIGHTS) && !strstr(d->cluster->name, "zookeeper")) {
-                add_forgetting(d, "; ");
-                mr_buf_printf(&d->line, " & starts 1 & wait %d", (int) sim_random(d->sim, 8));
-                return add_commit(d, " & ", settings);
-        }
-        add_commit(d, "; ", settings);
-        if (is_closed) {
-                mr_buf_puts(&d->line, "; commit window=-");
-                mr_tree_remove(d->settings, "window");
-        }
-        if (course >= 5 && course <= 8)
-                mr_buf_printf(&d->line, " & starts %d", 1 + (int) sim_random(d->sim, 4));
-        if (course == 5 || course == 6)
-                add_commit(d, " & ", TAKE(before));
-        if (course == 7)
-                add_commit(d, " & ", draw_settings(d, 30));
-        if (course == 8)
-                mr_buf_puts(&d->line, " & daemon");
+        return settings;
 }
 
+static void commit_with(Draw *d, const char *key, const char *value) {
+        MrTree *settings = next_settings(d);
+
+        mr_tree_set_string(settings, key, value);
+        add_commit(d, "; ", settings);
+}
+
+static void plainly(Draw *d) {
+        add_commit(d, "; ", next_settings(d));
+}
+
+static void in_closed_window(Draw *d) {
+        commit_with(d, "window", "closed");
+        if (sim_chance(d->sim, 25))
+                plainly(d);
+        mr_buf_puts(&d->line, "; commit window=-");
+        mr_tree_remove(d->settings, "window");
+}
+
+static void with_pauses(Draw *d) {
+        commit_with(d, "pause", "2m");
+}
+
+/* No later commit takes these two back. */
+static void with_new_broker(Draw *d) {
+        commit_with(d, "brokers", "4");
+}
+
+static void with_upgrade(Draw *d) {
+        commit_with(d, "version", has_zookeeper(d) ? NULL : "4.3.1");
+}
+
+static void begin_roll(Draw *d) {
+        plainly(d);
+        mr_buf_printf(&d->line, " & starts %d", 1 + (int) sim_random(d->sim, 4));
+}
+
+static void reverted(Draw *d) {
+        MrTree *before = mr_tree_copy(d->settings);
+
+        begin_roll(d);
+        add_commit(d, " & ", before);
+}
+
+static void overtaken(Draw *d) {
+        begin_roll(d);
+        add_commit(d, " & ", draw_settings(d, 30));
+}
+
+static void with_new_daemon(Draw *d) {
+        begin_roll(d);
+        mr_buf_puts(&d->line, " & daemon");
+}
+
+static void after_lost_passwords(Draw *d) {
+        const bool is_lasting = sim_chance(d->sim, 40), of_voter = sim_chance(d->sim, 30);
+        const size_t i = sim_random(d->sim, 3);
+
+        if (has_zookeeper(d) || !(d->subjects & (RIGHTS | LISTENERS)))
+                return plainly(d);
+        mr_buf_printf(&d->line, "; forget%s %s & starts 1", is_lasting ? "-for-good" : "",
+                      (of_voter ? d->cluster->voters[i] : NULL) ?: d->cluster->brokers[i]);
+        if (sim_chance(d->sim, 50))
+                mr_buf_printf(&d->line, " & wait %d", 1 + (int) sim_random(d->sim, 8));
+        add_commit(d, " & ", next_settings(d));
+}
+
+static void commit_acls(Draw *d, MrTree *take_settings, const char *value) {
+        mr_tree_remove(take_settings, "acls");
+        mr_tree_set_string(take_settings, "acls", value);
+        if (mr_tree_equal(take_settings, d->settings))
+                mr_tree_free(take_settings);
+        else
+                add_commit(d, "; ", take_settings);
+}
+
+/* Kafka keeps its ACLs while they are off, and lets nobody change them. */
+static void while_acls_are_off(Draw *d) {
+        if (!mr_tree_get(d->settings, "acls"))
+                return plainly(d);
+        commit_acls(d, mr_tree_copy(d->settings), NULL);
+        commit_acls(d, next_settings(d), NULL);
+        commit_acls(d, mr_tree_copy(d->settings), "on");
+}
+
+static void (*const courses[])(Draw *d) = {
+        plainly,
+        plainly,
+        in_closed_window,
+        in_closed_window,
+        with_pauses,
+        with_new_broker,
+        with_upgrade,
+        reverted,
+        reverted,
+        overtaken,
+        with_new_daemon,
+        after_lost_passwords,
+        while_acls_are_off,
+};
+
+/* --- a case */
+
 static unsigned draw_subject(Draw *d) {
-        static const unsigned subjects[] = {RETENTION, RETENTION, LIMITS,    RIGHTS,   RIGHTS,
-                                            RIGHTS,    RIGHTS,    LISTENERS, LISTENERS};
+        static const unsigned subjects[] = {RETENTION, RETENTION, RETENTION, LIMITS,    RIGHTS,
+                                            RIGHTS,    RIGHTS,    RIGHTS,    LISTENERS, LISTENERS};
 
         return subjects[sim_random(d->sim, MR_ELEMENTS(subjects))];
 }
@@ -200,9 +275,8 @@ char *commits_draw(uint64_t seed) {
         if ((d.subjects & (RIGHTS | LISTENERS)) == RIGHTS)
                 settings_edit(first, (char[]){"9092=main/plain 9093=secure/tls 9094=login/scram"});
         move_to(&d, first);
-        /* What a change leaves behind may show only in a later one. */
-        for (int n = (d.subjects & RIGHTS) ? 1 + (int) sim_random(sim, 3) : 1; n > 0; n--)
-                add_change(&d);
+        for (int n = 1 + (int) sim_random(sim, 2); n > 0; n--)
+                courses[sim_random(sim, MR_ELEMENTS(courses))](&d);
         mr_tree_free(d.settings);
         return mr_buf_take(&d.line);
 }

@@ -209,7 +209,7 @@ static void report(const Oracle *o, const Trial *trial, const char *what, const 
                      mr_tree_size(o->sets) == 1 ? " after the change" : "", detail);
 }
 
-/* Returns whether the outcome can change with time alone. */
+/* Returns whether a refusal is excused for now. */
 static bool run_trial(const Oracle *o, const Trial *trial) {
         if (trial->is_served) {
                 _cleanup_free_ char *why = refusal_of(o, trial);
@@ -258,8 +258,10 @@ static void observe(Sim *sim, void *data) {
                 if (credentials->login.is_scram && !credentials->password)
                         read_password(o, credentials);
         SIM_EACH (trial, o->trials)
-                if (run_trial(o, trial))
+                if (run_trial(o, trial)) {
                         o->checked = 0;
+                        sim->kafka->changed_usec = sim->now; /* the case waits for the outcome */
+                }
         for (size_t i = 0; i < MR_ELEMENTS(topics); i++)
                 PARTITION_EACH (partition, kafka->clusters.items[0])
                         if (mr_streq(partition->topic->name, topics[i]))

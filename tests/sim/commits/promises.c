@@ -75,6 +75,7 @@ const char *set_authenticates(const MrTree *set, Endpoint endpoint, Login login)
         return NULL;
 }
 
+/* Without a user and the name of a listener, it may get any listener. */
 bool set_offers_access(const MrTree *set, Login login, const MrTree *listener) {
         const MrTree *access = mr_tree_get(set, "KafkaAccess/access");
         const char *named = text_at(access, "spec.kafka.listener"),
@@ -88,7 +89,7 @@ bool set_offers_access(const MrTree *set, Login login, const MrTree *listener) {
                (!login.resource || is_named(user, login.name)) &&
                mr_streq(text_at(user, "spec.authentication.type"), type) &&
                mr_streq(text_at(listener, "authentication.type"), type) &&
-               (!named || mr_streq(named, text_at(listener, "name")));
+               (named ? mr_streq(named, text_at(listener, "name")) : login.resource != NULL);
 }
 
 /* --- rights */

@@ -7,9 +7,9 @@
  *      9093=main/scram                         a listener: plain, ssl, tls, sasl or scram
  *      ann=tls/read+pairs                      a user: scram, tls or external, and its rules
  *      ann.resource=anna                       another name for its KafkaUser, but not in Kafka
- *      access=ann/main                         a KafkaAccess: a user or nobody, and maybe a
- * listener window=closed pause=2m                  the pace of a roll heap=512m brokers=4 a reason
- * for a roll, and a new broker */
+ *      access=ann/main                         a KafkaAccess: a user or nobody, and a listener
+ *      window=closed pause=2m                  the pace of a roll
+ *      heap=512m version=4.3.1 brokers=4       reasons for a roll, and a new broker */
 
 #include <ctype.h>
 #include <string.h>
@@ -201,6 +201,7 @@ static void edit_kafka(const Builder *b) {
                 put_text(b->kafka, ANNOTATION("roll-windows"), "* * 2 29 2 ?");
         put_text(b->kafka, ANNOTATION("roll-pause"), setting(b, NULL, "pause"));
         put_text(b->kafka, "spec.kafka.jvmOptions[\"-Xmx\"]", setting(b, NULL, "heap"));
+        put_text(b->kafka, "spec.kafka.version", setting(b, NULL, "version"));
         if (setting(b, NULL, "brokers"))
                 add_broker(b);
 }

@@ -13,8 +13,8 @@ typedef struct NodeFact {
         MrNumber began, killed;
         bool has_other_clock;
         const char *stop_refusal;
-        const MrTree *limits;
-        bool has_fixed_limits;
+        const MrTree *limits, *next_limits, *granted;
+        bool has_fixed_limits, lacks_memory;
         /* As reported. facts_node_unready() and mr_node_fails_check() add the unprobed nodes. */
         const char *unready;
         bool fails_check, passed_check;

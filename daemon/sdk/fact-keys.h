@@ -24,6 +24,13 @@
 #define MR_LIMITS_KEY "limits"
 /* A flag: the platform has refused to change them for this process. */
 #define MR_FIXED_LIMITS_KEY "fixed_limits"
+/* Two more such maps, where a node needs a machine with room: what its next process would ask for,
+ * and what a machine has granted to the present one. The second is absent without a machine. A
+ * higher request then reaches one node at a time. */
+#define MR_NEXT_LIMITS_KEY "next_limits"
+#define MR_GRANTED_KEY "granted"
+/* A flag: it does not serve, and its last process ended for lack of memory. */
+#define MR_LACKS_MEMORY_KEY "lacks_memory"
 
 /* A text: why the platform keeps clients from it, or why it cannot end; see unready.h. */
 #define MR_UNREADY_KEY "unready"

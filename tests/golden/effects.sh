@@ -87,9 +87,8 @@ edit "a group's heartbeat above its session fails" 1 options '' 'group.consumer.
         '^unknown .*members expire'
 edit "a segment below the largest message fails" 1 options '' 'log.segment.bytes: 2000000, message.max.bytes: 3000000' '^unknown .*larger than a segment'
 
-for field in 'livenessProbe: {periodSeconds: 3}' 'template: {initContainer: {securityContext: {runAsUser: 5}}}'; do
-        platforms=kubernetes edit "$field waits for a restart" 0 kafka '' "$field" '^warning .*next restart of c-b-0' '!^restart'
-done
+platforms=kubernetes edit "a probe waits for a restart" 0 kafka '' 'livenessProbe: {periodSeconds: 3}' '^warning .*next restart of c-b-0' '!^restart'
+platforms=kubernetes edit "an init container takes turns" 0 kafka '' 'template: {initContainer: {securityContext: {runAsUser: 5}}}' '^restart' '!next restart'
 edit "a probe that comes with a restart does not wait" 0 kafka '' 'livenessProbe: {periodSeconds: 3}, jvmOptions: {-Xmx: 1g}' '^restart' '!next restart'
 edit "labels of a set wait for nothing" 0 kafka '' 'template: {podSet: {metadata: {labels: {a: b}}}}' '!next restart'
 

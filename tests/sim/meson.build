@@ -74,6 +74,7 @@ sim_tests += [
   'rest-tls',
   'restore',
   'rolls',
+  'room',
   'rotation',
   'scale-down',
   'schedules',
@@ -110,7 +111,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
   'listeners', 'preview_losses', 'teams', 'topics', 'users']
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
 sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
-  'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops',
+  'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'room', 'slips', 'stops',
   'clones']
 sim_longest = ['commits', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',

@@ -26,6 +26,11 @@ static bool is_read_at_start(const MrManifest *object) {
                (object->is_file || object->is_secret || mr_streq(object->name, object->node));
 }
 
+bool incomplete_needs_rest(const MrManifest *object) {
+        return is_read_at_start(object) && !object->reloads && !object->expires &&
+               (!object->is_secret || mr_starts_with(object->name, object->node));
+}
+
 const Wait *incomplete_change_waits(const Order *order, const Change *change) {
         const MrNodeWanted *wanted = mr_manifests_find_node(order->input->wanted, change->node);
         const bool is_up = gates_is_up(gates_state(order->input, change->node));

@@ -13,3 +13,5 @@ const Wait *incomplete_waits(const Order *order, const MrNodeWanted *wanted);
 const Wait *incomplete_change_waits(const Order *order, const Change *change);
 /* Corrects a readiness check that an earlier release has changed too early. */
 void incomplete_mend_files(Order *order);
+/* Whether this object of a node fits only together with the other objects of its next start. */
+bool incomplete_needs_rest(const MrManifest *object);

@@ -15,6 +15,7 @@ core_sources += files(
   'renew-warn.c',
   'renew.c',
   'resize.c',
+  'room.c',
   'starts.c',
   'stops.c',
   'ways.c',

@@ -16,7 +16,8 @@
  * 8. Removals come last. Data is removed only if the spec says so.
  * 9. A node on a machine that cannot be observed gets no step.
  * 10. A foreign node counts for these rules, but its process and its files are left alone.
- * 11. A lower limit takes turns, and a higher one goes ahead; see resize.h.
+ * 11. A lower limit takes turns, and a higher one goes ahead; see resize.h. A higher request needs
+ *     room first; see room.h.
  * 12. Certificates and trust do not wait for the rest without end; see renew.h.
  * 13. None of this applies while the whole cluster stops; see cluster-stop.c. */
 
@@ -35,6 +36,7 @@
 #include "reconcile/secrets/withhold.h"
 #include "renew.h"
 #include "resize.h"
+#include "room.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "str.h"
@@ -438,6 +440,7 @@ static void plan_all(Order *order) {
                 order_leaves(order);
                 plan_nodes(order);
                 resize_take_turns(order);
+                room_hold_templates(order);
                 empty_hold_starts(order);
         }
         if (what_all_lacks(order))

@@ -14,13 +14,20 @@ typedef struct Resize {
         Limits from, to;
 } Resize;
 
+/* Where requests need room, a limit without a request is also the request. */
 static Resize resize_of(const PlanInput *input, const char *node) {
-        const MrTree *in_force = mr_observed_node(input->facts, node)->limits;
+        const NodeFact *fact = mr_observed_node(input->facts, node);
         const MrPart *part =
-                in_force && input->parts ? mr_parts_find_workload(input->parts, node) : NULL;
+                fact->limits && input->parts ? mr_parts_find_workload(input->parts, node) : NULL;
 
-        return part ? (Resize){limits_read(in_force), limits_of_workload(&part->workload)}
-                    : (Resize){};
+        if (!part)
+                return (Resize){};
+        Resize resize = {limits_read(fact->limits), limits_of_workload(&part->workload)};
+        if (fact->next_limits && resize.from.cpu_request)
+                resize.to.cpu_request = resize.to.cpu_request ?: resize.to.cpu_limit;
+        if (fact->next_limits && resize.from.memory_request)
+                resize.to.memory_request = resize.to.memory_request ?: resize.to.memory_limit;
+        return resize;
 }
 
 bool resize_lowers(const PlanInput *input, const char *node) {
@@ -123,13 +130,23 @@ static bool split_unit(Order *order, const Change *change, const MrTree *base, s
         return true;
 }
 
-/* Lets a higher limit go ahead of the restart that the step at `at` is part of. Without `restarts`,
- * an object needs nothing else of that restart. Its step comes last, because a platform may refuse
- * it, and a batch ends at its first failure. */
+/* Whether the spec is back at what the process has, after a resize that its machine did not grant.
+ */
+static bool is_return(const PlanInput *input, const char *node) {
+        const Resize resize = resize_of(input, node);
+
+        return mr_observed_node(input->facts, node)->granted &&
+               limits_equal(resize.from, resize.to);
+}
+
+/* Lets a higher limit or a return go ahead of the restart that the step at `at` is part of. Without
+ * `restarts`, an object needs nothing else of that restart. Its step comes last, because a platform
+ * may refuse it, and a batch ends at its first failure. */
 static void raise_early(Order *order, const Change *change, size_t at) {
         const Resize resize = resize_in(change);
 
-        if (change->pending || !resize_raises(order->input, change->node))
+        if (change->pending ||
+            !(resize_raises(order->input, change->node) || is_return(order->input, change->node)))
                 return;
         if (properties_of(change->wanted->body))
                 (void) split_unit(order, change, change->found->body, at);

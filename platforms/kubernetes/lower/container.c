@@ -62,6 +62,44 @@ static void apply_asked(MrTree *container, const MrTree *asked) {
         object_copy(container, asked, "securityContext");
 }
 
+/* The API server drops empty values, and adds defaults. */
+static bool covers(const MrTree *seen, const MrTree *asked) {
+        for (size_t i = 0; i < mr_tree_size(asked); i++)
+                if (!covers(mr_tree_type(asked) == MR_TREE_MAP
+                                    ? mr_tree_get(seen, mr_tree_key(asked, i))
+                                    : mr_tree_at(seen, i),
+                            mr_tree_at(asked, i)))
+                        return false;
+        _cleanup_buf_ MrBuf a = {}, b = {};
+        if (mr_tree_type(asked) == MR_TREE_NULL || !mr_tree_text(asked, &a))
+                return true;
+        if (!seen)
+                return a.size == 0 || mr_streq(mr_buf_text(&a), "false");
+        return mr_tree_text(seen, &b) && mr_streq(mr_buf_text(&a), mr_buf_text(&b));
+}
+
+static bool has_entries(const MrTree *container, const MrTree *asked, const char *key,
+                        const char *id) {
+        const MrTree *list = mr_tree_get(asked, key);
+
+        for (size_t i = 0; i < mr_tree_size(list); i++) {
+                const char *name = mr_tree_get_string(mr_tree_at(list, i), id);
+                /* Of duplicates, only the first has ever counted. */
+                if (!mr_streq(name, RUN_DIRECTORY) &&
+                    !covers(mr_tree_element(mr_tree_get(container, key), id, name),
+                            mr_tree_element(list, id, name)))
+                        return false;
+        }
+        return true;
+}
+
+bool container_has_asked(const MrTree *container, const MrTree *asked) {
+        return has_entries(container, asked, "env", "name") &&
+               has_entries(container, asked, "volumeMounts", "mountPath") &&
+               covers(mr_tree_get(container, "securityContext"),
+                      mr_tree_get(asked, "securityContext"));
+}
+
 MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload) {
         const MrTree *proxies = lowering->kube.proxies;
         MrPairs ret = {};
@@ -331,7 +369,7 @@ MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload) {
 }
 
 MrTree *lower_init_container(Lowering *lowering, const MrWorkload *workload) {
-        MrTree *container = container_new(lowering, "launcher", launcher_image(lowering));
+        MrTree *container = container_new(lowering, LAUNCHER_CONTAINER, launcher_image(lowering));
         MrTree *command = mr_tree_need_list(container, "command");
 
         mr_tree_append(command, mr_tree_new_string(LAUNCHER));

@@ -88,12 +88,14 @@ static const char *label_pods(Lowering *lowering, const MrStrings *nodes) {
         return waits;
 }
 
-/* Only this platform knows of a claim that would go with its pod. */
-static const char *first_terminating(const Lowering *lowering, const MrStrings *nodes) {
+/* Only this platform knows of a claim that would go with its pod, or of a pod without a successor.
+ */
+static const char *first_irreplaceable(const Lowering *lowering, const MrStrings *nodes) {
         const char *why = NULL;
 
         for (size_t i = 0; !why && i < nodes->n; i++)
-                why = lower_terminating(lowering, nodes->items[i]);
+                why = lower_terminating(lowering, nodes->items[i])
+                              ?: lower_no_return(lowering, nodes->items[i]);
         return why;
 }
 
@@ -160,7 +162,7 @@ static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int r
 /* The second budget is made first, so that no pod is ever without one. */
 static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drain,
                    const MrStrings *nodes, MrTree *take_first) {
-        const char *obstacle = first_terminating(lowering, nodes) ?: drain->waits;
+        const char *obstacle = first_irreplaceable(lowering, nodes) ?: drain->waits;
         const char *waits = obstacle ?: label_pods(lowering, nodes);
         MrTree *second = budget_new(lowering, guard,
                                     mr_arena_strf(lowering->arena, "%s-returning", guard->group));

@@ -26,8 +26,6 @@
 #define MANAGER "millrace"
 /* Annotations on pod templates, claims and sets. */
 #define FINGERPRINT_ANNOTATION "millrace.io/fingerprint"
-/* Suffix of a fingerprint: the in-place resize was rejected. */
-#define UNRESIZED " unresized"
 /* On every object: the key of its resource, "KIND/NS/NAME". */
 #define RESOURCE_ANNOTATION "millrace.io/resource"
 /* On a budget that keeps drains waiting, and on a pod that an open one counts; see guard.c. */
@@ -48,6 +46,8 @@
 #define GRACE_SEC 30
 /* Runs millrace-place. Its termination message holds the results. */
 #define PLACE_CONTAINER "place"
+/* Copies the launcher into each pod. */
+#define LAUNCHER_CONTAINER "launcher"
 /* On a pod template: the version and settings that the process starts with, without secrets. Safety
  * rules use these instead of the current spec. */
 #define VERSION_ANNOTATION "millrace.io/version"
@@ -67,7 +67,7 @@ enum {
         RANK_CLAIM,
         RANK_FILES,
         RANK_SET,
-        RANK_POD, /* after the set, which a rejected resize falls back to */
+        RANK_POD,
 };
 
 /* The manifest kind of a Secret in the cluster. "Secret" means one in the core's store. */
@@ -394,6 +394,8 @@ const char *sizes_fingerprint(const Lowering *lowering, const MrWorkload *worklo
  * caller frees the results. */
 MrTree *sizes_read(const char *fingerprint);
 MrTree *sizes_resources(const MrTree *sizes);
+/* Whether two fingerprints differ at most in their sizes. */
+bool sizes_have_same_digest(const char *from, const char *to);
 /* Whether an in-place resize gets from one fingerprint to the other. */
 bool sizes_may_change(const Lowering *lowering, const MrWorkload *workload, const char *from,
                       const char *to);
@@ -401,9 +403,11 @@ bool sizes_may_change(const Lowering *lowering, const MrWorkload *workload, cons
  * NULL: there are none. */
 const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, const char *from,
                          const char *to);
-/* Whether only sizes differ, a limit rises, none falls, and no request rises. `from` may be NULL.
- */
-bool sizes_only_relax(const char *from, const char *to);
+/* Whether a template may get the fingerprint `to` ahead of the node's restart: only sizes differ,
+ * and the pod has those already, or a limit rises while none falls and no request rises. */
+bool sizes_only_relax(const Lowering *lowering, const MrWorkload *workload, const char *to);
+/* Why the next pod of a running node would find no room on its machine, or NULL. */
+const char *sizes_lack_room(const Lowering *lowering, const char *node);
 /* running.c: returns the wanted fingerprint. That is the running one if all changes can be
  * made in place; a Pod manifest for them is added then. A higher limit gets one anyway. */
 const char *lower_running(Lowering *lowering, const MrWorkload *workload, const MrTree *template,
@@ -415,6 +419,8 @@ void lower_restart(const Lowering *lowering, const MrWorkload *workload, const M
  * restarts instead. `fingerprint` is that of the set. */
 void lower_unwritable(const Lowering *lowering, const MrWorkload *workload, const char *fingerprint,
                       MrNodeWanted *wanted);
+/* Why a running node would get no next pod, or NULL. */
+const char *lower_no_return(const Lowering *lowering, const char *node);
 /* container.c */
 void lower_warn_once(const Lowering *lowering, const char *reason, const char *text);
 int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;
@@ -429,6 +435,8 @@ void container_add_liveness(const Lowering *lowering, const MrWorkload *workload
                             MrTree *container);
 MrTree *lower_container(Lowering *lowering, const MrWorkload *workload);
 MrTree *lower_init_container(Lowering *lowering, const MrWorkload *workload);
+/* Whether the observed init container has all that the user's template asks for. */
+bool container_has_asked(const MrTree *container, const MrTree *asked);
 /* The proxy variables, except those that the user has set. */
 MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload);
 /* The init container that queries the API about the machine. */
@@ -437,7 +445,8 @@ MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload);
  * fingerprint} if admission may have chosen that image. Of its pod, what dry runs have shown as
  * {unwritable, stays_unwritable, unpinned}. If the set or its pod has the place container,
  * {account} and its command as {set_place, pod_place}. The name of its pod's machine as
- * {placed_on}, and while that pod does not serve, the set's constraints as {spread}. NULL if it has
- * none of these. */
+ * {placed_on}, and while that pod does not serve, the set's constraints as {spread}. What a user
+ * can add to the set's init containers as {init}, with the set's {fingerprint}. NULL if it has none
+ * of these. */
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

@@ -53,12 +53,24 @@ static void warn_of_rollout(const Lowering *lowering, const char *node) {
                                   node, node);
 }
 
+const char *lower_no_return(const Lowering *lowering, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+        const char *why =
+                fact && fact->state == MR_NODE_RUNNING ? sizes_lack_room(lowering, node) : NULL;
+
+        return why ? mr_arena_strf(lowering->arena, "%s could not start again: %s", node, why)
+                   : NULL;
+}
+
 void lower_restart(const Lowering *lowering, const MrWorkload *workload, const MrTree *template,
                    MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+        const char *no_return = lower_no_return(lowering, workload->node);
         int64_t since;
 
         warn_of_rollout(lowering, workload->node);
+        if (no_return)
+                mr_manifests_warn(lowering->out, "CannotStart", "%s", no_return);
         if (!fact || !wanted->fingerprint || !mr_streq(fact->fingerprint, wanted->fingerprint))
                 return;
         const char *claim = growing_claim(lowering, workload->node, &since),

@@ -2,6 +2,7 @@
  * the StatefulSet controller find the pod by its labels. */
 
 #include "internal/names.h"
+#include "internal/observed.h"
 #include "lower.h"
 
 /* Keeps keys that others added, and annotation values that an admission webhook changed. */
@@ -24,6 +25,9 @@ static void add_tags(const MrTree *template, MrTree *pod) {
 static void add_sizes(const char *fingerprint, MrTree *pod) {
         _cleanup_(mr_tree_freep) MrTree *sizes = sizes_read(fingerprint);
 
+        /* The limit then stands for the request. */
+        mr_tree_remove(pod, "cpu_request");
+        mr_tree_remove(pod, "memory_request");
         for (size_t i = 0; i < mr_tree_size(sizes); i++)
                 mr_tree_set(pod, mr_tree_key(sizes, i), mr_tree_copy(mr_tree_at(sizes, i)));
         mr_tree_set_string(mr_tree_need_map(pod, "annotations"), FINGERPRINT_ANNOTATION,
@@ -53,6 +57,10 @@ const char *lower_running(Lowering *lowering, const MrWorkload *workload, const 
         const char *sizes = is_same ? NULL : sizes_raised(lowering, workload, running, fingerprint);
         if (!stays && !sizes)
                 return fingerprint;
+        /* The scheduler and the kubelet would judge a new pod by the sizes of a resize. */
+        if (!is_same && fact->state == MR_NODE_STARTING &&
+            !mr_observed_node(lowering->facts, workload->node)->granted)
+                return stays ? running : fingerprint;
         _cleanup_(mr_tree_freep) MrTree *pod = mr_tree_copy(fact->object);
         if (stays)
                 add_tags(template, pod);

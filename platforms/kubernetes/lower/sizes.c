@@ -100,12 +100,18 @@ bool sizes_are_ample(const MrTree *resources) {
         return false;
 }
 
-/* A resize cannot remove a request or limit. */
+/* A resize cannot remove a request or limit. But a request can become as high as its limit. */
 static bool has_all(const MrTree *sizes, const MrTree *before) {
-        for (size_t i = 0; i < mr_tree_size(before); i++)
-                if (!mr_tree_get(sizes, mr_tree_key(before, i)))
+        for (size_t i = 0; i < MR_ELEMENTS(rows); i++)
+                if (mr_tree_get(before, rows[i].key) && !mr_tree_get(sizes, rows[i].key) &&
+                    (rows[i].ample || !mr_tree_get(sizes, rows[i - 1].key)))
                         return false;
         return true;
+}
+
+static bool can_resize(const Lowering *lowering, const MrWorkload *workload) {
+        return lowering->kube.resizes.yes &&
+               !mr_observed_node(lowering->facts, workload->node)->has_fixed_limits;
 }
 
 /* The QoS class. It is immutable, so the server rejects a resize that would change it. */
@@ -124,7 +130,7 @@ static int qos_class(const MrTree *sizes) {
         return 2;
 }
 
-static bool has_same_digest(const char *from, const char *to) {
+bool sizes_have_same_digest(const char *from, const char *to) {
         size_t n = strcspn(to, " ");
 
         return strcspn(from, " ") == n && strncmp(from, to, n) == 0;
@@ -136,9 +142,8 @@ bool sizes_may_change(const Lowering *lowering, const MrWorkload *workload, cons
                       const char *to) {
         _cleanup_(mr_tree_freep) MrTree *before = sizes_read(from), *after = sizes_read(to);
 
-        return lowering->kube.resizes.yes && has_same_digest(from, to) &&
-               !mr_ends_with(from, UNRESIZED) && has_all(after, before) &&
-               qos_class(before) == qos_class(after) &&
+        return can_resize(lowering, workload) && sizes_have_same_digest(from, to) &&
+               has_all(after, before) && qos_class(before) == qos_class(after) &&
                (workload->heap_bytes > 0 || mr_streq(mr_tree_get_string(before, MEMORY_LIMIT),
                                                      mr_tree_get_string(after, MEMORY_LIMIT)));
 }
@@ -169,8 +174,7 @@ const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, c
         const char *ret = mr_arena_strndup(lowering->arena, from, strcspn(from, " "));
         bool is_raised = false;
 
-        if (!lowering->kube.resizes.yes || mr_ends_with(from, UNRESIZED) ||
-            mr_observed_node(lowering->facts, workload->node)->has_fixed_limits)
+        if (!can_resize(lowering, workload))
                 return NULL;
         for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
                 bool takes = rises(before, after, i) &&
@@ -184,21 +188,49 @@ const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, c
         return is_raised && qos_class(raised) == qos_class(before) ? ret : NULL;
 }
 
+/* `row` is that of a request, and `limits` has the form of MR_LIMITS_KEY. */
+static int64_t request_in(const MrTree *limits, size_t row) {
+        return mr_tree_get_int(limits, rows[row].key, 0)
+                       ?: mr_tree_get_int(limits, rows[row - 1].key, 0);
+}
+
 /* A limit that goes does not count: a quota or a policy may refuse a pod without it, and only the
  * node's turn has a dry run of the next pod. */
-bool sizes_only_relax(const char *from, const char *to) {
-        if (!from || mr_streq(from, to) || !has_same_digest(from, to))
+bool sizes_only_relax(const Lowering *lowering, const MrWorkload *workload, const char *to) {
+        const NodeFact *node = mr_observed_node(lowering->facts, workload->node);
+        const char *from = node->released.fact.fingerprint;
+
+        if (!from || mr_streq(from, to) || !sizes_have_same_digest(from, to))
                 return false;
-        _cleanup_(mr_tree_freep) MrTree *before = sizes_read(from), *after = sizes_read(to);
+        _cleanup_(mr_tree_freep) MrTree *old = sizes_read(from), *new = sizes_read(to),
+                                        *before = mr_limits_copy(old), *after = mr_limits_copy(new);
         bool is_raised = false;
 
+        if (mr_tree_equal(node->limits, after))
+                return true;
         for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
-                if (rows[i].ample ? rises(after, before, i) : rises(before, after, i))
+                if (rows[i].ample ? rises(new, old, i)
+                                  : request_in(after, i) > request_in(before, i))
                         return false;
-                if (rows[i].ample && mr_tree_get(before, rows[i].key) &&
-                    !mr_tree_get(after, rows[i].key))
+                if (rows[i].ample && mr_tree_get(old, rows[i].key) &&
+                    !mr_tree_get(new, rows[i].key))
                         return false;
-                is_raised |= rises(before, after, i);
+                is_raised |= rises(old, new, i);
         }
         return is_raised;
+}
+
+/* Up to 0.7, each template got a request before its pod. */
+const char *sizes_lack_room(const Lowering *lowering, const char *node) {
+        const NodeFact *fact = mr_observed_node(lowering->facts, node);
+        const char *why = fact->released.fact.unresized;
+
+        for (size_t i = 0; why && i < MR_ELEMENTS(rows); i++)
+                if (!rows[i].ample &&
+                    request_in(fact->next_limits, i) > request_in(fact->limits, i))
+                        return mr_arena_strf(lowering->arena,
+                                             "its next pod asks for more %s than its machine has "
+                                             "granted (%s); make room, or lower the request",
+                                             mr_streq(rows[i].name, "cpu") ? "CPU" : "memory", why);
+        return NULL;
 }

@@ -48,7 +48,7 @@ static MrTree *set_body(Lowering *lowering, const MrWorkload *workload, MrTree *
 }
 
 /* Covers the template and the files that are read only at startup. Init containers are left out, so
- * the new launcher of an upgrade restarts nothing. */
+ * the new launcher of an upgrade restarts nothing; but see count_init(). */
 static const char *digest_of(const Lowering *lowering, const MrTree *pod, const NodeFiles *files) {
         _cleanup_buf_ MrBuf text = {};
         char digest[MR_DIGEST_MAX];
@@ -122,6 +122,28 @@ static const char *fingerprint_by_name(const Lowering *lowering, const MrWorkloa
         const char *named = fingerprint_with(lowering, workload,
                                              container_image(lowering, workload), pod, files);
         return runs_with(fact, named) ? named : usual;
+}
+
+/* What a user adds to the init containers can keep a pod from starting, so it takes turns too. Up
+ * to 0.7 it was not in the fingerprint. It stays out while the set has it under such a fingerprint.
+ */
+static void count_init(const Lowering *lowering, const MrWorkload *workload, const MrTree *pod,
+                       const char *image, NodeFiles *files) {
+        if (mr_tree_size(workload->init) == 0)
+                return;
+        const MrTree *seen = lower_seen_set(lowering, workload->node);
+        const char *of_set = mr_tree_get_string(seen, "fingerprint");
+        _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(pod);
+        const char *plain = fingerprint_by_name(lowering, workload, copy, files),
+                   *resolved =
+                           image ? fingerprint_with(lowering, workload, image, copy, files) : plain;
+
+        if (of_set &&
+            (sizes_have_same_digest(of_set, plain) || sizes_have_same_digest(of_set, resolved)) &&
+            container_has_asked(mr_tree_get(seen, "init"), workload->init))
+                return;
+        const char *digest = digest_of(lowering, workload->init, files);
+        memcpy(files->digest, digest, strlen(digest) + 1);
 }
 
 static void annotate_pod(const MrWorkload *workload, const NodeFiles *files,
@@ -268,14 +290,6 @@ static void assume_node(const Lowering *lowering, const MrWorkload *workload,
                           "pod in place");
 }
 
-/* Such a template need not wait for the restart, so a deleted pod returns with the higher limit. */
-static bool only_relaxes(const Lowering *lowering, const MrWorkload *workload,
-                         const char *fingerprint) {
-        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
-
-        return fact && sizes_only_relax(fact->fingerprint, fingerprint);
-}
-
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         NodeFiles files = {};
 
@@ -293,8 +307,9 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 files.pending = stream_awaited(lowering, workload);
         warn_of_missing_alias(lowering, workload);
         MrTree *pod = lower_pod(lowering, workload, &files);
-        const char *image = stream_image(lowering, workload),
-                   *fingerprint = fingerprint_by_name(lowering, workload, pod, &files),
+        const char *image = stream_image(lowering, workload);
+        count_init(lowering, workload, pod, image, &files);
+        const char *fingerprint = fingerprint_by_name(lowering, workload, pod, &files),
                    *kept = stream_kept_image(lowering, workload, image, fingerprint);
         if (image && !kept)
                 fingerprint = fingerprint_with(lowering, workload, image, pod, &files);
@@ -304,15 +319,15 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         assume_node(lowering, workload, &files, fingerprint);
         MrTree *set = set_body(lowering, workload, pod);
         stream_fill_set(lowering, workload, image, kept, set);
-        mr_manifests_add(lowering->out,
-                         (MrManifest){.kind = "StatefulSet",
-                                      .ns = lowering->ns,
-                                      .name = workload->node,
-                                      .node = workload->node,
-                                      .rank = RANK_SET,
-                                      .restarts = !only_relaxes(lowering, workload, fingerprint),
-                                      .pending = files.pending,
-                                      .body = set});
+        mr_manifests_add(lowering->out, (MrManifest){.kind = "StatefulSet",
+                                                     .ns = lowering->ns,
+                                                     .name = workload->node,
+                                                     .node = workload->node,
+                                                     .rank = RANK_SET,
+                                                     .restarts = !sizes_only_relax(
+                                                             lowering, workload, fingerprint),
+                                                     .pending = files.pending,
+                                                     .body = set});
         bool is_reached = add_addresses(lowering, workload);
         const char *terminating = lower_terminating(lowering, workload->node);
         if (terminating)

@@ -14,6 +14,7 @@ kubernetes_sources += files(
   'state-down.c',
   'state-route.c',
   'state-serving.c',
+  'state-sizes.c',
   'state.c',
   'streams.c',
   'unseen.c',

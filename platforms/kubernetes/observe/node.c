@@ -77,17 +77,14 @@ const char *pod_counts_as(const Object *set, const Object *pod) {
         return head && mr_starts_with(record, head) ? record + strlen(head) : NULL;
 }
 
-/* The fingerprint of the running pod. A rejected resize or an unknown fingerprint gives a value
- * that forces a restart. */
-static const char *running_fingerprint(const Seen *seen, const Object *set, const Object *pod) {
+/* The fingerprint of the running pod. An unknown one gives a value that forces a restart. */
+static const char *running_fingerprint(const Object *set, const Object *pod) {
         const char *own = pod_counts_as(set, pod) ?: mr_tree_get_string(pod->state, "fingerprint");
 
         if (!own && is_of_revision(set, pod))
                 return mr_tree_get_string(set->state, "fingerprint");
         if (!own)
                 return mr_tree_get(pod->state, "set") ? "unknown" : NULL;
-        if (pod->is_refused && set && !mr_streq(own, mr_tree_get_string(set->state, "fingerprint")))
-                return mr_arena_strf(seen->arena, "%s" UNRESIZED, own);
         return own;
 }
 
@@ -146,7 +143,7 @@ static const char *message_of(const Seen *seen, const Object *pod) {
 /* What only a pod can tell. */
 static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object *pod) {
         return (MrNodeFact){
-                .fingerprint = running_fingerprint(seen, set, pod),
+                .fingerprint = running_fingerprint(set, pod),
                 .since = mr_tree_get_int(pod->state, "since", 0),
                 .restarts = mr_tree_get_int(pod->state, "restarts", 0),
                 .moved = mr_tree_get_int(pod->state, "moved", 0),
@@ -183,7 +180,16 @@ static void add_limits(const Object *set, const Object *pod, MrTree *node) {
 
         if (fingerprint)
                 mr_tree_set(node, MR_LIMITS_KEY, mr_limits_copy(sizes));
-        if (pod && pod->is_refused)
+        if (set)
+                copy_field(node, MR_NEXT_LIMITS_KEY, set->state, MR_NEXT_LIMITS_KEY);
+        if (!pod)
+                return;
+        copy_field(node, MR_GRANTED_KEY, pod->state, MR_GRANTED_KEY);
+        copy_field(node, MR_LACKS_MEMORY_KEY, pod->state, MR_LACKS_MEMORY_KEY);
+        if (fingerprint && mr_tree_get(pod->state, "unresized"))
+                state_keep_granted(mr_tree_get(node, MR_LIMITS_KEY),
+                                   mr_tree_get(node, MR_GRANTED_KEY));
+        if (pod->is_refused)
                 mr_tree_set_bool(node, MR_FIXED_LIMITS_KEY, true);
 }
 
@@ -270,10 +276,11 @@ static void note_set(Seen *seen, const char *ns, const char *node, const Object 
                 note_pod(entry, set, pod);
         report_place(entry, "set_place", set);
         report_place(entry, "pod_place", pod);
-        if (image && may_be_resolved(seen, ns, image)) {
+        copy_field(entry, "init", state, "init");
+        if (image && may_be_resolved(seen, ns, image))
                 copy_field(entry, "image", state, "image");
+        if (mr_tree_get(entry, "image") || mr_tree_get(entry, "init"))
                 copy_field(entry, "fingerprint", state, "fingerprint");
-        }
         if (mr_tree_size(entry) > 0)
                 mr_tree_set(sets, key, TAKE(entry));
         else

@@ -117,6 +117,9 @@ static void note_containers(MrTree *state, const MrTree *pod) {
                                 seconds_of(mr_tree_get_string(running, "startedAt")));
         if (mr_tree_get_int(last_end(ours), "exitCode", 0) == BAD_STORAGE_EXIT)
                 mr_tree_set_bool(state, "lost", true);
+        if (mr_streq(mr_tree_get_string(last_end(ours), "reason"), "OOMKilled") ||
+            mr_tree_get_int(last_end(ours), "exitCode", 0) == JAVA_MEMORY_EXIT)
+                mr_tree_set_bool(state, MR_LACKS_MEMORY_KEY, true);
         note_full_volume(state, mr_tree_get_string(last_end(ours), "message"));
 }
 

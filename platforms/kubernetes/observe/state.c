@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "fact-keys.h"
 #include "kubernetes/lower/aliases.h"
 #include "observe.h"
 #include "owned.h"
@@ -106,33 +107,6 @@ const MrTree *true_condition(const MrTree *conditions, const char *type) {
         return mr_streq(mr_tree_get_string(condition, "status"), "True") ? condition : NULL;
 }
 
-/* Whether another client, such as the Vertical Pod Autoscaler, has asked for the last resize. */
-static bool is_resized_by_other(const MrTree *metadata) {
-        const MrTree *managers = mr_tree_get(metadata, "managedFields");
-        int64_t ours = 0, others = -1;
-
-        for (size_t i = 0; i < mr_tree_size(managers); i++) {
-                const MrTree *entry = mr_tree_at(managers, i);
-                int64_t time = seconds_of(mr_tree_get_string(entry, "time")),
-                        *last = mr_streq(mr_tree_get_string(entry, "manager"), FIELD_MANAGER)
-                                        ? &ours
-                                        : &others;
-                if (mr_streq(mr_tree_get_string(entry, "subresource"), "resize") && time > *last)
-                        *last = time;
-        }
-        return others >= ours;
-}
-
-/* Records why our resize is stuck. A resize that is only slow has no reason. */
-static void note_unresized(MrTree *state, const MrTree *metadata, const MrTree *conditions) {
-        const MrTree *stuck = true_condition(conditions, "PodResizePending")
-                                      ?: true_condition(conditions, "PodResizeInProgress");
-        const char *reason = mr_tree_get_string(stuck, "reason");
-
-        if (reason && !is_resized_by_other(metadata))
-                state_set_words(state, "unresized", reason, mr_tree_get_string(stuck, "message"));
-}
-
 /* The mutable parts of a pod; see lower/running.c. */
 static MrTree *object_of(const MrTree *pod, const char *own) {
         static const char *const tags[] = {"labels", "annotations"};
@@ -234,7 +208,7 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
                         seconds_of(mr_tree_get_string(metadata, "creationTimestamp")));
         mr_tree_set(state, "object", object_of(pod, mr_tree_get_string(state, "role")));
         state_of_serving(state, pod, own_container(mr_tree_get(pod, "spec")));
-        note_unresized(state, metadata, conditions);
+        state_of_sizes(state, pod, own_container(mr_tree_get(pod, "spec")));
         state_of_down(state, pod);
         note_ephemeral(state, mr_tree_find(pod, "spec.volumes", false));
         note_stop(state, pod);
@@ -251,6 +225,15 @@ static void set_order(MrTree *state, const MrTree *metadata) {
 
         if (text && mr_parse_int(text, &order) == 0)
                 mr_tree_set_int(state, "order", order);
+}
+
+static void note_init(MrTree *state, const MrTree *pod_spec) {
+        static const char *const keys[] = {"env", "volumeMounts", "securityContext"};
+        const MrTree *container = mr_tree_element(mr_tree_get(pod_spec, "initContainers"), "name",
+                                                  LAUNCHER_CONTAINER);
+
+        for (size_t i = 0; container && i < MR_ELEMENTS(keys); i++)
+                copy_field(mr_tree_need_map(state, "init"), keys[i], container, keys[i]);
 }
 
 static void state_of_set(MrTree *state, const MrTree *set) {
@@ -274,11 +257,14 @@ static void state_of_set(MrTree *state, const MrTree *set) {
                 state, "image",
                 mr_tree_get_string(own_container(mr_tree_get(template, "spec")), "image"));
         mr_tree_set_string(state, "role", role_of(mr_tree_get(template, "spec")));
+        mr_tree_set(state, MR_NEXT_LIMITS_KEY,
+                    state_limits_of(own_container(mr_tree_get(template, "spec"))));
         set_order(state, mr_tree_get(set, "metadata"));
         mr_tree_set_string(state, "fingerprint", fingerprint_of(mr_tree_get(template, "metadata")));
         note_settings(state, mr_tree_get(template, "metadata"));
         mr_tree_set(state, "claims", claims_of(mr_tree_get(template, "spec")));
         note_place(state, mr_tree_get(template, "spec"));
+        note_init(state, mr_tree_get(template, "spec"));
         copy_field(state, "spread", mr_tree_get(template, "spec"), "topologySpreadConstraints");
 }
 

@@ -33,6 +33,12 @@ const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState stat
 /* state-down.c: adds failed, message, restarts, held (by a finalizer) and full, {path, size, free}.
  * It needs the result of state_of_serving(). */
 void state_of_down(MrTree *state, const MrTree *pod);
+/* state-sizes.c: adds granted and unresized. */
+void state_of_sizes(MrTree *state, const MrTree *pod, const MrTree *container);
+/* The container's sizes in the form of MR_LIMITS_KEY. The caller frees the result. */
+MrTree *state_limits_of(const MrTree *container);
+/* Lowers such a map to what is granted. `granted` may be NULL. */
+void state_keep_granted(MrTree *limits, const MrTree *granted);
 /* state-claim.c */
 void state_of_claim(MrTree *state, const MrTree *claim);
 /* Of an Event about a failed growth: claim (its uid) and message. */

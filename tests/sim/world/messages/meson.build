@@ -32,6 +32,7 @@ sim_sources += files(
   'routers.c',
   'server.c',
   'service.c',
+  'sizes.c',
   'topics.c',
   'truth.c',
   'users.c',

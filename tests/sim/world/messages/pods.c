@@ -1,7 +1,7 @@
 /* The controllers of sets and claims, and the kubelet. */
 
-#include "objects.h"
 #include "sim/world/large.h"
+#include "sizes.h"
 
 #define BAD_STORAGE_EXIT 65
 #define BACK_OFF_USEC (10 * SIM_SEC)
@@ -160,6 +160,7 @@ static void date_condition(MrTree *condition, const MrTree *pod) {
 static void set_status(SimKafka *kafka, MrTree *pod, MrTree *take_status) {
         _cleanup_(mr_tree_freep) MrTree *status = take_status;
 
+        sizes_report(kafka, pod, status);
         if (mr_tree_equal(status, find(pod, "sim.status")))
                 return;
         mr_tree_set(hidden(pod), "status", mr_tree_copy(status));
@@ -226,8 +227,9 @@ static void report_failed_probe(SimKafka *kafka, MrTree *pod) {
 static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *claim, bool is_there) {
         MrTree *status = mr_tree_new_map(),
                *condition = tree_add_named(status, "conditions", "type", "PodScheduled");
-        _cleanup_free_ char *message = mr_strf("persistentvolumeclaim \"%s\" %s", claim,
-                                               is_there ? "is being deleted" : "not found");
+        _cleanup_free_ char *message = claim ? mr_strf("persistentvolumeclaim \"%s\" %s", claim,
+                                                       is_there ? "is being deleted" : "not found")
+                                             : mr_strdup("0/3 nodes are available");
 
         mr_tree_set_string(condition, "status", "False");
         mr_tree_set_string(condition, "reason", "Unschedulable");
@@ -239,6 +241,10 @@ static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *claim, 
 static bool schedule(SimKafka *kafka, MrTree *pod) {
         _cleanup_(mr_tree_freep) MrTree *disks = mr_tree_new_map();
 
+        if (!sizes_fit(kafka, pod)) {
+                report_unscheduled(kafka, pod, NULL, false);
+                return false;
+        }
         TREE_EACH (volume, find(pod, "spec.volumes")) {
                 const char *name = mr_tree_string(find(volume, "persistentVolumeClaim.claimName"));
                 const MrTree *claim = name ? mr_tree_get(objects_of(kafka, CLAIM), name) : NULL;
@@ -299,7 +305,8 @@ static int launch(SimKafka *kafka, MrTree *pod) {
                 .arguments = arguments,
         };
 
-        if (!files || mr_tree_get(kafka->kubernetes->broken, launch.name) ||
+        if (!files || sizes_kill(kafka, pod) ||
+            mr_tree_get(kafka->kubernetes->broken, launch.name) ||
             files_block_pod(kafka, mr_tree_get(pod, "spec")) ||
             !files_give_zone(pod, mr_tree_get_string(files, "launch")) ||
             !files_suffice_in_pod(kafka, pod, launch.properties))
@@ -332,7 +339,7 @@ static void run_worker(SimKafka *kafka, MrTree *pod) {
 static void follow_spec(SimKafka *kafka, MrTree *pod) {
         const MrTree *container = find(pod, "spec.containers[0]");
         const char *image = mr_tree_string(find(pod, "sim.image")),
-                   *limit = mr_tree_string(find(container, "resources.limits.cpu"));
+                   *limit = mr_tree_string(find(sizes_grant(kafka, pod), "limits.cpu"));
         uint64_t milli = 0;
 
         if (!mr_streq(image, mr_tree_get_string(container, "image"))) {

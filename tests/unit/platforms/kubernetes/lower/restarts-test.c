@@ -97,8 +97,10 @@ static void other_sizes_are_no_reason_to_restart(void **state _unused_) {
         assert_string_equal(annotation_of(pod, "millrace.io/fingerprint"), kube_fingerprint(&w));
         assert_string_equal(wanted_fingerprint(&w), former);
         /* Nor when it was refused, or something else differs, too. */
-        _cleanup_free_ char *refused = mr_strf("%s unresized", former);
-        assert_null(see_running(&w, refused));
+        see_unresized(&w, former, NULL);
+        mr_tree_set_bool(w.node, "fixed_limits", true);
+        kube_must_lower(&w);
+        assert_null(kube_find(&w, "Pod", "n-0"));
         assert_string_equal(wanted_fingerprint(&w), kube_fingerprint(&w));
         workload->heap_bytes = 0;
         assert_null(see_running(&w, former));
@@ -123,7 +125,8 @@ static void a_running_pod_first_gets_only_what_is_higher(void **state _unused_) 
                 {0, 2, 1, " cpu_limit=1000 cpu_request=10m memory_limit=2Gi", true, true},
                 {20, 0, 1, " cpu_limit=20m cpu_request=10m memory_limit=64Ti", true, true},
                 {500, 0, 1, " cpu_limit=500m cpu_request=10m memory_limit=64Ti", true, true},
-                {500, 3, 0, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", true, false},
+                {500, 3, 0, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", true, true},
+                {500, 2, 0, " cpu_limit=500m cpu_request=10m memory_limit=2Gi", false, false},
         };
         _cleanup_world_ w = kube_world("kubernetes");
 
@@ -158,7 +161,7 @@ static void the_quality_of_a_pod_stays_while_it_runs(void **state _unused_) {
                 bool changes;
         } sizes[] = {
                 {0, 0, 0, false},     {0, 500, 0, false}, {0, 600, 0, true},   {500, 500, 0, true},
-                {500, 500, 1, false}, {600, 0, 2, false}, {600, 600, 2, true}, {600, 500, 2, false},
+                {500, 500, 1, false}, {600, 0, 2, true},  {600, 600, 2, true}, {600, 500, 2, false},
         };
         _cleanup_world_ w = kube_world("kubernetes");
         _cleanup_free_ char *former = NULL;
@@ -207,6 +210,51 @@ static void a_node_that_does_not_get_its_sizes_restarts(void **state _unused_) {
         /* What is to be other sizes again is asked for first. */
         see_unresized(&w, "other", "Infeasible");
         assert_null(node_of(&w)->restart);
+}
+
+static void a_pod_is_not_resized_before_a_machine_has_admitted_it(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        kube_add_node(&w, "n");
+        kube_see_host(&w, "{\"resizes\": true}");
+        mr_parts_edit(w.parts, 0)->workload.cpu_request = 10;
+        kube_must_lower(&w);
+        _cleanup_free_ char *former = mr_strdup(kube_fingerprint(&w));
+        mr_parts_edit(w.parts, 0)->workload.cpu_request = 64000;
+        for (int is_admitted = 0; is_admitted < 2; is_admitted++) {
+                see_unresized(&w, former, NULL);
+                mr_tree_set_string(w.node, "state", "starting");
+                if (is_admitted)
+                        mr_tree_need_map(w.node, "granted");
+                kube_must_lower(&w);
+                assert_int_equal(kube_find(&w, "Pod", "n-0") != NULL, is_admitted);
+                assert_string_equal(wanted_fingerprint(&w), former);
+        }
+}
+
+static void an_upgrade_restarts_no_pod_for_its_init_containers(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+        _cleanup_(mr_tree_freep) MrTree *asked =
+                kube_json("{\"env\": [{\"name\": \"A\", \"value\": \"1\"}, {\"name\": \"B\", "
+                          "\"value\": \"\"}], "
+                          "\"volumeMounts\": [{\"name\": \"v\", \"mountPath\": \"/v\", "
+                          "\"readOnly\": false}]}");
+
+        kube_add_node(&w, "n");
+        kube_must_lower(&w);
+        _cleanup_free_ char *
+                former = mr_strdup(kube_fingerprint(&w)),
+               *host = mr_strf("{\"sets\": {\"ns/n\": {\"fingerprint\": \"%s\", \"init\": {"
+                               "\"env\": [{\"name\": \"B\"}, {\"name\": \"A\", \"value\": \"1\"}], "
+                               "\"volumeMounts\": [{\"name\": \"v\", \"mountPath\": \"/v\"}]}}}}",
+                               former);
+        mr_parts_edit(w.parts, 0)->workload.init = asked;
+        kube_see_host(&w, host);
+        kube_must_lower(&w);
+        assert_string_equal(kube_fingerprint(&w), former);
+        mr_tree_set_string(mr_tree_find(asked, "env[0]", false), "value", "2");
+        kube_must_lower(&w);
+        assert_string_not_equal(kube_fingerprint(&w), former);
 }
 
 /* Services find a node by its labels, and so does its set. */
@@ -375,6 +423,8 @@ int main(void) {
                 cmocka_unit_test(other_sizes_are_no_reason_to_restart),
                 cmocka_unit_test(a_running_pod_first_gets_only_what_is_higher),
                 cmocka_unit_test(a_node_that_does_not_get_its_sizes_restarts),
+                cmocka_unit_test(a_pod_is_not_resized_before_a_machine_has_admitted_it),
+                cmocka_unit_test(an_upgrade_restarts_no_pod_for_its_init_containers),
                 cmocka_unit_test(the_quality_of_a_pod_stays_while_it_runs),
                 cmocka_unit_test(what_others_take_from_a_pod_comes_back),
                 cmocka_unit_test(a_node_with_another_image_restarts),

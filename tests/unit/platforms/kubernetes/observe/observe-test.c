@@ -342,7 +342,7 @@ static void a_pod_says_which_sizes_it_has(void **state _unused_) {
         /* The server would not change them. */
         cache_find(&cache, api_kind_of_manifest("Pod"), "d", "n-0")->is_refused = true;
         cache_touch(&cache, cache_pod(&cache, "d", "n"));
-        assert_string_equal(runs_with(&cache, &seen), "old cpu_limit=1 memory_limit=2Gi unresized");
+        assert_true(mr_tree_get_bool(look(&cache, &seen), "fixed_limits", false));
 }
 
 /* One whose set was made since, and one that nobody can tell anything of. */
@@ -393,6 +393,20 @@ static void a_pod_says_why_it_has_other_sizes(void **state _unused_) {
         /* It is about to have them. */
         assert_null(unresized(&cache, &seen, "3",
                               "\"type\": \"PodResizeInProgress\", \"status\": \"True\""));
+}
+
+static void the_verdict_on_an_earlier_resize_does_not_count(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+        static const char status[] =
+                "\"conditions\": [{\"type\": \"PodResizePending\", \"status\": \"True\", "
+                "\"reason\": \"Infeasible\", \"observedGeneration\": 2}]";
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", ", \"generation\": 2", status);
+        assert_non_null(mr_tree_get(look(&cache, &seen), "unresized"));
+        put_pod(&cache, "2", ", \"generation\": 3", status);
+        assert_null(mr_tree_get(look(&cache, &seen), "unresized"));
 }
 
 static void annotations_ask(void **state _unused_) {
@@ -681,6 +695,7 @@ int main(void) {
                 cmocka_unit_test(a_pod_says_which_sizes_it_has),
                 cmocka_unit_test(a_pod_without_its_fingerprint_is_as_its_set_or_restarts),
                 cmocka_unit_test(a_pod_says_why_it_has_other_sizes),
+                cmocka_unit_test(the_verdict_on_an_earlier_resize_does_not_count),
                 cmocka_unit_test(annotations_ask),
                 cmocka_unit_test(a_set_with_a_shortened_name_is_its_node),
         };

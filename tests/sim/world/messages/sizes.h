@@ -1,0 +1,13 @@
+#pragma once
+
+#include "objects.h"
+
+/* Whether the scheduler finds a machine. No machine has the fields that an affinity asks for, and
+ * none takes an init container with the variable NOWHERE. */
+bool sizes_fit(const SimKafka *kafka, const MrTree *pod);
+/* Follows the pod's spec if there is room. Returns the resources that the container has. */
+const MrTree *sizes_grant(const SimKafka *kafka, MrTree *pod);
+/* Whether the process is killed for its memory. */
+bool sizes_kill(const SimKafka *kafka, const MrTree *pod);
+/* Completes a status. */
+void sizes_report(const SimKafka *kafka, const MrTree *pod, MrTree *status);

@@ -1,5 +1,7 @@
 #include "in-force.h"
 
+#include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "sdk/strays.h"
@@ -23,4 +25,58 @@ bool in_force_next(const MrFacts *facts, const MrResource *kafka, InForce *one) 
                     (take(one, node->settings) || take(one, node->applied)))
                         return true;
         return false;
+}
+
+/* A broker calls a listener NAME-PORT. `entry` is its place in the map of protocols. */
+static const char *listener_option(MrArena *arena, const InForce *broker, const char *entry,
+                                   const char *option) {
+        char *key = mr_arena_strf(arena, "listener.name.%.*s.%s", (int) strcspn(entry, ":"), entry,
+                                  option);
+
+        for (char *c = key; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
+        const char *value = in_force_get(broker, key);
+        return value && !strstr(value, "${") ? value : NULL;
+}
+
+static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *client) {
+        const char *map = mr_arena_strf(arena, ",%s,",
+                                        in_force_get(broker, "listener.security.protocol.map")
+                                                ?: ""),
+                   *entry = strstr(map, mr_arena_strf(arena, "-%" PRId64 ":%s,", client->port,
+                                                      client->protocol));
+
+        if (!entry)
+                return false;
+        while (entry[-1] != ',')
+                entry--;
+        const char *mechanisms = listener_option(arena, broker, entry, "sasl.enabled.mechanisms");
+        if (mechanisms && client->mechanism && !strcasestr(mechanisms, client->mechanism))
+                return false;
+        return client->has_certificate ||
+               !mr_streq(listener_option(arena, broker, entry, "ssl.client.auth"), "required");
+}
+
+/* A broker that is down serves neither listener. It must not keep a client on an old listener that
+ * the other brokers have closed. */
+const char *in_force_listener_waits(MrArena *arena, const MrFacts *facts, const MrResource *kafka,
+                                    InForceClient client) {
+        const char *running = NULL, *down = NULL;
+        bool is_anywhere = false;
+
+        IN_FORCE_EACH (one, facts, kafka) {
+                if (!one.is_broker)
+                        continue;
+                if (accepts(arena, &one, &client))
+                        is_anywhere = true;
+                else if (one.node->state == MR_NODE_RUNNING || one.node->state == MR_NODE_STARTING)
+                        running = running ?: one.node->node;
+                else
+                        down = down ?: one.node->node;
+        }
+        if (!running && (!down || is_anywhere))
+                return NULL;
+        return mr_arena_strf(arena,
+                             "%s of the Kafka %s first restarts with the listener on port %" PRId64,
+                             running ?: down, kafka->name, client.port);
 }

@@ -27,3 +27,16 @@ bool in_force_next(const MrFacts *facts, const MrResource *kafka, InForce *one);
 static inline const char *in_force_get(const InForce *one, const char *key) {
         return mr_tree_get_string(one->settings, key);
 }
+
+/* How a client connects to a listener. */
+typedef struct InForceClient {
+        int64_t port;          /* of the listener in the spec */
+        const char *protocol;  /* Kafka's security.protocol */
+        const char *mechanism; /* of SASL; NULL: any */
+        bool has_certificate;
+} InForceClient;
+
+/* Why the client must not move to the listener yet: a broker does not accept it there before its
+ * restart. NULL if all brokers do, or there are none. */
+const char *in_force_listener_waits(MrArena *arena, const MrFacts *facts, const MrResource *kafka,
+                                    InForceClient client);

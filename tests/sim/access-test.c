@@ -137,6 +137,55 @@ static void the_secret_of_another_resource_is_neither_changed_nor_deleted(void *
         assert_false(sim_is_stored(sim, "KafkaAccess", "a"));
 }
 
+#define WITH_LISTENER(more)                                                                        \
+        "spec: {kafka: {listeners: [{name: scram, port: 9095, type: internal, tls: true, "         \
+        "authentication: {type: scram-sha-512}" more "}]}}"
+
+static size_t brokers_without(Sim *sim, const char *listener) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                n += !strstr(mr_tree_string(mr_tree_find(sim->nodes[i]->running,
+                                                         "settings.listeners", false))
+                                     ?: listener,
+                             listener);
+        return n;
+}
+
+static void the_secret_moves_to_a_new_listener_only_when_all_brokers_have_it(
+        void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+        int n_waits = 0;
+
+        sim_patch(sim, "Kafka", "c",
+                  WITH_LISTENER("}, {name: first, port: 9096, type: internal, tls: false, "
+                                "authentication: {type: scram-sha-512}"));
+        for (sim_run(sim, SIM_SEC); brokers_without(sim, "FIRST-9096") > 0; sim_run(sim, SIM_SEC)) {
+                assert_value(sim, "security.protocol", "SASL_SSL");
+                assert_true(++n_waits < 900);
+        }
+        assert_true(n_waits > 1);
+        settle(sim);
+        sim_run(sim, 20 * SIM_SEC);
+        assert_listener(sim, "first");
+        assert_status(sim, "conditions[Ready].status", "True");
+}
+
+static void the_secret_keeps_a_listener_until_the_roll_changes_it(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+
+        sim_patch(
+                sim, "Kafka", "c",
+                "spec: {kafka: {listeners: [{name: scram, port: 9095, type: internal, tls: false, "
+                "authentication: {type: scram-sha-512}}]}}");
+        sim_run(sim, SIM_SEC);
+        assert_value(sim, "security.protocol", "SASL_SSL");
+        assert_status(sim, "conditions[Ready].status", "False");
+        settle(sim);
+        sim_run(sim, 20 * SIM_SEC);
+        assert_value(sim, "security.protocol", "SASL_PLAINTEXT");
+}
+
 /* Lets time pass. In each moment, the application's Secret must have the issuer of each node. */
 static void assert_trusted_for(Sim *sim, int sec) {
         for (int i = 0; i < sec * 5; i++) {
@@ -195,6 +244,8 @@ int main(void) {
                 cmocka_unit_test(a_waiting_secret_keeps_no_former_user_and_follows_the_ca),
                 cmocka_unit_test(a_renamed_or_deleted_resource_leaves_no_secret),
                 cmocka_unit_test(the_secret_of_another_resource_is_neither_changed_nor_deleted),
+                cmocka_unit_test(the_secret_moves_to_a_new_listener_only_when_all_brokers_have_it),
+                cmocka_unit_test(the_secret_keeps_a_listener_until_the_roll_changes_it),
                 cmocka_unit_test(nodes_switch_to_a_new_ca_only_when_the_secret_has_it),
                 cmocka_unit_test(a_resource_without_a_secret_holds_up_no_new_ca),
         };

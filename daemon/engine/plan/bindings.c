@@ -55,29 +55,30 @@ static int fill_secret(Planner *planner, Bound *bound, MrError *err) {
         return r;
 }
 
-/* The store lacks resources that are not listed yet, are refused, or are only in a preview. */
-static MrBoundFact find_unstored(const Planner *planner, const Tracked *whose, const Bound *bound) {
+/* The store lacks resources that are not listed yet, or are refused. */
+static bool is_surely_missing(const Planner *planner, const Bound *bound) {
         const EngineArgs *args = planner->args;
-        MrResource like = {.kind = registry_find(args->registry, bound->kind),
-                           .ns = bound->name.ns,
-                           .name = bound->name.name};
-        const Document *previewed = documents_find(whose->instead, &like);
 
-        if (previewed)
-                return (MrBoundFact){.is_known = true, .resource = &previewed->resource};
-        return (MrBoundFact){
-                .is_known = !mr_tree_get(observer_last(planner->observer)->unseen, like.ns) &&
-                            (!args->has_all || args->has_all(args->userdata, bound->kind))};
+        return !mr_tree_get(observer_last(planner->observer)->unseen, bound->name.ns) &&
+               (!args->has_all || args->has_all(args->userdata, bound->kind));
 }
 
 static int fill_resource(Planner *planner, const Tracked *whose, Bound *bound, MrError *err) {
+        const MrResource like = {.kind = registry_find(planner->args->registry, bound->kind),
+                                 .ns = bound->name.ns,
+                                 .name = bound->name.name};
+        const Document *previewed = documents_find(whose->instead, &like);
         _cleanup_resource_ StoreResource stored = {};
         _cleanup_error_ MrError why = {};
 
+        if (previewed) {
+                bound->fact = (MrBoundFact){.is_known = true, .resource = &previewed->resource};
+                return 0;
+        }
         int r = store_get(planner->args->store, bound->kind, bound->name.ns, bound->name.name,
                           &stored, &why);
         if (r == -ENOENT) {
-                bound->fact = find_unstored(planner, whose, bound);
+                bound->fact.is_known = is_surely_missing(planner, bound);
                 return 0;
         }
         if (r >= 0)

@@ -6,9 +6,10 @@
 #include <string.h>
 
 #include "chain.h"
+#include "plugins/common/in-force.h"
 #include "plugins/kafka/listeners/listener.h"
 
-#define UNKNOWN_RECHECK_SEC 15
+#define RECHECK_SEC 15
 #define TRUST_KEY "ssl.truststore.crt"
 #define PEM_BEGIN "-----BEGIN CERTIFICATE-----"
 
@@ -22,7 +23,7 @@ static AccessState lacks_resource(KafkaAccess *access, const char *kind, MrBound
                                   AccessState if_missing) {
         bool is_known = mr_facts_bound(access->facts, kind, name).is_known;
 
-        access->out->recheck_sec = is_known ? 0 : UNKNOWN_RECHECK_SEC;
+        access->out->recheck_sec = is_known ? 0 : RECHECK_SEC;
         return kafka_access_lacks(
                 access, is_known ? if_missing : ACCESS_WAITS, REASON_MISSING,
                 mr_arena_strf(access->arena, "the %s %s/%s %s", kind, name.ns, name.name,
@@ -65,22 +66,40 @@ static bool suits(const Listener *listener, const UserSpec *user) {
                                               : AUTHENTICATION_TLS);
 }
 
-static bool comes_before(const Listener *a, const Listener *b) {
+bool kafka_access_prefers(const Listener *a, const Listener *b) {
         bool is_internal = a->type == LISTENER_INTERNAL;
 
         return is_internal != (b->type == LISTENER_INTERNAL) ? is_internal
                                                              : strcmp(a->name, b->name) < 0;
 }
 
-static const Listener *choose_listener(const char *named, const KafkaSpec *kafka,
-                                       const UserSpec *user) {
-        const MrList *listeners = &kafka->kafka->listeners;
+/* Why the brokers do not serve the listener of the spec yet, or NULL. */
+static const char *why_not_open(const KafkaAccess *access, const MrResource *kafka,
+                                const Listener *listener) {
+        const bool is_scram = listener_has(listener, AUTHENTICATION_SCRAM_SHA_512);
+
+        if (listener->inherited)
+                return NULL;
+        return in_force_listener_waits(access->arena, access->facts, kafka,
+                                       (InForceClient){listener->port, listener_protocol(listener),
+                                                       is_scram ? "SCRAM-SHA-512" : NULL,
+                                                       listener->authentication});
+}
+
+/* With `awaited`, it chooses among the open listeners that can stand in for that one. */
+static const Listener *choose_listener(const KafkaAccess *access, const MrResource *kafka,
+                                       const UserSpec *user, const Listener *awaited) {
+        const MrList *listeners = &((const KafkaSpec *) kafka->spec)->kafka->listeners;
+        const char *named = access->spec->kafka->listener;
         const Listener *best = NULL;
 
         for (size_t i = 0; i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
+                if (awaited &&
+                    (listener->type != awaited->type || why_not_open(access, kafka, listener)))
+                        continue;
                 if (suits(listener, user) && (!named || mr_streq(listener->name, named)) &&
-                    (!best || comes_before(listener, best)))
+                    (!best || kafka_access_prefers(listener, best)))
                         best = listener;
         }
         return named || !user || user->authentication ? best : NULL;
@@ -159,6 +178,22 @@ static AccessState add_listener(KafkaAccess *access, const MrResource *kafka,
         return ACCESS_COMPLETE;
 }
 
+/* Until the brokers serve a new listener, the Secret has an open one, or stays as it is. */
+static AccessState add_when_open(KafkaAccess *access, const MrResource *kafka, const UserSpec *user,
+                                 const Listener *listener) {
+        const char *waits = why_not_open(access, kafka, listener);
+
+        if (!waits)
+                return add_listener(access, kafka, listener);
+        access->out->recheck_sec = RECHECK_SEC;
+        kafka_access_lacks(access, ACCESS_WAITS, NULL,
+                           mr_arena_strf(access->arena,
+                                         "its Secret gets the listener %s after the roll: %s",
+                                         listener->name, waits));
+        const Listener *open = choose_listener(access, kafka, user, listener);
+        return open ? add_listener(access, kafka, open) : ACCESS_WAITS;
+}
+
 static AccessState add_cluster(KafkaAccess *access, const UserSpec *user, AccessState of_user) {
         MrBoundName name = name_at(access, kafka_access_kind.about_label);
         const MrResource *kafka = mr_facts_bound(access->facts, kafka_kind.name, name).resource;
@@ -166,9 +201,10 @@ static AccessState add_cluster(KafkaAccess *access, const UserSpec *user, Access
 
         if (!kafka)
                 return lacks_resource(access, kafka_kind.name, name, ACCESS_WAITS);
-        const Listener *listener = choose_listener(named, kafka->spec, user);
+        const Listener *listener = choose_listener(access, kafka, user, NULL);
         if (listener)
-                return of_user == ACCESS_COMPLETE ? add_listener(access, kafka, listener) : of_user;
+                return of_user == ACCESS_COMPLETE ? add_when_open(access, kafka, user, listener)
+                                                  : of_user;
         return kafka_access_lacks(
                 access, ACCESS_WAITS, "NoListener",
                 mr_arena_strf(access->arena,

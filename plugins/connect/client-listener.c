@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/common/in-force.h"
 #include "spelling.h"
 
 /* What a client does, by its options. */
@@ -106,7 +107,19 @@ static const MrTree *listener_of(const NamedKafka *named, MrBuf *ports) {
         return NULL;
 }
 
-static void check_listener(const Workers *workers, const char *where, const NamedKafka *named,
+static void await_listener(Workers *workers, const NamedKafka *named, const Offer *offer) {
+        const char *protocol =
+                           mr_arena_strf(workers->arena, "%s%s", offer->mechanism ? "SASL_" : "",
+                                         offer->has_tls ? "SSL" : "PLAINTEXT"),
+                   *mechanism = strstr(offer->mechanism ?: "", "${") ? NULL : offer->mechanism;
+
+        if (!workers->listener_waits)
+                workers->listener_waits = in_force_listener_waits(
+                        workers->arena, workers->facts, named->kafka,
+                        (InForceClient){named->port, protocol, mechanism, offer->has_certificate});
+}
+
+static void check_listener(Workers *workers, const char *where, const NamedKafka *named,
                            const Offer *offer) {
         _cleanup_buf_ MrBuf ports = {};
         const MrTree *listener = listener_of(named, &ports);
@@ -130,9 +143,12 @@ static void check_listener(const Workers *workers, const char *where, const Name
                                 "another listener",
                                 where, mr_tree_get_string(listener, "name"), named->kafka->name,
                                 problems[i]);
+        /* No roll would end the wait of a client that does not suit the listener. */
+        if (!problems[0] && !problems[1])
+                await_listener(workers, named, offer);
 }
 
-void client_check_listeners(const Workers *workers, const Client *client, const char *where,
+void client_check_listeners(Workers *workers, const Client *client, const char *where,
                             const MrPairs *security) {
         Offer offer = offer_of(workers, client, security);
 

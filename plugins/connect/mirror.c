@@ -2,6 +2,7 @@
 
 #include "mirror.h"
 
+#include "desired.h"
 #include "loops.h"
 
 #define BYTES "org.apache.kafka.connect.converters.ByteArrayConverter"
@@ -215,6 +216,16 @@ static const MrTree *configs_of(const Workers *workers, const MirrorConnectors *
         return list;
 }
 
+/* A connector has its own connections, and would take new ones without a restart. */
+static void await_listener(const Workers *workers, MirrorConnectors *connectors, MrDesired *ret) {
+        for (size_t i = 0; i < connectors->n; i++)
+                connectors->items[i].keeps_config = true;
+        ret->recheck_sec = LISTENER_RECHECK_SEC;
+        desired_lacks(ret, NULL,
+                      mr_arena_strf(workers->arena, "the connectors keep their options: %s",
+                                    workers->listener_waits));
+}
+
 int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
         static const WorkersKind kind = {
                 .has_sources = true,
@@ -249,6 +260,8 @@ int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
                         connectors.items[i].keeps_config = true;
                         connectors.items[i].refusal = "the new target waits for an approval";
                 }
+        if (r >= 0 && workers.listener_waits)
+                await_listener(&workers, &connectors, ret);
         if (r >= 0)
                 connectors_of_mirror(resource, facts, &connectors, ret);
         return r;

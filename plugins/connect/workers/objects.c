@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sdk/roll.h"
 #include "tags.h"
 #include "trusted.h"
 
@@ -158,6 +159,17 @@ static const char *url_of(const Workers *workers) {
                              node, node);
 }
 
+/* A worker that works keeps its configuration until the brokers have its next listener. As with a
+ * closed window, a drain, a repair and a restart on request go ahead. */
+static const MrRoll *pace_of(const Workers *workers) {
+        if (!workers->listener_waits)
+                return NULL;
+        MrRoll *roll = mr_arena_new_array(workers->arena, MrRoll, 1);
+        roll->paces[MR_ROLL_UPGRADE] = roll->paces[MR_ROLL_CONFIGURATION] =
+                (MrPace){.closed_sec = LISTENER_RECHECK_SEC, .closed = workers->listener_waits};
+        return roll;
+}
+
 void workers_end(const Workers *workers, MrDesired *ret) {
         const MrResource *resource = workers->resource;
         MrTree *status = ret->status;
@@ -166,6 +178,7 @@ void workers_end(const Workers *workers, MrDesired *ret) {
                 (TrustedOwner){resource, workers->kind->has_sources ? NULL : TRUSTED_FILE_PREFIX},
                 workers->facts, workers->parts);
         workers_release_surplus(workers, &ret->health);
+        ret->health.roll = pace_of(workers);
         add_account(workers);
         add_guard(workers);
         add_jmx_secret(workers);

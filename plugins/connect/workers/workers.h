@@ -21,6 +21,7 @@
 #define ONE_LINE "^[^[:cntrl:]]+$"
 #define REST_ENDPOINT "rest-api"
 #define SERVERS_OPTION "bootstrap.servers"
+#define LISTENER_RECHECK_SEC 10
 #define REPORTER "prometheus.metrics.reporter."
 #define REPORTER_CLASS "io.strimzi.kafka.metrics.prometheus.ClientMetricsReporter"
 /* In a worker's working directory: the files of workers_share(). */
@@ -89,7 +90,8 @@ typedef struct Workers {
         Workspace space;
         MrStrings jars, jvm_options;
         const char *supplied_jar;
-        bool has_reporter; /* a reporter inside the process serves the metrics port */
+        const char *listener_waits; /* why they keep their configuration for now; may be NULL */
+        bool has_reporter;          /* a reporter inside the process serves the metrics port */
         /* They came from Strimzi, so stored connectors may rely on what its workers offer. */
         bool are_adopted;
 } Workers;

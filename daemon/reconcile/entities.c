@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "interim.h"
+#include "renewal.h"
 #include "str.h"
 
 #define RANK_ENTITY 50
@@ -76,7 +77,8 @@ static MrTree *choose_body(const MrFacts *facts, const MrManifests *wanted,
 void entities_lower(const Loading *loading, MrManifests *wanted, MrManifests *found) {
         PART_EACH (part, loading->parts, MR_PART_ENTITY) {
                 MrEntity entity = part->entity;
-                if (entity.reloads ? !loaded_is_late(loading, entity.reloads) : entity.is_unknown)
+                if (entity.reloads ? !renewal_needs_reload(loading, entity.reloads)
+                                   : entity.is_unknown)
                         continue;
                 _cleanup_(mr_tree_freep) MrTree *body =
                         choose_body(loading->facts, wanted, &entity);

@@ -271,13 +271,6 @@ bool loaded_is_any_unknown(const Loading *loading) {
         return false;
 }
 
-bool loaded_is_late(const Loading *loading, const char *name) {
-        PART_EACH (part, loading->parts, MR_PART_FILE)
-                if (mr_streq(mr_below(name, part->file.node), part->file.name))
-                        return loaded_shows_other(loading, &part->file);
-        return false;
-}
-
 /* The file's wanted certificate; all zero if unknown. */
 static CertificateBrief brief_of(const Loading *loading, const MrFile *file) {
         const char *content;

@@ -24,10 +24,7 @@ const char *loaded_waits(const Loading *loading, const MrFile *file);
 /* The same for every file that refers to this key of a secret. A NULL `key` means any key. */
 const char *loaded_waits_for(const Loading *loading, const char *secret, const char *key);
 bool loaded_refers_to(const MrFile *file, const char *secret, const char *key);
-/* Whether the file NODE/NAME needs a reload: it is up to date on the host, but its running node is
- * seen to use other content. */
-bool loaded_is_late(const Loading *loading, const char *name);
-/* The same for a file at hand. */
+/* Whether the file is up to date on the host, but its running node is seen to use other content. */
 bool loaded_shows_other(const Loading *loading, const MrFile *file);
 /* Whether a node has a file of this bundle with other content. */
 bool loaded_is_replaced(const Loading *loading, const MrTrust *trust);

@@ -5,6 +5,8 @@
 
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
+#include "crypto/host-names.h"
+#include "internal/assumed.h"
 #include "internal/clocks.h"
 #include "internal/observed.h"
 #include "model/core-work.h"
@@ -326,13 +328,48 @@ static bool shows_overdue(const Loading *loading, const MrFile *file) {
         return false;
 }
 
+/* Clients that do not verify names may use a certificate that never had them. Its successor must
+ * not wait, so only the names of the presented certificate count. */
+static bool shows_name(const Loading *loading, const MrFile *file, MrPair name) {
+        const MrTree *view = mr_facts_view(loading->facts, "tls");
+
+        for (size_t i = 0; i < file->shown_at.n; i++) {
+                const char *pem = mr_tree_get_string(
+                        mr_tree_get(mr_tree_get(view, file->node), file->shown_at.items[i]), "pem");
+                if (pem && host_names_refused(loading->arena, pem, &(MrPairs){&name, 1}).n == 0)
+                        return true;
+        }
+        /* A daemon that has just started has not probed yet. */
+        return !view && !mr_assumed(loading->facts);
+}
+
+const char *renewal_loses_name(const Loading *loading, const MrFile *file) {
+        if (file->shows != MR_SHOWS_CERTIFICATE || loaded_refers_to(file, file->node, NULL))
+                return NULL;
+        const MrPairs served = names_served_by(loading, file),
+                      lacked = host_names_refused(loading->arena, text_of(loading, file), &served);
+        for (size_t i = 0; i < lacked.n; i++)
+                if (shows_name(loading, file, lacked.items[i]))
+                        return shows_overdue(loading, file) ? NULL : lacked.items[i].value;
+        return NULL;
+}
+
+bool renewal_needs_reload(const Loading *loading, const char *name) {
+        PART_EACH (part, loading->parts, MR_PART_FILE)
+                if (mr_streq(mr_below(name, part->file.node), part->file.name))
+                        return loaded_shows_other(loading, &part->file) &&
+                               !renewal_loses_name(loading, &part->file);
+        return false;
+}
+
 bool renewal_reloads(const Loading *loading, const MrFile *file) {
         if (file->effect == MR_EFFECT_RESTART || file->shows == MR_SHOWS_NOTHING)
                 return false;
         if (file->shows == MR_SHOWS_TRUST)
                 return true;
         const MrStrings names = names_given_up(loading, file->node);
-        return !lacks_any(loading, file, &names) || shows_overdue(loading, file);
+        return (!lacks_any(loading, file, &names) || shows_overdue(loading, file)) &&
+               !renewal_loses_name(loading, file);
 }
 
 static const MrFile *own_file(const Loading *loading, const char *node) {

@@ -35,6 +35,12 @@ bool renewal_is_loaded(const Loading *loading, const MrFile *file);
 /* Whether a restart with the present configuration gets this file: it comes from a Secret whose
  * certificates that configuration reads. */
 bool renewal_takes(const Loading *loading, const MrFile *file);
+/* A name that the running node advertises and can prove, but that the user's new certificate in
+ * this file lacks. The node then keeps its certificate until it restarts. NULL if there is no such
+ * name, or if that certificate ends soon. */
+const char *renewal_loses_name(const Loading *loading, const MrFile *file);
+/* Whether the running node must be told to read the file NODE/NAME again. */
+bool renewal_needs_reload(const Loading *loading, const char *name);
 /* Whether the file is reloaded, and may change before the node's configuration does. */
 bool renewal_reloads(const Loading *loading, const MrFile *file);
 /* The names that the node advertises for TLS only until it gets its new configuration. None unless

@@ -1,10 +1,12 @@
-/* The names in a listener's own certificate. */
+/* The names in a listener's own certificate, and what depends on a listener during a roll. */
 
 #include "tenant-cluster.h"
 
 #include "base/clock.h"
+#include "kafka/trees.h"
 #include "several-hosts.h"
 #include "sim/world/replicas.h"
+#include "sim/world/tls.h"
 #include "unit/crypto/pki.h"
 
 #define NAMES "ListenerCertificateNames"
@@ -54,11 +56,14 @@ static Sim *start_with(const char *patch) {
         return sim;
 }
 
+#define OWN(configuration)                                                                         \
+        "spec: {kafka: {listeners: [{name: own, port: 9093, type: internal, tls: true, "           \
+        "configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, "              \
+        "key: key}" configuration "}}]}}"
+#define NEW_NAMES "subjectAltName=DNS:*.new.example.com"
+
 static void a_host_that_the_certificate_lacks_is_named_and_blocks_nothing(void **state _unused_) {
-        _cleanup_(sim_freep) Sim *sim = start_with(
-                "spec: {kafka: {listeners: [{name: own, port: 9093, type: internal, tls: true, "
-                "configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, "
-                "key: key}}}]}}");
+        _cleanup_(sim_freep) Sim *sim = start_with(OWN(""));
         const char *lack = "lacks h4.example.com (c-b-3), so";
 
         sim_add_topic(sim, (SimTopic){"orders", 12, 2, 1 << 20});
@@ -86,6 +91,106 @@ static void a_host_that_the_certificate_lacks_is_named_and_blocks_nothing(void *
         assert_string_equal(warning(sim, "Kafka", "c", NAMES), "");
 }
 
+static const char *setting_of(const SimNode *node, const char *key) {
+        return mr_tree_get_string(mr_tree_get(node->running, "settings"), key) ?: "";
+}
+
+static const char *presented_by(const SimNode *node) {
+        return strstr(mr_tree_get_string(node->loaded, "listener-own-9093.pem") ?: "",
+                      "-----BEGIN CERTIFICATE");
+}
+
+/* A new client trusts what the status publishes, and verifies the name that a broker advertises. */
+static void assert_verified_for(Sim *sim, int sec) {
+        for (int i = 0; i < sec; i++) {
+                sim_run(sim, SIM_SEC);
+                _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+                _cleanup_buf_ MrBuf trusted = {};
+                TREE_EACH (pem, mr_tree_find(status, "listeners[0].certificates", false))
+                        mr_buf_puts(&trusted, mr_tree_string(pem));
+                for (size_t k = 0; k < sim->n_nodes; k++) {
+                        const char *pem = presented_by(sim->nodes[k]),
+                                   *own = strstr(setting_of(sim->nodes[k], "advertised.listeners"),
+                                                 "OWN-9093://");
+                        if (!pem || !own)
+                                continue;
+                        own += strlen("OWN-9093://");
+                        _cleanup_free_ char *host = mr_strndup(own, strcspn(own, ":")),
+                                            *middle = mr_strndup(pem + 100, 200);
+                        assert_true(sim_tls_has_name(pem, host));
+                        assert_non_null(strstr(mr_buf_text(&trusted), middle));
+                }
+        }
+}
+
+static void assert_all_present(Sim *sim, const char *name) {
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                assert_true(sim_tls_has_name(presented_by(sim->nodes[i]), name));
+}
+
+static void a_broker_gets_a_certificate_for_new_names_with_those_names(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = start_with(OWN(""));
+
+        supply(sim, NEW_NAMES);
+        assert_verified_for(sim, 20);
+        sim_crash(sim);
+        assert_verified_for(sim, 20);
+        assert_has(stored(sim, "Kafka", "c", "status.conditions[Ready].message"), "which the new certificate lacks");
+        sim->has_cause_to_restart = true;
+        sim_patch(sim, "Kafka", "c", OWN(", advertisedHostTemplate: 'b{nodeId}.new.example.com'"));
+        assert_verified_for(sim, 200);
+        settle(sim);
+        assert_all_present(sim, "b0.new.example.com");
+        assert_string_equal(stored(sim, "Kafka", "c", "status.listeners[0].certificates[1]"), "");
+}
+
+static void a_restart_on_request_loads_a_certificate_without_the_name(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = start_with(OWN(""));
+
+        supply(sim, NEW_NAMES);
+        sim_run(sim, 20 * SIM_SEC);
+        sim->has_cause_to_restart = true;
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/manual-rolling-update", "true"));
+        settle(sim);
+        assert_all_present(sim, "b0.new.example.com");
+
+        /* These clients verify no names, so the next renewal takes nothing from them. */
+        const int pid = sim->nodes[0]->pid;
+        supply(sim, "subjectAltName=DNS:other.example.com");
+        settle(sim);
+        assert_all_present(sim, "other.example.com");
+        assert_int_equal(sim->nodes[0]->pid, pid);
+}
+
+#define PLAIN(port) "{name: p" port ", port: " port ", type: internal, tls: false}"
+#define CONNECT(port)                                                                              \
+        "{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: w}, spec: "        \
+        "{replicas: 1, version: 4.3.1, bootstrapServers: 'c-kafka-bootstrap:" port "'}}"
+
+static void a_worker_moves_to_a_new_listener_when_all_brokers_have_it(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim =
+                start_with("spec: {kafka: {listeners: [" PLAIN("9092") "]}}");
+        const char *added = "spec: {kafka: {listeners: [" PLAIN("9092") ", " PLAIN("9097") "]}}";
+
+        sim_apply(sim, CONNECT("9092"));
+        settle(sim);
+        const SimNode *worker = sim_node(sim, "w-connect-0");
+        const int pid = worker->pid;
+        sim->has_cause_to_restart = true;
+        sim->n_muted++; /* the rules would count the worker as a node of the Kafka */
+        sim_patch(sim, "Kafka", "c", added);
+        sim_apply(sim, CONNECT("9097"));
+        for (int sec = 0; worker->pid == pid && worker->running; sec++) {
+                sim_run(sim, SIM_SEC);
+                assert_true(sec < 900);
+        }
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim->nodes[i] != worker && sim->nodes[i]->running)
+                        assert_has(setting_of(sim->nodes[i], "listeners"), "P9097-9097");
+        settle(sim);
+        assert_string_equal(setting_of(worker, "bootstrap.servers"), "c-kafka-bootstrap:9097");
+}
+
 /* The keytab has only its version and the hosts h1 to h3.example.com. */
 static void a_host_that_the_keytab_lacks_is_named(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = start_with("{}");
@@ -108,6 +213,9 @@ static void a_host_that_the_keytab_lacks_is_named(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_host_that_the_certificate_lacks_is_named_and_blocks_nothing),
+                cmocka_unit_test(a_broker_gets_a_certificate_for_new_names_with_those_names),
+                cmocka_unit_test(a_restart_on_request_loads_a_certificate_without_the_name),
+                cmocka_unit_test(a_worker_moves_to_a_new_listener_when_all_brokers_have_it),
                 cmocka_unit_test(a_host_that_the_keytab_lacks_is_named),
         };
 

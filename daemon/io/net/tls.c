@@ -334,6 +334,9 @@ MrTree *tls_session_shown(const TlsSession *session, const char *name) {
                 mr_digest(der, (size_t) size, digest);
                 mr_tree_set_string(map, "certificate", digest);
                 add_dates(certificate, map);
+                _cleanup_free_ char *pem = NULL;
+                if (pem_write_certificate(certificate, &pem, NULL) >= 0)
+                        mr_tree_set_string(map, "pem", pem);
                 if (!has_name(certificate, name))
                         mr_tree_set_string(map, "lacks", name);
         }

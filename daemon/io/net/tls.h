@@ -38,11 +38,11 @@ int tls_session_new(TlsClient *client, int fd, const char *server_name, TlsSessi
                     MrError *err) _must_check_;
 TlsSession *tls_session_free(TlsSession *session);
 
-/* Returns what the peer presented in a finished handshake: {certificate, not_before, not_after,
- * authorities}. `certificate` is the SHA-256 of its certificate, which is valid between those
- * times. `authorities` lists the SHA-256 of the name of each CA it accepts, and is absent if the
- * peer requests no certificate. If its certificate is not valid for `name`, the key `lacks` has
- * that name. */
+/* Returns what the peer presented in a finished handshake: {certificate, pem, not_before,
+ * not_after, authorities}. `certificate` is the SHA-256 of its certificate `pem`, which is valid
+ * between those times. `authorities` lists the SHA-256 of the name of each CA it accepts, and is
+ * absent if the peer requests no certificate. If its certificate is not valid for `name`, the key
+ * `lacks` has that name. */
 MrTree *tls_session_shown(const TlsSession *session, const char *name);
 
 /* 0 when done, -EAGAIN when the socket must become ready first. */

@@ -121,7 +121,39 @@ static bool must_wait(const Order *order, const Step *step) {
         return !has_former || !is_other_certificate(input, object);
 }
 
+static bool has_file(const MrManifest *object, const MrFile *file) {
+        return mr_streq(object->node, file->node) &&
+               (mr_streq(mr_below(object->name, file->node), file->name) ||
+                mr_tree_get(mr_tree_get(object->body, "digests"), file->name));
+}
+
+/* The Secret with a user's certificate may arrive before the spec with its new names. */
+static void keep_certificate(Order *order, const MrFile *file) {
+        const Loading loading = renew_loading(order->input, order->plan);
+
+        for (size_t i = 0; i < plan_size(order->plan); i++) {
+                const Step *step = plan_at(order->plan, i);
+                const char *name =
+                        step->manifest && !step->is_gated && has_file(step->manifest, file)
+                                ? renewal_loses_name(&loading, file)
+                                : NULL;
+                if (name)
+                        plan_hold_step(order->plan, i,
+                                       plan_waitf(order->plan,
+                                                  (Wait){WAIT_DEPENDENCY, WAIT_NAME, file->node},
+                                                  "%s advertises %s, which the new certificate "
+                                                  "lacks; add that name, advertise another, or "
+                                                  "request a restart to load it anyway",
+                                                  file->node, name));
+        }
+}
+
 void naming_hold_steps(Order *order) {
+        if (order->input->parts)
+                PART_EACH (part, order->input->parts, MR_PART_FILE)
+                        if (part->file.shows == MR_SHOWS_CERTIFICATE &&
+                            gates_state(order->input, part->file.node) == MR_NODE_RUNNING)
+                                keep_certificate(order, &part->file);
         for (size_t i = 0; !order->input->is_deleted && i < plan_size(order->plan); i++) {
                 const Step *step = plan_at(order->plan, i);
                 if (mark_of(order->input, step->node, AWAITS_NAME) && !step_wait(step, WAIT_NAME) &&

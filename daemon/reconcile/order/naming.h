@@ -23,5 +23,5 @@ bool naming_needs_roll(const PlanInput *input, const char *node);
 bool naming_strands(const PlanInput *input, const char *node);
 /* Whether its certificate waits for any name, such as that of a way to all nodes. */
 bool naming_lacks_any(const PlanInput *input, const char *node);
-/* Makes the steps wait that would give a node such a name. */
+/* Makes the steps wait that would give a node such a name, or take a name from its certificate. */
 void naming_hold_steps(Order *order);

@@ -3,6 +3,7 @@
 
 #include "private.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "authority-private.h"
@@ -128,6 +129,27 @@ MrStrings names_given_up(const Loading *loading, const char *node) {
                 const char *host = host_with_tls(loading->arena, settings, strsep(&rest, ","));
                 if (host && !will_advertise(loading, node, host))
                         mr_strings_add(loading->arena, &names, host);
+        }
+        return names;
+}
+
+MrPairs names_served_by(const Loading *loading, const MrFile *file) {
+        const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
+        const MrTree *settings = fact ? fact->settings : NULL;
+        const char *suffix = mr_arena_strf(loading->arena, "/%s", file->name);
+        char *rest = mr_arena_strdup(loading->arena,
+                                     mr_tree_get_string(settings, "advertised.listeners"));
+        MrPairs names = {};
+
+        while (rest) {
+                char *listener = strsep(&rest, ",");
+                const char *host = host_with_tls(loading->arena, settings, listener);
+                for (char *c = listener; *c; c++)
+                        *c = (char) tolower((unsigned char) *c);
+                const char *key = mr_arena_strf(loading->arena,
+                                                "listener.name.%s.ssl.keystore.location", listener);
+                if (host && mr_ends_with(mr_tree_get_string(settings, key) ?: "", suffix))
+                        mr_pairs_set(loading->arena, &names, host, host);
         }
         return names;
 }

@@ -32,6 +32,8 @@
 
 /* The names that a running node advertises for TLS, and will not with its new configuration. */
 MrStrings names_given_up(const Loading *loading, const char *node);
+/* The names that a running node advertises where it presents this file, as keys and as values. */
+MrPairs names_served_by(const Loading *loading, const MrFile *file);
 /* Adds Secret manifests for the certificates, secrets and bundles of the parts to wanted, and what
  * the facts know of them to found. `wanted` already holds the addresses of nodes. */
 int secrets_lower(const Loading *loading, MrManifests *wanted, MrManifests *found,

@@ -14,6 +14,9 @@ void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, M
 void certificates_check(const KafkaCluster *cluster, MrParts *parts);
 /* Whether brokers keep their former pair, because the listener's own is incomplete or refused. */
 bool certificates_hold_pair(const KafkaCluster *cluster, const Listener *listener);
+/* Whether a broker may still present an earlier certificate than the listener's own, or an own one
+ * that the listener no longer has. */
+bool certificates_may_show_former(const KafkaCluster *cluster, const Listener *listener);
 /* Adds a TLS probe of the listeners that can reload. If a node is late to become ready, also probes
  * the internal ports of all nodes. `probes` must have room for one more. */
 void certificates_add_probe(const KafkaCluster *cluster, bool is_anybody_late, MrProbes *probes);

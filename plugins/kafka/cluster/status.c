@@ -14,6 +14,8 @@
 #include "plugins/kafka/migration/migration.h"
 #include "stored.h"
 
+#define FORMER_MAX 16
+
 /* "HOST" and "PORT", where a reference stands for what the platform knows. */
 static const char *add_address(const KafkaCluster *cluster, MrTree *addresses, const char *servers,
                                const char *host, const char *port) {
@@ -149,6 +151,25 @@ static const char *last_published(const KafkaCluster *cluster, const Listener *l
         return pem && !strstr(pem, MR_PRIVATE_KEY_MARK) ? pem : NULL;
 }
 
+/* Adds what clients were told to trust, for as long as a broker may need it. NULL: nothing more. */
+static const char *with_former(const KafkaCluster *cluster, const Listener *listener,
+                               const char *trusted) {
+        const char *former = last_published(cluster, listener, 1)
+                                     ?: last_published(cluster, listener, 0),
+                   *all = trusted;
+
+        if (!trusted || !former || mr_streq(former, trusted) ||
+            !certificates_may_show_former(cluster, listener))
+                return NULL;
+        MrChain chain = mr_chain_read(cluster->arena, former);
+        for (size_t i = 0; i < chain.n && i < FORMER_MAX; i++)
+                if (!strstr(all, chain.items[i].text))
+                        all = mr_arena_strf(cluster->arena, "%s%s%s", all,
+                                            mr_ends_with(all, "\n") ? "" : "\n",
+                                            chain.items[i].text);
+        return all == trusted ? NULL : all;
+}
+
 /* What clients need to trust: the listener's own certificate and its CA, or the cluster's CA. */
 static void add_certificates(const KafkaCluster *cluster, const Listener *listener, MrTree *entry) {
         const KeyPairSecret *pair =
@@ -161,12 +182,15 @@ static void add_certificates(const KafkaCluster *cluster, const Listener *listen
                                                ?: last_published(cluster, listener, 1));
         } else if (pair) {
                 const char *chain = public_part(cluster, pair->secret, pair->certificate);
+                const char *authorities = authorities_of(cluster, pair->secret, chain);
                 add_certificate(entry, chain);
-                add_certificate(entry, authorities_of(cluster, pair->secret, chain));
+                add_certificate(entry, with_former(cluster, listener, authorities ?: chain)
+                                               ?: authorities);
         } else if (!listener->inherited) {
                 const char *secret = mr_arena_strf(cluster->arena, "%s-cluster-ca-cert",
                                                    cluster->resource->name);
-                add_certificate(entry, public_part(cluster, secret, "ca.crt"));
+                const char *authority = public_part(cluster, secret, "ca.crt");
+                add_certificate(entry, with_former(cluster, listener, authority) ?: authority);
         }
 }
 

@@ -119,6 +119,8 @@ static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint,
                 return shown;
         }
         mr_tree_set_string(shown, "certificate", briefs.items[0].digest);
+        mr_tree_set_string(shown, "pem",
+                           strstr(shown_at(node, endpoint), "-----BEGIN CERTIFICATE"));
         mr_tree_set_int(shown, "not_before", briefs.items[0].not_before);
         mr_tree_set_int(shown, "not_after", briefs.items[0].not_after);
         if (address && !sim_tls_has_name(shown_at(node, endpoint), address->host))

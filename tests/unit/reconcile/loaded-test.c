@@ -12,7 +12,7 @@
 #include "crypto/key.h"
 #include "crypto/secret.h"
 #include "model/facts.h"
-#include "reconcile/loaded.h"
+#include "reconcile/renewal.h"
 #include "str.h"
 
 #define NOW 1790000000
@@ -96,9 +96,9 @@ static void expect(World *w, const char *waits, bool is_late) {
         const char *found = loaded_waits_for(&loading, "s", "k");
 
         assert_string_equal(found ? found : "(nothing)", waits ? waits : "(nothing)");
-        assert_int_equal(loaded_is_late(&loading, "n/f"), is_late);
+        assert_int_equal(renewal_needs_reload(&loading, "n/f"), is_late);
         assert_null(loaded_waits_for(&loading, "s", "other"));
-        assert_false(loaded_is_late(&loading, "n/other"));
+        assert_false(renewal_needs_reload(&loading, "n/other"));
 }
 
 /* A certificate in the secret; the digests of itself and of its name. */

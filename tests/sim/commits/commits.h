@@ -37,7 +37,7 @@ const MrTree *set_listeners(const MrTree *set);
 Endpoint endpoint_of(const MrTree *listener);
 Login login_of(MrArena *arena, const MrTree *user);
 bool set_has_user(const MrTree *set, Login login);
-/* The name that the set's listener gives to a client with this port and protocol. NULL: refused. */
+/* The name that the set's listener gives to a client with valid credentials. NULL: refused. */
 const char *set_authenticates(const MrTree *set, Endpoint endpoint, Login login);
 bool set_authorizes(const MrTree *set, const char *name, const char *topic, bool reads);
 /* Whether the set's KafkaAccess has this login, and may use this listener. */

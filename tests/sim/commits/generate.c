@@ -131,6 +131,8 @@ static void move_to(Draw *d, MrTree *take_settings) {
 static void add_commit(Draw *d, const char *before, MrTree *take_settings) {
         const bool trickles = sim_chance(d->sim, d->cluster->platform == SIM_HOSTS ? 20 : 60);
 
+        if (mr_tree_equal(take_settings, d->settings))
+                return (void) mr_tree_free(take_settings);
         mr_buf_printf(&d->line, "%s%s", before, trickles ? "trickle" : "commit");
         move_to(d, take_settings);
 }
@@ -157,6 +159,24 @@ static void commit_with(Draw *d, const char *key, const char *value) {
 
 static void plainly(Draw *d) {
         add_commit(d, "; ", next_settings(d));
+}
+
+/* The value that a topic has becomes the default of the brokers. */
+static void moving_to_brokers(Draw *d) {
+        static const MrPair moves[] = {{"orders.policy", "policy"},
+                                       {"orders.bytes", "bytes"},
+                                       {"orders.minimum", "minimum"},
+                                       {"pairs.ms", "hours"},
+                                       {"orders.ms", "hours"}};
+        MrTree *settings = next_settings(d);
+
+        for (size_t i = 0; i < MR_ELEMENTS(moves); i++) {
+                const char *value = mr_tree_get_string(d->settings, moves[i].key);
+                _cleanup_free_ char *plain = value ? mr_strndup(value, strcspn(value, "h")) : NULL;
+                mr_tree_set_string(settings, moves[i].value, plain);
+                mr_tree_remove(settings, moves[i].key);
+        }
+        add_commit(d, "; ", settings);
 }
 
 static void in_closed_window(Draw *d) {
@@ -207,7 +227,7 @@ static void after_lost_passwords(Draw *d) {
         const size_t i = sim_random(d->sim, 3);
 
         if (has_zookeeper(d) || !(d->subjects & (RIGHTS | LISTENERS)))
-                return plainly(d);
+                return moving_to_brokers(d);
         mr_buf_printf(&d->line, "; forget%s %s & starts 1", is_lasting ? "-for-good" : "",
                       (of_voter ? d->cluster->voters[i] : NULL) ?: d->cluster->brokers[i]);
         if (sim_chance(d->sim, 50))
@@ -218,16 +238,13 @@ static void after_lost_passwords(Draw *d) {
 static void commit_acls(Draw *d, MrTree *take_settings, const char *value) {
         mr_tree_remove(take_settings, "acls");
         mr_tree_set_string(take_settings, "acls", value);
-        if (mr_tree_equal(take_settings, d->settings))
-                mr_tree_free(take_settings);
-        else
-                add_commit(d, "; ", take_settings);
+        add_commit(d, "; ", take_settings);
 }
 
 /* Kafka keeps its ACLs while they are off, and lets nobody change them. */
 static void while_acls_are_off(Draw *d) {
         if (!mr_tree_get(d->settings, "acls"))
-                return plainly(d);
+                return moving_to_brokers(d);
         commit_acls(d, mr_tree_copy(d->settings), NULL);
         commit_acls(d, next_settings(d), NULL);
         commit_acls(d, mr_tree_copy(d->settings), "on");

@@ -14,8 +14,8 @@
  *   - A broker that has lost its passwords may refuse them for REPAIR_USEC.
  *   - A KafkaAccess needs a listener that the change keeps: the one that it uses, or each that it
  *     may use afterwards.
- *   - One set may give the login, and another the right. A new password works at once, also on
- *     brokers that have no authorizer yet. */
+ *   - The listener, the password and the right may come from different sets. So a new password
+ *     works at once, also on brokers that still have an old listener or no authorizer. */
 
 #include "commits.h"
 #include "sim/world/messages/objects.h"
@@ -75,7 +75,17 @@ static bool all_serve(const Oracle *o, Endpoint endpoint, Login login, const Sim
         return true;
 }
 
+/* A certificate outlasts its KafkaUser. */
+static bool any_has_credentials(const Oracle *o, Login login) {
+        TREE_EACH (set, o->sets)
+                if (set_has_user(set, login))
+                        return true;
+        return !login.is_scram;
+}
+
 static bool any_serves(const Oracle *o, Endpoint endpoint, Login login, const SimApplication *a) {
+        if (!any_has_credentials(o, login))
+                return false;
         TREE_EACH (set, o->sets) {
                 const char *name = set_authenticates(set, endpoint, login);
                 TREE_EACH (other, o->sets)

@@ -60,14 +60,13 @@ bool set_has_user(const MrTree *set, Login login) {
         return !login.resource;
 }
 
-/* A certificate outlasts its KafkaUser. */
 const char *set_authenticates(const MrTree *set, Endpoint endpoint, Login login) {
         TREE_EACH (listener, set_listeners(set)) {
                 const Endpoint own = endpoint_of(listener);
                 if (own.port != endpoint.port || !mr_streq(own.protocol, endpoint.protocol))
                         continue;
                 if (mr_starts_with(own.protocol, "SASL_"))
-                        return login.is_scram && set_has_user(set, login) ? login.name : NULL;
+                        return login.is_scram ? login.name : NULL;
                 if (login.is_scram)
                         return NULL;
                 return own.wants_certificate ? login.name : "ANONYMOUS";

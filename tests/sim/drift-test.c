@@ -359,6 +359,94 @@ static void a_lost_password_lets_no_refused_one_in(void **state) {
         assert_null(sim_entity(sim, "Password", "ann"));
 }
 
+static void lose_password_on_one_broker(Sim *sim) {
+        mr_tree_set(sim_entity(sim, "Password", "ann"), "lacking", tree_of("{'1': null}"));
+}
+
+static void one_broker_gets_a_lost_password_only_if_the_controller_has_it(void **state) {
+        Sim *sim = *state;
+
+        change(sim, USER, "ann", SCRAM);
+        sim_put_entity(sim, "StoredPassword", "ann", mr_tree_new_map());
+        lose_password_on_one_broker(sim);
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
+        assert_event(sim, USER, "ann", "broker 1 has lost it");
+        assert_at_rest(sim);
+        mr_tree_remove(sim->entities, "StoredPassword");
+        lose_password_on_one_broker(sim);
+        sweep(sim);
+        sweep(sim);
+        assert_string_not_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
+        approve(sim, USER, "ann", DIFFERS);
+        assert_string_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
+}
+
+static void a_loss_on_one_broker_lets_no_older_password_in(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, MINE("the-first-long-password", ""));
+        change(sim, USER, "ann", GIVEN);
+        go_back_before_a_new_password(sim, MINE("the-second-long-password", ""));
+        sim_put_entity(sim, "StoredPassword", "ann", mr_tree_new_map());
+        lose_password_on_one_broker(sim);
+        sweep(sim);
+        assert_string_equal(password_in_kafka(sim), "the-second-long-password");
+        sim_apply(sim, MINE("the-second-long-password", ""));
+        sweep(sim);
+        assert_ready(sim, USER, "ann");
+        assert_string_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
+}
+
+static void a_password_that_only_the_controller_has_is_deleted_too(void **state) {
+        static const char *const edits[] = {"spec: {authentication: {type: tls}}",
+                                            ANNOTATION("millrace.io/username", "anna"), NULL};
+        Sim *sim = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(edits); i++) {
+                change(sim, USER, "ann", SCRAM);
+                sim_stop(sim);
+                lose_password(sim);
+                if (edits[i])
+                        sim_patch(sim, USER, "ann", edits[i]);
+                else
+                        sim_delete(sim, USER, "ann");
+                sim_start(sim);
+                sweep(sim);
+                assert_null(sim_entity(sim, "StoredPassword", "ann"));
+                if (!edits[i])
+                        break;
+                assert_at_rest(sim);
+                delete_ann(sim);
+        }
+        assert_false(sim_is_stored(sim, USER, "ann"));
+}
+
+static void stop_deletion_halfway(Sim *sim) {
+        sim_put_entity(sim, "Password", "ann", tree_of("{password: random, iterations: 4609}"));
+}
+
+static void a_deletion_that_stops_halfway_is_undone_only_by_a_newer_spec(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, MINE("first", ""));
+        change(sim, USER, "ann", GIVEN);
+        Store *copy = snapshot(sim);
+        sim->refuses = "ann";
+        sim_patch(sim, USER, "ann", ANNOTATION("millrace.io/username", "anna"));
+        sim_run(sim, 5 * SIM_SEC);
+        sim_stop(sim);
+        sim->refuses = NULL;
+        stop_deletion_halfway(sim);
+        sim_patch(sim, USER, "ann", "metadata: {annotations: {millrace.io/username: null}}");
+        sim_start(sim);
+        sweep(sim);
+        assert_string_equal(password_in_kafka(sim), "first");
+        stop_deletion_halfway(sim);
+        go_back(sim, copy);
+        assert_string_equal(password_in_kafka(sim), "random");
+}
+
 /* The passwords are fixed, because two random ones may get the same number of iterations. */
 static void a_restored_password_waits_for_an_approval_or_another_one(void **state) {
         Sim *sim = *state;
@@ -484,6 +572,10 @@ int main(void) {
                 TENANT_TEST(a_password_that_a_broker_lost_returns_whenever_the_daemon_crashes),
                 TENANT_TEST(the_controller_is_asked_once_for_each_loss_and_not_in_a_pause),
                 TENANT_TEST(a_lost_password_lets_no_refused_one_in),
+                TENANT_TEST(one_broker_gets_a_lost_password_only_if_the_controller_has_it),
+                TENANT_TEST(a_loss_on_one_broker_lets_no_older_password_in),
+                TENANT_TEST(a_password_that_only_the_controller_has_is_deleted_too),
+                TENANT_TEST(a_deletion_that_stops_halfway_is_undone_only_by_a_newer_spec),
                 TENANT_TEST(a_restored_password_waits_for_an_approval_or_another_one),
                 TENANT_TEST(a_secret_that_went_back_under_the_daemon_is_no_edit),
                 TENANT_TEST(a_password_of_0_6_stays_and_its_successor_is_noticed),

@@ -109,9 +109,11 @@ int admin_change(Admin *admin, const char *kind, AdminEdit edit, const char *res
         r = wait_for(&waiter);
         kafka_entities_free(operation);
         TREE_EACH (outcome, outcomes) {
-                const char *name = admin_word(admin, outcome_at);
-                if (mr_tree_get(outcome, "error")) {
-                        admin_problem(admin, name, mr_tree_get_string(outcome, "error"));
+                const char *name = admin_word(admin, outcome_at),
+                           *why = mr_tree_get_string(mr_tree_get(outcome, "found") ?: outcome,
+                                                     "error");
+                if (why) {
+                        admin_problem(admin, name, why);
                         continue;
                 }
                 MrTree *row = mr_tree_append(admin->rows,

@@ -231,6 +231,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         mr_tree_free(system->defaults);
         system->defaults = defaults ? mr_tree_copy(defaults) : NULL;
         system_connect(system, access, down);
+        system_follow_starts(system, desire, facts, view);
         follow_creation(system, desire);
         system_retry_own(system);
         if (desire->recheck_sec > 0)

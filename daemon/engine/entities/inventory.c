@@ -128,6 +128,7 @@ void entry_forget(Entry *entry) {
         free(TAKE(entry->revision));
         entry->answer = mr_tree_free(entry->answer);
         entry->seen_usec = entry->written_usec = 0;
+        entry->is_removed = false;
 }
 
 MrTree *entry_body(const Entry *entry) {

@@ -27,6 +27,7 @@ typedef struct Entry {
         unsigned n_owners;
         uint32_t size;    /* see MR_ENTITY_SIZE. The last known one stays while it is unknown */
         bool is_imported; /* a resource was requested for it since it was last read */
+        bool is_removed;  /* see MR_ENTITY_REMOVED */
         char kind[];
 } Entry;
 

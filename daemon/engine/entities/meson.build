@@ -8,6 +8,7 @@ core_sources += files(
   'results.c',
   'stalled.c',
   'standalone.c',
+  'starts.c',
   'strays.c',
   'system.c',
   'teams.c',

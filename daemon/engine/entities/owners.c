@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "internal/passwords.h"
 #include "internal/tenants.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
@@ -194,7 +195,8 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
 
         if (manager && manager != tenant)
                 mr_tree_set_string(view, "owner", manager->tracked->key);
-        /* The system has declined to create it. */
+        mr_tree_set_bool(view, MR_ENTITY_REMOVED, entry->is_removed);
+        /* The system has declined to write it. */
         if (!body && entry->answer)
                 mr_tree_set(view, MR_ENTITY_ANSWER, mr_tree_copy(entry->answer));
         if (system->custody >= CUSTODY_MOVING)

@@ -91,6 +91,7 @@ struct System {
         MrTree *pruning;  /* {identity, loss, approved} while their removal waits; else NULL */
         MrTree *written;  /* see MR_WRITTEN_ENTITIES; may be NULL */
         MrTree *defaults; /* see MR_DEFAULTS; may be NULL */
+        MrTree *serving;  /* see starts.c; may be NULL */
         MrTree *swept;    /* the set of kinds that were listed whole */
         MrTree *options, *survey; /* see internal/sharing.h; NULL without rules for teams */
         Deadline unsurveyed;      /* while queued tenants delay the survey */
@@ -174,6 +175,10 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource);
 System *system_of_former(Tenants *tenants, const MrResource *resource);
 /* Why no cluster with the name in its label may have it, or NULL. The caller frees it. */
 char *tenant_why_homeless(const Tenants *tenants, const MrResource *resource);
+
+/* After each pass over a cluster. `view` is that of its protocol, and may be NULL. */
+void system_follow_starts(System *system, const Desire *desire, const MrFacts *facts,
+                          const MrTree *view);
 
 void system_add_written(System *system, MrFacts *facts);
 

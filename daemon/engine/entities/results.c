@@ -152,14 +152,13 @@ void system_described(void *userdata, MrTree *take_result) {
 
 /* --- changes */
 
-static bool is_declined(const MrTree *change, const MrTree *result) {
-        return !mr_tree_get(change, "found") && !mr_tree_get(result, "found") &&
-               mr_tree_get(result, MR_ENTITY_ANSWER);
+static bool is_declined(const MrTree *result) {
+        return !mr_tree_get(result, "found") && mr_tree_get(result, MR_ENTITY_ANSWER);
 }
 
 static bool is_created(const MrTree *change, const MrTree *result) {
         return !mr_tree_get(change, "found") && !mr_tree_get(result, "error") &&
-               !is_declined(change, result);
+               !is_declined(result);
 }
 
 /* The journal drops messages after a flood, errors too. So many creations share their entries.
@@ -223,6 +222,7 @@ static void note_change(System *system, const MrTree *change, const MrTree *resu
                 entry_write(entry, mr_tree_get(result, "found"),
                             mr_tree_get_string(mr_tree_get(change, "wanted"), MR_ENTITY_REVISION),
                             mr_tree_get(result, MR_ENTITY_ANSWER));
+        entry->is_removed = !mr_tree_get(change, "wanted") && !mr_tree_get(result, "error");
         system_survey_soon(system);
         if (mr_tree_get(change, "own")) {
                 report_change(system->tenants, system->cluster, change, result, false, &error);
@@ -253,7 +253,7 @@ static void report_changes(Tenant *tenant, const MrTree *changes, const MrTree *
 
         for (size_t i = tenant->first; i < tenant->first + tenant->count; i++) {
                 const MrTree *change = mr_tree_at(changes, i), *result = mr_tree_at(results, i);
-                if (!lets_go(tenant, change, result) && !is_declined(change, result))
+                if (!lets_go(tenant, change, result) && !is_declined(result))
                         report_change(tenant->tenants, tenant->tracked, change, result,
                                       are_creations_logged && is_created(change, result), &errors);
                 may_pass |=

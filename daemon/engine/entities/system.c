@@ -56,6 +56,7 @@ void system_free(System *system) {
         mr_tree_free(system->pruning);
         mr_tree_free(system->defaults);
         mr_tree_free(system->own);
+        mr_tree_free(system->serving);
         mr_tree_free(system->swept);
         mr_tree_free(system->options);
         mr_tree_free(system->survey);

@@ -15,6 +15,10 @@ void entity_change_fail(EntityChange *change, const MrError *err) {
 
 /* Returns false while the broker's copy of the entity is behind. */
 static bool take_reading(const EntityKind *kind, EntityChange *change, const MrTree *seen) {
+        if (mr_tree_get(change->now, "error")) {
+                mr_tree_free(change->now);
+                change->now = seen ? mr_tree_copy(seen) : NULL;
+        }
         if (mr_tree_get(seen, "error"))
                 return !mr_tree_get(seen, MR_ENTITY_BEHIND);
         if (!kind->is_visible(change, seen))

@@ -61,6 +61,7 @@ KafkaEntities *kafka_entities_free(KafkaEntities *operation) {
         mr_tree_free(operation->result);
         mr_tree_free(operation->notes);
         mr_tree_free(operation->found);
+        mr_tree_free(operation->brokers);
         mr_tree_free(operation->owners);
         free(operation);
         return NULL;
@@ -131,7 +132,8 @@ static void describe_next_kind(KafkaJob *job) {
 }
 
 static void on_cluster(KafkaJob *job, const KafkaAnswer *answer) {
-        MrTree *result = ((KafkaEntities *) job->owner)->result;
+        KafkaEntities *operation = job->owner;
+        MrTree *result = operation->result;
 
         if (answer->err)
                 return tree_set_error(result, "error", answer->err);
@@ -140,6 +142,7 @@ static void on_cluster(KafkaJob *job, const KafkaAnswer *answer) {
                 mr_tree_set_string(result, "error", "no broker is registered with the cluster");
                 return;
         }
+        operation->brokers = mr_tree_copy(mr_tree_get(answer->response, "brokers"));
         tree_carry(result, "id", answer->response, "cluster_id");
         mr_tree_need_map(result, "found");
         mr_tree_need_map(result, "errors");

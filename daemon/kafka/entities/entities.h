@@ -23,6 +23,9 @@
  *      The SCRAM-SHA-512 credential: found {iterations}, wanted {password, iterations}. Without
  *      `iterations`, a wanted one gets Kafka's minimum. With `only_if_stored: true` it is written
  *      only if the KRaft controller has one already. Otherwise the result is {answer: {}}.
+ *      It is found if any broker that answers has it; see internal/passwords.h. A removal with
+ *      found {} is for one that only a controller may have. While a broker may still have a removed
+ *      one, the result and describes give the body {error}.
  * Quota, by user name ("CN=ann"); never the default user
  *      {producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate}
  * Setting, by "SCOPE/KEY"; read from a view, and not read back after a change

@@ -14,11 +14,16 @@ static MrTree *unseen_of(const KafkaEntities *operation) {
         return mr_tree_need_map(kafka_client_unseen(operation->job.client), operation->kind->name);
 }
 
-void entities_set_behind(KafkaEntities *operation, const char *name) {
-        MrTree *body = mr_tree_set(operation->found, name, mr_tree_new_map());
+MrTree *entities_behind(void) {
+        MrTree *body = mr_tree_new_map();
 
         mr_tree_set_string(body, "error", "the broker has not caught up with a recent change yet");
         mr_tree_set_bool(body, MR_ENTITY_BEHIND, true);
+        return body;
+}
+
+void entities_set_behind(KafkaEntities *operation, const char *name) {
+        mr_tree_set(operation->found, name, entities_behind());
 }
 
 void entities_note_unseen(KafkaEntities *operation, bool is_unseen) {

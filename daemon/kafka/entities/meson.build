@@ -3,6 +3,7 @@ core_sources += files(
   'change.c',
   'entities.c',
   'lag.c',
+  'password-describe.c',
   'password.c',
   'placement.c',
   'quota.c',

@@ -5,10 +5,9 @@
 
 #include "crypto/scram.h"
 #include "crypto/secret.h"
-#include "kafka/entities/private.h"
+#include "kafka/entities/password.h"
 
 #define MECHANISM_UNKNOWN 0
-#define MECHANISM_SHA_512 2
 #define UNSUPPORTED_SASL_MECHANISM 33
 #define DUPLICATE_RESOURCE 92
 #define ITERATIONS_MAX 16384
@@ -31,52 +30,6 @@ typedef struct Chunk {
         size_t n;
         Hash hashes[CHUNK_IN_WORKER];
 } Chunk;
-
-static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
-        KafkaEntities *operation = job->owner;
-
-        if (entities_kind_failed(job, answer->err))
-                return;
-        TREE_EACH_IN (result, answer->response, "results") {
-                const char *user = mr_tree_get_string(result, "user");
-                if (!entities_is_asked(operation, user) ||
-                    kafka_error_code(result) == KAFKA_RESOURCE_NOT_FOUND)
-                        continue;
-                if (kafka_error_code(result) != KAFKA_OK)
-                        entities_set_unreadable(operation, user, result);
-                TREE_EACH_IN (info, result, "credential_infos")
-                        if (mr_tree_get_int(info, "mechanism", 0) == MECHANISM_SHA_512)
-                                tree_carry(mr_tree_need_map(operation->found, user), "iterations",
-                                           info, "iterations");
-        }
-}
-
-static void ask(KafkaJob *job, const char *name) {
-        MrTree *body = mr_tree_new_map();
-
-        if (name)
-                tree_add_named(body, "users", "name", name);
-        kafka_job_ask(job, (KafkaRequest){KAFKA_DESCRIBE_USER_SCRAM_CREDENTIALS, KAFKA_ANY, body},
-                      on_described);
-}
-
-static void describe(KafkaJob *job) {
-        entities_ask_each(job, ask);
-}
-
-static int prepare(EntityChange *change, MrError *err) {
-        if (!change->wanted)
-                return 0;
-        if (mr_is_empty(mr_tree_get_string(change->wanted, "password")))
-                return mr_fail(err, MR_INVALID, NULL, "the password is empty");
-        int64_t iterations = mr_tree_get_int(change->wanted, "iterations", SCRAM_ITERATIONS_MIN);
-        if (iterations < SCRAM_ITERATIONS_MIN || iterations > ITERATIONS_MAX)
-                return mr_fail(err, MR_INVALID, "iterations", "Kafka takes %d to %d",
-                               SCRAM_ITERATIONS_MIN, ITERATIONS_MAX);
-        change->now = mr_tree_new_map();
-        mr_tree_set_int(change->now, "iterations", iterations);
-        return 0;
-}
 
 static void chunk_work(void *data) {
         Chunk *chunk = data;
@@ -104,20 +57,50 @@ static void set_bytes(MrTree *map, const char *key, const void *data, size_t siz
         mr_tree_set_string(map, key, mr_buf_text(&text));
 }
 
+static void prepare_upsertion(EntityChange *change, int iterations, const uint8_t *salt,
+                              const uint8_t *salted) {
+        MrTree *entry = change->prepared = mr_tree_new_map();
+
+        mr_tree_set_string(entry, "name", change->name);
+        mr_tree_set_int(entry, "mechanism", MECHANISM_SHA_512);
+        mr_tree_set_int(entry, "iterations", iterations);
+        set_bytes(entry, "salt", salt, SALT_SIZE);
+        set_bytes(entry, "salted_password", salted, scram_size(SCRAM_SHA_512));
+}
+
+/* Nobody knows a password for a random hash, so nothing needs hashing. */
+static int prepare_void(EntityChange *change, MrError *err) {
+        uint8_t bytes[SALT_SIZE + SCRAM_SIZE_MAX];
+
+        if (RAND_bytes(bytes, sizeof(bytes)) != 1)
+                return mr_fail(err, MR_TRANSIENT, NULL, "OpenSSL has no random numbers");
+        prepare_upsertion(change, PASSWORD_VOID_ITERATIONS, bytes, bytes + SALT_SIZE);
+        explicit_bzero(bytes, sizeof(bytes));
+        return 0;
+}
+
+static int prepare(EntityChange *change, MrError *err) {
+        if (!change->wanted)
+                return prepare_void(change, err);
+        if (mr_is_empty(mr_tree_get_string(change->wanted, "password")))
+                return mr_fail(err, MR_INVALID, NULL, "the password is empty");
+        int64_t iterations = mr_tree_get_int(change->wanted, "iterations", SCRAM_ITERATIONS_MIN);
+        if (iterations < SCRAM_ITERATIONS_MIN || iterations > ITERATIONS_MAX)
+                return mr_fail(err, MR_INVALID, "iterations", "Kafka takes %d to %d",
+                               SCRAM_ITERATIONS_MIN, ITERATIONS_MAX);
+        change->now = mr_tree_new_map();
+        mr_tree_set_int(change->now, "iterations", iterations);
+        return 0;
+}
+
 static void chunk_keep(const Chunk *chunk) {
         for (size_t i = 0; i < chunk->n; i++) {
                 const Hash *hash = &chunk->hashes[i];
-                EntityChange *change = hash->change;
-                if (!hash->is_made) {
-                        (void) mr_fail(&change->error, MR_TRANSIENT, NULL,
+                if (hash->is_made)
+                        prepare_upsertion(hash->change, hash->iterations, hash->salt, hash->salted);
+                else
+                        (void) mr_fail(&hash->change->error, MR_TRANSIENT, NULL,
                                        "OpenSSL cannot hash the password");
-                        continue;
-                }
-                MrTree *entry = change->prepared = mr_tree_copy(change->now);
-                mr_tree_set_string(entry, "name", change->name);
-                mr_tree_set_int(entry, "mechanism", MECHANISM_SHA_512);
-                set_bytes(entry, "salt", hash->salt, SALT_SIZE);
-                set_bytes(entry, "salted_password", hash->salted, scram_size(SCRAM_SHA_512));
         }
 }
 
@@ -229,8 +212,33 @@ static int take_answer(EntityChange *change, const MrTree *result, MrError *err)
                        ?: mr_fail(err, MR_TRANSIENT, NULL, "Kafka accepted an invalid deletion");
 }
 
+/* A password that no broker shows is deleted only as a precaution. A cluster that refuses such
+ * writes has most likely refused its creation too. */
+static int take_void(EntityChange *change, const MrTree *result, MrError *err) {
+        int r = kafka_error_check_in(result, err);
+
+        change->is_declined = r < 0 && change->found && mr_tree_size(change->found) == 0 &&
+                              (err->kind == MR_DENIED || err->kind == MR_INVALID);
+        return r;
+}
+
+static void await_brokers(KafkaJob *job) {
+        KafkaEntities *operation = job->owner;
+
+        for (size_t i = 0; i < operation->n_current; i++) {
+                EntityChange *change = operation->current[i];
+                if (change->error.message)
+                        continue;
+                password_await_absence(operation, change->name, !change->wanted);
+                if (change->wanted)
+                        continue;
+                change->needs_reading = true;
+                change->now = entities_behind();
+        }
+}
+
 static bool is_visible(const EntityChange *change, const MrTree *seen) {
-        return mr_tree_equal(change->now, seen);
+        return change->wanted ? mr_tree_equal(change->now, seen) : !seen;
 }
 
 static const EntityWrite upsertions = {
@@ -240,6 +248,16 @@ static const EntityWrite upsertions = {
         .entry_key = "name",
         .result_key = "user",
         .add = add_upsertion,
+};
+
+static const EntityWrite voids = {
+        .api = KAFKA_ALTER_USER_SCRAM_CREDENTIALS,
+        .entries = "upsertions",
+        .results = "results",
+        .entry_key = "name",
+        .result_key = "user",
+        .add = add_upsertion,
+        .take = take_void,
 };
 
 static const EntityWrite deletions = {
@@ -262,14 +280,20 @@ static const EntityWrite questions = {
         .take = take_answer,
 };
 
-static const KafkaStage reading[] = {{describe}, {}};
-static const KafkaStage setting[] = {
-        {await_hashes}, {entities_write, &questions}, {entities_write, &upsertions}, {}};
-static const KafkaStage removing[] = {{entities_write, &deletions}, {}};
+static const KafkaStage setting[] = {{await_hashes},
+                                     {entities_write, &questions},
+                                     {entities_write, &upsertions},
+                                     {await_brokers},
+                                     {}};
+/* A KRaft controller may have lost the password with a snapshot. As a standby it would fail on the
+ * deletion. As the leader it would refuse the deletion, and the brokers would keep the password. So
+ * each controller gets a password first. Kafka refuses both changes in one request. */
+static const KafkaStage removing[] = {
+        {entities_write, &voids}, {entities_write, &deletions}, {await_brokers}, {}};
 
 const EntityKind entity_password = {
-        .name = "Password",
-        .describe = reading,
+        .name = PASSWORD_KIND,
+        .describe = password_describing,
         .prepare = prepare,
         .begin = hash_in_worker,
         .create = setting,

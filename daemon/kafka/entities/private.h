@@ -15,7 +15,8 @@
 typedef struct EntityChange {
         const char *kind, *name;
         const MrTree *found, *wanted;
-        MrTree *now;      /* the body after the writes so far; NULL: it does not exist */
+        /* The body after the writes so far. NULL: it does not exist. {error}: only a read tells. */
+        MrTree *now;
         MrTree *prepared; /* what one stage leaves for the next */
         MrError error;
         bool needs_reading; /* `now` is an estimate */
@@ -50,6 +51,7 @@ struct KafkaEntities {
         /* describe */
         const MrTree *names; /* NULL: all */
         MrTree *found;       /* of the current kind */
+        MrTree *brokers;     /* as DescribeCluster lists them */
 
         /* change */
         EntityChange *changes;
@@ -107,6 +109,8 @@ void entity_change_fail(EntityChange *change, const MrError *err);
 /* Overwrites a string node before it is freed. */
 void entity_wipe(const MrTree *text);
 
+/* lag.c: the body of an entity that a broker does not show as it was written. */
+MrTree *entities_behind(void);
 /* lag.c; all for the current kind */
 void entities_set_behind(KafkaEntities *operation, const char *name);
 /* Remembers or forgets the state before each successful change. */

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "internal/passwords.h"
 #include "internal/tenants.h"
 #include "sdk/approval.h"
 
@@ -54,6 +55,12 @@ static const char *ask(const User *user, const char *identity, const char *loss)
         return waits;
 }
 
+/* NULL: the core hides the entity, as in an offline plan. */
+static const MrTree *password_view(const User *user, const char *name) {
+        return mr_tree_get(mr_tree_get(mr_facts_view(user->facts, MR_SYSTEM_VIEW), "entities"),
+                           mr_arena_strf(user->arena, PASSWORD_ENTITY "/%s", name));
+}
+
 /* --- a user that is gone */
 
 void user_note_seen(const User *user, const char *section, bool is_seen) {
@@ -80,7 +87,9 @@ void user_count_section(const User *user, const char *section, const char *kind,
         const char *id = recorded(user, key);
         if (!id || !(mr_streq(id, ANY_CLUSTER) || mr_streq(id, cluster_id(user))))
                 return;
-        sum->is_found = sum->is_found || fact.found || fact.owner;
+        /* The brokers that still have a password may only lag behind its deletion. */
+        sum->is_found = sum->is_found || fact.owner ||
+                        (fact.found && !mr_tree_get(fact.found, PASSWORD_LACKING));
         sum->had_password = sum->had_password || mr_streq(kind, PASSWORD_ENTITY);
         sum->unknown = sum->unknown ?: fact.unknown;
         sum->lost = sum->lost                         ? "password and ACLs"
@@ -99,13 +108,13 @@ static const char *ask_to_return(const User *user, const char *lost) {
 
 /* A KRaft broker can lose passwords when it replays the deletion of another user, in
  * ScramDelta.apply(). The controller still has them, and so proves that nobody deleted the user. It
- * is asked until it has answered once. A password that was refused must not get in this way. */
+ * is asked until it has answered once. A password that was refused must not get in this way
+ * while no broker shows the other one. */
 static bool may_repair(const User *user) {
-        const MrTree *entity =
-                mr_tree_get(mr_tree_get(mr_facts_view(user->facts, MR_SYSTEM_VIEW), "entities"),
-                            mr_arena_strf(user->arena, PASSWORD_ENTITY "/%s", user->name));
+        const MrTree *entity = password_view(user, user->name);
 
-        if (mr_tree_get(entity, MR_ENTITY_ANSWER) || recorded(user, REFUSED))
+        if (mr_tree_get(entity, MR_ENTITY_ANSWER) ||
+            (recorded(user, REFUSED) && !mr_tree_get(entity, "found")))
                 mr_tree_set_string(record_of(user), NO_REPAIR, "true");
         return !recorded(user, NO_REPAIR);
 }
@@ -116,8 +125,9 @@ void user_guard_creation(User *user, const UserTraces *sum) {
                 mr_tree_remove(record_of(user), NO_REPAIR);
         if (!user->is_gone || user->policy.missing)
                 return;
-        user->held = sum->unknown ?: ask_to_return(user, sum->lost);
-        user->repairs = user->held && !sum->unknown && sum->had_password && may_repair(user);
+        user->repairs = !sum->unknown && sum->had_password && may_repair(user);
+        user->held = user->repairs ? "the lost password is written first"
+                                   : sum->unknown ?: ask_to_return(user, sum->lost);
 }
 
 /* --- a newer password */
@@ -174,9 +184,40 @@ static bool is_known(const User *user, const char *number) {
                       mr_arena_strf(user->arena, " %s ", number));
 }
 
+const MrTree *user_password_to_delete(const User *user, const char *name, const MrTree *found) {
+        const char *number = number_text(user, PASSWORD_VOID_ITERATIONS);
+
+        /* The deletion may stop halfway, and the spec may then ask for the password again. */
+        if (recorded(user, KNOWN) && !is_known(user, number))
+                mr_tree_set_string(
+                        record_of(user), KNOWN,
+                        mr_arena_strf(user->arena, "%s %s", recorded(user, KNOWN), number));
+        if (found || mr_tree_get_bool(password_view(user, name), MR_ENTITY_REMOVED, true))
+                return found;
+        return mr_parts_own(user->out->parts, mr_tree_new_map());
+}
+
+const char *user_password_fault(const User *user, const MrTree *found) {
+        const MrTree *lacking = mr_tree_get(found, PASSWORD_LACKING);
+
+        if (mr_tree_get_int(found, ITERATIONS_KEY, 0) == PASSWORD_VOID_ITERATIONS)
+                return "its deletion has stopped halfway";
+        if (mr_tree_size(lacking) > 1)
+                return mr_arena_strf(user->arena, "%zu brokers have lost it",
+                                     mr_tree_size(lacking));
+        return lacking ? mr_arena_strf(user->arena, "broker %s has lost it",
+                                       mr_tree_key(lacking, 0))
+                       : NULL;
+}
+
 bool user_keeps_password(const User *user, const MrEntity *entity) {
         const char *found = number_in(user, entity->found);
 
+        if (user_password_fault(user, entity->found))
+                return false;
+        /* No write helps a broker that lags, and its password must not become the known one. */
+        if (mr_tree_get(entity->found, PASSWORD_DIFFERS))
+                return true;
         if (!mr_streq(found, number_in(user, entity->wanted)) && !is_known(user, found))
                 return false;
         set_known(user, found);

@@ -49,7 +49,7 @@ static void want_password(const User *user, MrEntity *entity) {
 
         mr_tree_remove(user->out->status, "scramRevision");
         entity->wanted = wanted;
-        entity->reason = "the password has changed";
+        entity->reason = user_password_fault(user, entity->found) ?: "the password has changed";
         user_take_password(user, entity->found);
         if (!user->password) {
                 entity->pending = mr_arena_strf(user->arena, "secret %s", user->secret);
@@ -69,7 +69,7 @@ static void want_password(const User *user, MrEntity *entity) {
         entity->secrets = secrets;
         if (user->repairs)
                 mr_tree_set_bool(wanted, ONLY_IF_STORED_KEY, true);
-        entity->pending = user_guard_password(user, entity);
+        entity->pending = user_guard_password(user, entity) ?: user->repairs ? NULL : user->held;
 }
 
 static bool asks_for_acls(const UserSpec *spec) {
@@ -201,6 +201,8 @@ static bool is_the_daemon(const User *user, const char *name) {
 static bool withdraw(const User *user, const Section *section, const char *name) {
         MrEntityFact fact = mr_facts_entity(user->facts, section->kind, name);
 
+        if (mr_streq(section->kind, PASSWORD_ENTITY) && !fact.unknown)
+                fact.found = user_password_to_delete(user, name, fact.found);
         if (fact.owner || (!fact.found && !fact.unknown))
                 return false;
         /* A certificate or a password may outlast the resource, and must not outlast its quotas. */

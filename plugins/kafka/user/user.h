@@ -123,6 +123,11 @@ void user_begin_record(const User *user, const char *section);
 /* A user without that record takes the password in Kafka as its own. `found` may be NULL. */
 void user_take_password(const User *user, const MrTree *found);
 void user_forget_password(const User *user);
+/* The body for the removal of a password, or NULL if it is gone. The controller may have a password
+ * that no broker shows, and would give it to a broker that starts. */
+const MrTree *user_password_to_delete(const User *user, const char *name, const MrTree *found);
+/* Why a password in Kafka must be written again, or NULL. `found` may be NULL. */
+const char *user_password_fault(const User *user, const MrTree *found);
 /* For a password that was written before: whether Kafka still has it. */
 bool user_keeps_password(const User *user, const MrEntity *entity);
 /* What the write of a password waits for, or NULL. */

@@ -137,8 +137,9 @@ static MrTree *apply(Sim *sim, const MrTree *change) {
                 sim->n_refusals++;
                 return refusal("refused by a policy", "invalid", sim->refusal == MR_INVALID);
         }
-        /* A test moves a password to this kind when only the controller has it. */
-        if (mr_tree_get(wanted, "only_if_stored") && !entity &&
+        /* A test moves a password to this kind when the controller has it, but a broker does not.
+         */
+        if (mr_tree_get(wanted, "only_if_stored") && (!entity || mr_tree_get(entity, "lacking")) &&
             !sim_entity(sim, "StoredPassword", name)) {
                 MrTree *declined = mr_tree_new_map();
                 mr_tree_need_map(declined, "answer");
@@ -146,6 +147,10 @@ static MrTree *apply(Sim *sim, const MrTree *change) {
         }
         if (!wanted && sim->keeps_entities)
                 return refusal("deletion is disabled", "kept", true);
+        if (!wanted && mr_streq(kind, "Password")) {
+                mr_tree_remove(mr_tree_get(sim->entities, "StoredPassword"), name);
+                found = entity;
+        }
         if (!found != !entity ||
             !mr_tree_equal(mr_tree_get(found, "id"), mr_tree_get(entity, "id")))
                 return failure("it has changed meanwhile");

@@ -9,6 +9,7 @@ unit_tests += [
   'kafka/client/sasl-scram',
   'kafka/entities/change',
   'kafka/entities/entities',
+  'kafka/entities/password',
   'kafka/entities/placement',
   'kafka/entities/setting',
   'kafka/view/hanging',

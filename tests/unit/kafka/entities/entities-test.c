@@ -133,10 +133,11 @@ static void a_write_follows_the_controller(void **state) {
         World *world = *state;
 
         play(world, "[{kind: Password, name: a}, {kind: Password, name: a}]",
-             "AlterUserScramCredentials: [{results: [{user: a}]}, {results: [{user: a, error_code: "
+             "AlterUserScramCredentials: [{results: [{user: a}]}, {results: [{user: a}]}, "
+             "{results: [{user: a}]}, {results: [{user: a, error_code: "
              "41}]}, {results: [{user: a, error_code: 91}]}]");
         expect_text(world->result, "[{},{}]");
-        assert_int_equal(fake_broker_asked(world->broker, KAFKA_ALTER_USER_SCRAM_CREDENTIALS), 3);
+        assert_int_equal(fake_broker_asked(world->broker, KAFKA_ALTER_USER_SCRAM_CREDENTIALS), 5);
 }
 
 static void create_many(World *world, const char *script, const char *outcome) {

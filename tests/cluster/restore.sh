@@ -39,7 +39,7 @@ is_complete() {
 }
 is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
-        remove_users --all && k delete -f "$example" &&
+        remove_users --all && k delete secret ann bob --ignore-not-found && k delete -f "$example" &&
                 soon eval 'prints_nothing k get secrets,sts -o name' &&
                 soon is_absent millctl get kafka my-cluster -n "$ns"
 }

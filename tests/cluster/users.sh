@@ -1,5 +1,6 @@
 #!/bin/bash
-# Users on a real broker, under Strimzi's CRDs and without a state file: long names, and rights that are removed while no daemon runs.
+# Users on a real broker, under Strimzi's CRDs and without a state file: long names, rights that are removed while no daemon runs, and
+# Secrets that outlast a declined deletion.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
@@ -35,3 +36,46 @@ check "a new daemon revokes the ACLs" loses acls annie
 check "a new daemon revokes the password" loses users bobby
 check "a revocation outlasts a refused spec" eval 'unready kafkauser/carol validityDays && put KafkaUser carol "$password" && loses acls carol'
 check "a user without a record loses nothing" eval 'ready kafkauser/david && says david in_kafka acls'
+
+# --- declined deletions
+
+pruned=(p{1..6})
+put_pruned() {
+        local who
+        for who in "${pruned[@]}"; do tenant KafkaUser "$who" "$password"; done | kubectl apply -f - &&
+                for who in "${pruned[@]}"; do ready "kafkauser/$who" || return; done
+}
+passwords() { kubectl get secret "${pruned[@]}" -o json | jq -er '.items[].data.password'; }
+have_owners() { kubectl get secret "${pruned[@]}" -o json | jq -e --argjson n "$1" 'all(.items[]; .metadata.ownerReferences | length == $n)'; } # NUMBER
+prune() { # PROPAGATION
+        kubectl delete kafkauser "${pruned[@]}" --cascade="$1" --wait=false && unready kafkauser/p1 confirm-deletion && unready kafkauser/p6 confirm-deletion
+}
+answer() { kubectl annotate kafkauser "${pruned[@]}" "millrace.io/confirm-deletion=$1" && kubectl wait --for=delete kafkauser "${pruned[@]}" --timeout=60s; }
+# After an adoption, Strimzi and millrace have both written the owner.
+share_owner() {
+        kubectl get secret p1 -o json | jq '{apiVersion, kind, metadata: .metadata | {name, ownerReferences}}' |
+                kubectl apply --server-side --field-manager=former-operator -f -
+}
+# The garbage collector has caught up when an object goes whose owner was deleted later.
+is_collected() {
+        kubectl create configmap owner && kubectl get configmap owner -o json | jq '{apiVersion, kind, metadata: {name: "dependent",
+                ownerReferences: [{apiVersion, kind, name: "owner", uid: .metadata.uid}]}}' | kubectl create -f - &&
+                kubectl delete configmap owner && goes configmap/dependent
+}
+keeps_passwords() { is_collected && same "$saved" "$(passwords)"; }
+
+must "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
+must "six users get their passwords" put_pruned
+saved=$(passwords)
+for propagation in background foreground; do
+        must "the users own their Secrets" eval 'wait_for 30 "the owners" have_owners 1 && share_owner'
+        check "a deletion of six users in the $propagation waits" prune "$propagation"
+        check "their Secrets lose their owners meanwhile" wait_for 30 "the Secrets" have_owners 0
+        check "the resources go when the deletion is declined" answer false
+        check "the Secrets outlast the garbage collector" keeps_passwords
+        check "the returning users take their Secrets over from a new daemon" eval 'restart_without_state && put_pruned && keeps_passwords'
+done
+check "an approved deletion takes the passwords and the Secrets" eval 'prune background && answer true && loses users p1 && goes secret/p1 && goes secret/p6'
+kubectl create namespace leaving >/dev/null
+check "a declined deletion does not block the deletion of a namespace" eval 'kubectl config set-context --current --namespace=leaving && put_pruned &&
+        kubectl delete namespace leaving --wait=false && unready kafkauser/p1 confirm-deletion && answer false && goes namespace/leaving'

@@ -72,6 +72,39 @@ static void a_copy_exists_only_while_its_user_consents(void **state _unused_) {
         assert_status(sim, "conditions[Ready].reason", "MissingKubernetesResource");
 }
 
+static void count_write_in_shop(void *userdata, const StoreEvent *event) {
+        *(size_t *) userdata += mr_streq(event->kind, "Secret") && mr_streq(event->ns, "shop");
+}
+
+static void the_secret_outlasts_a_declined_deletion_of_its_user(void **state _unused_) {
+        static const char *const users[] = {SCRAM("shop"), SHARING("s", "tls", "shop")};
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+
+        for (size_t i = 0; i < MR_ELEMENTS(users); i++) {
+                size_t n_writes = 0;
+                change(sim, users[i]);
+                StoreSubscription *writes =
+                        store_subscribe(sim->store, count_write_in_shop, &n_writes);
+                for (int n = 0; n < 2; n++) {
+                        sim_patch(
+                                sim, "KafkaUser", "s",
+                                "metadata: {annotations: {millrace.io/confirm-deletion: 'false'}}");
+                        sim_delete(sim, "KafkaUser", "s");
+                        sim_run(sim, 10 * SIM_SEC);
+                        assert_status(sim, "conditions[Ready].reason", "MissingKubernetesResource");
+                        if (n > 0)
+                                break;
+                        change(sim, users[i]);
+                        assert_status(sim, "conditions[Ready].status", "True");
+                }
+                store_unsubscribe(writes);
+                assert_int_equal(n_writes, 0);
+                assert_true(store_secret_remove(sim->store, "default", "s", NULL) > 0);
+                sim_run(sim, 10 * SIM_SEC);
+                assert_keys(sim, "a", "");
+        }
+}
+
 static void a_wrong_listener_keeps_the_secret_but_delays_no_revocation(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(SHOP);
 
@@ -239,6 +272,7 @@ int main(void) {
                 cmocka_unit_test(the_secret_has_only_the_keys_of_its_user_and_listener),
                 cmocka_unit_test(the_secret_follows_a_new_password_and_new_brokers),
                 cmocka_unit_test(a_copy_exists_only_while_its_user_consents),
+                cmocka_unit_test(the_secret_outlasts_a_declined_deletion_of_its_user),
                 cmocka_unit_test(a_wrong_listener_keeps_the_secret_but_delays_no_revocation),
                 cmocka_unit_test(credentials_go_with_their_user_although_nothing_else_changes),
                 cmocka_unit_test(a_waiting_secret_keeps_no_former_user_and_follows_the_ca),

@@ -331,6 +331,72 @@ static void a_backup_with_many_topics_that_are_gone_deletes_no_resource(void **s
         assert_int_equal(sim->n_entity_changes, 0);
 }
 
+/* --- the Secrets of users */
+
+static void put_users(Sim *sim) {
+        for (int i = 0; i < 6; i++)
+                put(sim, USER, name_of(i),
+                    i % 2 ? "authentication: {type: tls}, quotas: {producerByteRate: 1}"
+                          : "authentication: {type: scram-sha-512}");
+        sweep(sim);
+}
+
+/* Valid until the next call. */
+static const char *credential_of(Sim *sim, int i) {
+        static char text[4096];
+        _cleanup_buf_ MrBuf value = {};
+
+        (void) sim_secret(sim, name_of(i), i % 2 ? "user.crt" : "password", &value);
+        (void) snprintf(text, sizeof(text), "%s", mr_buf_text(&value));
+        return text;
+}
+
+static void users_return_with_their_credentials_after_a_declined_deletion(void **state) {
+        Sim *sim = *state;
+
+        for (int is_unreachable = 0; is_unreachable < 2; is_unreachable++) {
+                _cleanup_(mr_tree_freep) MrTree *before = mr_tree_new_map();
+                put_users(sim);
+                sim->link_fails = is_unreachable ? 100 : 0;
+                for (int i = 0; i < 6; i++) {
+                        mr_tree_set_string(before, name_of(i), credential_of(sim, i));
+                        sim_delete(sim, USER, name_of(i));
+                }
+                sweep(sim);
+                for (int i = 0; i < 6; i++)
+                        sim_patch(sim, USER, name_of(i), CONFIRM("false"));
+                sweep(sim);
+                assert_false(sim_is_stored(sim, USER, "t0"));
+                sim->link_fails = 0;
+                sim_crash(sim);
+                put_users(sim);
+                for (int i = 0; i < 6; i++) {
+                        assert_ready(sim, USER, name_of(i));
+                        assert_string_equal(credential_of(sim, i),
+                                            mr_tree_get_string(before, name_of(i)));
+                }
+                assert_string_equal(in_kafka(sim, "Password", "t0", "password"),
+                                    credential_of(sim, 0));
+        }
+}
+
+static void an_approved_deletion_takes_the_secrets_of_users(void **state) {
+        Sim *sim = *state;
+
+        put_users(sim);
+        for (int i = 0; i < 6; i++)
+                sim_delete(sim, USER, name_of(i));
+        sweep(sim);
+        sweep(sim);
+        for (int i = 0; i < 6; i++) {
+                assert_string_not_equal(credential_of(sim, i), "");
+                sim_patch(sim, USER, name_of(i), CONFIRM("true"));
+                sim_run(sim, 5 * SIM_SEC);
+                assert_false(sim_is_stored(sim, USER, name_of(i)));
+                assert_string_equal(credential_of(sim, i), "");
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(each_side_follows_a_deletion_on_the_other),
@@ -351,6 +417,8 @@ int main(void) {
                 TENANT_TEST(a_topic_that_the_daemon_created_again_is_its_own),
                 TENANT_TEST(resources_from_an_old_backup_delete_no_topic),
                 TENANT_TEST(a_backup_with_many_topics_that_are_gone_deletes_no_resource),
+                TENANT_TEST(users_return_with_their_credentials_after_a_declined_deletion),
+                TENANT_TEST(an_approved_deletion_takes_the_secrets_of_users),
         };
 
         return cmocka_run_group_tests_name("deletions", tests, NULL, NULL);

@@ -144,11 +144,10 @@ static MrApproval approval_of(const Tenant *tenant, Plan *plan) {
 static void log_held(const Tracked *tracked, const char *loss) {
         LogScope scope = tracked_scope(tracked, "report", NULL);
 
-        if (!mr_streq(resource_last_reason(&tracked->document->resource), REASON_UNCONFIRMED))
-                log_warning(&scope, MSG_RESOURCE_WARNING,
-                            "%s: the deletion waits: %s; to go on, run 'millctl annotate -n %s %s "
-                            "%s " ANNOTATION_CONFIRM "=true'",
-                            tracked->key, loss, tracked->ns, tracked->kind->plural, tracked->name);
+        log_warning(&scope, MSG_RESOURCE_WARNING,
+                    "%s: the deletion waits: %s; to go on, run 'millctl annotate -n %s %s "
+                    "%s " ANNOTATION_CONFIRM "=true'",
+                    tracked->key, loss, tracked->ns, tracked->kind->plural, tracked->name);
 }
 
 static const char *hold_for_approval(const Tenant *tenant, const MrFacts *facts, Plan *plan) {
@@ -157,8 +156,16 @@ static const char *hold_for_approval(const Tenant *tenant, const MrFacts *facts,
 
         if (!waits)
                 return NULL;
-        log_held(tenant->tracked, approval.loss);
-        plan_hold(plan, waits);
+        if (!mr_streq(resource_last_reason(&tenant->tracked->document->resource),
+                      REASON_UNCONFIRMED)) {
+                log_held(tenant->tracked, approval.loss);
+                /* The next pass reads the wait in the status, and keeps the secrets. */
+                if (tenant->has_objects)
+                        workqueue_add_after(tenant->tracked, SEC);
+        }
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (!tenant->is_deleted || plan_at(plan, i)->verb == MR_VERB_REMOVE)
+                        plan_hold_step(plan, i, waits);
         return REASON_UNCONFIRMED;
 }
 

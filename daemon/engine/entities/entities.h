@@ -81,6 +81,9 @@ bool tenant_look_again(Tenants *tenants, const MrResource *resource);
 /* Holds back a plan that deletes. Returns the reason for its status, or NULL. */
 const char *tenant_guard_deletion(Tenant *tenant, const MrFacts *facts, Plan *plan);
 
+/* For a deleted tenant: adds the steps that save its kept secrets from a garbage collector. */
+void tenant_keep_secrets(Tenant *tenant, const Desire *desire, const MrFacts *facts, Plan *plan);
+
 /* After each pass over a cluster. */
 void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *desire,
                            const MrFacts *facts);

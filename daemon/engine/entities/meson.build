@@ -2,6 +2,7 @@ core_sources += files(
   'access.c',
   'deletions.c',
   'inventory.c',
+  'kept-secrets.c',
   'needs.c',
   'own.c',
   'owners.c',

@@ -34,8 +34,9 @@ struct Tenant {
         bool is_read_only, is_unreadable, is_of_platform;
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
-                is_behind; /* its last pass could not read an entity; because a node lags */
-        bool is_counted;   /* in a burst of deletions */
+                is_behind;  /* its last pass could not read an entity; because a node lags */
+        bool is_counted;    /* in a burst of deletions */
+        bool gives_up_copy; /* see tenant_keep_secrets() */
         bool is_kept; /* it is deleted, and the system has permanently refused to remove its entity
                        */
 };

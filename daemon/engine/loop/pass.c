@@ -367,6 +367,8 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         }
         if (!is_making_secrets(pass.plan))
                 workqueue_set_priority(tracked, PRIORITY_NORMAL);
+        if (tracked->tenant)
+                tenant_keep_secrets(tracked->tenant, pass.desire, pass.facts, pass.plan);
         if (tracked->document->resource.is_deleted && plan_size(pass.plan) == 0 &&
             !desire_defers_deletion(pass.desire))
                 return hooks->finalize(engine, &pass, err);

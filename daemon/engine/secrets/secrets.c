@@ -197,11 +197,29 @@ static bool is_orphan(const SecretSync *secrets, const char *ns, const char *nam
         return key && !find_owner(secrets, ns, key);
 }
 
+/* In a foreground deletion, a garbage collector takes the Secret before the finalizer lets its user
+ * go. That deletion may still be declined. */
+static bool is_collected_early(const SecretSync *secrets, const char *ns, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *notes = NULL;
+        _cleanup_resource_ StoreResource stored = {};
+
+        (void) store_secret_annotations(secrets->args->store, ns, name, &notes, NULL);
+        const Tracked *owner = find_owner(
+                secrets, ns, mr_tree_get_string(mr_tree_get(notes, name), MR_OWNER_NOTE));
+        return owner && owner->tenant &&
+               store_get_key(secrets->args->store, owner->key, &stored, NULL) >= 0 &&
+               stored.is_deleting &&
+               mr_tree_has_string(mr_tree_find(stored.tree, "metadata.finalizers", false),
+                                  owner->kind->finalizer);
+}
+
 /* A user gets new credentials. The Secrets of a cluster come back, because its nodes use them. */
 static int follow_deletion(SecretSync *secrets, const char *ns, const char *name, MrError *err) {
         if (!observer_is_recovering(secrets->observer, ns) &&
             !store_secret_is_of_user(secrets->args->store, ns, name) &&
             !is_orphan(secrets, ns, name))
+                return 0;
+        if (is_collected_early(secrets, ns, name))
                 return 0;
         int r = store_secret_remove(secrets->args->store, ns, name, err);
         return r < 0 ? r

@@ -166,7 +166,9 @@ static int lower_secret(Lowering *lowering, const MrSecretPart *part, MrError *e
                                .kind = "Secret",
                                .ns = lowering->ns,
                                .name = part->name,
-                               .rank = RANK_SECRET};
+                               .rank = RANK_SECRET,
+                               .keep = part->tags.stays && part->tags.owner &&
+                                       part->tags.owner->kind->about_kind};
         manifest.body = found;
         if (is_found)
                 mr_manifests_add(lowering->found, manifest);

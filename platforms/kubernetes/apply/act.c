@@ -264,6 +264,8 @@ static int write_object(Act *act, const MrTree *present, MrError *err) {
         if (former && former->is_deleting)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the former one is being deleted and is not gone yet");
+        if (act_disown(act, former))
+                return 1;
         if (!act->is_replaced && act_needs_new_route(former, manifest)) {
                 replace_object(act);
                 return 1;

@@ -71,6 +71,8 @@ void act_send(Act *act, const char *method, const char *query, const char *type,
 int act_add_precondition(Act *act, const Object *known, MrTree *object, MrError *err) _must_check_;
 /* act-create.c: continues a write whose precondition has failed. */
 void act_check_existing(Act *act);
+/* act-owner.c: whether a request first removes an owner that the written object no longer has. */
+bool act_disown(Act *act, const Object *known);
 /* act-fixed.c. `err` is the answer to a write; `former` is the cached object, or NULL. */
 bool act_needs_recreation(const Act *act, const MrError *err);
 bool act_needs_new_route(const Object *former, const MrManifest *manifest);

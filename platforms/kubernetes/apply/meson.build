@@ -4,6 +4,7 @@ kubernetes_sources += files(
   'act-create.c',
   'act-fixed.c',
   'act-grace.c',
+  'act-owner.c',
   'act-size.c',
   'act-transfer.c',
   'act.c',

@@ -76,6 +76,22 @@ static Credential find_credential(const KafkaAccess *access, const MrResource *u
         return credential;
 }
 
+bool kafka_access_has_kept_credentials(const KafkaAccess *access, MrBoundName user) {
+        const MrBoundName cluster = mr_bound_name(
+                mr_tree_find(access->resource->tree, kafka_access_kind.about_label, false),
+                access->resource->ns);
+        const MrResource *kafka = mr_facts_bound(access->facts, kafka_kind.name, cluster).resource;
+        const char *prefix = policy_of(kafka, NULL, access->arena).secret_prefix,
+                   *name = mr_arena_strf(access->arena, "%s%s", prefix ?: "", user.name),
+                   *password = copied(access, PASSWORD_KEY),
+                   *value = password ?: copied(access, "ssl.keystore.key");
+        const MrBoundFact secret =
+                mr_facts_bound(access->facts, "Secret", (MrBoundName){user.ns, name});
+
+        return value && secret.owner && mr_below(secret.owner, user_kind.name) &&
+               mr_streq(mr_pairs_get(&secret.values, password ? PASSWORD_KEY : "user.key"), value);
+}
+
 /* --- consent */
 
 void kafka_access_end_exemption(KafkaAccess *access) {
@@ -203,7 +219,9 @@ AccessState kafka_access_add_credentials(KafkaAccess *access, const MrResource *
                              "a private key as its password; give it another password");
         if (!credential.value) {
                 /* After a start, a Secret that a user wrote may not have been read yet. */
-                access->knows_user = !name || !mr_streq(copied(access, "username"), name);
+                access->knows_user = name ? !mr_streq(copied(access, "username"), name)
+                                          : !kafka_access_has_kept_credentials(
+                                                    access, (MrBoundName){user->ns, user->name});
                 return lacks(access, user, ACCESS_WAITS, REASON_MISSING, "no credentials yet");
         }
         AccessState state = check_consent(access, &credential);

@@ -59,6 +59,8 @@ static inline AccessState kafka_access_lacks(KafkaAccess *access, AccessState st
 
 /* credentials.c */
 AccessState kafka_access_add_credentials(KafkaAccess *access, const MrResource *user);
+/* Whether it has the credentials of a user whose deletion was declined, and whose Secret stays. */
+bool kafka_access_has_kept_credentials(const KafkaAccess *access, MrBoundName user);
 /* From now on, a value of a user's own Secret needs the consent of that Secret. */
 void kafka_access_end_exemption(KafkaAccess *access);
 

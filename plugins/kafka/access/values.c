@@ -39,7 +39,10 @@ static AccessState add_user(KafkaAccess *access, const UserSpec **ret) {
         const char *ns = access->resource->ns;
 
         if (!user)
-                return lacks_resource(access, user_kind.name, name, ACCESS_REVOKED);
+                return lacks_resource(access, user_kind.name, name,
+                                      kafka_access_has_kept_credentials(access, name)
+                                              ? ACCESS_WAITS
+                                              : ACCESS_REVOKED);
         if (!mr_streq(user->ns, ns) &&
             !policy_list_has(mr_pairs_get(&user->annotations, ACCESS_ANNOTATION), ns))
                 return kafka_access_lacks(

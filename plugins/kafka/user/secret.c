@@ -14,6 +14,7 @@
 #include "secret-notes.h"
 
 #define RENEW_ANNOTATION "strimzi.io/force-renew"
+#define DELETION_ANNOTATION "millrace.io/confirm-deletion"
 
 /* What a secret of a node is called: "kafka-0", "POOL-3". */
 static bool is_node_name(const char *rest, const char *set) {
@@ -408,6 +409,27 @@ static int check_restored(const User *user, MrError *err) {
                      : 0;
 }
 
+static void keep_parts(const User *user) {
+        for (size_t i = 0; i < mr_parts_size(user->out->parts); i++) {
+                MrPart *part = mr_parts_edit(user->out->parts, i);
+                if (part->kind == MR_PART_CERTIFICATE)
+                        part->certificate.outlives = part->certificate.tags.stays = true;
+                else if (part->kind == MR_PART_SECRET)
+                        part->secret.tags.stays = true;
+        }
+}
+
+void user_keep_secret(const User *user) {
+        bool waits = user->out->health.n > 0;
+        const char *reason =
+                mr_tree_string(mr_tree_find(user->old, "conditions[Ready].reason", false));
+
+        PART_EACH (part, user->out->parts, MR_PART_ENTITY)
+                waits = waits || (part->entity.found && mr_streq(reason, "UnconfirmedDeletion"));
+        if (user->resource->is_deleted && waits)
+                keep_parts(user);
+}
+
 int user_add_secret(User *user, MrError *err) {
         bool is_tls = user_has_type(user->spec, USER_TLS), is_deleted = user->resource->is_deleted;
 
@@ -425,6 +447,10 @@ int user_add_secret(User *user, MrError *err) {
                         add_certificate(user);
                 else
                         desire_password(user);
+                /* The user then stays in Kafka, and a returning resource takes the Secret over. */
+                if (mr_streq(mr_pairs_get(&user->resource->annotations, DELETION_ANNOTATION),
+                             "false"))
+                        keep_parts(user);
         }
         retire_secret(user);
         return 0;

@@ -352,6 +352,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 desire_section(&user, section);
         if (!asks_for_password(user.spec))
                 mr_tree_remove(ret->status, "scramRevision");
+        user_keep_secret(&user);
         return 0;
 }
 

@@ -140,6 +140,9 @@ bool user_has_restored_password(const User *user);
 bool user_has_published_password(const User *user);
 /* secret.c: adds the Secret, and sets user->password. */
 int user_add_secret(User *user, MrError *err);
+/* secret.c: keeps the Secret while the deletion waits, because that may still be declined. Call it
+ * after all entities were added. */
+void user_keep_secret(const User *user);
 /* secret.c: escapes a text for JAAS_LINE. */
 const char *user_jaas_text(MrArena *arena, const char *text);
 /* secret.c: whether a Secret, which may be NULL, has values that a person wrote. */

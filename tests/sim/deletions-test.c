@@ -380,6 +380,35 @@ static void users_return_with_their_credentials_after_a_declined_deletion(void *
         }
 }
 
+static void a_lost_password_returns_while_its_deletion_waits(void **state) {
+        Sim *sim = *state;
+
+        put_users(sim);
+        for (int i = 0; i < 6; i++)
+                sim_delete(sim, USER, name_of(i));
+        sweep(sim);
+        _cleanup_free_ char *approvals = mr_strdup(stored(sim, USER, "t0", "status.approvals"));
+        mr_tree_remove(mr_tree_get(sim->entities, "Password"), "t0");
+        mr_tree_set(sim_entity(sim, "Password", "t2"), "lacking", tree_of("{'1': null}"));
+        sim_put_entity(sim, "StoredPassword", "t0", mr_tree_new_map());
+        sim_put_entity(sim, "StoredPassword", "t2", mr_tree_new_map());
+        /* The controller lacks this password too, so another client has deleted it. */
+        mr_tree_remove(mr_tree_get(sim->entities, "Password"), "t4");
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Password", "t0", "password"), credential_of(sim, 0));
+        assert_string_equal(in_kafka(sim, "Password", "t2", "lacking"), "");
+        assert_null(sim_entity(sim, "Password", "t4"));
+        assert_string_equal(stored(sim, USER, "t0", "status.approvals"), approvals);
+        sim_stop(sim);
+        mr_tree_remove(mr_tree_get(sim->entities, "Password"), "t0");
+        sim_patch(sim, USER, "t0", CONFIRM("true"));
+        sim_start(sim);
+        sweep(sim);
+        assert_false(sim_is_stored(sim, USER, "t0"));
+        assert_null(sim_entity(sim, "Password", "t0"));
+        assert_null(sim_entity(sim, "StoredPassword", "t0"));
+}
+
 static void an_approved_deletion_takes_the_secrets_of_users(void **state) {
         Sim *sim = *state;
 
@@ -418,6 +447,7 @@ int main(void) {
                 TENANT_TEST(resources_from_an_old_backup_delete_no_topic),
                 TENANT_TEST(a_backup_with_many_topics_that_are_gone_deletes_no_resource),
                 TENANT_TEST(users_return_with_their_credentials_after_a_declined_deletion),
+                TENANT_TEST(a_lost_password_returns_while_its_deletion_waits),
                 TENANT_TEST(an_approved_deletion_takes_the_secrets_of_users),
         };
 

@@ -21,6 +21,9 @@ static MrTree *changes_of(const Batch *batch) {
                 const Step *step = batch->steps[i];
                 MrTree *change = entities_change(step->manifest, batch->desire->wanted,
                                                  batch->desire->found);
+                /* A deleted tenant may want an entity only for as long as its deletion waits. */
+                if (step->verb == MR_VERB_REMOVE)
+                        mr_tree_remove(change, "wanted");
                 mr_tree_set_string(change, "subject", step->subject);
                 mr_tree_set_string(change, "reason", step->reason);
                 mr_tree_append(changes, change);

@@ -150,22 +150,48 @@ static void log_held(const Tracked *tracked, const char *loss) {
                     tracked->key, loss, tracked->ns, tracked->kind->plural, tracked->name);
 }
 
-static const char *hold_for_approval(const Tenant *tenant, const MrFacts *facts, Plan *plan) {
+/* Clients keep their access meanwhile. So a password that a broker has lost is written again,
+ * unless something else holds the plan. */
+static void hold_removals(const Desire *desire, const Wait *waits, Plan *plan) {
+        for (size_t i = 0, n = plan_size(plan); i < n; i++) {
+                Step step = *plan_at(plan, i);
+                if (step.verb != MR_VERB_REMOVE)
+                        continue;
+                plan_hold_step(plan, i, waits);
+                const MrManifest *wanted =
+                        !step.waits && step_carrier(&step) == MR_CARRIER_SYSTEM
+                                ? mr_manifests_find(desire->wanted, step.manifest->kind, step.ns,
+                                                    step.manifest->name)
+                                : NULL;
+                if (wanted && wanted->is_secret && !wanted->pending)
+                        plan_add(plan, (Step){.verb = MR_VERB_UPDATE,
+                                              .manifest = wanted,
+                                              .ns = step.ns,
+                                              .subject = step.subject,
+                                              .reason = "it was lost while its deletion waits"});
+        }
+}
+
+static const char *hold_for_approval(Tenant *tenant, const Desire *desire, const MrFacts *facts,
+                                     Plan *plan) {
         MrApproval approval = approval_of(tenant, plan);
         const Wait *waits = plan_approval_wait(plan, facts, approval);
 
         if (!waits)
                 return NULL;
-        if (!mr_streq(resource_last_reason(&tenant->tracked->document->resource),
+        if (!tenant->was_held &&
+            !mr_streq(resource_last_reason(&tenant->tracked->document->resource),
                       REASON_UNCONFIRMED)) {
                 log_held(tenant->tracked, approval.loss);
-                /* The next pass reads the wait in the status, and keeps the secrets. */
-                if (tenant->has_objects)
+                tenant->was_held = tenant->is_deleted;
+                /* The next pass reads the wait in the status, and keeps secrets and passwords. */
+                if (tenant->is_deleted)
                         workqueue_add_after(tenant->tracked, SEC);
         }
-        for (size_t i = 0; i < plan_size(plan); i++)
-                if (!tenant->is_deleted || plan_at(plan, i)->verb == MR_VERB_REMOVE)
-                        plan_hold_step(plan, i, waits);
+        if (tenant->is_deleted)
+                hold_removals(desire, waits, plan);
+        else
+                plan_hold(plan, waits);
         return REASON_UNCONFIRMED;
 }
 
@@ -189,7 +215,8 @@ static bool has_ordinary_entity(const Inventory *inventory, const char *kind) {
         return false;
 }
 
-const char *tenant_guard_deletion(Tenant *tenant, const MrFacts *facts, Plan *plan) {
+const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const MrFacts *facts,
+                                  Plan *plan) {
         const MrResource *resource = &tenant->tracked->document->resource;
 
         /* A deletion joins a burst only when its grace time is over. */
@@ -210,12 +237,12 @@ const char *tenant_guard_deletion(Tenant *tenant, const MrFacts *facts, Plan *pl
         }
         /* The status keeps the verdict through restarts, and while others are confirmed. */
         if (mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) || is_listed(resource))
-                return hold_for_approval(tenant, facts, plan);
+                return hold_for_approval(tenant, desire, facts, plan);
         const MrTree *burst = join_burst(tenant);
         if (why_protected(tenant, plan_arena(plan)) ||
             deletions_are_many((size_t) mr_tree_get_int(burst, "n", 0),
                                (size_t) mr_tree_get_int(burst, "total", 0)))
-                return hold_for_approval(tenant, facts, plan);
+                return hold_for_approval(tenant, desire, facts, plan);
         uint64_t now = now_usec(),
                  pause = (uint64_t) mr_tree_get_int(burst, "last", 0) + PAUSE_USEC;
         if (now < pause) {
@@ -228,6 +255,6 @@ const char *tenant_guard_deletion(Tenant *tenant, const MrFacts *facts, Plan *pl
         /* An empty list is more likely a fault than a wish. */
         if (!tenant->is_deleted &&
             !has_ordinary_entity(&tenant->system->inventory, tenant->entries[0]->kind))
-                return hold_for_approval(tenant, facts, plan);
+                return hold_for_approval(tenant, desire, facts, plan);
         return NULL;
 }

@@ -79,7 +79,8 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
 bool tenant_look_again(Tenants *tenants, const MrResource *resource);
 
 /* Holds back a plan that deletes. Returns the reason for its status, or NULL. */
-const char *tenant_guard_deletion(Tenant *tenant, const MrFacts *facts, Plan *plan);
+const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const MrFacts *facts,
+                                  Plan *plan);
 
 /* For a deleted tenant: adds the steps that save its kept secrets from a garbage collector. */
 void tenant_keep_secrets(Tenant *tenant, const Desire *desire, const MrFacts *facts, Plan *plan);

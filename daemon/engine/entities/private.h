@@ -36,6 +36,7 @@ struct Tenant {
         bool is_unknown,
                 is_behind;  /* its last pass could not read an entity; because a node lags */
         bool is_counted;    /* in a burst of deletions */
+        bool was_held;      /* its deletion has waited for an approval */
         bool gives_up_copy; /* see tenant_keep_secrets() */
         bool is_kept; /* it is deleted, and the system has permanently refused to remove its entity
                        */

@@ -273,7 +273,8 @@ static bool needs_status(const Engine *engine, const Pass *pass) {
 static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         Tracked *tracked = pass->tracked;
         Plan *plan = pass->plan;
-        const char *reason = tenant_guard_deletion(tracked->tenant, pass->facts, plan);
+        const char *reason =
+                tenant_guard_deletion(tracked->tenant, pass->desire, pass->facts, plan);
         /* A new tenant begins with its secrets, and the next pass has more to say. */
         bool is_too_early =
                 !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);

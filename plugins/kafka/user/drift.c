@@ -180,7 +180,7 @@ void user_take_password(const User *user, const MrTree *found) {
 }
 
 static bool is_known(const User *user, const char *number) {
-        return strstr(mr_arena_strf(user->arena, " %s ", recorded(user, KNOWN)),
+        return strstr(mr_arena_strf(user->arena, " %s ", recorded(user, KNOWN) ?: ""),
                       mr_arena_strf(user->arena, " %s ", number));
 }
 
@@ -208,6 +208,17 @@ const char *user_password_fault(const User *user, const MrTree *found) {
         return lacking ? mr_arena_strf(user->arena, "broker %s has lost it",
                                        mr_tree_key(lacking, 0))
                        : NULL;
+}
+
+bool user_repairs_meanwhile(const User *user, const MrTree *found, bool is_written) {
+        const char *own = number_text(user, user_iterations(user)),
+                   *number = number_in(user, found);
+
+        if (mr_tree_size(found) == 0)
+                return (is_written || is_known(user, own)) && may_repair(user);
+        return mr_tree_get(found, PASSWORD_LACKING) &&
+               (mr_streq(number, own) || (is_written && mr_streq(number, USUAL_TEXT))) &&
+               may_repair(user);
 }
 
 bool user_keeps_password(const User *user, const MrEntity *entity) {

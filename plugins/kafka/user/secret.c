@@ -297,9 +297,17 @@ static void overwrite_key(User *user) {
         add_password(user, is_key(user, stored) ? NULL : stored);
 }
 
+bool user_awaits_confirmation(const User *user) {
+        return user->resource->is_deleted &&
+               mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].reason", false)),
+                        "UnconfirmedDeletion");
+}
+
 static void desire_password(User *user) {
         const char *lacks = user->resource->is_deleted ? NULL : find_password(user);
 
+        if (user_awaits_confirmation(user))
+                (void) find_password(user);
         desired_lacks(user->out, NULL, lacks);
         user_warn_of_copied_key(user);
         /* A Secret that the administrator wrote serves as it is. */
@@ -421,11 +429,9 @@ static void keep_parts(const User *user) {
 
 void user_keep_secret(const User *user) {
         bool waits = user->out->health.n > 0;
-        const char *reason =
-                mr_tree_string(mr_tree_find(user->old, "conditions[Ready].reason", false));
 
         PART_EACH (part, user->out->parts, MR_PART_ENTITY)
-                waits = waits || (part->entity.found && mr_streq(reason, "UnconfirmedDeletion"));
+                waits = waits || (part->entity.found && user_awaits_confirmation(user));
         if (user->resource->is_deleted && waits)
                 keep_parts(user);
 }

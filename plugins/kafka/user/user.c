@@ -41,9 +41,30 @@ static bool has_adopted_password(const User *user) {
                user_was_ready(user) && user_has_published_password(user);
 }
 
+static void write_password(const User *user, MrEntity *entity, MrTree *wanted, bool is_repair) {
+        MrTree *secrets = mr_parts_own(user->out->parts, mr_tree_new_map());
+
+        mr_tree_set_string(secrets, "password", user->password);
+        entity->secrets = secrets;
+        entity->wanted = wanted;
+        if (is_repair)
+                mr_tree_set_bool(wanted, ONLY_IF_STORED_KEY, true);
+}
+
+/* A user keeps its access while its deletion waits. The core then writes what is wanted. */
+static void repair_meanwhile(const User *user, MrEntity *entity) {
+        if (!user->password || !entity->found || !mr_streq(entity->name, user->name) ||
+            !user_repairs_meanwhile(user, entity->found,
+                                    mr_streq(mr_tree_get_string(user->old, "scramRevision"),
+                                             password_revision(user))))
+                return;
+        MrTree *wanted = mr_parts_own(user->out->parts, mr_tree_new_map());
+        mr_tree_set_int(wanted, ITERATIONS_KEY, user_iterations(user));
+        write_password(user, entity, wanted, true);
+}
+
 static void want_password(const User *user, MrEntity *entity) {
-        MrParts *parts = user->out->parts;
-        MrTree *wanted = mr_parts_own(parts, mr_tree_new_map());
+        MrTree *wanted = mr_parts_own(user->out->parts, mr_tree_new_map());
         const char *written = mr_tree_get_string(entity->found, MR_ENTITY_REVISION)
                                       ?: mr_tree_get_string(user->old, "scramRevision");
 
@@ -64,11 +85,7 @@ static void want_password(const User *user, MrEntity *entity) {
                 mr_tree_set_string(user->out->status, "scramRevision", revision);
                 return;
         }
-        MrTree *secrets = mr_parts_own(parts, mr_tree_new_map());
-        mr_tree_set_string(secrets, "password", user->password);
-        entity->secrets = secrets;
-        if (user->repairs)
-                mr_tree_set_bool(wanted, ONLY_IF_STORED_KEY, true);
+        write_password(user, entity, wanted, user->repairs);
         entity->pending = user_guard_password(user, entity) ?: user->repairs ? NULL : user->held;
 }
 
@@ -213,12 +230,14 @@ static bool withdraw(const User *user, const Section *section, const char *name)
             is_the_daemon(user, name + strlen(section->prefix)))
                 return false;
         desired_lacks(user->out, NULL, fact.unknown);
-        add(user, section,
-            (MrEntity){.kind = section->kind,
-                       .name = name,
-                       .found = fact.found,
-                       .reason = user->resource->is_deleted ? "its KafkaUser was deleted"
-                                                            : "the spec no longer asks for it"});
+        MrEntity entity = {.kind = section->kind,
+                           .name = name,
+                           .found = fact.found,
+                           .reason = user->resource->is_deleted ? "its KafkaUser was deleted"
+                                                                : "the spec no longer asks for it"};
+        if (mr_streq(section->kind, PASSWORD_ENTITY) && user_awaits_confirmation(user))
+                repair_meanwhile(user, &entity);
+        add(user, section, entity);
         return true;
 }
 

@@ -102,6 +102,8 @@ bool user_is_reserved(const char *name);
 bool user_is_inherited(const User *user);
 
 bool user_was_ready(const User *user);
+/* secret.c: whether it is deleted, and its last status says that the deletion needs an approval. */
+bool user_awaits_confirmation(const User *user);
 
 /* drift.c. A `section` is a key of status.manages, which must exist in the new status. */
 typedef struct UserTraces {
@@ -126,6 +128,9 @@ void user_forget_password(const User *user);
 /* The body for the removal of a password, or NULL if it is gone. The controller may have a password
  * that no broker shows, and would give it to a broker that starts. */
 const MrTree *user_password_to_delete(const User *user, const char *name, const MrTree *found);
+/* While a deletion waits for its approval: whether a broker has lost user->password and may get it
+ * again. `is_written`: the status has the revision of that password. */
+bool user_repairs_meanwhile(const User *user, const MrTree *found, bool is_written);
 /* Why a password in Kafka must be written again, or NULL. `found` may be NULL. */
 const char *user_password_fault(const User *user, const MrTree *found);
 /* For a password that was written before: whether Kafka still has it. */

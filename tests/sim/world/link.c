@@ -147,10 +147,10 @@ static MrTree *apply(Sim *sim, const MrTree *change) {
         }
         if (!wanted && sim->keeps_entities)
                 return refusal("deletion is disabled", "kept", true);
-        if (!wanted && mr_streq(kind, "Password")) {
+        if (!wanted && mr_streq(kind, "Password"))
                 mr_tree_remove(mr_tree_get(sim->entities, "StoredPassword"), name);
+        if (mr_streq(kind, "Password") && (!wanted || (found && mr_tree_size(found) == 0)))
                 found = entity;
-        }
         if (!found != !entity ||
             !mr_tree_equal(mr_tree_get(found, "id"), mr_tree_get(entity, "id")))
                 return failure("it has changed meanwhile");

@@ -8,6 +8,9 @@
 #define PASSWORD_LACKING "lacking" /* the set of the ids of brokers that have no such password */
 #define PASSWORD_DIFFERS "differs" /* true: brokers have different passwords, so one lags */
 
+/* A key beside PASSWORD_LACKING: true if at least half of the brokers have the password. */
+#define PASSWORD_MOST_HAVE "most_have"
+
 /* A key of an entity in a tenant's view: whether the daemon's last write has removed the entity.
  * Only that shows that the controller lacks a password. */
 #define MR_ENTITY_REMOVED "removed"

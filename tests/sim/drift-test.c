@@ -363,7 +363,7 @@ static void lose_password_on_one_broker(Sim *sim) {
         mr_tree_set(sim_entity(sim, "Password", "ann"), "lacking", tree_of("{'1': null}"));
 }
 
-static void one_broker_gets_a_lost_password_only_if_the_controller_has_it(void **state) {
+static void a_broker_gets_a_lost_password_if_the_controller_or_most_brokers_have_it(void **state) {
         Sim *sim = *state;
 
         change(sim, USER, "ann", SCRAM);
@@ -380,6 +380,12 @@ static void one_broker_gets_a_lost_password_only_if_the_controller_has_it(void *
         assert_string_not_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
         approve(sim, USER, "ann", DIFFERS);
         assert_string_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
+        lose_password_on_one_broker(sim);
+        mr_tree_set_bool(sim_entity(sim, "Password", "ann"), "most_have", true);
+        sweep(sim);
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Password", "ann", "lacking"), "");
+        assert_ready(sim, USER, "ann");
 }
 
 static void a_loss_on_one_broker_lets_no_older_password_in(void **state) {
@@ -572,7 +578,8 @@ int main(void) {
                 TENANT_TEST(a_password_that_a_broker_lost_returns_whenever_the_daemon_crashes),
                 TENANT_TEST(the_controller_is_asked_once_for_each_loss_and_not_in_a_pause),
                 TENANT_TEST(a_lost_password_lets_no_refused_one_in),
-                TENANT_TEST(one_broker_gets_a_lost_password_only_if_the_controller_has_it),
+                TENANT_TEST(
+                        a_broker_gets_a_lost_password_if_the_controller_or_most_brokers_have_it),
                 TENANT_TEST(a_loss_on_one_broker_lets_no_older_password_in),
                 TENANT_TEST(a_password_that_only_the_controller_has_is_deleted_too),
                 TENANT_TEST(a_deletion_that_stops_halfway_is_undone_only_by_a_newer_spec),

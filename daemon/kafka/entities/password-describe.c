@@ -160,6 +160,11 @@ static void conclude(KafkaJob *job) {
                         mr_tree_string(mr_tree_at(mr_tree_get(operation->notes, SILENT), 0)));
         if (entities_kind_failed(job, err.message ? &err : NULL))
                 return;
+        TREE_EACH (body, operation->found)
+                if (mr_tree_get(body, PASSWORD_LACKING) &&
+                    2 * tree_count(body, PASSWORD_LACKING) <=
+                            tree_count(operation->notes, ANSWERED))
+                        mr_tree_set_bool(body, PASSWORD_MOST_HAVE, true);
         for (size_t i = mr_tree_size(deleted); i-- > 0;) {
                 const char *name = mr_tree_key(deleted, i);
                 if ((int64_t) now_usec() > mr_tree_int(mr_tree_at(deleted, i), 0) ||

@@ -76,6 +76,14 @@ static bool was_in_force(const User *user, const char *kind) {
                 mr_tree_get_int(user->old, "observedGeneration", -1) == user->resource->generation);
 }
 
+/* If some brokers lack a password, the others may only lag behind its deletion. So the controller
+ * is asked. If it lacks the password, but most brokers still have it in a later read, it has lost
+ * it. */
+static bool proves_existence(const User *user, const MrTree *found) {
+        return found && (!mr_tree_get(found, PASSWORD_LACKING) ||
+                         (recorded(user, NO_REPAIR) && mr_tree_get(found, PASSWORD_MOST_HAVE)));
+}
+
 void user_count_section(const User *user, const char *section, const char *kind, UserTraces *sum) {
         const char *key = seen_key(user, section);
         MrEntityFact fact = mr_facts_entity(user->facts, kind, recorded(user, section));
@@ -87,9 +95,7 @@ void user_count_section(const User *user, const char *section, const char *kind,
         const char *id = recorded(user, key);
         if (!id || !(mr_streq(id, ANY_CLUSTER) || mr_streq(id, cluster_id(user))))
                 return;
-        /* The brokers that still have a password may only lag behind its deletion. */
-        sum->is_found = sum->is_found || fact.owner ||
-                        (fact.found && !mr_tree_get(fact.found, PASSWORD_LACKING));
+        sum->is_found = sum->is_found || fact.owner || proves_existence(user, fact.found);
         sum->had_password = sum->had_password || mr_streq(kind, PASSWORD_ENTITY);
         sum->unknown = sum->unknown ?: fact.unknown;
         sum->lost = sum->lost                         ? "password and ACLs"
@@ -121,7 +127,8 @@ static bool may_repair(const User *user) {
 
 void user_guard_creation(User *user, const UserTraces *sum) {
         user->is_gone = sum->lost && !sum->is_found;
-        if (sum->is_found)
+        if (sum->is_found &&
+            !mr_tree_find(password_view(user, user->name), "found." PASSWORD_LACKING, false))
                 mr_tree_remove(record_of(user), NO_REPAIR);
         if (!user->is_gone || user->policy.missing)
                 return;

@@ -87,7 +87,7 @@ static void a_read_names_the_brokers_that_lack_a_password(void **state) {
 
         expect_flow(FOUND(cluster, HAS(4100), HAS(4100), HAS(4100)), "a: {iterations: 4100}");
         expect_flow(FOUND(cluster, HAS(4100), LACKS, HAS(4100)),
-                    "a: {iterations: 4100, lacking: {'1': null}}");
+                    "a: {iterations: 4100, lacking: {'1': null}, most_have: true}");
         expect_flow(FOUND(cluster, LACKS, LACKS, HAS(4100)),
                     "a: {iterations: 4100, lacking: {'0': null, '1': null}}");
         expect_flow(FOUND(cluster, LACKS, LACKS, LACKS), "{}");

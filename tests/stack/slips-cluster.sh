@@ -9,6 +9,7 @@ declare -A named
 cluster_begin() {
         local input
         brokers=3 heap=256 queue=500 threads=8 probe=10 node_port='' short_lives='' serial=0 named=()
+        choose_set "${first_set[@]}"
         for input in "${inputs[@]}"; do
                 [[ ! ${steps[*]} =~ (changed|deleted|emptied|garbled)\ $input ]] || { input_name "$input" && input_write "$input"; } || return
         done
@@ -53,6 +54,7 @@ with() { [ -z "${named[$1]:-}" ] || echo "${2//NAME/${named[$1]}},"; } # INPUT T
 
 spec_listeners() {
         echo "$plain_listener,"
+        spec_application_listeners
         with certificate "{name: own, port: 9094, type: internal, tls: true,
                 configuration: {brokerCertChainAndKey: {secretName: NAME, certificate: text, key: key}}}"
         [ -z "$short_lives" ] || echo "{name: tls, port: 9093, type: internal, tls: true},"
@@ -85,13 +87,13 @@ spec_kafka() {
         local older='' zookeeper='' node="$jvm, storage: {$claim}"
         ! has_zookeeper || older="replicas: 3, $node," zookeeper=", zookeeper: {replicas: 1, $node}"
         resource Kafka my-cluster "kafka: {version: $release, $older listeners: [$(spec_listeners | xargs)], $(spec_references | xargs),
-                config: {auto.create.topics.enable: false, log.retention.ms: 2592000000, log.cleaner.dedupe.buffer.size: 4194304,
+                $(spec_authorization) config: {auto.create.topics.enable: false, $(spec_retention), log.cleaner.dedupe.buffer.size: 4194304,
                 log.retention.check.interval.ms: 1000, queued.max.requests: $queue, num.io.threads: $threads}}$zookeeper$short_lives"
 }
 spec_one() { resource KafkaTopic one "partitions: 1, replicas: 1"; }
 spec_two() { resource KafkaTopic two "partitions: 3, replicas: 2"; }
 spec_three() { resource KafkaTopic three "partitions: 3, replicas: 3, config: {min.insync.replicas: 2}"; }
-spec() { spec_brokers && spec_voter && spec_kafka && spec_one && spec_two && spec_three; }
+spec() { spec_brokers && spec_voter && spec_kafka && spec_one && spec_two && spec_three && spec_tenants; }
 
 # --- what Kafka says
 

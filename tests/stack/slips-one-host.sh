@@ -2,6 +2,10 @@
 
 . "$stack/loop-disks.sh"
 data=/var/lib/millrace-data
+client_network=10.77.0 client_link=br0
+
+# millrace itself filters by networkPolicyPeers.
+enforce_peers() { :; }
 
 unit_of() { if [[ $1 == *-zookeeper-* ]]; then echo "zookeeper@$1"; else echo "kafka@$1"; fi; } # NODE
 

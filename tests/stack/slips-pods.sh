@@ -20,6 +20,22 @@ faults_prepare() {
 	SH
 }
 
+# The test's network plugin ignores NetworkPolicies. So this turns the cluster's policy into a packet filter on the machine, for the
+# two addresses of the applications. The filter sees a packet after a Service has chosen the pod and its port.
+client_network=10.200.0 client_link=nodes
+enforce_peers() { in_background bash -c "$(declare -f follow_policy); follow_policy $kube/nodes '$near, $far'" >>"$applications/errors" 2>&1; }
+follow_policy() { # NODES-PROGRAM ADDRESSES
+        local rules
+        while sleep 1; do
+                kubectl get networkpolicy my-cluster-network-policy-kafka --watch -o json | jq --unbuffered -r '[.spec.ingress[] |
+                        "tcp dport \(.ports[0].port) \((.from // [{ipBlock: {cidr: "0.0.0.0/0"}}])[].ipBlock.cidr | values | "ip saddr \(.)") accept;"] | join(" ")' |
+                        while read -r rules; do
+                                "$1" exec "$MILLRACE_STACK" 1 nft "add table ip peers; delete table ip peers; add table ip peers; add chain ip peers pods {
+                                        type filter hook forward priority 0; ip saddr != {$2} accept; ct state established accept; $rules meta l4proto tcp reject; }"
+                        done
+        done
+}
+
 # The node's next pod gets no machine. Unlike a hold, that leaves the node to millrace.
 forbid() { # NODE
         cat >"$scratch/down/$1" <<-YAML

@@ -91,7 +91,7 @@ user_slips() {
                 {delete_pools,rename_pools,mislabel_pool}" brokers" \
                 "change brokers s/"{"$ephemeral","$claim/type: jbod, volumes: [{id: 0, &}]",1Gi/1Mi,"1Gi/&, class: typo"}/ \
                 "change brokers s/"{"replicas: ./replicas: "{0,1},"\[broker/[controller","Xmx: [0-9]*/Xmx: 300"}/ \
-                "change kafka s/"{"ms: 2592000000/minutes: 43200","config: \{/&min.insync.replicas: 3, ","version: ./version: 2"}/ \
+                "change kafka s/"{"(ms: 2592000000|hours: [0-9]+)/minutes: 43200","config: \{/&min.insync.replicas: 3, ","version: ./version: 2"}/ \
                 "change three s/"{"replicas: 3/replicas: 1","partitions: 3/partitions: 1","partitions/topicName: other, &"}/ \
                 "change one s/"{my-cluster/my-clutser,"replicas: 1/replicas: 5"}/
         if has_zookeeper; then

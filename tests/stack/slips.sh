@@ -1,13 +1,14 @@
 # Plays slips on real Kafka. A script sets $world and $fixed_steps, and sources this file.
 #
 # A step is one or more actions, such as "late certificate + edit heap + crash 2". Each action is a function slip_NAME of
-# slips-user.sh or slips-surroundings.sh. After the actions, the user removes the causes, and never approves a loss. The cluster must
-# then recover by itself, with every acknowledged message. Clients must be served all the time, unless a step crashes a node,
-# or stops a voter or a second broker. slips-checks.sh and slips-network.sh have more checks.
+# slips-user.sh, slips-surroundings.sh or slips-commits.sh. After the actions, the user removes the causes, and never approves a loss.
+# The cluster must then recover by itself, with every acknowledged message. Clients must be served all the time, unless a step crashes
+# a node, or stops a voter or a second broker. slips-checks.sh, slips-network.sh and slips-applications.sh have more checks.
 #
 #   MILLRACE_SLIPS_MINUTES=N          draws steps for so long. A new cluster follows a failure, or twelve steps
 #   MILLRACE_SLIPS=N                  draws so many steps instead
 #   MILLRACE_SLIPS_SEED=N             decides what is drawn. Alone, it draws ten steps
+#   MILLRACE_SLIPS_COMMITS=N          the percentage of drawn steps that are commits. The default is 50
 #   MILLRACE_SLIPS_ONLY=STEPS         plays these steps, separated by semicolons: "discard holder stopped; resize"
 #   MILLRACE_SLIPS_CLUSTER=combined   three combined nodes, or "dedicated" for three brokers and one voter
 #   KAFKA_VERSION                     the release. One before Kafka 4 runs with ZooKeeper
@@ -18,7 +19,7 @@ release=${KAFKA_VERSION:-4.3.1} quorum=kraft
 export KAFKA_VERSION=$release MILLRACE_VERSIONS=$release
 
 . "$worlds/$world.sh"
-for part in "$world" cluster clients checks user surroundings network; do
+for part in "$world" cluster clients checks user surroundings network commits applications; do
         . "$stack/slips-$part.sh"
 done
 
@@ -34,10 +35,13 @@ draw_steps() { # NUMBER: sets $shape and $steps
         pick dedicated dedicated combined
         ! has_zookeeper || picked=dedicated
         shape=${MILLRACE_SLIPS_CLUSTER:-$picked} steps=()
+        choose_set "${first_set[@]}"
         for ((i = 0; i < $1; i++)); do
-                case $shape:$i in
-                dedicated:[37]) step=resize ;;
-                dedicated:*[159]) draw_user_slip ;;
+                draw 100
+                case $((drawn < ${MILLRACE_SLIPS_COMMITS:-50})):$shape:$i in
+                1:*) draw_commit ;;
+                *:dedicated:[37]) step=resize ;;
+                *:dedicated:*[159]) draw_user_slip ;;
                 *) draw_surroundings ;;
                 esac
                 draw 20
@@ -46,7 +50,8 @@ draw_steps() { # NUMBER: sets $shape and $steps
                 draw 20
                 pick "" "" "" "" " + comes_back $drawn"{,,} " + go_back"
                 # Disks and pods that a user's slip has removed are missing for an older state, which then needs the user.
-                [[ $picked != *go_back || $shape:$i == dedicated:*[13579] ]] || step="copy + $step"
+                # A state from before a commit would bring back a third set of resources.
+                [[ $picked != *go_back || $shape:$i == dedicated:*[13579] || $step == *commit* ]] || step="copy + $step"
                 steps+=("$step$picked")
         done
 }
@@ -90,13 +95,13 @@ play() { # STEP
 
 recovers() {
         settled 300 && millctl wait kafkatopic "${topics[@]}" --timeout 10m && wait_for 120 "all replicas to be in sync" is_in_sync &&
-                takes_writes && wait_for 120 "the added listeners" added_listeners_answer && settled 300
+                takes_writes && wait_for 120 "the added listeners" added_listeners_answer && applications_recover && settled 300
 }
 
 step() { # NUMBER STEP
         local start=$SECONDS failed_before=$tests_failed afterwards=() i
         log_start=$(daemon_log | wc -l)
-        begin_service && begin_restarts && : >"$scratch/verdicts"
+        begin_service && begin_restarts && applications_begin && : >"$scratch/verdicts"
         check "step $1 is played: $2" play "$2" || return
         cp "$scratch/check" "$scratch/played"
         grep -aE '^(status|refused): |disk( back)?$' "$scratch/played" | cut -c1-240 | sed 's/^/# /'
@@ -108,6 +113,7 @@ step() { # NUMBER STEP
                 check "step $1: a topic that can spare a broker took writes all the time" had_no_gap
                 check "step $1: new clients were served all the time" served_newcomers
         fi
+        applications_check "$1"
         [ ! -s "$scratch/verdicts" ] || note "while clients failed, the verdict was $(uniq "$scratch/verdicts" | xargs)"
         check "step $1: the verdict was not Healthy after new clients had failed for a minute" verdict_was_true
         check "step $1: the nodes restarted one at a time" restarted_in_turns
@@ -128,6 +134,7 @@ report() {
         {
                 section "the step" 40 cat "$scratch/played"
                 section "new clients" 20 uniq -c -f 1 -w 7 "$scratch/newcomers"
+                ! has_applications || section "the applications" 100 applications_history
                 section "the cluster" 80 millctl describe kafka my-cluster
                 section "its annotations" 1 as_stored '.metadata.annotations | del(.["kubectl.kubernetes.io/last-applied-configuration"])'
                 section "the plan" 30 millctl plan
@@ -154,7 +161,7 @@ round() {
         rm -f "$scratch/copied"
         world_up
         set_up "the faults" faults_prepare
-        check "a cluster with $shape nodes becomes ready, and takes writes" eval 'cluster_begin && clients_start && recovers' ||
+        check "a cluster with $shape nodes becomes ready, and takes writes" eval 'cluster_begin && clients_start && applications_start && recovers' ||
                 { report; bail "there is no cluster"; }
         note "the cluster is ready after $SECONDS s"
         for text in "${steps[@]}"; do

@@ -27,11 +27,31 @@ bool in_force_next(const MrFacts *facts, const MrResource *kafka, InForce *one) 
         return false;
 }
 
-/* A broker calls a listener NAME-PORT. `entry` is its place in the map of protocols. */
-static const char *listener_option(MrArena *arena, const InForce *broker, const char *entry,
+const char *in_force_listener_origin(const MrTree *settings, const char *id) {
+        for (size_t i = mr_tree_place(settings, IN_FORCE_KEPT);
+             i < mr_tree_size(settings) && mr_starts_with(mr_tree_key(settings, i), IN_FORCE_KEPT);
+             i++)
+                if (mr_streq(mr_tree_string(mr_tree_at(settings, i)), id))
+                        return mr_tree_key(settings, i) + strlen(IN_FORCE_KEPT);
+        return id;
+}
+
+const char *in_force_listener_id(MrArena *arena, const MrTree *settings, int64_t port) {
+        const char *end = mr_arena_strf(arena, "-%" PRId64, port),
+                   *list = mr_tree_get_string(settings, "advertised.listeners");
+
+        for (; list; list = strchr(list, ',')) {
+                list += *list == ',';
+                const char *id = mr_arena_strndup(arena, list, strcspn(list, ":,"));
+                if (mr_ends_with(in_force_listener_origin(settings, id), end))
+                        return id;
+        }
+        return NULL;
+}
+
+static const char *listener_option(MrArena *arena, const InForce *broker, const char *id,
                                    const char *option) {
-        char *key = mr_arena_strf(arena, "listener.name.%.*s.%s", (int) strcspn(entry, ":"), entry,
-                                  option);
+        char *key = mr_arena_strf(arena, "listener.name.%s.%s", id, option);
 
         for (char *c = key; *c; c++)
                 *c = (char) tolower((unsigned char) *c);
@@ -43,18 +63,15 @@ static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *
         const char *map = mr_arena_strf(arena, ",%s,",
                                         in_force_get(broker, "listener.security.protocol.map")
                                                 ?: ""),
-                   *entry = strstr(map, mr_arena_strf(arena, "-%" PRId64 ":%s,", client->port,
-                                                      client->protocol));
+                   *id = in_force_listener_id(arena, broker->settings, client->port);
 
-        if (!entry)
+        if (!id || !strstr(map, mr_arena_strf(arena, ",%s:%s,", id, client->protocol)))
                 return false;
-        while (entry[-1] != ',')
-                entry--;
-        const char *mechanisms = listener_option(arena, broker, entry, "sasl.enabled.mechanisms");
+        const char *mechanisms = listener_option(arena, broker, id, "sasl.enabled.mechanisms");
         if (mechanisms && client->mechanism && !strcasestr(mechanisms, client->mechanism))
                 return false;
         return client->has_certificate ||
-               !mr_streq(listener_option(arena, broker, entry, "ssl.client.auth"), "required");
+               !mr_streq(listener_option(arena, broker, id, "ssl.client.auth"), "required");
 }
 
 /* A broker that is down serves neither listener. It must not keep a client on an old listener that

@@ -28,6 +28,15 @@ static inline const char *in_force_get(const InForce *one, const char *key) {
         return mr_tree_get_string(one->settings, key);
 }
 
+/* Kafka calls a listener NAME-PORT, unless the listener has kept an earlier name. The broker then
+ * has a setting such as "listener.kept.SASL-9302" with the value "SCRAM-9300". */
+#define IN_FORCE_KEPT "listener.kept."
+
+/* Returns NAME-PORT of the listener that Kafka calls `id`. */
+const char *in_force_listener_origin(const MrTree *settings, const char *id);
+/* What Kafka calls the listener with this port in the spec. NULL if the broker has none. */
+const char *in_force_listener_id(MrArena *arena, const MrTree *settings, int64_t port);
+
 /* How a client connects to a listener. */
 typedef struct InForceClient {
         int64_t port;          /* of the listener in the spec */

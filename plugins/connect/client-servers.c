@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "plugins/common/in-force.h"
 #include "plugins/common/nodes/pools.h"
 #include "sdk/restart.h"
 
@@ -44,11 +45,13 @@ static Server server_next(MrArena *arena, const char *ns, const char **list) {
         return server;
 }
 
-/* A broker's listeners are called NAME-PORT, with the port of the spec. */
+/* `port` is that of the spec. */
 static void add_advertised(MrArena *arena, const MrNodeFact *broker, const char *port, MrBuf *out) {
-        const char *all = mr_tree_get_string(mr_node_told(broker), "advertised.listeners"),
-                   *mark = mr_arena_strf(arena, "-%s://", port),
-                   *found = all ? strstr(all, mark) : NULL;
+        const MrTree *told = mr_node_told(broker);
+        const char *id = in_force_listener_id(arena, told, strtol(port, NULL, 10)),
+                   *all = mr_arena_strf(arena, ",%s",
+                                        mr_tree_get_string(told, "advertised.listeners") ?: ""),
+                   *mark = mr_arena_strf(arena, ",%s://", id ?: ""), *found = strstr(all, mark);
 
         if (!found)
                 return;
@@ -215,10 +218,15 @@ static NamedKafka advertiser_of(const Workers *workers, const Server *server) {
                            *at = name && all ? strstr(all, address) : NULL;
                 if (!at || isdigit((unsigned char) at[strlen(address)]))
                         continue;
-                while (at > all && isdigit((unsigned char) at[-1]))
-                        at--;
+                const char *start = at;
+                while (start > all && start[-1] != ',')
+                        start--;
+                const char *origin = in_force_listener_origin(
+                                   mr_node_told(node),
+                                   mr_arena_strndup(workers->arena, start, (size_t) (at - start))),
+                           *dash = strrchr(origin, '-');
                 return (NamedKafka){mr_facts_resource(workers->facts, "Kafka", name),
-                                    strtol(at, NULL, 10)};
+                                    dash ? strtol(dash + 1, NULL, 10) : 0};
         }
         return (NamedKafka){};
 }

@@ -127,6 +127,7 @@ typedef struct Listener {
         ListenerConfiguration *configuration;
         MrList peers;          /* of ListenerPeer */
         const char *inherited; /* not a field: its name from spec.inherited, or NULL */
+        const char *kept; /* not a field: an earlier name in Kafka, or NULL; see listeners/ids.h */
 } Listener;
 
 typedef enum AuthorizationType {

@@ -219,6 +219,20 @@ static void the_secret_keeps_a_listener_until_the_roll_changes_it(void **state _
         assert_value(sim, "security.protocol", "SASL_PLAINTEXT");
 }
 
+static void the_secret_follows_a_listener_that_keeps_its_name_in_kafka(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: scram, port: 9096, type: internal, tls: true, "
+                  "authentication: {type: scram-sha-512}}]}}");
+        sim_run(sim, SIM_SEC);
+        settle(sim);
+        sim_run(sim, 20 * SIM_SEC);
+        assert_int_equal(brokers_without(sim, "SCRAM-9095://0.0.0.0:9"), 0);
+        assert_listener(sim, "scram");
+        assert_status(sim, "conditions[Ready].status", "True");
+}
+
 /* Lets time pass. In each moment, the application's Secret must have the issuer of each node. */
 static void assert_trusted_for(Sim *sim, int sec) {
         for (int i = 0; i < sec * 5; i++) {
@@ -280,6 +294,7 @@ int main(void) {
                 cmocka_unit_test(the_secret_of_another_resource_is_neither_changed_nor_deleted),
                 cmocka_unit_test(the_secret_moves_to_a_new_listener_only_when_all_brokers_have_it),
                 cmocka_unit_test(the_secret_keeps_a_listener_until_the_roll_changes_it),
+                cmocka_unit_test(the_secret_follows_a_listener_that_keeps_its_name_in_kafka),
                 cmocka_unit_test(nodes_switch_to_a_new_ca_only_when_the_secret_has_it),
                 cmocka_unit_test(a_resource_without_a_secret_holds_up_no_new_ca),
         };

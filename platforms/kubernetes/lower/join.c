@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "internal/closed.h"
 #include "routing.h"
 
 /* The list entry with the same value at `key`. A NULL `key` compares whole entries. */
@@ -17,16 +18,56 @@ static const MrTree *find_like(const MrTree *list, const MrTree *entry, const ch
         return NULL;
 }
 
-/* The union of the old and the new rules. */
-static MrTree *join_accesses(const MrTree *wanted, const MrTree *found) {
-        MrTree *both = mr_tree_new_list();
+/* Narrows the rule to the peers that `other` has too. A rule without peers admits all. */
+static void keep_common_peers(MrTree *rule, const MrTree *other) {
+        const MrTree *own = mr_tree_get(rule, "from"), *others = mr_tree_get(other, "from");
 
-        for (size_t i = 0; i < mr_tree_size(found); i++)
-                mr_tree_append(both, mr_tree_copy(mr_tree_at(found, i)));
-        for (size_t i = 0; i < mr_tree_size(wanted); i++)
-                if (!find_like(found, mr_tree_at(wanted, i), NULL))
-                        mr_tree_append(both, mr_tree_copy(mr_tree_at(wanted, i)));
-        return both;
+        if (mr_tree_size(others) == 0)
+                return;
+        MrTree *common = mr_tree_new_list();
+        for (size_t i = 0; i < mr_tree_size(others); i++)
+                if (mr_tree_size(own) == 0 || find_like(own, mr_tree_at(others, i), NULL))
+                        mr_tree_append(common, mr_tree_copy(mr_tree_at(others, i)));
+        if (mr_tree_size(common) == 0) {
+                MrTree *pods =
+                        mr_tree_need_map(mr_tree_append(common, mr_tree_new_map()), "podSelector");
+                mr_tree_set_string(mr_tree_need_map(pods, "matchLabels"), MR_CLOSED_LABEL, "true");
+        }
+        mr_tree_set(rule, "from", common);
+}
+
+static bool is_strict(const MrManifest *policy, const MrTree *rule) {
+        const char *ports =
+                mr_tree_get_string(mr_tree_find(policy->body, "metadata.annotations", false),
+                                   MR_STRICT_PORTS_ANNOTATION);
+        _cleanup_free_ char *all = mr_strf(",%s,", ports ?: ""),
+                            *one = mr_strf(
+                                    ",%" PRId64 ",",
+                                    mr_tree_get_int(mr_tree_at(mr_tree_get(rule, "ports"), 0),
+                                                    "port", 0));
+
+        return strstr(all, one);
+}
+
+/* The union of the old and the new rules, but their intersection at a strict port. */
+static MrTree *join_policies(const MrManifest *wanted, const MrManifest *found) {
+        const MrTree *old = mr_tree_find(found->body, "spec.ingress", false),
+                     *rules = mr_tree_find(wanted->body, "spec.ingress", false);
+        MrTree *body = mr_tree_copy(wanted->body), *both = mr_tree_new_list();
+
+        for (size_t i = 0; i < mr_tree_size(old); i++) {
+                const MrTree *rule = mr_tree_at(old, i);
+                MrTree *kept = mr_tree_append(both, mr_tree_copy(rule));
+                if (is_strict(wanted, rule))
+                        keep_common_peers(kept, find_like(rules, rule, "ports"));
+        }
+        for (size_t i = 0; i < mr_tree_size(rules); i++) {
+                const MrTree *rule = mr_tree_at(rules, i);
+                if (!find_like(old, rule, is_strict(wanted, rule) ? "ports" : NULL))
+                        mr_tree_append(both, mr_tree_copy(rule));
+        }
+        mr_tree_set(mr_tree_get(body, "spec"), "ingress", both);
+        return body;
 }
 
 /* A Service targets ports by name. Old pods may lack a new name, so target the number then. */
@@ -64,16 +105,6 @@ static MrTree *join_ports(const MrTree *wanted, const MrTree *found) {
         return both;
 }
 
-static MrTree *with_list(const MrManifest *wanted, const MrManifest *found, const char *key,
-                         MrTree *(*join)(const MrTree *wanted, const MrTree *found)) {
-        MrTree *body = mr_tree_copy(wanted->body), *spec = mr_tree_get(body, "spec");
-
-        mr_tree_set(
-                spec, key,
-                join(mr_tree_get(spec, key), mr_tree_get(mr_tree_get(found->body, "spec"), key)));
-        return body;
-}
-
 /* Orders Service types. Each type includes the ones before it. */
 static size_t reach_of(const MrManifest *service) {
         static const char *const types[] = {"ClusterIP", "NodePort", "LoadBalancer"};
@@ -99,13 +130,28 @@ static MrTree *with_old_hosts(MrTree *take_body, const MrManifest *found) {
         return take_body;
 }
 
+static bool is_closed(const MrManifest *service) {
+        return mr_tree_get(mr_tree_find(service->body, "spec.selector", false), MR_CLOSED_LABEL);
+}
+
 static MrTree *join_services(const MrManifest *wanted, const MrManifest *found) {
-        if (reach_of(wanted) < reach_of(found))
-                return mr_tree_copy(found->body);
-        /* Clients know the node port, which follows the port's name, so do not merge. */
-        return reach_of(wanted) == 1
-                       ? NULL
-                       : with_old_hosts(with_list(wanted, found, "ports", join_ports), found);
+        bool keeps_type = reach_of(wanted) < reach_of(found),
+             closes = is_closed(wanted) || is_closed(found),
+             /* Clients know the node port, which follows the port's name. */
+                merges = !keeps_type && reach_of(wanted) != 1;
+
+        if (!keeps_type && !merges && !closes)
+                return NULL;
+        MrTree *body = mr_tree_copy(keeps_type ? found->body : wanted->body),
+               *spec = mr_tree_get(body, "spec");
+        if (closes)
+                mr_tree_set_string(mr_tree_need_map(spec, "selector"), MR_CLOSED_LABEL, "true");
+        if (!merges)
+                return body;
+        mr_tree_set(spec, "ports",
+                    join_ports(mr_tree_get(spec, "ports"),
+                               mr_tree_find(found->body, "spec.ports", false)));
+        return with_old_hosts(body, found);
 }
 
 static const char *host_of(const MrManifest *route) {
@@ -193,6 +239,6 @@ MrTree *kubernetes_join(const MrManifest *wanted, const MrManifest *found) {
         if (mr_streq(wanted->kind, "Route") || mr_streq(wanted->kind, "TLSRoute"))
                 return join_routes(wanted, found);
         if (mr_streq(wanted->kind, "NetworkPolicy"))
-                return with_list(wanted, found, "ingress", join_accesses);
+                return join_policies(wanted, found);
         return NULL;
 }

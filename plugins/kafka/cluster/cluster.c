@@ -10,6 +10,7 @@
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/tiered-change.h"
+#include "plugins/kafka/listeners/ids.h"
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
@@ -259,6 +260,7 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
                 kafka_note_upgrade(&cluster);
         ids_settle(&cluster);
         kafka_roles_settle(&cluster);
+        listeners_keep_ids(&cluster);
         kafka_leftovers_find(&cluster);
         kafka_work_settle(&cluster);
         *given = cluster;

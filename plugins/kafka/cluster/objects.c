@@ -2,9 +2,13 @@
 
 #include "objects.h"
 
+#include <inttypes.h>
+
+#include "internal/closed.h"
 #include "plugins/common/java/classes.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/config/tiered-change.h"
+#include "plugins/kafka/listeners/logins.h"
 #include "plugins/kafka/relocation/outer.h"
 
 #define OWN_CERTIFICATE "cluster-operator-certs"
@@ -230,6 +234,21 @@ static size_t aside_accesses(const KafkaCluster *cluster, const MrParts *parts, 
         return n;
 }
 
+static MrTags firewall_tags(const KafkaCluster *cluster) {
+        const MrList *list = &cluster->spec->kafka->listeners;
+        const Listener *listeners = list->items;
+        MrTags tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
+        const char *ports = NULL;
+
+        for (size_t i = 0; i < list->n; i++)
+                if (logins_differ_at_port(cluster, &listeners[i]))
+                        ports = mr_arena_strf(cluster->arena, "%s%s%" PRId64, ports ?: "",
+                                              ports ? "," : "", listeners[i].port);
+        if (ports)
+                tags_annotate(cluster->arena, &tags, MR_STRICT_PORTS_ANNOTATION, ports);
+        return tags;
+}
+
 static void add_firewall(const KafkaCluster *cluster, MrParts *parts) {
         const MrTree *written =
                 mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false);
@@ -256,8 +275,7 @@ static void add_firewall(const KafkaCluster *cluster, MrParts *parts) {
                                                                         cluster->resource, "kafka"),
                                            .accesses = accesses,
                                            .n_accesses = n,
-                                           .tags = cluster_tags(cluster->arena, cluster->resource,
-                                                                NULL, "kafka")}});
+                                           .tags = firewall_tags(cluster)}});
 }
 
 void kafka_add_objects(const KafkaCluster *cluster, MrParts *parts) {

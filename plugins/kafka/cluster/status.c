@@ -11,6 +11,7 @@
 #include "environment.h"
 #include "internal/certificates.h"
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/listeners/moved.h"
 #include "plugins/kafka/migration/migration.h"
 #include "stored.h"
 
@@ -202,7 +203,8 @@ static void add_listeners(const KafkaCluster *cluster, MrTree *status) {
                 const Listener *listener = (const Listener *) listeners->items + i;
                 MrTree *entry = mr_tree_append(list, mr_tree_new_map());
                 mr_tree_set_string(entry, "name", listener->name);
-                add_addresses(cluster, listener, entry);
+                if (!listener_keep_addresses(cluster, listener, entry))
+                        add_addresses(cluster, listener, entry);
                 if (listener->tls > 0)
                         add_certificates(cluster, listener, entry);
         }

@@ -14,7 +14,9 @@
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/health/look.h"
+#include "plugins/kafka/listeners/ids.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/listeners/moved.h"
 #include "plugins/kafka/listeners/oauth.h"
 #include "plugins/kafka/relocation/outer.h"
 #include "plugins/kafka/relocation/relocation.h"
@@ -456,6 +458,8 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
                 mr_pairs_set(cluster->arena, &result.restart, TIERED_FACTOR,
                              recorded(&writer, TIERED_FACTOR));
         inherited_record(cluster, node, &result.restart);
+        listeners_record_ids(cluster, node, &result.restart);
+        listeners_record_types(cluster, node, &result.restart);
         outer_record(cluster, node, &result.restart);
         kafka_record_registration(cluster, node, &result.restart);
         if (!node->is_controller && relocation_servers(cluster))

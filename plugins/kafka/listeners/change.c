@@ -87,6 +87,10 @@ static bool is_pending(const KafkaCluster *cluster) {
                             !mr_streq(pair.value, mr_tree_get_string(told, pair.key)))
                                 return true;
                 }
+                for (size_t k = 0; part && k < mr_tree_size(told); k++)
+                        if (mr_ends_with(mr_tree_key(told, k), ".ssl.client.auth") &&
+                            !mr_pairs_get(&part->workload.settings, mr_tree_key(told, k)))
+                                return true;
         }
         return mr_effects(cluster->parts).keeps_nodes_down ||
                mr_streq(mr_pairs_get(&cluster->resource->annotations, MR_PAUSE_ANNOTATION), "true");
@@ -174,6 +178,13 @@ static void state_edit(const Fields *fields, const Listener *listener) {
                              mr_arena_strf(cluster->arena, "%s" LOGIN, where), login, NULL);
         effects_compare(cluster->parts, listener_openings, where, &fields->before, &fields->now);
         effects_compare(cluster->parts, listener_effects, where, &fields->before, &fields->now);
+}
+
+const MrTree *listener_record(const KafkaCluster *cluster, const Listener *listener) {
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+
+        return mr_tree_get(mr_tree_get(mr_tree_get(status, EFFECT_RECORD), LISTENERS),
+                           listener->name);
 }
 
 void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out) {

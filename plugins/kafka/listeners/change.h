@@ -10,5 +10,7 @@ extern const EffectRow listener_effects[];
 /* Those of the fields that may also let more clients in. */
 extern const EffectRow listener_openings[];
 
+/* The listener's fields from before the roll, by their paths. NULL if the status lacks them. */
+const MrTree *listener_record(const KafkaCluster *cluster, const Listener *listener);
 /* Compares the listeners with their record in the last status, and writes the next record. */
 void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out);

@@ -25,8 +25,8 @@ const char *listener_endpoint(MrArena *arena, const Listener *listener) {
 }
 
 const char *listener_id(MrArena *arena, const Listener *listener) {
-        if (listener->inherited)
-                return listener->inherited;
+        if (listener->inherited || listener->kept)
+                return listener->inherited ?: listener->kept;
         char *id = mr_arena_strf(arena, "%s-%" PRId64, listener->name, listener->port);
 
         for (char *c = id; *c; c++)
@@ -55,6 +55,21 @@ const char *listener_protocol(const Listener *listener) {
         if (is_sasl)
                 return listener->tls ? "SASL_SSL" : "SASL_PLAINTEXT";
         return listener->tls ? "SSL" : "PLAINTEXT";
+}
+
+const char *listener_login(const Listener *listener) {
+        if (!listener->authentication)
+                return "none";
+        switch (listener->authentication->type) {
+        case AUTHENTICATION_TLS:
+                return "tls";
+        case AUTHENTICATION_SCRAM_SHA_512:
+                return "scram-sha-512";
+        case AUTHENTICATION_OAUTH:
+                return "oauth";
+        default:
+                return "custom";
+        }
 }
 
 /* --- addresses */
@@ -213,7 +228,7 @@ const char *listener_bootstrap_port(const KafkaCluster *cluster, const Listener 
 
 /* --- certificates */
 
-static bool is_outside(const Listener *listener) {
+bool listener_is_outside(const Listener *listener) {
         return listener->type != LISTENER_INTERNAL && listener->type != LISTENER_CLUSTER_IP;
 }
 
@@ -291,7 +306,7 @@ static void add_configured(const KafkaCluster *cluster, const Listener *listener
                 add_name(arena, names, listener_routed_host(arena, listener, node));
         }
         /* An external plaintext listener may sit behind a TLS proxy. */
-        if (listener->tls || is_outside(listener))
+        if (listener->tls || listener_is_outside(listener))
                 add_name(arena, names, advertised_host(arena, listener, node));
         for (size_t k = 0; bootstrap && k < bootstrap->alternative_names.n; k++)
                 add_name(arena, names, bootstrap->alternative_names.items[k]);
@@ -307,9 +322,10 @@ void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrS
                         add_service_names(cluster, listener, node, names);
                 if (listener->configuration)
                         add_configured(cluster, listener, node, names);
-                if (listener->tls && (is_outside(listener) || listener_has_domain(listener)))
+                if (listener->tls &&
+                    (listener_is_outside(listener) || listener_has_domain(listener)))
                         add_name(arena, names, listener_host_in_use(cluster, listener, node));
-                if (listener->tls && is_outside(listener))
+                if (listener->tls && listener_is_outside(listener))
                         add_first_contact(cluster, listener, names);
         }
 }

@@ -7,12 +7,16 @@
 
 /* "tcp-clients", "tcp-external" … */
 const char *listener_endpoint(MrArena *arena, const Listener *listener);
-/* "PLAIN-9092" */
+/* "PLAIN-9092", or the name that it has kept; see ids.h */
 const char *listener_id(MrArena *arena, const Listener *listener);
 /* "listener.name.plain-9092.KEY" */
 const char *listener_key(MrArena *arena, const char *id, const char *key);
 bool listener_has(const Listener *listener, AuthenticationType type);
 bool listener_is_anonymous(const Listener *listener); /* it asks for no login */
+/* "none", or the type of its authentication */
+const char *listener_login(const Listener *listener);
+const char *listener_type_name(int type);           /* "cluster-ip" */
+bool listener_is_outside(const Listener *listener); /* its type is for clients outside */
 /* "PLAINTEXT", "SASL_SSL" … */
 const char *listener_protocol(const Listener *listener);
 

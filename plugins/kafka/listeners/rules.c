@@ -8,6 +8,7 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include "listener.h"
 #include "str.h"
 #include "template.h"
 
@@ -71,7 +72,7 @@ static bool is_set(const MrField *field, const void *object) {
         }
 }
 
-static const char *type_name(int type) {
+const char *listener_type_name(int type) {
         const MrEnum *row = listener_types;
 
         while (row->value != type)
@@ -102,7 +103,8 @@ static int check_options(const Listener *listener, const Option *options, const 
                 return mr_fail(err, MR_INVALID, options->name,
                                "does not apply to a listener of type %s, only to type %s; remove "
                                "it, or change the type",
-                               type_name(listener->type), types_text(options->types, &types));
+                               listener_type_name(listener->type),
+                               types_text(options->types, &types));
         }
         return 0;
 }
@@ -182,7 +184,7 @@ static int check_configuration(const Listener *listener, MrError *err) {
 /* These listeners route by host name alone, so the bootstrap and each broker need one. */
 static int check_names(const Listener *listener, MrError *err) {
         const ListenerConfiguration *configuration = listener->configuration;
-        const char *type = type_name(listener->type);
+        const char *type = listener_type_name(listener->type);
 
         if (!configuration || !configuration->bootstrap || !configuration->bootstrap->host)
                 return mr_fail(err, MR_INVALID, "configuration.bootstrap.host",

@@ -1,7 +1,9 @@
 /* The services of a cluster: a bootstrap service, a headless service that names the nodes, and for
  * each external listener a bootstrap service and one service per broker. */
 
+#include "internal/closed.h"
 #include "listener.h"
+#include "logins.h"
 #include "plugins/common/java/jmx.h"
 #include "plugins/kafka/cluster/objects.h"
 
@@ -71,21 +73,6 @@ static void set_internal_ports(const ServiceMaker *maker, bool with_control, boo
         service->n_ports = n;
 }
 
-static const char *authentication_name(const Listener *listener) {
-        if (!listener->authentication)
-                return "none";
-        switch (listener->authentication->type) {
-        case AUTHENTICATION_TLS:
-                return "tls";
-        case AUTHENTICATION_SCRAM_SHA_512:
-                return "scram-sha-512";
-        case AUTHENTICATION_OAUTH:
-                return "oauth";
-        default:
-                return "custom";
-        }
-}
-
 /* The JSON for clients that discover the service by its label. */
 static const char *discovery_text(const ServiceMaker *maker) {
         _cleanup_buf_ MrBuf text = {};
@@ -96,7 +83,7 @@ static const char *discovery_text(const ServiceMaker *maker) {
                               "%s{\n  \"port\" : %" PRId64 ",\n  \"tls\" : %s,\n"
                               "  \"protocol\" : \"kafka\",\n  \"auth\" : \"%s\"\n}",
                               i > 0 ? ", " : "[ ", listener->port,
-                              listener->tls > 0 ? "true" : "false", authentication_name(listener));
+                              listener->tls > 0 ? "true" : "false", listener_login(listener));
         }
         mr_buf_puts(&text, " ]");
         return mr_arena_strdup(maker->arena, mr_buf_text(&text));
@@ -169,6 +156,12 @@ static void set_port(const ServiceMaker *maker, const ListenerView *view, MrServ
         service->n_ports = 1;
 }
 
+static void close_if_needed(const ServiceMaker *maker, const Listener *listener,
+                            const KafkaNode *node, MrService *service) {
+        if (logins_close_service(maker->cluster, listener, node))
+                mr_pairs_set(maker->arena, &service->selector, MR_CLOSED_LABEL, "true");
+}
+
 /* The service's template wins over the listener's configuration. */
 static void prefer_template(const ServiceMaker *maker, const char *kind, const MrTree *asked,
                             const MrTree *template, MrPairs *pairs) {
@@ -228,6 +221,7 @@ static void add_first_contact(ServiceMaker *maker, const ListenerView *view) {
                 service.route_tags.template =
                         kafka_template(maker->cluster, NULL, bootstrap_templates[service.routing]);
         set_port(maker, view, &service);
+        close_if_needed(maker, listener, NULL, &service);
         set_asked(maker, mr_tree_get(service.own, "labels"),
                   mr_tree_get(service.own, "annotations"), &service);
         add_service(maker, service);
@@ -331,6 +325,7 @@ static void add_for_broker(ServiceMaker *maker, const ListenerView *view, const 
                 service.route_tags.template =
                         kafka_template(maker->cluster, node, node_templates[service.routing]);
         set_port(maker, view, &service);
+        close_if_needed(maker, listener, node, &service);
         set_node_tags(maker, view, node, &service);
         add_service(maker, service);
 }
@@ -342,10 +337,11 @@ void kafka_add_services(const KafkaCluster *cluster, MrParts *parts) {
         add_nodes(&maker);
         for (size_t i = 0; i < n_listeners(&maker); i++) {
                 ListenerView view = view_of(&maker, i);
-                if (view.listener->type == LISTENER_INTERNAL)
-                        continue;
-                add_first_contact(&maker, &view);
-                for (size_t k = 0; k < cluster->n_nodes; k++)
+                bool is_internal = view.listener->type == LISTENER_INTERNAL;
+                /* The bootstrap service of a former type stays for the roll, so it is closed. */
+                if (!is_internal || logins_close_service(cluster, view.listener, NULL))
+                        add_first_contact(&maker, &view);
+                for (size_t k = 0; !is_internal && k < cluster->n_nodes; k++)
                         if (cluster->nodes[k].is_broker)
                                 add_for_broker(&maker, &view, &cluster->nodes[k]);
         }

@@ -25,6 +25,7 @@ unit_tests += [
   'plugins/operand-inherited',
   'plugins/operand-knobs',
   'plugins/operand-lacks',
+  'plugins/operand-listener-edits',
   'plugins/operand-listeners',
   'plugins/operand-logging',
   'plugins/operand-options',

@@ -39,6 +39,47 @@ static void nobody_is_shut_out(void **state _unused_) {
         assert_joined("NetworkPolicy", "ingress", "[\"z\"]", "null", "[\"z\"]");
 }
 
+#define RULE(from, port) "{" from "\"ports\":[{\"port\":" port "}]}"
+#define FROM(peers) "\"from\":[" peers "],"
+#define NOBODY "{\"podSelector\":{\"matchLabels\":{\"millrace.io/closed\":\"true\"}}}"
+
+static void assert_strict(const char *wanted, const char *found, const char *expected) {
+#define POLICY                                                                                     \
+        "{\"metadata\":{\"annotations\":{\"millrace.io/"                                           \
+        "strict-ports\":\"7,11\"}},\"spec\":{\"ingress\":[%s]}}"
+        _cleanup_free_ char *now = mr_strf(POLICY, wanted), *before = mr_strf(POLICY, found),
+                            *text = mr_strf(POLICY, expected);
+        _cleanup_world_ w = kube_world("kubernetes");
+        _cleanup_(mr_tree_freep) MrTree *both = join(&w, "NetworkPolicy", now, before),
+                                        *again = join(&w, "NetworkPolicy", now, text),
+                                        *body = kube_json(text);
+
+        assert_true(mr_tree_equal(both, body));
+        assert_true(mr_tree_equal(again, body));
+}
+
+static void a_strict_port_admits_only_the_peers_of_both(void **state _unused_) {
+        assert_strict(RULE("", "11"), RULE(FROM("1"), "11"), RULE(FROM("1"), "11"));
+        assert_strict(RULE(FROM("1"), "11"), RULE("", "11"), RULE(FROM("1"), "11"));
+        assert_strict(RULE(FROM("1,2"), "7"), RULE(FROM("2,3"), "7"), RULE(FROM("2"), "7"));
+        assert_strict(RULE(FROM("1"), "7"), RULE(FROM("2"), "7"), RULE(FROM(NOBODY), "7"));
+        assert_strict(RULE(FROM("1"), "1"), RULE("", "1"), RULE("", "1") "," RULE(FROM("1"), "1"));
+}
+
+static void a_closed_service_stays_closed_during_the_roll(void **state _unused_) {
+#define SELECTING(labels, type) "{\"spec\": {\"selector\": {" labels "}, \"type\": \"" type "\"}}"
+#define CLOSED(type) SELECTING("\"millrace.io/closed\": \"true\"", type)
+        _cleanup_world_ w = kube_world("kubernetes");
+        _cleanup_(mr_tree_freep) MrTree *closed = kube_json(CLOSED("NodePort")),
+                                        *inside = join(&w, "Service", CLOSED("ClusterIP"),
+                                                       SELECTING("", "NodePort")),
+                                        *reverted = join(&w, "Service", SELECTING("", "NodePort"),
+                                                         CLOSED("NodePort"));
+
+        assert_true(mr_tree_equal(inside, closed));
+        assert_true(mr_tree_equal(reverted, closed));
+}
+
 #define PORT(name, port, target)                                                                   \
         "{\"name\":\"" name "\",\"port\":" port ",\"targetPort\":" target "}"
 
@@ -138,6 +179,8 @@ static void a_port_of_the_machines_leads_to_one_service(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(nobody_is_shut_out),
+                cmocka_unit_test(a_strict_port_admits_only_the_peers_of_both),
+                cmocka_unit_test(a_closed_service_stays_closed_during_the_roll),
                 cmocka_unit_test(a_port_that_is_not_wanted_stays_beside_a_new_one),
                 cmocka_unit_test(a_name_goes_on_to_another_port),
                 cmocka_unit_test(a_port_gets_another_name),

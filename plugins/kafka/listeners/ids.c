@@ -1,0 +1,148 @@
+#include "ids.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "listener.h"
+#include "plugins/kafka/adoption/inherited.h"
+#include "sdk/loss.h"
+
+/* "PLAIN-9092" → "plain" */
+static const char *name_of(MrArena *arena, const char *id) {
+        char *name = mr_arena_strndup(arena, id, strcspn(id, "-"));
+
+        for (char *c = name; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
+        return name;
+}
+
+MrList listeners_running(const KafkaCluster *cluster, const InForce *one) {
+        MrArena *arena = cluster->arena;
+        MrStrings items = inherited_split(arena,
+                                          in_force_get(one, "listener.security.protocol.map")),
+                  inherited = cluster->spec->inherited ? inherited_names(arena, &cluster->inherited)
+                                                       : (MrStrings){};
+        RunningListener *all = mr_arena_new_array(arena, RunningListener, items.n + 1);
+        size_t n = 0;
+
+        for (size_t i = 0; one->is_broker && i < items.n; i++) {
+                const char *colon = strchr(items.items[i], ':');
+                if (!colon)
+                        continue;
+                const char *id = mr_arena_strndup(arena, items.items[i],
+                                                  (size_t) (colon - items.items[i])),
+                           *origin = in_force_listener_origin(one->settings, id),
+                           *dash = strrchr(origin, '-');
+                int64_t port;
+                if (dash && mr_parse_int(dash + 1, &port) >= 0 && !mr_strings_has(&inherited, id) &&
+                    !mr_matches(id, LISTENER_REPLICATION "|" LISTENER_CONTROL))
+                        all[n++] = (RunningListener){id, colon + 1, name_of(arena, origin), port};
+        }
+        return (MrList){.items = all, .n = n};
+}
+
+static const char *new_id(const KafkaCluster *cluster, Listener listener) {
+        listener.kept = NULL;
+        return listener_id(cluster->arena, &listener);
+}
+
+/* Clients know a port, so that counts before the name. */
+typedef enum Likeness { SAME_ID, SAME_NAME_AND_PORT, SAME_PORT, SAME_NAME, N_LIKENESSES } Likeness;
+
+static bool is_like(const KafkaCluster *cluster, const RunningListener *running,
+                    const Listener *listener, Likeness likeness) {
+        bool has_name = mr_streq(running->name, listener->name),
+             has_port = running->port == listener->port;
+
+        if (likeness == SAME_ID)
+                return mr_streq(running->id, new_id(cluster, *listener));
+        if (likeness == SAME_NAME_AND_PORT)
+                return has_name && has_port;
+        /* With another protocol, the listener has other clients. */
+        return (likeness == SAME_PORT ? has_port : has_name) &&
+               mr_streq(running->protocol, listener_protocol(listener));
+}
+
+/* Returns the name of such a running listener, and adds it to `taken`. NULL if none is left. */
+static const char *take_id(const KafkaCluster *cluster, const Listener *listener, Likeness likeness,
+                           MrStrings *taken) {
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource) {
+                MrList list = listeners_running(cluster, &one);
+                const RunningListener *running = list.items;
+                for (size_t i = 0; i < list.n; i++)
+                        if (is_like(cluster, &running[i], listener, likeness) &&
+                            !mr_strings_has(taken, running[i].id)) {
+                                mr_strings_add(cluster->arena, taken, running[i].id);
+                                return running[i].id;
+                        }
+        }
+        return NULL;
+}
+
+/* Kafka would ignore options for a name that it does not have, and they may be for security. */
+static bool has_options(const KafkaCluster *cluster, const char *id) {
+        const MrPairs *config = &cluster->spec->kafka->config;
+        const char *prefix = listener_key(cluster->arena, id, "");
+
+        for (size_t i = 0; i < config->n; i++)
+                if (mr_starts_with(config->items[i].key, prefix))
+                        return true;
+        return false;
+}
+
+/* Returns whether the listener keeps a name that differs from NAME-PORT. */
+static bool settle(const KafkaCluster *cluster, Listener *listener) {
+        const char *id = new_id(cluster, *listener);
+
+        if (mr_streq(listener->kept, id))
+                listener->kept = NULL;
+        if (!listener->kept || !has_options(cluster, id))
+                return listener->kept;
+        mr_parts_caution(cluster->parts,
+                         mr_arena_strf(cluster->arena,
+                                       "listener %s gets the name %s in Kafka, because "
+                                       "spec.kafka.config has options for that name: its clients "
+                                       "miss some partitions until the last broker has restarted; "
+                                       "to avoid that, begin those options with %s",
+                                       listener->name, id,
+                                       listener_key(cluster->arena, listener->kept, "")));
+        listener->kept = NULL;
+        return false;
+}
+
+void listeners_keep_ids(KafkaCluster *cluster) {
+        const MrList *list = &cluster->spec->kafka->listeners;
+        Listener *listeners = mr_arena_new_array(cluster->arena, Listener, list->n + 1);
+        MrStrings taken = {};
+        bool keeps = false;
+
+        for (size_t i = 0; i < list->n; i++)
+                listeners[i] = ((const Listener *) list->items)[i];
+        for (Likeness likeness = SAME_ID; likeness < N_LIKENESSES; likeness++)
+                for (size_t i = 0; i < list->n; i++)
+                        if (!listeners[i].kept && !listeners[i].inherited)
+                                listeners[i].kept =
+                                        take_id(cluster, &listeners[i], likeness, &taken);
+        for (size_t i = 0; i < list->n; i++)
+                keeps |= settle(cluster, &listeners[i]);
+        if (!keeps)
+                return;
+        KafkaSpec *copy = mr_arena_new_array(cluster->arena, KafkaSpec, 1);
+        *copy = *cluster->spec;
+        copy->kafka = mr_arena_new_array(cluster->arena, KafkaServer, 1);
+        *copy->kafka = *cluster->spec->kafka;
+        copy->kafka->listeners.items = listeners;
+        cluster->spec = copy;
+}
+
+void listeners_record_ids(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {
+        const MrList *list = &cluster->spec->kafka->listeners;
+        const Listener *listeners = list->items;
+
+        for (size_t i = 0; node->is_broker && i < list->n; i++)
+                if (listeners[i].kept)
+                        mr_pairs_set(cluster->arena, settings,
+                                     mr_arena_strf(cluster->arena, IN_FORCE_KEPT "%s",
+                                                   new_id(cluster, listeners[i])),
+                                     listeners[i].kept);
+}

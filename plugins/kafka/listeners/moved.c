@@ -1,0 +1,79 @@
+#include "moved.h"
+
+#include "change.h"
+#include "environment.h"
+#include "ids.h"
+#include "listener.h"
+#include "stored.h"
+
+/* Every certificate has the names of an internal listener. */
+static bool needs_names(const KafkaCluster *cluster, const Listener *listener) {
+        return listener->tls > 0 && listener->type != LISTENER_INTERNAL &&
+               mr_environment(cluster->facts)->has_services;
+}
+
+static const char *type_key(const KafkaCluster *cluster, const Listener *listener) {
+        return mr_arena_strf(cluster->arena, "listener.type.%s",
+                             listener_id(cluster->arena, listener));
+}
+
+/* The type that a broker has got, or NULL. A listener that never changed has no setting, so that an
+ * upgrade restarts no broker. */
+static const char *type_of(const KafkaCluster *cluster, const Listener *listener,
+                           const MrTree *told) {
+        return mr_tree_get_string(told, type_key(cluster, listener))
+                       ?: mr_tree_get_string(listener_record(cluster, listener), "type");
+}
+
+static bool has_other_type(const KafkaCluster *cluster, const Listener *listener,
+                           const MrTree *told) {
+        const char *type = type_of(cluster, listener, told);
+
+        return type && !mr_streq(type, listener_type_name(listener->type));
+}
+
+void listeners_record_types(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        const MrList *list = &cluster->spec->kafka->listeners;
+        const Listener *listeners = list->items;
+
+        for (size_t i = 0; node->is_broker && i < list->n; i++) {
+                const char *key = type_key(cluster, &listeners[i]);
+                if (needs_names(cluster, &listeners[i]) &&
+                    (mr_tree_get(told, key) || has_other_type(cluster, &listeners[i], told)))
+                        mr_pairs_set(cluster->arena, settings, key,
+                                     listener_type_name(listeners[i].type));
+        }
+}
+
+/* The listener's name on a running broker that still has another name or type, or NULL. */
+static const char *former_name(const KafkaCluster *cluster, const Listener *listener) {
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource) {
+                if (one.settings != mr_node_told(one.node) || one.node->state != MR_NODE_RUNNING)
+                        continue;
+                MrList list = listeners_running(cluster, &one);
+                const RunningListener *running = list.items;
+                for (size_t i = 0; i < list.n; i++)
+                        if (mr_streq(running[i].id, listener_id(cluster->arena, listener)) &&
+                            (!mr_streq(running[i].name, listener->name) ||
+                             has_other_type(cluster, listener, one.settings)))
+                                return running[i].name;
+        }
+        return NULL;
+}
+
+bool listener_keep_addresses(const KafkaCluster *cluster, const Listener *listener, MrTree *entry) {
+        const char *former = needs_names(cluster, listener) ? former_name(cluster, listener) : NULL;
+        const MrTree *all = mr_tree_get(mr_facts_status(cluster->facts, cluster->resource),
+                                        "listeners"),
+                     *last = mr_tree_element(all, "name", listener->name)
+                                     ?: mr_tree_element(all, "name", former ?: "");
+        const char *servers = mr_tree_get_string(last, "bootstrapServers");
+
+        if (!former || !servers || !mr_tree_get(last, "addresses"))
+                return false;
+        mr_tree_set_string(entry, "bootstrapServers", servers);
+        mr_tree_set(entry, "addresses", mr_tree_copy(mr_tree_get(last, "addresses")));
+        return true;
+}

@@ -1,0 +1,255 @@
+/* What a listener is called in Kafka, and who reaches it, while an edit of it rolls through two
+ * brokers. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "internal/closed.h"
+#include "operand-world.h"
+#include "sdk/loss.h"
+#include "str.h"
+
+#define LISTENER(name, port, rest) "{name: " name ", port: " port ", " rest "},"
+#define OPEN(type) "type: " type ", tls: false"
+#define SCRAM(type) OPEN(type) ", authentication: {type: scram-sha-512}"
+#define TLS(type) "type: " type ", tls: true"
+#define PLAIN(name, port) LISTENER(name, port, OPEN("internal"))
+#define ONLY(rest) LISTENER("a", "9300", rest)
+#define BROKERS 2
+
+typedef struct Cluster {
+        MrTree *nodes, *status;
+        const char *options;
+        World *world;
+        MrParts *parts;
+} Cluster;
+
+static const char *const brokers[BROKERS] = {"c-kafka-0", "c-kafka-1"};
+
+static void cluster_done(Cluster *cluster) {
+        mr_tree_free(cluster->nodes);
+        mr_tree_free(cluster->status);
+        world_free(cluster->world);
+}
+
+static void plan(Cluster *cluster, const char *listeners) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf nodes = {}, status = {};
+        _cleanup_free_ char *yaml =
+                mr_strf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
+                        "spec: {kafka: {replicas: 2, storage: {type: ephemeral}, listeners: [%s], "
+                        "config: {%s}}, zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
+                        listeners, cluster->options ?: "");
+
+        mr_json_write(cluster->nodes, 0, &nodes);
+        mr_json_write(cluster->status, 0, &status);
+        mr_tree_free(cluster->status);
+        world_free(cluster->world);
+        cluster->world = world_new();
+        cluster->status = mr_tree_new_map();
+        world_see_host(cluster->world, "{\"services\": {}}");
+        world_see_nodes(cluster->world, mr_buf_text(&nodes));
+        facts_remember(cluster->world->facts, "Kafka/default/c", mr_buf_text(&status));
+        MrDesired desired = {.status = cluster->status};
+        if (world_read(cluster->world, yaml, &err) < 0 ||
+            world_desire(cluster->world, world_find(cluster->world, "Kafka", "c"), &desired, &err) <
+                    0)
+                fail_msg("%s: %s", err.path, err.message);
+        cluster->parts = desired.parts;
+}
+
+static const MrPairs *settings_of(const Cluster *cluster, size_t broker) {
+        return &mr_parts_find_workload(cluster->parts, brokers[broker])->workload.settings;
+}
+
+/* Plans with these listeners, and restarts so many brokers. */
+static void roll(Cluster *cluster, const char *listeners, size_t restarts) {
+        plan(cluster, listeners);
+        for (size_t i = 0; i < restarts; i++) {
+                MrTree *node = mr_tree_need_map(cluster->nodes, brokers[i]);
+                mr_tree_set_string(node, "state", "running");
+                mr_tree_set_string(node, "role", "kafka");
+                mr_tree_set_string(node, "owner", "Kafka/default/c");
+                mr_tree_set(node, "settings", mr_pairs_tree(settings_of(cluster, i)));
+                plan(cluster, listeners);
+        }
+        /* No broker has to restart again. */
+        for (size_t i = 0; i < restarts; i++) {
+                _cleanup_(mr_tree_freep) MrTree *wanted = mr_pairs_tree(settings_of(cluster, i));
+                assert_true(mr_tree_equal(
+                        wanted, mr_tree_get(mr_tree_get(cluster->nodes, brokers[i]), "settings")));
+        }
+}
+
+static Cluster cluster_with(const char *listeners) {
+        Cluster cluster = {.nodes = mr_tree_new_map(), .status = mr_tree_new_map()};
+
+        roll(&cluster, listeners, BROKERS);
+        return cluster;
+}
+
+/* --- the name in Kafka */
+
+static void assert_binds(const Cluster *cluster, const char *id, const char *endpoint) {
+        _cleanup_free_ char *item = mr_strf(",%s://0.0.0.0:@{bind:tcp-%s}", id, endpoint);
+
+        for (size_t i = 0; i < BROKERS; i++)
+                if (!strstr(mr_pairs_get(settings_of(cluster, i), "listeners"), item))
+                        fail_msg("%s lacks %s", mr_pairs_get(settings_of(cluster, i), "listeners"),
+                                 item);
+}
+
+static void a_listener_keeps_its_name_in_kafka(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
+
+        roll(&cluster, PLAIN("b", "9300"), 1);
+        assert_binds(&cluster, "A-9300", "b");
+        roll(&cluster, PLAIN("b", "9300"), BROKERS);
+        roll(&cluster, PLAIN("b", "9301"), 1);
+        assert_binds(&cluster, "A-9300", "b");
+        roll(&cluster, PLAIN("b", "9301"), BROKERS);
+        roll(&cluster, PLAIN("c", "9301"), BROKERS);
+        assert_binds(&cluster, "A-9300", "c");
+        roll(&cluster, PLAIN("a", "9300"), BROKERS);
+        assert_binds(&cluster, "A-9300", "a");
+}
+
+static void the_name_in_kafka_stays_with_the_port(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster =
+                cluster_with(PLAIN("a", "9300") PLAIN("b", "9301"));
+
+        roll(&cluster, PLAIN("a", "9301") PLAIN("b", "9300") PLAIN("c", "9302"), BROKERS);
+        assert_binds(&cluster, "B-9301", "a");
+        assert_binds(&cluster, "A-9300", "b");
+        assert_binds(&cluster, "C-9302", "c");
+}
+
+static void no_two_listeners_have_one_name(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
+
+        roll(&cluster, PLAIN("a", "9301"), BROKERS);
+        roll(&cluster,
+             PLAIN("b", "9301") PLAIN("a", "9300")
+                     LISTENER("replication", "9302", "type: internal, tls: true"),
+             BROKERS);
+        assert_binds(&cluster, "A-9300", "a");
+        assert_binds(&cluster, "B-9301", "b");
+        assert_binds(&cluster, "REPLICATION-9302", "replication");
+}
+
+static void a_listener_with_another_protocol_is_new(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
+
+        roll(&cluster, LISTENER("b", "9300", SCRAM("internal")), BROKERS);
+        assert_binds(&cluster, "B-9300", "b");
+}
+
+static void options_for_the_new_name_apply(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
+        _cleanup_buf_ MrBuf cautions = {};
+
+        cluster.options = "listener.name.b-9300.connections.max.reauth.ms: 1000";
+        roll(&cluster, PLAIN("b", "9300"), 0);
+        assert_binds(&cluster, "B-9300", "b");
+        mr_json_write(mr_parts_losses(cluster.parts), 0, &cautions);
+        assert_non_null(
+                strstr(mr_buf_text(&cautions), "begin those options with listener.name.a-9300."));
+        roll(&cluster, PLAIN("b", "9300"), BROKERS);
+}
+
+/* --- the bootstrap address */
+
+static void assert_told(const Cluster *cluster, const char *service) {
+        _cleanup_free_ char *host = mr_strf("@{host:c-kafka-%s/", service);
+        const char *servers = mr_tree_string(
+                mr_tree_find(cluster->status, "listeners[0].bootstrapServers", false));
+
+        if (!mr_starts_with(servers, host))
+                fail_msg("clients are told %s", servers);
+}
+
+static void clients_get_a_new_address_when_the_certificates_have_it(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(ONLY(TLS("internal")));
+
+        roll(&cluster, ONLY(TLS("cluster-ip")), 0);
+        roll(&cluster, ONLY(TLS("cluster-ip")), 1);
+        assert_told(&cluster, "bootstrap");
+        roll(&cluster, ONLY(TLS("cluster-ip")), BROKERS);
+        assert_told(&cluster, "a-bootstrap");
+        roll(&cluster, LISTENER("b", "9300", TLS("cluster-ip")), 1);
+        assert_told(&cluster, "a-bootstrap");
+        roll(&cluster, LISTENER("b", "9300", TLS("cluster-ip")), BROKERS);
+        assert_told(&cluster, "b-bootstrap");
+        roll(&cluster, LISTENER("b", "9300", TLS("internal")), 0);
+        assert_told(&cluster, "bootstrap");
+}
+
+/* --- a new authentication */
+
+/* `expected` has the closed Services, and then the policy's strict ports. */
+static void assert_closed(const Cluster *cluster, const char *expected) {
+        _cleanup_buf_ MrBuf text = {};
+
+        PART_EACH (part, cluster->parts, MR_PART_SERVICE)
+                if (mr_pairs_get(&part->service.selector, MR_CLOSED_LABEL))
+                        mr_buf_printf(&text, "%s ", part->service.name + strlen("c-kafka-"));
+        PART_EACH (part, cluster->parts, MR_PART_FIREWALL)
+                mr_buf_puts(&text, mr_pairs_get(&part->firewall.tags.annotations,
+                                                MR_STRICT_PORTS_ANNOTATION)
+                                           ?: "");
+        assert_string_equal(mr_buf_text(&text), expected);
+}
+
+static void a_new_service_does_not_expose_an_anonymous_broker(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(ONLY(OPEN("internal")));
+
+        roll(&cluster, ONLY(SCRAM("loadbalancer")), 0);
+        assert_closed(&cluster, "a-bootstrap a-0 a-1 9300");
+        roll(&cluster, ONLY(SCRAM("loadbalancer")), 1);
+        assert_closed(&cluster, "a-bootstrap a-1 9300");
+        roll(&cluster, ONLY(SCRAM("loadbalancer")), BROKERS);
+        assert_closed(&cluster, "");
+}
+
+static void an_old_service_does_not_expose_an_anonymous_broker(void **state _unused_) {
+        static const char outside[] = ONLY(TLS("nodeport") ", authentication: {type: tls}");
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(outside);
+
+        roll(&cluster, ONLY(TLS("internal")), 1);
+        assert_closed(&cluster, "a-bootstrap 9300");
+        roll(&cluster, outside, 0);
+        assert_closed(&cluster, "a-0 9300");
+        roll(&cluster, ONLY(TLS("internal")), BROKERS);
+        assert_closed(&cluster, "");
+}
+
+static void a_new_type_or_authentication_alone_closes_no_service(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(ONLY(OPEN("internal")));
+
+        roll(&cluster, ONLY(OPEN("nodeport")), 1);
+        assert_closed(&cluster, "");
+        roll(&cluster, ONLY(OPEN("nodeport")), BROKERS);
+        roll(&cluster, ONLY(SCRAM("nodeport")), 1);
+        assert_closed(&cluster, "9300");
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_listener_keeps_its_name_in_kafka),
+                cmocka_unit_test(the_name_in_kafka_stays_with_the_port),
+                cmocka_unit_test(no_two_listeners_have_one_name),
+                cmocka_unit_test(a_listener_with_another_protocol_is_new),
+                cmocka_unit_test(options_for_the_new_name_apply),
+                cmocka_unit_test(clients_get_a_new_address_when_the_certificates_have_it),
+                cmocka_unit_test(a_new_service_does_not_expose_an_anonymous_broker),
+                cmocka_unit_test(an_old_service_does_not_expose_an_anonymous_broker),
+                cmocka_unit_test(a_new_type_or_authentication_alone_closes_no_service),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -42,27 +42,24 @@ reaches() { # USER SOURCE BOOTSTRAP
         return 1
 }
 
-# Prints "yes", "no" or "maybe". Without ACLs, the certificate of a deleted user works, but no set promises that. Nor does a set say
-# what becomes of the last address of a deleted KafkaAccess.
-is_served() { # USER SOURCE BOOTSTRAP
+# Prints "served", or a line for each thing that the application lacks. Without ACLs, the certificate of a deleted user works, but no
+# set promises that. Nor does a set say what becomes of the last address of a deleted KafkaAccess.
+set_gives() { # USER SOURCE BOOTSTRAP
         local rights=${chosen[$1]:-super}
-        if ! reaches "$@"; then
-                if [[ $3 == access-* ]]; then echo maybe; else echo no; fi
-        else
-                case ${chosen[acls]}:$rights:${login_of[$1]} in
-                off:gone:tls) echo maybe ;;
-                *:gone:* | on:none:*) echo no ;;
-                *) echo yes ;;
-                esac
-        fi
+        {
+                reaches "$@" || [[ $3 == access-* ]] || echo listener
+                [ "$rights:${login_of[$1]}" != gone:scram ] || echo password
+                [[ ! ${chosen[acls]}:$rights =~ on:(none|gone) ]] || echo right
+        } | grep . || [ "$rights" = gone ] || ! reaches "$@" || echo served
 }
 
-# Prints "USER SOURCE BOOTSTRAP yes|no" for each application on which the sets agree.
+# Prints "USER SOURCE BOOTSTRAP yes|no" for each application on which the sets agree. The sets must lack the same thing, because a
+# new password or rule works at once, also on a broker that still runs the old set.
 expectations() ( # SET...
         while read -ra application; do
                 # shellcheck disable=SC2086
-                answers=$(for words; do choose_set $words && is_served "${application[@]}"; done | sort -u)
-                [[ ! $answers =~ ^(yes|no)$ ]] || echo "${application[*]} $answers"
+                for words; do choose_set $words && set_gives "${application[@]}"; done | awk -v sets=$# -v name="${application[*]}" '
+                        ++count[$1] == sets { print name, $1 == "served" ? "yes" : "no"; exit }'
         done <"$applications/list"
 )
 

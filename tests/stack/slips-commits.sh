@@ -10,7 +10,7 @@
 users=(ann eve bob zed)
 listener_keys=(scram mtls added)
 declare -A login_of=([ann]=scram [eve]=scram [bob]=tls [zed]=tls [anonymous]=none) chosen
-first_set=("acls=on" {ann,bob}=rules {eve,zed}=none "retention=ms" "order=forward" {scram,mtls,added}.{type=internal,peers=any}
+first_set=("acls=on" "ann=rules" "bob=rules" "eve=none" "zed=none" "retention=ms" "order=forward" {scram,mtls,added}.{type=internal,peers=any}
         scram.{login=scram,name=scram,port=9300} mtls.{login=tls,name=mtls,port=9301} added.{login=gone,name=added,port=9304})
 
 choose_set() { local word && for word; do chosen[${word%=*}]=${word#*=}; done; } # KEY=VALUE...

@@ -14,6 +14,7 @@
 #include "internal/certificates.h"
 #include "internal/reach.h"
 #include "internal/sharing.h"
+#include "internal/tenant-notes.h"
 #include "issuer.h"
 #include "logins.h"
 #include "loss.h"
@@ -68,6 +69,7 @@ struct MrParts {
         MrRelocation *relocation;
         WorkList *work;
         MrShared shared;
+        MrNotes tenant_notes;
         bool guards_drains;
         Drain *drains;
 };
@@ -125,6 +127,10 @@ MrRelocation *mr_parts_relocation(const MrParts *parts) {
 
 MrShared *mr_parts_shared(MrParts *parts) {
         return &parts->shared;
+}
+
+MrNotes *mr_parts_notes(MrParts *parts) {
+        return &parts->tenant_notes;
 }
 
 MrParts *mr_parts_free(MrParts *parts) {

@@ -1,4 +1,5 @@
 #include "readiness.h"
+#include "internal/tenant-notes.h"
 #include "sdk/relocation.h"
 #include "sdk/restart.h"
 #include "sdk/retained.h"
@@ -67,7 +68,8 @@ const char *desire_progress(const Desire *desire) {
         const MrProcedure *next = &desire->procedure;
         const char *text = mr_procedure_progress(mr_tree_get(desire->status, MR_PROCEDURE_KEY));
 
-        return text || !next->kind || next->is_blocked ? text : next->activity;
+        text = text || !next->kind || next->is_blocked ? text : next->activity;
+        return text ?: mr_parts_notes(desire->parts)->progress;
 }
 
 const Step *plan_waiting_restart(const Plan *plan) {

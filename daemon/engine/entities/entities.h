@@ -74,6 +74,14 @@ void tenant_set_needs(Tenant *tenant, unsigned needs);
 /* The next tenant of the system with that need, or NULL. Begin with a cursor of 0. Takes NULL. */
 const Tracked *system_next_in_need(const System *system, unsigned need, size_t *cursor);
 
+/* See internal/tenant-notes.h. A new string, or NULL. */
+MrTree *note_of(const MrResource *tenant, MrParts *parts);
+void tenant_set_note(Tenant *tenant, MrTree *take_note);
+/* Its pass has failed. The last note stays if a retry may succeed. */
+void tenant_note_failure(Tenant *tenant, bool will_pass);
+/* In a pass over a cluster. `system` may be NULL. */
+void system_follow_notes(System *system, const Desire *desire, const MrFacts *facts, Plan *plan);
+
 void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *facts);
 /* For a preview. Returns false while the entities of the resource are being read. */
 bool tenant_look_again(Tenants *tenants, const MrResource *resource);

@@ -4,6 +4,7 @@ core_sources += files(
   'inventory.c',
   'kept-secrets.c',
   'needs.c',
+  'notes.c',
   'own.c',
   'owners.c',
   'results.c',

@@ -16,7 +16,7 @@ static bool is_owner(const MrTenantOps *ops, const MrResource *cluster) {
 }
 
 void system_wake_owner(const System *system) {
-        if (is_owner(system->ops, system_resource(system)))
+        if (system->watched_kind || is_owner(system->ops, system_resource(system)))
                 workqueue_add(system->cluster, 0, "one of its entities changed");
 }
 
@@ -54,7 +54,7 @@ void system_end_own(System *system, const MrTree *change, const char *error) {
 void system_retry_own(const System *system) {
         uint64_t now = now_usec();
 
-        if (!is_owner(system->ops, system_resource(system)))
+        if (!system->watched_kind && !is_owner(system->ops, system_resource(system)))
                 return;
         for (size_t i = 0; i < system->inventory.n; i++) {
                 const OwnWrite *own = system->inventory.entries[i]->own;
@@ -87,6 +87,7 @@ void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         if (resource->kind->about_kind)
                 return;
         System *system = known ? known->system : NULL;
+        system_add_notes(tenants, system, facts);
         if (system) {
                 system_add_written(system, facts);
                 facts_store(facts, MR_SURVEY_FACT, system->survey);

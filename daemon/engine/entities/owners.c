@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "internal/passwords.h"
+#include "internal/tenant-notes.h"
 #include "internal/tenants.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
@@ -36,6 +37,8 @@ static MrOwnership entries_of(System *system, const MrResource *resource, Entry 
 }
 
 void tenant_unindex(Tenant *tenant) {
+        tenant_set_note(tenant, NULL);
+        tenant->has_noted = false;
         if (tenant->needs)
                 tenant_tell_cluster(tenant);
         for (size_t i = 0; i < tenant->n_entries; i++) {
@@ -213,6 +216,8 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
                 mr_tree_set_string(view, "unknown", "the cluster has not been read yet");
         else if (body)
                 mr_tree_set(view, "found", TAKE(body));
+        if (mr_tree_get(system->disabled, entry->kind))
+                mr_tree_set_bool(view, MR_DISABLED, true);
         if (mr_tree_get(body, MR_ENTITY_BEHIND))
                 mr_tree_set_bool(view, MR_ENTITY_BEHIND, true);
         return view;
@@ -249,6 +254,8 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         mr_tree_set_string(view, "common_name", standalone_common_name(system));
         if (system->defaults)
                 mr_tree_set(view, MR_DEFAULTS, mr_tree_copy(system->defaults));
+        if (system->notice)
+                mr_tree_set(view, MR_NOTICE, mr_tree_share(system->notice));
         if (!cluster)
                 mr_tree_remove(
                         mr_tree_set(view, "standalone", mr_tree_copy(tenants->args->standalone)),

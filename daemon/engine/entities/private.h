@@ -31,6 +31,8 @@ struct Tenant {
         bool is_of_team;
         uint32_t reserved; /* see MrShared */
         bool awaits_budget;
+        MrTree *note;   /* a string; see internal/tenant-notes.h. May be NULL */
+        bool has_noted; /* it has had a pass since it was stored */
         bool is_read_only, is_unreadable, is_of_platform;
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
@@ -94,7 +96,13 @@ struct System {
         MrTree *written;  /* see MR_WRITTEN_ENTITIES; may be NULL */
         MrTree *defaults; /* see MR_DEFAULTS; may be NULL */
         MrTree *serving;  /* see starts.c; may be NULL */
-        MrTree *swept;    /* the set of kinds that were listed whole */
+        /* See internal/tenant-notes.h. `notes` is a cache, and `disabled` a set of kinds. */
+        MrTree *notes, *notice, *watched, *disabled;
+        char *watched_kind;
+        uint64_t blind_usec; /* since when a watched entity is unknown, or 0 */
+        bool follows_notes;
+        Deadline notes_lag;
+        MrTree *swept;            /* the set of kinds that were listed whole */
         MrTree *options, *survey; /* see internal/sharing.h; NULL without rules for teams */
         Deadline unsurveyed;      /* while queued tenants delay the survey */
         bool is_surveyed;         /* nothing has changed since the survey */
@@ -133,6 +141,13 @@ void tenant_written(Tenant *tenant, const char *error, bool is_invalid);
 
 /* Queues its cluster, whose verdict changes with this tenant. */
 void tenant_tell_cluster(const Tenant *tenant);
+
+/* Its write was invalid, so its cluster need not wait for it. */
+void tenant_note_stuck(Tenant *tenant);
+/* `system` may be NULL. */
+void system_add_notes(Tenants *tenants, System *system, MrFacts *facts);
+/* After each read of a kind. See MR_DISABLED. */
+void system_note_disabled(System *system, const char *kind, bool is_disabled, bool is_whole);
 
 MrListing system_listing(const System *system);
 /* An entity, an owner or a rule has changed. Takes NULL. */

@@ -1,6 +1,7 @@
 /* The answers of a running system: they update its inventory and send tenants on. */
 
 #include "base/message-ids.h"
+#include "internal/tenant-notes.h"
 #include "private.h"
 
 /* A sweep costs as much as all entities, so a large system is swept less often. */
@@ -141,6 +142,12 @@ void system_described(void *userdata, MrTree *take_result) {
                 const char *kind = mr_tree_key(query, i);
                 const MrTree *found = mr_tree_get(mr_tree_get(result, "found"), kind);
                 bool is_named = mr_tree_type(mr_tree_at(query, i)) == MR_TREE_MAP;
+                if (found)
+                        system_note_disabled(system, kind,
+                                             mr_tree_get(mr_tree_get(result, MR_DISABLED), kind),
+                                             !is_named);
+                if (found && !is_named && mr_streq(kind, system->watched_kind))
+                        system_wake_owner(system);
                 if (found && (!is_named || system->protocol->lists_all))
                         see_all(system, kind, found);
                 if (is_named)

@@ -18,6 +18,7 @@ System *system_new(Tenants *tenants, Tracked *cluster, const MrTenantOps *ops) {
                            .ops = ops,
                            .protocol = protocol_find(tenants->args->registry, ops->protocol),
                            .own = mr_tree_new_list(),
+                           .disabled = mr_tree_new_map(),
                            .swept = mr_tree_new_map(),
                            .bursts = mr_tree_new_map()};
         list_append(&tenants->systems, &system->entry);
@@ -58,6 +59,11 @@ void system_free(System *system) {
         mr_tree_free(system->own);
         mr_tree_free(system->serving);
         mr_tree_free(system->swept);
+        mr_tree_free(system->notes);
+        mr_tree_free(system->notice);
+        mr_tree_free(system->watched);
+        mr_tree_free(system->disabled);
+        free(system->watched_kind);
         mr_tree_free(system->options);
         mr_tree_free(system->survey);
         free(system->left_alone);
@@ -210,6 +216,8 @@ static void begin_sweep(System *system) {
 
         for (size_t i = 0; i < kinds.n; i++)
                 mr_tree_set_bool(query, kinds.items[i], true);
+        if (system->watched_kind)
+                mr_tree_set_bool(query, system->watched_kind, true);
         for (size_t i = 0; i < system->inventory.n; i++) {
                 const Entry *entry = system->inventory.entries[i];
                 if (!mr_tree_get(query, entry->kind))

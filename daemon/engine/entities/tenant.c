@@ -69,6 +69,8 @@ void tenant_written(Tenant *tenant, const char *error, bool is_invalid) {
                 error = "the cluster accepts the change but does not show it";
         int r = error ? mr_fail(&err, is_invalid ? MR_INVALID : MR_TRANSIENT, NULL, "%s", error)
                       : 0;
+        if (is_invalid)
+                tenant_note_stuck(tenant);
         tenant_release(tenant, 0, "its entities were written");
         tenant->tenants->written(tenant->tenants->userdata, tenant->tracked,
                                  r < 0 ? &(Failure){r, &err, .reason = reason} : NULL);
@@ -148,6 +150,7 @@ void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts)
                                                               1) * RESYNC_EACH_USEC);
         if (desire->recheck_sec > 0)
                 workqueue_add_after(tenant->tracked, (uint64_t) desire->recheck_sec * SEC);
+        tenant_set_note(tenant, note_of(&tenant->tracked->document->resource, desire->parts));
         retry_unknown(tenant, facts);
         tenant->awaits_budget =
                 tenant->is_of_team && desire->health.n > 0 && desire->recheck_sec > 0;

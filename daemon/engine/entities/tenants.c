@@ -104,6 +104,7 @@ void tenants_stored(Tenants *tenants, Tracked *tracked) {
 
         tenant->tenants = tenants;
         tenant->tracked = tracked;
+        tenant->has_noted = false;
         read_for_cluster(tenants, tenant);
         /* A start stores every tenant. Its first pass tells whether it is new. */
         if (tenant->system)

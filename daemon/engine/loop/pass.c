@@ -187,6 +187,7 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         monitor_snapshot(&engine->monitor, tracked, pass->desire, pass->facts);
         monitor_note_plan(tracked, pass->plan);
         meter_note_pass(tracked, pass->desire, pass->facts);
+        system_follow_notes(tracked->system, pass->desire, pass->facts, pass->plan);
         system_ask_pruning(tracked->system, pass->facts, pass->plan);
         system_follow_teams(tracked->system, pass->desire, pass->facts, pass->plan);
         planner_record_approvals(tracked, pass->desire, pass->plan, pass->facts,
@@ -444,6 +445,8 @@ static int reconcile(Engine *engine, Tracked *tracked) {
                 meter_count_pass(engine->meter, kind, false);
         if (engine->current)
                 engine_unload(tracked);
+        if (r < 0 && tracked->tenant)
+                tenant_note_failure(tracked->tenant, mr_error_kind(&err, r) == MR_TRANSIENT);
         if (r < 0 && (tracked->tenant || !await_members(engine, tracked, r, &err)))
                 engine_fail(engine, tracked, (Failure){.r = r, .err = &err});
         return r;

@@ -4,6 +4,8 @@
 
 #include "base/clock.h"
 #include "internal/effects.h"
+#include "internal/tenant-notes.h"
+#include "model/facts-stored.h"
 #include "private.h"
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
@@ -11,6 +13,7 @@
 #include "reconcile/report/worst.h"
 #include "sdk/loss.h"
 #include "sdk/relocation.h"
+#include "sdk/stored.h"
 
 /* A view may be a minute old. Meanwhile a broker to be removed may have gained partitions, or lost
  * its last one. */
@@ -139,19 +142,43 @@ static bool look_again(Engine *engine, Tracked *known, const MrProbes *questions
         return !views_are_looking(monitor_views(known));
 }
 
+/* `proposed` is {CLUSTER'S KEY: {TENANT'S KEY: note}}, with null for a tenant without a note. */
+static void keep_note(const MrResource *tenant, const Desire *desire, MrTree *proposed) {
+        const char *cluster = mr_tree_get_string(desire->status, MR_TENANT_CLUSTER);
+
+        if (!tenant->kind->about_kind || !cluster)
+                return;
+        _cleanup_free_ char *key = mr_strf("%s/%s", tenant->kind->about_kind, cluster);
+        mr_tree_set(mr_tree_need_map(proposed, key), desire->owner, note_of(tenant, desire->parts));
+}
+
+static void add_notes(const MrTree *proposed, MrFacts *facts) {
+        const MrTree *present = mr_facts_stored(facts, MR_NOTES_FACT);
+
+        if (!proposed)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *all =
+                mr_tree_merge_patch(present ? mr_tree_copy(present) : mr_tree_new_map(), proposed);
+        facts_store(facts, MR_NOTES_FACT, all);
+}
+
 /* `trial` is a temporary stand-in for the tracked resource. Returns 1, or 0 while newly referenced
  * data is loading. */
-static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *err) {
+static int plan_trial(Engine *engine, Tracked *trial, MrTree *notes, MrTree *preview,
+                      MrError *err) {
         _cleanup_(facts_freep) MrFacts *facts = planner_facts(&engine->planner, trial, err);
         _cleanup_(desire_freep) Desire *desire = NULL;
         _cleanup_(plan_freep) Plan *plan = NULL;
 
+        if (facts)
+                add_notes(mr_tree_get(notes, mr_tree_get_string(preview, "resource")), facts);
         int r = facts ? planner_plan(&engine->planner, trial, facts, &desire, &plan, err) : -EAGAIN;
         if (r >= 0 && !plan)
                 return 0;
         planner_unfollow(&engine->planner, trial);
         if (r < 0)
                 return r;
+        keep_note(&trial->document->resource, desire, notes);
         Tracked *known = find_known(engine, &trial->document->resource);
         if (desire->procedure.lacks_view && !look_again(engine, known, &desire->probes))
                 return 0;
@@ -179,8 +206,8 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *
 }
 
 /* A planning error is part of the answer. */
-static int preview_one(Engine *engine, Document *document, const Documents *instead, MrTree *answer,
-                       MrError *err) {
+static int preview_one(Engine *engine, Document *document, const Documents *instead, MrTree *notes,
+                       MrTree *preview, MrError *err) {
         const MrResource *resource = &document->resource;
         _cleanup_free_ char *key = mr_resource_key(resource->kind->name, resource->ns,
                                                    resource->name),
@@ -192,7 +219,6 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
                          .document = document,
                          .instead = instead,
                          .probing = known ? known->probing : NULL};
-        MrTree *preview = mr_tree_append(answer, mr_tree_new_map());
 
         mr_tree_set_string(preview, "resource", key);
         mr_tree_set(preview, "steps", mr_tree_new_list());
@@ -205,7 +231,7 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
         if (!resource->kind->about_kind && resource->is_deleted)
                 mr_parts_loss(own, MR_LOSS_MESSAGES, LOSS_OF_CLUSTER);
         worst_add_losses(own, preview);
-        int r = plan_trial(engine, &trial, preview, &why);
+        int r = plan_trial(engine, &trial, notes, preview, &why);
         mr_tree_free(trial.secrets);
         mr_tree_free(trial.followed);
         if (r == 0)
@@ -258,6 +284,7 @@ static int preview_all(Engine *engine, const Documents *instead, MrTree *answer,
         _cleanup_free_ Document **concerned =
                 mr_new(Document *, instead->n + cache_resources(engine->cache)->n);
         size_t n = list_concerned(engine, instead, concerned);
+        _cleanup_(mr_tree_freep) MrTree *notes = mr_tree_new_map();
         bool are_seen = true;
         int r = 0;
 
@@ -270,8 +297,13 @@ static int preview_all(Engine *engine, const Documents *instead, MrTree *answer,
         if (!are_seen)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the running cluster is still being read; try again");
-        for (size_t i = 0; r >= 0 && i < n; i++)
-                r = preview_one(engine, concerned[i], instead, answer, err);
+        for (size_t i = 0; i < n; i++)
+                mr_tree_append(answer, mr_tree_new_map());
+        /* Tenants come first, because a cluster reads their notes. */
+        for (size_t i = 0; r >= 0 && i < 2 * n; i++)
+                if ((i < n) == !!concerned[i % n]->resource.kind->about_kind)
+                        r = preview_one(engine, concerned[i % n], instead, notes,
+                                        mr_tree_at(answer, i % n), err);
         return r;
 }
 

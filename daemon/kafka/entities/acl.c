@@ -2,11 +2,18 @@
 
 #include <string.h>
 
+#include "internal/tenant-notes.h"
 #include "kafka/entities/private.h"
 
 #define MATCH_ANY 1
 #define WORDS_MAX 16
 #define CLUSTER_NAME "kafka-cluster"
+/* In the client's memory: the id of a broker with an authorizer, if another one had none. */
+#define CHOSEN "authorizer"
+/* In the notes of an operation. */
+#define MISSED "missed"
+#define TRIED "tried"
+#define TRY_USEC (3 * UINT64_C(1000000))
 
 /* The fields of a rule. A word's index is Kafka's code for it. The codes that match several values
  * have no word, so a rule can never delete more than itself. */
@@ -82,15 +89,25 @@ static void keep_rules(KafkaEntities *operation, const char *principal, const Mr
                 mr_tree_append(kept, mr_tree_share(rule));
 }
 
+/* During a roll only some brokers have an authorizer. With ZooKeeper, only those can also write. */
+static int32_t target_of(const KafkaJob *job) {
+        return (int32_t) mr_tree_get_int(kafka_client_unseen(job->client), CHOSEN, KAFKA_ANY);
+}
+
 static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
-        if (answer->code == KAFKA_SECURITY_DISABLED || entities_kind_failed(job, answer->err))
+        KafkaEntities *operation = job->owner;
+
+        if (!mr_tree_get(operation->notes, TRIED) && (answer->code == KAFKA_SECURITY_DISABLED ||
+                                                      (answer->err && answer->target != KAFKA_ANY)))
+                return (void) mr_tree_set(operation->notes, MISSED, NULL);
+        if (entities_kind_failed(job, answer->err))
                 return;
         TREE_EACH_IN (resource, answer->response, "resources")
                 TREE_EACH (rules, resource)
-                        keep_rules(job->owner, mr_tree_key(resource, rules_at), rules);
+                        keep_rules(operation, mr_tree_key(resource, rules_at), rules);
 }
 
-static void ask(KafkaJob *job, const char *principal) {
+static KafkaRequest request_for(int32_t target, const char *principal) {
         static const CodecFilter filter = {.list = "resources", .reduce = reduce_resource};
         MrTree *body = mr_tree_new_map();
 
@@ -98,12 +115,50 @@ static void ask(KafkaJob *job, const char *principal) {
                 if (!fields[i].is_text)
                         mr_tree_set_int(body, fields[i].filter, MATCH_ANY);
         mr_tree_set_string(body, "principal_filter", principal);
-        kafka_job_ask(job, (KafkaRequest){KAFKA_DESCRIBE_ACLS, KAFKA_ANY, body, .filter = &filter},
-                      on_described);
+        return (KafkaRequest){KAFKA_DESCRIBE_ACLS, target, body, .filter = &filter};
+}
+
+static void ask(KafkaJob *job, const char *principal) {
+        kafka_job_ask(job, request_for(target_of(job), principal), on_described);
 }
 
 static void describe(KafkaJob *job) {
         entities_ask_each(job, ask);
+}
+
+static void on_tried(KafkaJob *job, const KafkaAnswer *answer) {
+        if (!answer->err)
+                mr_tree_set_int(kafka_client_unseen(job->client), CHOSEN, answer->target);
+        else if (answer->code == KAFKA_SECURITY_DISABLED)
+                mr_tree_set(((KafkaEntities *) job->owner)->notes, MR_DISABLED, NULL);
+}
+
+/* The filter matches no ACL, so the answers are small. */
+static void try_brokers(KafkaJob *job) {
+        KafkaEntities *operation = job->owner;
+
+        if (!mr_tree_get(operation->notes, MISSED))
+                return kafka_job_stop(job);
+        mr_tree_set(operation->notes, TRIED, NULL);
+        mr_tree_remove(kafka_client_unseen(job->client), CHOSEN);
+        TREE_EACH (broker, operation->brokers) {
+                KafkaRequest request =
+                        request_for((int32_t) mr_tree_get_int(broker, "broker_id", 0), "User:");
+                request.timeout_usec = TRY_USEC;
+                kafka_job_ask(job, request, on_tried);
+        }
+}
+
+static void describe_again(KafkaJob *job) {
+        KafkaEntities *operation = job->owner;
+
+        mr_tree_free(operation->found);
+        operation->found = mr_tree_new_map();
+        if (target_of(job) == KAFKA_ANY && mr_tree_get(operation->notes, MR_DISABLED))
+                mr_tree_set(mr_tree_need_map(operation->result, MR_DISABLED), operation->kind->name,
+                            NULL);
+        else
+                describe(job);
 }
 
 static int check_field(const RuleField *field, const char *text, MrError *err) {
@@ -239,17 +294,18 @@ static bool is_visible(const EntityChange *change, const MrTree *seen) {
 }
 
 #define CREATIONS                                                                                  \
-        .api = KAFKA_CREATE_ACLS, .entries = "creations", .results = "results", .take = take_result
+        .api = KAFKA_CREATE_ACLS, .entries = "creations", .results = "results",                    \
+        .take = take_result, .target = target_of
 #define DELETIONS                                                                                  \
         .api = KAFKA_DELETE_ACLS, .entries = "filters", .results = "filter_results",               \
-        .take = take_result, .harmless = KAFKA_SECURITY_DISABLED
+        .take = take_result, .target = target_of
 
 static const EntityWrite new_denials = {CREATIONS, .add = add_new_denials};
 static const EntityWrite new_grants = {CREATIONS, .add = add_new_grants};
 static const EntityWrite old_grants = {DELETIONS, .add = add_old_grants, .despite_failure = true};
 static const EntityWrite old_denials = {DELETIONS, .add = add_old_denials};
 
-static const KafkaStage reading[] = {{describe}, {}};
+static const KafkaStage reading[] = {{describe}, {try_brokers}, {describe_again}, {}};
 /* New grants come before old ones go, so that replacing a rule does not interrupt a client. Denials
  * come first and go last, so that no state in between allows what both the old and the new rules
  * forbid. After a failure only the old grants still go: that takes rights away and gives none. */

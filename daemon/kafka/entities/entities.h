@@ -19,6 +19,7 @@
  * ACL, by principal ("User:CN=ann")
  *      {rules: [{type, operation, resource, pattern, name, host}]} in Strimzi's spelling and in any
  *      order. The cluster's name is "kafka-cluster". A principal without rules does not exist.
+ *      If no broker has an authorizer, none is found, and the result has {disabled: {ACL: null}}.
  * Password, by user name
  *      The SCRAM-SHA-512 credential: found {iterations}, wanted {password, iterations}. Without
  *      `iterations`, a wanted one gets Kafka's minimum. With `only_if_stored: true` it is written

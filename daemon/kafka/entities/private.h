@@ -83,6 +83,7 @@ typedef struct EntityWrite {
         int (*take)(EntityChange *change, const MrTree *result, MrError *err);
         int64_t harmless; /* the error code that means there was nothing to do */
         const CodecFilter *filter;
+        int32_t (*target)(const KafkaJob *job); /* NULL: the controller */
         bool despite_failure; /* also for a change that failed in an earlier stage */
 } EntityWrite;
 

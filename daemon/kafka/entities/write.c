@@ -135,7 +135,7 @@ void entities_write(KafkaJob *job) {
         }
         KafkaRequest request = {
                 .api = write->api,
-                .target = KAFKA_CONTROLLER,
+                .target = write->target ? write->target(job) : KAFKA_CONTROLLER,
                 .take_body = TAKE(body),
                 .timeout_usec = TIMEOUT_USEC,
                 .check = check_controller,

@@ -125,8 +125,8 @@ static void add_removals(const Pass *pass, MrTree *report) {
                 if (mr_streq(step->manifest->kind, ops->data_entity))
                         before_add(report, "losses", "Messages", LOSS_OF_DATA, step->subject);
                 else if (!pass->item->next || step->manifest->carrier == MR_CARRIER_STORE)
-                        before_add(report, "losses", "Trust", LOSS_OF_ACCESS,
-                                   pass->item->any->name);
+                        before_add(report, "losses", "Trust", "%s",
+                                   removals_of_access(pass->item->any, pass->desire->parts));
                 if (!pass->item->next && step->manifest->carrier == MR_CARRIER_SYSTEM &&
                     why_guarded(pass))
                         before_add(report, "approvals", "DeleteInCluster",

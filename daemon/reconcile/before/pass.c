@@ -4,6 +4,7 @@
 
 #include "claim.h"
 #include "internal/sharing.h"
+#include "internal/tenant-notes.h"
 #include "internal/tenants.h"
 #include "model/annotations.h"
 #include "model/facts-stored.h"
@@ -152,6 +153,7 @@ static void add_cluster(const Pass *pass) {
                 facts_remember(facts, mr_tree_key(item->records, i),
                                mr_tree_string(mr_tree_at(item->records, i)));
         facts_store(facts, item->key, item->status);
+        facts_store(facts, MR_NOTES_FACT, mr_tree_get(world->notes, item->key));
         facts_store(facts, MR_QUORUM_KEY, mr_tree_get(item->status, MR_QUORUM_KEY));
         facts_store(facts, MR_SPECIFIED_KEY, mr_tree_get(item->status, MR_SPECIFIED_KEY));
 }
@@ -337,6 +339,9 @@ void paper_pass_take(const Pass *pass) {
         const MrManifest *one;
 
         listing_note(pass);
+        if (pass->item->any->kind->about_kind)
+                mr_tree_set_string(mr_tree_need_map(pass->world->notes, home_of(pass)->key),
+                                   pass->item->key, mr_parts_notes(pass->desire->parts)->note);
         for (size_t i = 0; (one = mr_manifests_at(pass->desire->wanted, i)); i++)
                 if (!pass->item->old && one->carrier == MR_CARRIER_SYSTEM)
                         mr_tree_set_string(pass->world->taken,

@@ -43,6 +43,7 @@ typedef struct World {
         MrTree *entities; /* key of a cluster → "KIND/NAME" → {found, owner} or {unknown} */
         MrTree *taken;    /* "CLUSTER KIND/NAME" → the new tenant that creates this entity */
         MrTree *listed;   /* key of a cluster → KIND → NAME → {ns, size} */
+        MrTree *notes;    /* key of a cluster → as MR_NOTES_FACT, from the new files */
         MrTree *secrets;  /* namespace → as in MrAssumed */
         MrTree *tenants;  /* "KIND CLUSTER" → {total, deleted} */
         MrTree *flawed; /* key → report. Only a corrected one is also an item, as if it were new */

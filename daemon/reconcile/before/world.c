@@ -87,6 +87,7 @@ World before_world_make(const OfflineArgs *args, const BeforeInput *input) {
                        .partial = mr_tree_new_map(),
                        .arena = mr_arena_new(),
                        .taken = mr_tree_new_map(),
+                       .notes = mr_tree_new_map(),
                        .listed = mr_tree_new_map(),
                        .items = mr_new(Item, n + 1),
                        .shared = mr_new(const Item *, n + 1),
@@ -135,6 +136,7 @@ void before_world_done(World *world) {
         mr_arena_free(world->arena);
         mr_tree_free(world->taken);
         mr_tree_free(world->listed);
+        mr_tree_free(world->notes);
         mr_tree_free(world->flawed);
         mr_tree_free(world->partial);
         free(world->items);

@@ -1,18 +1,26 @@
 #include "removals.h"
 
 #include "claim-fact.h"
+#include "internal/tenant-notes.h"
 #include "reconcile/diff.h"
 #include "str.h"
 #include "verdict.h"
 #include "worst.h"
 
+const char *removals_of_access(const MrResource *tenant, MrParts *parts) {
+        return mr_parts_notes(parts)->kept_access
+                       ?: mr_arena_strf(mr_parts_arena(parts), LOSS_OF_ACCESS, tenant->name);
+}
+
 static void add(const MrTenantOps *ops, const MrResource *tenant, const MrManifest *removed,
-                MrArena *arena, MrTree *report) {
+                MrParts *parts, MrTree *report) {
+        MrArena *arena = mr_parts_arena(parts);
+
         if (mr_streq(removed->kind, ops->data_entity))
                 worst_add_loss(report, "Messages",
                                mr_arena_strf(arena, LOSS_OF_DATA, diff_subject(arena, removed)));
         else
-                worst_add_loss(report, "Trust", mr_arena_strf(arena, LOSS_OF_ACCESS, tenant->name));
+                worst_add_loss(report, "Trust", removals_of_access(tenant, parts));
 }
 
 /* A volume without a claim ends with its process, and so has no step. */
@@ -31,7 +39,7 @@ static void add_ephemeral(const MrParts *parts, const MrFacts *facts, MrArena *a
 }
 
 void removals_find(const Registry *registry, const MrResource *resource, const MrFacts *facts,
-                   const MrParts *parts, Plan *plan, MrTree *report) {
+                   MrParts *parts, Plan *plan, MrTree *report) {
         const MrTenantOps *ops = resource->is_deleted && resource->kind->about_kind
                                          ? registry_operand_of(registry, resource->kind)->tenants
                                          : NULL;
@@ -43,7 +51,7 @@ void removals_find(const Registry *registry, const MrResource *resource, const M
                 return;
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (plan_at(plan, i)->verb == MR_VERB_REMOVE && plan_at(plan, i)->manifest)
-                        add(ops, resource, plan_at(plan, i)->manifest, plan_arena(plan), report);
+                        add(ops, resource, plan_at(plan, i)->manifest, parts, report);
         /* What cannot be read now has no step, but goes once the cluster answers. */
         ops->owns(resource, plan_arena(plan), &owned);
         for (size_t i = 0; !owned.is_passive && i < owned.n; i++) {
@@ -51,6 +59,6 @@ void removals_find(const Registry *registry, const MrResource *resource, const M
                                            .name = owned.items[i].name};
                 const MrEntityFact fact = mr_facts_entity(facts, entity.kind, entity.name);
                 if (fact.unknown && !fact.owner)
-                        add(ops, resource, &entity, plan_arena(plan), report);
+                        add(ops, resource, &entity, parts, report);
         }
 }

@@ -13,4 +13,6 @@
 
 /* Adds the losses of a deleted resource that worst_find() does not see. Ignores any other. */
 void removals_find(const Registry *registry, const MrResource *resource, const MrFacts *facts,
-                   const MrParts *parts, Plan *plan, MrTree *report);
+                   MrParts *parts, Plan *plan, MrTree *report);
+/* What the removal of an entity without data means for clients. */
+const char *removals_of_access(const MrResource *tenant, MrParts *parts);

@@ -1,0 +1,41 @@
+#pragma once
+
+/* What a cluster and its tenants tell each other, where the nodes and the entities must change in a
+ * certain order. The core only carries the texts, and keeps none over a restart. */
+
+#include "part.h"
+
+/* For a cluster, mr_facts_stored() has {TENANT'S KEY: note}. */
+#define MR_NOTES_FACT "tenant-notes"
+/* The core puts this before the note of a tenant that is paused, or whose write was invalid. */
+#define MR_NOTE_STUCK "!"
+/* mr_facts_remembered() has this while a tenant's note may be missing, or older than its spec. */
+#define MR_NOTES_LAG_FACT "tenant-notes-lag"
+/* Likewise while the platform has not stored the cluster's last status. */
+#define MR_UNSAVED_STATUS_FACT "unsaved-status"
+/* For a cluster with `watched_kind`, mr_facts_stored() has {NAME: {found, owner}} once that kind is
+ * listed. It has the entities without a tenant, and those in `watched`. An entity that is unknown
+ * or being written has no `found`, and one that does not exist has no entry. */
+#define MR_WATCHED_FACT "watched-entities"
+
+/* The key of the cluster's notice in the view of a tenant. */
+#define MR_NOTICE "notice"
+/* A set of kinds in the result of a describe, and a flag of an entity in the view of a tenant: the
+ * system has turned that kind off. Its entities may exist, although none is found. */
+#define MR_DISABLED "disabled"
+
+typedef struct MrNotes {
+        /* Of a tenant: */
+        const char *note;
+        const char *kept_access; /* a deletion says this instead of a loss of rights; may be NULL */
+
+        /* Of a cluster: */
+        const MrTree *notice; /* a change queues the tenants that are not settled */
+        bool follows;         /* a changed note queues the cluster */
+        bool needs_all;       /* no step runs while MR_NOTES_LAG_FACT is set */
+        const char *progress; /* what its change waits for, although no step may be left */
+        const char *watched_kind;
+        const MrTree *watched; /* a set of names */
+} MrNotes;
+
+MrNotes *mr_parts_notes(MrParts *parts);

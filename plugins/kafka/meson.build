@@ -6,6 +6,7 @@ kafka_sources += files(
 )
 
 subdir('access')
+subdir('acls')
 subdir('adoption')
 subdir('cluster')
 subdir('config')

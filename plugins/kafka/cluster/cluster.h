@@ -102,6 +102,7 @@ typedef struct KafkaCluster {
         unsigned effects; /* of the declared work; ask kafka_has_effect() */
         bool is_adopting; /* its nodes may be foreign; kafka_forbidden() says what must wait */
         struct Relocation *relocation; /* NULL until its nodes are known */
+        struct AclRollout *acls;       /* likewise */
         Traffic traffic;
         const char *replication_listener, *control_listener; /* the names of millrace's own */
         MrPairs inherited;                                   /* the options of an adopted broker */

@@ -12,6 +12,7 @@
 #include "objects.h"
 #include "pitfalls.h"
 #include "plugins/common/java/variables.h"
+#include "plugins/kafka/acls/rollout.h"
 #include "plugins/kafka/adoption/frozen.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/authorization.h"
@@ -390,6 +391,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         /* A table shows only the first warning, and this one may mean an outage. */
         listeners_reach(&cluster, ret->status);
         frozen_settle_retention(&cluster, ret);
+        rollout_settle(&cluster);
         r = add_parts(&cluster, ret->parts, err);
         if (r < 0)
                 return r;
@@ -423,6 +425,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         ret->sweep_ms = policy_interval_ms(resource);
         if (resource->is_deleted)
                 return 0;
+        rollout_report(&cluster, ret);
         kafka_assume(&cluster);
         own_names_check(&cluster, ret);
         desired_lacks(ret, NULL, kafka_lacks(resource, spec, facts, arena));

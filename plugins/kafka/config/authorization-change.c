@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "plugins/common/effect.h"
+#include "plugins/kafka/acls/rights.h"
 
 #define CLASS "authorizer.class.name"
 #define EVERYONE "allow.everyone.if.no.acl.found"
@@ -57,8 +58,12 @@ static void state_super_users(const KafkaCluster *cluster, const char *list, con
 }
 
 static void state_options(const KafkaCluster *cluster, const MrTree *old, const MrPairs *wanted) {
-        const char *from = mr_parts_literal(cluster->parts, mr_tree_get_string(old, "super.users")),
-                   *to = mr_pairs_get(wanted, "super.users");
+        /* The temporary ones have the warning AuthorizationBegins. */
+        const char *from = mr_parts_literal(cluster->parts,
+                                            super_users_of(cluster->arena, old).lasting),
+                   *to = super_users_split(cluster->arena, mr_pairs_get(wanted, SUPER_USERS_OPTION),
+                                           mr_pairs_get(wanted, TEMPORARY_OPTION))
+                                 .lasting;
 
         if (!mr_streq(from, to)) {
                 state_super_users(

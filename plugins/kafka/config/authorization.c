@@ -6,6 +6,7 @@
 #include <inttypes.h>
 
 #include "plugins/common/java/software.h"
+#include "plugins/kafka/acls/rollout.h"
 #include "plugins/kafka/cluster/issuers.h"
 #include "plugins/kafka/cluster/trust.h"
 #include "sdk/properties.h"
@@ -207,6 +208,7 @@ void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *nod
                                          properties_value(cluster->arena,
                                                           authorization->super_users.items[i])),
                         properties);
+        rollout_add_options(cluster, properties);
 }
 
 void authorization_add_files(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {

@@ -365,30 +365,6 @@ static void warn_of_super_users(const KafkaCluster *cluster, MrParts *parts) {
                                       i);
 }
 
-/* Whether a broker runs without an authorizer. */
-static bool has_open_broker(const KafkaCluster *cluster) {
-        for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const MrNodeFact *fact = mr_facts_node(
-                        cluster->facts, kafka_predecessor(cluster, &cluster->nodes[i]).name);
-                if (cluster->nodes[i].is_broker && fact && fact->settings &&
-                    !mr_tree_get(fact->settings, "authorizer.class.name"))
-                        return true;
-        }
-        return false;
-}
-
-static void warn_of_lockout(const KafkaCluster *cluster, MrParts *parts) {
-        const KafkaServer *server = cluster->spec->kafka;
-
-        if (server->authorization && server->authorization->type == AUTHORIZATION_SIMPLE &&
-            !mr_streq(mr_pairs_get(&server->config, ALLOW_EVERYONE), "true") &&
-            has_open_broker(cluster))
-                mr_parts_warn(parts, "AuthorizationBegins",
-                              "spec.kafka.authorization locks out every client without an ACL as "
-                              "the brokers restart; first add rules to their KafkaUsers, or name "
-                              "them in superUsers");
-}
-
 void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < n_listeners(cluster); i++) {
                 warn_of_brokers(cluster, i, parts);
@@ -398,5 +374,4 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_of_anonymous(cluster, i, parts);
         }
         warn_of_super_users(cluster, parts);
-        warn_of_lockout(cluster, parts);
 }

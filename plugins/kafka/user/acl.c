@@ -224,6 +224,15 @@ const char *user_why_no_acls(const User *user) {
                          "Kafka to simple, or remove spec.authorization of the user";
 }
 
+bool user_allows_anything(const User *user) {
+        const UserAuthorization *authorization = user->spec->authorization;
+
+        for (size_t i = 0; authorization && i < authorization->acls.n; i++)
+                if (((const AclRule *) authorization->acls.items)[i].type != RULE_DENY)
+                        return true;
+        return false;
+}
+
 char *user_acl_words(const MrTree *entry) {
         const char *host = mr_tree_get_string(entry, "host");
         bool is_prefix = mr_streq(mr_tree_get_string(entry, "pattern"), "prefix"),
@@ -300,6 +309,8 @@ const char *user_why_not_adopted(const User *user, const char *principal) {
         MrEntityFact fact = mr_facts_entity(user->facts, ACL_ENTITY, principal);
         const char *refusal = user_why_no_acls(user);
 
+        if (!refusal && user_acls_are_off(user, principal))
+                return "Kafka shows its ACLs once the nodes have restarted with an authorizer";
         if (refusal || fact.unknown)
                 return refusal ? refusal : fact.unknown;
         _cleanup_(mr_tree_freep)
@@ -387,6 +398,30 @@ static void keep_denials(const User *user, const MrTree *found, MrTree *wanted) 
 
 /* --- changes */
 
+/* Whether `set` has an entry of this type that `other` lacks. */
+static bool has_more(const MrTree *set, const MrTree *other, bool of_denials) {
+        for (size_t i = 0; i < mr_tree_size(set); i++)
+                if (denies(mr_tree_at(set, i)) == of_denials &&
+                    !mr_tree_get(other, mr_tree_key(set, i)))
+                        return true;
+        return false;
+}
+
+/* A right that gives way to one without an ACL stays until every node gives that. For a user that
+ * gets all rights, a new denial waits too. */
+static void keep_for_roll(const User *user, const MrTree *found, MrTree *wanted) {
+        const bool has_all = user_gets_all_rights(user);
+
+        if (!(has_more(found, wanted, false) || (has_all && has_more(wanted, found, true))) ||
+            !user_await_node(user))
+                return;
+        for (size_t i = mr_tree_size(wanted); has_all && i-- > 0;)
+                if (denies(mr_tree_at(wanted, i)))
+                        mr_tree_remove_at(wanted, i);
+        for (size_t i = 0; i < mr_tree_size(found); i++)
+                set_add(wanted, mr_tree_copy(mr_tree_at(found, i)));
+}
+
 /* Added and removed rules are counted apart, so that neither hides the other. */
 static void name_difference(const MrTree *set, const MrTree *other, const char *verb, MrBuf *out) {
         size_t n = 0;
@@ -414,6 +449,8 @@ void user_want_acls(const User *user, MrEntity *entity) {
         _cleanup_buf_ MrBuf words = {};
 
         keep_denials(user, found, wanted);
+        if (entity->found)
+                keep_for_roll(user, found, wanted);
         name_difference(wanted, found, "added", &words);
         name_difference(found, wanted, "removed", &words);
         caution(user, found, wanted, "loses");

@@ -214,12 +214,21 @@ static bool is_the_daemon(const User *user, const char *name) {
                         mr_tree_get_string(view, "common_name"));
 }
 
+static bool is_acls(const Section *section) {
+        return mr_streq(section->kind, ACL_ENTITY);
+}
+
 /* Returns false when nothing is left to remove. */
-static bool withdraw(const User *user, const Section *section, const char *name) {
+static bool withdraw(User *user, const Section *section, const char *name) {
         MrEntityFact fact = mr_facts_entity(user->facts, section->kind, name);
 
         if (mr_streq(section->kind, PASSWORD_ENTITY) && !fact.unknown)
                 fact.found = user_password_to_delete(user, name, fact.found);
+        if (is_acls(section) && !fact.owner && mr_streq(name, user_principal(user)) &&
+            (fact.found || user_acls_are_off(user, name)) && user_await_node(user))
+                return true;
+        if (is_acls(section) && user_acls_are_off(user, name))
+                return user_leave_acls(user, name);
         if (fact.owner || (!fact.found && !fact.unknown))
                 return false;
         /* A certificate or a password may outlast the resource, and must not outlast its quotas. */
@@ -269,6 +278,10 @@ static void grant(const User *user, const Section *section, const char *name) {
                                             fact.owner, user->name));
         } else if (refusal) {
                 desired_lacks(user->out, REASON_NOT_SUPPORTED, refusal);
+        } else if (is_acls(section) && user_acls_are_off(user, name)) {
+                desired_lacks(user->out, NULL,
+                              "Kafka stores its ACLs once the nodes have restarted with an "
+                              "authorizer");
         } else if (fact.unknown) {
                 desired_lacks(user->out, NULL, fact.unknown);
         } else if (!is_refused(user, section, &entity)) {
@@ -278,7 +291,7 @@ static void grant(const User *user, const Section *section, const char *name) {
 }
 
 /* A user whose name changes loses the entity of its old name first. */
-static void desire_section(const User *user, const Section *section) {
+static void desire_section(User *user, const Section *section) {
         const char *asked = asked_entity(section, user->resource, user->arena),
                    *managed = managed_entity(section, user->resource);
         bool is_deleted = user->resource->is_deleted;
@@ -308,9 +321,9 @@ static bool is_continued(const User *user, const Section *section) {
         if (!gives_access(section) || !asked ||
             !mr_streq(asked, managed_entity(section, user->resource)))
                 return false;
-        return !mr_streq(section->kind, ACL_ENTITY) ||
-               (user->spec->authorization->acls.n > 0 && !user_why_no_acls(user) &&
-                !(user->policy.team && user_why_acls_refused(user)));
+        return !is_acls(section) || (user->spec->authorization->acls.n > 0 &&
+                                     !user_why_no_acls(user) && !user_acls_are_off(user, asked) &&
+                                     !(user->policy.team && user_why_acls_refused(user)));
 }
 
 static void compare_with_record(User *user) {
@@ -350,8 +363,11 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
         if (user.policy.team)
                 user_join_team(&user);
         desired_keep_status(ret, user.resource);
-        if (user.policy.team && !resource->is_deleted && !user_is_admitted(&user))
+        if (user.policy.team && !resource->is_deleted && !user_is_admitted(&user)) {
+                user_tell_cluster(&user,
+                                  mr_streq(ret->health.items[0].reason, MR_REASON_TEAM_RULE));
                 return 0;
+        }
         mr_tree_set_string(ret->status, "username", user.name);
         if (!resource->is_deleted)
                 desired_lacks(ret, NULL, user.policy.missing);
@@ -361,8 +377,12 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 desired_lacks(ret, NULL, user_why_not_adopted(&user, user_principal(&user)));
         /* Entries that were set by hand do not go with a resource that never managed them. */
         bool leaves_entries = resource->is_deleted && user.policy.has_manual_users;
-        if (r < 0 || (user_is_inherited(&user) && (ret->health.n > 0 || leaves_entries)))
+        if (r < 0)
                 return r;
+        if (user_is_inherited(&user) && (ret->health.n > 0 || leaves_entries)) {
+                user_tell_cluster(&user, true);
+                return 0;
+        }
         mr_tree_need_map(ret->status, "manages");
         user_record_origin(&user);
         if (!resource->is_deleted)
@@ -372,6 +392,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
         if (!asks_for_password(user.spec))
                 mr_tree_remove(ret->status, "scramRevision");
         user_keep_secret(&user);
+        user_tell_cluster(&user, false);
         return 0;
 }
 

@@ -79,6 +79,7 @@ typedef struct User {
         const char *held;         /* what each creation in Kafka waits for; may be NULL */
         MrPairs brokers;          /* for a team's user: see team_brokers() */
         const char *foreign;      /* likewise: why its name gets nothing new, or NULL */
+        const char *leaving;      /* a principal whose ACLs Kafka cannot delete now, or NULL */
         bool names_ca_key;
         bool is_gone; /* Kafka shows nothing of what it had, so the record of that stays */
         bool repairs; /* its password is written despite `held`, if the controller still has one */
@@ -180,7 +181,18 @@ const char *user_authority_in(const User *user, const char *secret, const char *
 /* Warns while a CA has the key that the user's Secret holds or held. Sets user->copied_key. */
 void user_warn_of_copied_key(User *user);
 
+/* ../acls/user.c: whether Kafka can neither show nor change the ACLs of a principal. */
+bool user_acls_are_off(const User *user, const char *principal);
+bool user_gets_all_rights(const User *user); /* by the cluster's spec */
+/* Whether a node needs the user's removed ACLs until it restarts. It then says so. */
+bool user_await_node(const User *user);
+/* Asks the cluster to record ACLs that are off. Returns false once it has. */
+bool user_leave_acls(User *user, const char *principal);
+/* Call it last. `has_ended`: the user was refused before its sections. */
+void user_tell_cluster(const User *user, bool has_ended);
+
 /* acl.c */
+bool user_allows_anything(const User *user);
 extern const MrField user_authorization_fields[];
 /* Sets the wanted body and the reason, given the found body. */
 void user_want_acls(const User *user, MrEntity *entity);

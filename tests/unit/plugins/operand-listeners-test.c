@@ -241,7 +241,9 @@ static void options_without_effect_are_reported(void **state _unused_) {
 static bool warns_of_lockout(const char *yaml, const char *settings) {
         _cleanup_(world_freep) World *world = world_of(yaml);
         _cleanup_free_ char *nodes =
-                mr_strf("{\"c-kafka-0\": {\"state\": \"running\", \"settings\": {%s}}}", settings);
+                mr_strf("{\"c-kafka-0\": {\"state\": \"running\", \"role\": \"kafka\", \"owner\": "
+                        "\"Kafka/default/c\", \"settings\": {%s}}}",
+                        settings);
 
         if (settings[0])
                 world_see_nodes(world, nodes);

@@ -1,0 +1,7 @@
+kafka_sources += files(
+  'leftovers.c',
+  'report.c',
+  'rights.c',
+  'rollout.c',
+  'user.c',
+)

@@ -1,0 +1,245 @@
+/* Which restarts wait for ACLs, and what the plan, the status and the users are told of that. */
+
+#include "rollout.h"
+
+#include "internal/assumed.h"
+#include "internal/tenant-notes.h"
+#include "sdk/restart.h"
+#include "sdk/spelling.h"
+
+#define NAMED_MAX 20U
+
+const char *rollout_names(MrArena *arena, const MrTree *principals) {
+        const size_t n = mr_tree_size(principals);
+        _cleanup_buf_ MrBuf text = {};
+
+        for (size_t i = 0; i < n && i < NAMED_MAX; i++)
+                mr_buf_printf(&text, "%s%.200s", i > 0 ? ", " : "", mr_tree_key(principals, i));
+        if (n > NAMED_MAX)
+                mr_buf_printf(&text, " and %zu more", n - NAMED_MAX);
+        return mr_arena_strdup(arena, mr_buf_text(&text));
+}
+
+/* --- restarts that wait */
+
+/* NULL: it waits for nothing. `left` may be NULL. */
+static const char *wait_text(const KafkaCluster *cluster, const MrTree *users, const MrTree *left) {
+        MrArena *arena = cluster->arena;
+
+        if (mr_tree_size(users) > 0)
+                return mr_arena_strf(arena,
+                                     "the ACLs of %s are written first; to go on without a user, "
+                                     "pause its KafkaUser",
+                                     rollout_names(arena, users));
+        if (mr_tree_size(left) > 0)
+                return mr_arena_strf(arena,
+                                     "the former ACLs of %s are removed first; to go on without "
+                                     "that, name the user in millrace.io/ignored-users",
+                                     rollout_names(arena, left));
+        return cluster->acls->lags ? "the cluster's users are read first" : NULL;
+}
+
+static bool closes(const MrTree *old, const MrPairs *next) {
+        return mr_is_word(mr_tree_get_string(old, EVERYONE_OPTION), "true") &&
+               !mr_is_word(mr_pairs_get(next, EVERYONE_OPTION), "true");
+}
+
+/* The super users that a restart takes out, except millrace's own. */
+static MrTree *demoted_by(const KafkaCluster *cluster, const MrTree *old, const MrPairs *next) {
+        const char *from = mr_parts_literal(cluster->parts,
+                                            super_users_of(cluster->arena, old).lasting),
+                   *to = mr_pairs_get(next, SUPER_USERS_OPTION);
+
+        if (mr_streq(from, to))
+                return NULL;
+        MrTree *gone = mr_parts_own(cluster->parts, super_users_set(from));
+        _cleanup_(mr_tree_freep) MrTree *kept = super_users_set(to);
+        for (size_t i = mr_tree_size(gone); i-- > 0;)
+                if (mr_tree_get(kept, mr_tree_key(gone, i)) ||
+                    mr_ends_with(mr_tree_key(gone, i), ",O=" CLUSTER_ORGANIZATION))
+                        mr_tree_remove_at(gone, i);
+        return mr_tree_size(gone) > 0 ? gone : NULL;
+}
+
+/* What the restarts that are still due take away. */
+typedef struct Demotion {
+        const MrTree *users; /* may be NULL */
+        bool closes;
+} Demotion;
+
+static void hold(MrNodeHealth *health, const char *waits) {
+        /* The restart of a broken node may be what the ACLs wait for. */
+        if (!waits || !health->may_stop ||
+            !(health->is_ready || mr_streq(health->reason, MR_HEALTH_CATCHING_UP)))
+                return;
+        health->may_stop = false;
+        health->in_the_way = waits;
+}
+
+static Demotion hold_demotions(const KafkaCluster *cluster, MrHealth *health) {
+        const AclRollout *rollout = cluster->acls;
+        const MrTree *waiting = rollout->users[ACLS_WAITING];
+        Demotion all = {};
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                const MrPart *part = mr_parts_find_workload(cluster->parts, cluster->nodes[i].name);
+                if (!fact || !part || lacks_authorizer(fact->settings) ||
+                    !mr_pairs_get(&part->workload.settings, AUTHORIZER_OPTION))
+                        continue;
+                const Demotion one = {demoted_by(cluster, fact->settings, &part->workload.settings),
+                                      closes(fact->settings, &part->workload.settings)};
+                all = (Demotion){all.users ?: one.users, all.closes || one.closes};
+                if ((one.users || one.closes) && rollout->uses_acls && rollout->can_store)
+                        hold(&health->items[i],
+                             wait_text(cluster,
+                                       one.closes ? waiting
+                                                  : rollout_both(cluster, one.users, waiting),
+                                       NULL));
+        }
+        return all;
+}
+
+/* They wait as soon as ACLs can change without them. So old ACLs are gone before the last broker
+ * enforces them, unless that is the active controller of KRaft. */
+static void hold_open_brokers(const KafkaCluster *cluster, const char *waits, MrHealth *health) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (cluster->nodes[i].is_broker && fact && mr_tree_size(fact->settings) > 0 &&
+                    lacks_authorizer(fact->settings))
+                        hold(&health->items[i], waits);
+        }
+}
+
+/* --- warnings */
+
+/* A plan of files has the cautions of authorization-change.c. */
+static void warn_of_demotion(const KafkaCluster *cluster, Demotion demotion) {
+        if (demotion.users && !mr_assumed(cluster->facts))
+                mr_parts_warn(cluster->parts, "RightsWaitForRoll",
+                              "these users keep all rights until the nodes have restarted: %s",
+                              rollout_names(cluster->arena, demotion.users));
+        if (demotion.closes && !mr_assumed(cluster->facts))
+                mr_parts_warn(cluster->parts, "RightsWaitForRoll",
+                              "every client may use each topic and group without an ACL until the "
+                              "nodes have restarted");
+}
+
+static const char *users_without_rules(const KafkaCluster *cluster) {
+        const AclRollout *rollout = cluster->acls;
+        MrTree *users = rollout_either(
+                cluster,
+                rollout_either(cluster, rollout->users[ACLS_ABSENT], rollout->users[ACLS_REFUSED]),
+                rollout_either(cluster, rollout->users[ACLS_CLEARING],
+                               rollout->users[ACLS_CLEARED]));
+
+        for (size_t i = mr_tree_size(users); i-- > 0;)
+                if (rights_in_spec(cluster->resource, mr_tree_key(users, i), cluster->arena) ==
+                    RIGHTS_ALL)
+                        mr_tree_remove_at(users, i);
+        return mr_tree_size(users) > 0
+                       ? mr_arena_strf(cluster->arena, ", and these users have no rules: %s",
+                                       rollout_names(cluster->arena, users))
+                       : "";
+}
+
+static void warn_of_lockout(const KafkaCluster *cluster) {
+        const AclRollout *rollout = cluster->acls;
+        const bool is_lenient =
+                rights_in_spec(cluster->resource, "", cluster->arena) == RIGHTS_UNLESS_ACL;
+
+        if (cluster->spec->kafka->authorization->type != AUTHORIZATION_SIMPLE ||
+            (is_lenient && mr_tree_size(rollout->listed) == 0))
+                return;
+        mr_parts_warn(cluster->parts, "AuthorizationBegins",
+                      "spec.kafka.authorization %s as the brokers restart%s; first add rules to "
+                      "their KafkaUsers, or name them in superUsers",
+                      is_lenient ? "closes each topic and group that has an ACL to every client "
+                                   "without one"
+                                 : "locks out every client without an ACL",
+                      users_without_rules(cluster));
+}
+
+static void warn_of_unlisted(const KafkaCluster *cluster) {
+        const AclRollout *rollout = cluster->acls;
+        MrTree *users = rollout_either(cluster, rollout->users[ACLS_WAITING], NULL);
+
+        for (size_t i = mr_tree_size(users); i-- > 0;)
+                if (mr_tree_get(rollout->listed, mr_tree_key(users, i)) ||
+                    rights_in_spec(cluster->resource, mr_tree_key(users, i), cluster->arena) ==
+                            RIGHTS_ALL)
+                        mr_tree_remove_at(users, i);
+        if (mr_tree_size(users) > 0 && !rollout->can_store)
+                mr_parts_warn(cluster->parts, "AuthorizationBegins",
+                              "%s, so a restarted broker may refuse these users until Kafka has "
+                              "their ACLs: %s",
+                              rollout->is_starting ? "not all temporary super users fit into the "
+                                                     "nodes' files"
+                              : rollout->in_files  ? "the list of temporary super users is fixed"
+                                                   : "a node runs an authorizer already",
+                              rollout_names(cluster->arena, users));
+}
+
+static void warn_of_list(const KafkaCluster *cluster) {
+        const AclRollout *rollout = cluster->acls;
+
+        if (mr_tree_size(rollout->listed) == 0)
+                return;
+        mr_parts_warn(cluster->parts, "AuthorizationBegins",
+                      "%s; until %s ends, these users are super users and have all rights: %s",
+                      rollout->uses_acls ? "ACLs go on with two rolls, because Kafka stores them "
+                                           "only with an authorizer"
+                                         : "ACLs no longer go on",
+                      rollout->uses_acls ? "the second roll" : "the roll",
+                      rollout_names(cluster->arena, rollout->listed));
+        if (rollout->is_starting)
+                mr_remark(cluster->facts, MR_LATER,
+                          "Kafka gets the ACLs, and the nodes restart again without the temporary "
+                          "super users");
+}
+
+/* --- the users */
+
+/* A user whose ACLs stay for a roll is queued when this changes. */
+static const char *digest_of_nodes(const KafkaCluster *cluster) {
+        _cleanup_buf_ MrBuf text = {};
+        char digest[MR_DIGEST_MAX];
+
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource) {
+                mr_buf_netstring(&text, in_force_get(&one, AUTHORIZER_OPTION));
+                mr_buf_netstring(&text, in_force_get(&one, EVERYONE_OPTION));
+                mr_buf_netstring(&text, super_users_of(cluster->arena, one.settings).lasting);
+        }
+        mr_digest(mr_buf_text(&text), text.size, digest);
+        return mr_arena_strdup(cluster->arena, digest);
+}
+
+void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
+        const AclRollout *rollout = cluster->acls;
+        MrNotes *notes = mr_parts_notes(cluster->parts);
+        MrTree *notice = mr_parts_own(cluster->parts, mr_tree_new_map());
+
+        notes->notice = notice;
+        mr_tree_set_bool(notice, NOTICE_NO_ACLS, !rollout->can_store);
+        mr_tree_set_string(notice, "nodes", digest_of_nodes(cluster));
+        if (rollout->uses_acls && rollout->has_open_broker) {
+                warn_of_lockout(cluster);
+                warn_of_unlisted(cluster);
+        }
+        warn_of_list(cluster);
+        const MrTree *left = leftovers_desire(cluster, out, notice);
+        const Demotion demotion = hold_demotions(cluster, &out->health);
+        warn_of_demotion(cluster, demotion);
+        notes->needs_all = rollout->is_starting;
+        notes->follows = !rollout->can_store || rollout->has_open || rollout->in_files ||
+                         notes->watched_kind || demotion.users || demotion.closes ||
+                         mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
+        if (!rollout->uses_acls)
+                return;
+        const char *waits = wait_text(cluster, rollout->awaited, left);
+        if (rollout->can_store)
+                hold_open_brokers(cluster, waits, &out->health);
+        if (!rollout->has_open && cluster->view->brokers.n > 0 &&
+            (rollout->wanted || mr_tree_size(rollout->awaited) + mr_tree_size(left) > 0))
+                notes->progress = waits ?: "the second roll waits for the active controller";
+}

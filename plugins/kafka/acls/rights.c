@@ -1,0 +1,90 @@
+#include "rights.h"
+
+#include <string.h>
+
+#include "plugins/kafka/adoption/spec.h"
+#include "sdk/properties.h"
+#include "sdk/spelling.h"
+#include "str.h"
+
+#define BLANKS " \t\r\n"
+
+const char *const acl_states[_ACLS_MAX] = {"absent",  "waiting", "stored", "clearing",
+                                           "cleared", "refused", "leaving"};
+
+/* An adopted node keeps its authorizer, even without spec.kafka.authorization. */
+static bool inherits_authorizer(const Inherited *inherited) {
+        if (!inherited)
+                return false;
+        INHERITED_EACH (entry, inherited)
+                if (!mr_is_empty(mr_pairs_get(&entry->options.config, AUTHORIZER_OPTION)))
+                        return true;
+        return !mr_is_empty(mr_pairs_get(&inherited->options.config, AUTHORIZER_OPTION));
+}
+
+Rights rights_in_spec(const MrResource *kafka, const char *principal, MrArena *arena) {
+        const KafkaSpec *spec = kafka->spec;
+        const Authorization *authorization = spec->kafka->authorization;
+        const char *name = strchr(principal, ':');
+
+        if (!authorization && !inherits_authorizer(spec->inherited))
+                return RIGHTS_ALL;
+        for (size_t i = 0; authorization && name && i < authorization->super_users.n; i++) {
+                const char *item = authorization->super_users.items[i];
+                if (mr_streq(strchr(item, '\\') ? properties_value(arena, item) : item, name + 1))
+                        return RIGHTS_ALL;
+        }
+        return mr_is_word(mr_pairs_get(&spec->kafka->config, EVERYONE_OPTION), "true")
+                       ? RIGHTS_UNLESS_ACL
+                       : RIGHTS_OF_ACLS;
+}
+
+/* Kafka trims each entry. */
+static bool lists(const char *list, const char *principal) {
+        for (const char *at = list; at && (at = strstr(at, principal)); at++) {
+                const char *start = at, *end = at + strlen(principal);
+                while (start > list && strchr(BLANKS, start[-1]))
+                        start--;
+                if ((start == list || start[-1] == ';') && strchr(";", end[strspn(end, BLANKS)]))
+                        return true;
+        }
+        return false;
+}
+
+bool lacks_authorizer(const MrTree *settings) {
+        return mr_is_empty(mr_tree_get_string(settings, AUTHORIZER_OPTION));
+}
+
+Rights rights_on_node(const InForce *one, const char *principal) {
+        if (lacks_authorizer(one->settings) ||
+            lists(in_force_get(one, SUPER_USERS_OPTION), principal))
+                return RIGHTS_ALL;
+        return mr_is_word(in_force_get(one, EVERYONE_OPTION), "true") ? RIGHTS_UNLESS_ACL
+                                                                      : RIGHTS_OF_ACLS;
+}
+
+SuperUsers super_users_split(MrArena *arena, const char *list, const char *count) {
+        int64_t n = 0;
+
+        if (!list || !count || mr_parse_int(count, &n) < 0 || n <= 0)
+                return (SuperUsers){list};
+        for (size_t at = strlen(list); at-- > 0;)
+                if (list[at] == ';' && --n == 0)
+                        return (SuperUsers){mr_arena_strndup(arena, list, at), list + at + 1};
+        return (SuperUsers){.temporary = list};
+}
+
+SuperUsers super_users_of(MrArena *arena, const MrTree *settings) {
+        return super_users_split(arena, mr_tree_get_string(settings, SUPER_USERS_OPTION),
+                                 mr_tree_get_string(settings, TEMPORARY_OPTION));
+}
+
+MrTree *super_users_set(const char *list) {
+        _cleanup_free_ char *copy = mr_strdup(list);
+        MrTree *set = mr_tree_new_map();
+
+        for (char *rest = copy, *one; (one = strsep(&rest, ";"));)
+                if (*one)
+                        mr_tree_set(set, one, NULL);
+        return set;
+}

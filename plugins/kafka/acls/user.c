@@ -1,0 +1,158 @@
+/* A user's side of the order between its ACLs and the cluster's restarts. */
+
+#include "plugins/kafka/user/user.h"
+
+#include "internal/assumed.h"
+#include "internal/tenant-notes.h"
+#include "rights.h"
+
+/* The cluster's notice queues the user sooner. */
+#define RECHECK_SEC 600
+
+static const MrTree *notice_of(const User *user) {
+        return mr_tree_get(mr_facts_view(user->facts, MR_SYSTEM_VIEW), MR_NOTICE);
+}
+
+static void recheck(const User *user) {
+        user->out->recheck_sec = user->out->recheck_sec ?: RECHECK_SEC;
+}
+
+/* A resource whose deletion was declined sees no entity. A standalone cluster has no status that
+ * could record anything. */
+bool user_acls_are_off(const User *user, const char *principal) {
+        const MrTree *entity =
+                mr_tree_get(mr_tree_get(mr_facts_view(user->facts, MR_SYSTEM_VIEW), "entities"),
+                            mr_arena_strf(user->arena, ACL_ENTITY "/%s", principal));
+
+        return entity && user->policy.kafka &&
+               (mr_tree_get(entity, MR_DISABLED) ||
+                mr_tree_get_bool(notice_of(user), NOTICE_NO_ACLS, false));
+}
+
+static Rights rights_of(const User *user) {
+        return user->policy.kafka
+                       ? rights_in_spec(user->policy.kafka, user_principal(user), user->arena)
+                       : RIGHTS_OF_ACLS;
+}
+
+bool user_gets_all_rights(const User *user) {
+        return rights_of(user) == RIGHTS_ALL;
+}
+
+bool user_await_node(const User *user) {
+        const Rights rights = user->resource->is_deleted ? RIGHTS_OF_ACLS : rights_of(user);
+        const char *principal = user_principal(user);
+
+        IN_FORCE_EACH (one, user->facts, rights > RIGHTS_OF_ACLS ? user->policy.kafka : NULL) {
+                if (rights_on_node(&one, principal) >= rights)
+                        continue;
+                const char *why =
+                        rights == RIGHTS_UNLESS_ACL ? "with " EVERYONE_OPTION
+                        : ((const KafkaSpec *) user->policy.kafka->spec)->kafka->authorization
+                                ? "with it as a super user"
+                                : "without an authorizer";
+                mr_parts_await(user->out->parts, user->facts, "RightsWaitForRoll",
+                               "the former ACLs of %s stay until all nodes of %s have restarted %s",
+                               user->name, user->policy.cluster, why);
+                mr_remark(user->facts, MR_LATER,
+                          "the former ACLs of %s stay until all nodes have restarted %s",
+                          user->name, why);
+                recheck(user);
+                return true;
+        }
+        return false;
+}
+
+bool user_leave_acls(User *user, const char *principal) {
+        if (mr_tree_get(mr_tree_get(notice_of(user), NOTICE_RECORDED), principal))
+                return false;
+        user->leaving = principal;
+        recheck(user);
+        return true;
+}
+
+/* --- the note */
+
+static const MrEntity *planned(const User *user, const char *kind) {
+        PART_EACH (part, user->out->parts, MR_PART_ENTITY)
+                if (!kind || mr_streq(part->entity.kind, kind))
+                        return &part->entity;
+        return NULL;
+}
+
+/* Whether only a person can end the wait of its ACLs. */
+static bool is_refused(const User *user, bool has_ended) {
+        const char *principal = user_principal(user);
+        const MrEntity *entity = planned(user, ACL_ENTITY);
+
+        if (user_check_acls(user->resource, NULL) < 0 ||
+            (user->policy.team &&
+             (user_why_acls_refused(user) ||
+              (user->foreign && !mr_tree_find(user->old, "manages.acls", false)))))
+                return true;
+        if (!user->policy.has_acls || user_acls_are_off(user, principal) ||
+            mr_facts_entity(user->facts, ACL_ENTITY, principal).unknown)
+                return has_ended && !user_is_inherited(user);
+        if (!entity || !entity->pending)
+                return has_ended;
+        return user->held ? !mr_facts_entity(user->facts, PASSWORD_ENTITY, user->name).unknown
+                          : user_why_quotas_refused(user) ||
+                                    mr_facts_entity(user->facts, QUOTA_ENTITY, user->name).owner;
+}
+
+static AclState state_of(const User *user, bool has_ended) {
+        const MrEntity *entity = planned(user, ACL_ENTITY);
+        const bool is_stored = entity && entity->wanted == entity->found &&
+                               mr_streq(entity->name, user_principal(user));
+
+        if (!user->spec->authorization)
+                return entity ? ACLS_CLEARING : ACLS_ABSENT;
+        if (!is_stored && is_refused(user, has_ended))
+                return ACLS_REFUSED;
+        if (user_allows_anything(user))
+                return is_stored ? ACLS_STORED : ACLS_WAITING;
+        return is_stored ? ACLS_CLEARED : ACLS_CLEARING;
+}
+
+/* A certificate or a token outlasts its KafkaUser, so only ACLs can stop it. */
+static const char *kept_access(const User *user) {
+        const char *why = NULL;
+
+        if (!user->policy.kafka || user_has_type(user->spec, USER_SCRAM_SHA_512))
+                return NULL;
+        if (user_gets_all_rights(user))
+                why = ((const KafkaSpec *) user->policy.kafka->spec)->kafka->authorization
+                              ? "while it is in superUsers"
+                              : "until the cluster uses ACLs";
+        IN_FORCE_EACH (one, user->facts, why ? NULL : user->policy.kafka)
+                if (rights_on_node(&one, user_principal(user)) == RIGHTS_ALL)
+                        why = "until the nodes have restarted";
+        if (!why)
+                return NULL;
+        return mr_arena_strf(user->arena,
+                             user_has_type(user->spec, USER_TLS)
+                                     ? "clients lose the Secret of %s, but a copy of its "
+                                       "certificate keeps all rights %s"
+                                     : "%s loses its ACLs and quotas, but keeps all rights %s",
+                             user->resource->name, why);
+}
+
+void user_tell_cluster(const User *user, bool has_ended) {
+        MrNotes *notes = mr_parts_notes(user->out->parts);
+        const char *principal = user_principal(user);
+        const bool is_deleted = user->resource->is_deleted;
+
+        notes->kept_access = is_deleted ? kept_access(user) : NULL;
+        /* The other removals come first, because the user may still decline the deletion. */
+        if (user->leaving && !(is_deleted && planned(user, NULL)))
+                notes->note = mr_arena_strf(user->arena, "%s %s", acl_states[ACLS_LEAVING],
+                                            user->leaving);
+        else if (!is_deleted && !mr_facts_entity(user->facts, ACL_ENTITY, principal).owner)
+                notes->note = mr_arena_strf(user->arena, "%s %s",
+                                            acl_states[state_of(user, has_ended)], principal);
+        if (user->leaving && is_deleted)
+                desired_lacks(user->out, NULL,
+                              "Kafka cannot delete its ACLs now, so the status of the cluster "
+                              "records them first; to leave them in Kafka, annotate this resource "
+                              "with millrace.io/confirm-deletion=false");
+}

@@ -73,13 +73,11 @@ const Wait *plan_waitf(Plan *plan, Wait wait, const char *format, ...) {
         return plan_wait(plan, wait);
 }
 
-static Wait wait_of_approval(const Asked *asked) {
-        return (Wait){WAIT_APPROVAL, asked->reason, asked->subject, asked->message, asked->token};
-}
-
 const Wait *plan_approval_wait(Plan *plan, const MrFacts *facts, MrApproval approval) {
-        return plan_wait(
-                plan, wait_of_approval(approvals_ask(plan->arena, &plan->asked, facts, approval)));
+        const Asked *asked = approvals_ask(plan->arena, &plan->asked, facts, approval);
+
+        return plan_wait(plan, (Wait){WAIT_APPROVAL, asked->reason, asked->subject, asked->message,
+                                      asked->token});
 }
 
 const Asked *plan_asked(const Plan *plan) {
@@ -92,8 +90,9 @@ void plan_know_asked(Plan *plan, const Asked *asked) {
 
 const Wait *plan_operand_wait(Plan *plan, Wait wait) {
         for (const Asked *asked = plan->asked_by_operands; asked; asked = asked->next)
-                if (asked->message == wait.message)
-                        return plan_wait(plan, wait_of_approval(asked));
+                if (asked->message && wait.message && strstr(wait.message, asked->message))
+                        return plan_wait(plan, (Wait){WAIT_APPROVAL, asked->reason, asked->subject,
+                                                      wait.message, asked->token});
         return plan_wait(plan, wait);
 }
 

@@ -66,8 +66,8 @@ const MrManifest *plan_manifest(Plan *plan, const MrManifest *like, MrTree *take
 const Wait *plan_wait(Plan *plan, Wait wait);
 /* The same with a formatted message. */
 const Wait *plan_waitf(Plan *plan, Wait wait, const char *format, ...) _printf_(3, 4);
-/* The SDK gives an operand's wait as text. Returns the approval if mr_approval_wait() made the
- * message, and otherwise plan_wait(). */
+/* The SDK gives an operand's wait as text. If that text has a message of mr_approval_wait(), the
+ * wait carries that approval. */
 const Wait *plan_operand_wait(Plan *plan, Wait wait);
 /* The same for an objection to a step, with the reason "Unsafe". */
 const Wait *plan_objection(Plan *plan, const char *message);

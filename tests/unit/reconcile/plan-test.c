@@ -46,14 +46,16 @@ static void what_waits_is_not_ready(void **state _unused_) {
         assert_int_equal(plan_ready(plan), 15);
 }
 
-static void only_an_approvals_own_message_is_an_approval(void **state _unused_) {
+static void a_wait_that_quotes_an_approval_carries_it(void **state _unused_) {
         _cleanup_(plan_freep) Plan *plan = plan_new();
         const Asked approved = {.reason = "Loss"},
-                    open = {.reason = "Loss", .token = "t", .message = "w"};
+                    open = {.reason = "Loss", .token = "t", .message = "approve t"};
 
         plan_know_asked(plan, &open);
         assert_int_equal(plan_objection(plan, open.message)->kind, WAIT_APPROVAL);
-        assert_string_equal(plan_objection(plan, open.message)->token, "t");
+        assert_string_equal(plan_objection(plan, "a loss: approve t")->token, "t");
+        assert_string_equal(plan_objection(plan, "a loss: approve t")->message,
+                            "a loss: approve t");
         assert_int_equal(plan_objection(plan, "other")->kind, WAIT_HEALTH);
         plan_know_asked(plan, &approved);
         assert_null(plan_objection(plan, NULL));
@@ -100,7 +102,7 @@ static void what_is_secret_is_masked(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_empty_plan),
-                cmocka_unit_test(only_an_approvals_own_message_is_an_approval),
+                cmocka_unit_test(a_wait_that_quotes_an_approval_carries_it),
                 cmocka_unit_test(the_earliest_recheck_counts),
                 cmocka_unit_test(what_waits_is_not_ready),
                 cmocka_unit_test(manifests_print_with_their_content),

@@ -19,6 +19,7 @@ typedef struct Applier {
         Emitter *emitter;
         SecretSync *secrets;
         NodeRecords *records;
+        Review *review;
         Tenants *tenants;
         StepsEnded ended;
         void *userdata;

@@ -84,7 +84,9 @@ int batch_begin_edit(Batch *batch, MrError *err) {
 static void remove_annotations(Applier *applier, const MrResource *resource, MrStrings answered) {
         _cleanup_resource_ StoreResource stored = {};
 
-        if (answered.n == 0 || resource_is_paused(resource) ||
+        if (answered.n == 0 ||
+            !review_may_act(applier->review, cache_get(applier->cache, resource->kind->name,
+                                                       resource->ns, resource->name)) ||
             store_get(applier->args->store, resource->kind->name, resource->ns, resource->name,
                       &stored, NULL) < 0)
                 return;

@@ -225,7 +225,7 @@ void applier_ask_issuers(Applier *applier, Tracked *tracked, const Desire *desir
 
         if (tracked->applying)
                 drop_ended(tracked->applying->requests, tracked, desire);
-        if (resource->is_deleted || resource_is_paused(resource))
+        if (resource->is_deleted || !review_may_act(applier->review, tracked))
                 return;
         for (size_t i = 0; (manifest = mr_manifests_at(desire->wanted, i)); i++) {
                 if (!is_asked(manifest))

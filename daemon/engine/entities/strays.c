@@ -234,7 +234,7 @@ void system_judge_strays(System *system) {
                 return;
         system->has_new_strays = false;
         if (!are_all_tenants_known(system) || system->custody != CUSTODY_OURS ||
-            (system->cluster && resource_is_paused(system_resource(system))))
+            !review_may_act(tenants->review, system->cluster))
                 return;
         _cleanup_(pattern_freep) Pattern *ignored = ignored_pattern(system);
         for (size_t i = 0; i < system->inventory.n && n_imports < IMPORTS_MAX; i++) {

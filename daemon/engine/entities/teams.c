@@ -98,7 +98,7 @@ static bool may_write(System *system, const MrTree *changes) {
                 if (entry_is_awaited(system_entry(system, mr_tree_at(changes, i))))
                         return false;
         return system->is_surveyed && system->custody == CUSTODY_OURS && !system_trouble(system) &&
-               !resource_is_paused(system_resource(system));
+               review_may_act(system->tenants->review, system->cluster);
 }
 
 void system_follow_teams(System *system, const Desire *desire, const MrFacts *facts, Plan *plan) {

@@ -218,6 +218,7 @@ static void make_upper_modules(Engine *engine) {
                                     .emitter = engine->emitter,
                                     .secrets = &engine->secrets,
                                     .records = &engine->records,
+                                    .review = engine->review,
                                     .tenants = engine->tenants,
                                     .ended = engine_steps_ended,
                                     .userdata = engine};

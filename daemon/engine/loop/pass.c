@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/message-ids.h"
 #include "engine/entities/stalled.h"
+#include "engine/plan/guards.h"
 #include "engine/secrets/hand-over.h"
 #include "internal/effects.h"
 #include "internal/tenants.h"
@@ -26,7 +27,8 @@ typedef struct Pass {
         MrFacts *facts;
         Desire *desire;
         Plan *plan;
-        MrError unusable; /* why its hand-over cannot be read */
+        const char *reason; /* see Guarded */
+        MrError unusable;   /* why its hand-over cannot be read */
 } Pass;
 
 /* The results of a pass and of its hooks, beside a negative errno. */
@@ -187,9 +189,6 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         monitor_snapshot(&engine->monitor, tracked, pass->desire, pass->facts);
         monitor_note_plan(tracked, pass->plan);
         meter_note_pass(tracked, pass->desire, pass->facts);
-        system_follow_notes(tracked->system, pass->desire, pass->facts, pass->plan);
-        system_ask_pruning(tracked->system, pass->facts, pass->plan);
-        system_follow_teams(tracked->system, pass->desire, pass->facts, pass->plan);
         planner_record_approvals(tracked, pass->desire, pass->plan, pass->facts,
                                  pass->desire->status);
         status_report(&engine->reporter, tracked, pass->desire, pass->plan, pass->facts);
@@ -274,28 +273,25 @@ static bool needs_status(const Engine *engine, const Pass *pass) {
 static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         Tracked *tracked = pass->tracked;
         Plan *plan = pass->plan;
-        const char *reason =
-                tenant_guard_deletion(tracked->tenant, pass->desire, pass->facts, plan);
         /* A new tenant begins with its secrets, and the next pass has more to say. */
         bool is_too_early =
                 !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);
 
         tenant_set_finalizer(tracked->tenant, plan);
-        tenant_await_nodes(tracked->tenant, plan);
         bool is_needed = needs_status(engine, pass);
         if (plan_ready(plan) == 0)
                 engine_clear_failure(tracked);
         planner_record_approvals(tracked, pass->desire, plan, pass->facts, pass->desire->status);
         if (!tenant_keeps_status(tracked->tenant, pass->facts) && (is_needed || !is_too_early))
                 status_report_tenant(&engine->reporter, tracked, pass->desire, plan, pass->facts,
-                                     reason);
+                                     pass->reason);
         /* Requests to the system leave after the commit that ends the time slice. Other steps begin
          * at once, and a change must know whether the platform has its status. */
         if (is_needed || plan_has_ready(plan, ~STEP_BIT(MR_VERB_CREATE), STEP_ANY) ||
             plan_has_ready(plan, STEP_ANY, ~STEP_BIT(MR_CARRIER_SYSTEM)))
                 status_commit(engine->writer);
         tracked_set_settled(tracked, plan_size(plan) == 0 && pass->desire->recheck_sec == 0);
-        if (reason || (plan_size(plan) == 0 && !facts_entities_have(pass->facts, "unknown")))
+        if (pass->reason || (plan_size(plan) == 0 && !facts_entities_have(pass->facts, "unknown")))
                 workqueue_set_asked(tracked, false);
         bool waits =
                 is_needed && !observer_has_status(engine->observer, &tracked->document->resource);
@@ -377,7 +373,9 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         r = hooks->follow(engine, &pass, err);
         if (r != PASS_GOES_ON)
                 return r;
-        limiter_guard(engine->emitter, tracked, pass.plan);
+        Guarded guarded = {tracked, pass.facts, pass.desire, pass.plan};
+        planner_guard(&engine->planner, IN_REPORT, &guarded);
+        pass.reason = guarded.reason;
         r = hooks->report(engine, &pass, err);
         recheck_approved(tracked, pass.desire);
         keep_plan(engine, &pass);

@@ -4,6 +4,7 @@ core_sources += files(
   'change.c',
   'facts.c',
   'follow.c',
+  'guards.c',
   'kept-claims.c',
   'lent.c',
   'plan.c',

@@ -3,15 +3,12 @@
 #include <assert.h>
 #include <errno.h>
 
-#include "environment.h"
+#include "guards.h"
 #include "internal/certificates.h"
 #include "model/annotations.h"
-#include "model/file-grace.h"
 #include "private.h"
-#include "reconcile/order/machine-stop.h"
 #include "reconcile/order/renew.h"
 #include "reconcile/report/advice.h"
-#include "reconcile/transfer/take-over/take-over.h"
 
 const char *planner_pause_reason(const Planner *planner, const Tracked *tracked) {
         const char *refusal = cache_refusal(planner->cache, tracked);
@@ -70,24 +67,6 @@ static int make_desire_with_claims(Planner *planner, Tracked *tracked, MrFacts *
         return r;
 }
 
-/* In its grace time a deleted tenant loses only entities that its file can bring back. */
-static void keep_data_and_keys(const Planner *planner, const MrResource *resource, Plan *plan) {
-        const char *end = file_grace_end(resource->tree);
-
-        if (!end || !resource->is_deleted || !resource->kind->about_kind)
-                return;
-        const MrTenantOps *ops =
-                registry_operand_of(planner->args->registry, resource->kind)->tenants;
-        const Wait *waits =
-                plan_waitf(plan, (Wait){WAIT_TIME, REASON_FILE_REMOVED}, FILE_GRACE_TEXT, end);
-        for (size_t i = 0; i < plan_size(plan); i++) {
-                const MrManifest *manifest = plan_at(plan, i)->manifest;
-                if (manifest && (manifest->carrier != MR_CARRIER_SYSTEM ||
-                                 mr_streq(manifest->kind, ops->data_entity)))
-                        plan_hold_step(plan, i, waits);
-        }
-}
-
 static int make_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
                      Plan **ret_plan, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
@@ -131,27 +110,8 @@ static int make_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire 
                 return -ENODATA;
         }
         if (r >= 0)
-                renew_hold_others(&input, *ret_plan);
-        if (r >= 0)
-                keep_data_and_keys(planner, resource, *ret_plan);
-        if (r >= 0 && !tracked->tenant && !tracked->instead && mr_environment(facts)->machines)
-                hosts_note_stops(planner->hosts, tracked,
-                                 machine_stops(&input, (*ret_desire)->parts, *ret_plan));
-        if (r >= 0)
-                planner_explain(planner, tracked, *ret_desire, facts, *ret_plan);
-        if (r >= 0)
-                review_guard(planner->review, tracked, *ret_desire, facts, *ret_plan);
-        if (r >= 0)
-                procedures_guard(planner->procedures, tracked, &input, *ret_desire, *ret_plan);
-        if (r >= 0)
-                take_over_guard(resource, facts, *ret_desire, *ret_plan);
-        if (r >= 0)
-                renew_warn(&input, *ret_plan, (*ret_desire)->wanted);
-        if (r >= 0 && tracked->tenant && !tracked->instead)
-                procedures_request(planner->procedures, tracked, facts,
-                                   input.paused || review_is_open(planner->review, tracked)
-                                           ? NULL
-                                           : (*ret_desire)->request);
+                planner_guard(planner, tracked->instead ? IN_PREVIEW : IN_PASS,
+                              &(Guarded){tracked, facts, *ret_desire, *ret_plan, &input});
         return r;
 }
 

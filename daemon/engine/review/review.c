@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "engine/monitor/monitor.h"
+#include "model/annotations.h"
 #include "model/file-grace.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
@@ -142,6 +143,12 @@ bool review_is_of_old_state(const Review *review) {
 
 bool review_is_open(const Review *review, const Tracked *tracked) {
         return mark_of(review, PLAN_PREFIX, tracked->key);
+}
+
+bool review_may_act(const Review *review, const Tracked *tracked) {
+        return !tracked ||
+               !(resource_is_paused(&tracked->document->resource) ||
+                 cache_refusal(review->cache, tracked) || review_is_open(review, tracked));
 }
 
 bool review_holds_pruning(Review *review, const Tracked *cluster) {

@@ -25,6 +25,10 @@ bool review_begin(Review *review);
 /* Whether the state went back without a restore, and a resource is still under review. */
 bool review_is_of_old_state(const Review *review);
 bool review_is_open(const Review *review, const Tracked *tracked);
+/* Whether the daemon may write anything for the resource now: it is not paused, refused or under
+ * review. Guards hold the steps of its plan for the same causes, and each other writer asks here.
+ * NULL stands for a standalone cluster. */
+bool review_may_act(const Review *review, const Tracked *tracked);
 /* Entities that were made after the backup have no resource. So the first pruning of a cluster
  * after a restore needs a confirmation. */
 bool review_holds_pruning(Review *review, const Tracked *cluster);

@@ -29,6 +29,7 @@ sim_tests += [
   'fleet',
   'full-disks',
   'going-on',
+  'guards',
   'host-add',
   'ids',
   'inputs',
@@ -112,7 +113,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
 sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
   'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'room', 'slips', 'stops',
-  'clones']
+  'clones', 'guards']
 sim_longest = ['commits', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',

@@ -126,6 +126,53 @@ static void an_old_retention_waits_for_consent(void **state) {
         assert_string_equal(in_kafka(sim, "Topic", "t", RETENTION), "60000");
 }
 
+static void a_topic_that_only_waits_for_its_own_approval_leaves_the_review(void **state) {
+        Sim *sim = *state;
+
+        sim_patch(sim, "Kafka", "c", ANNOTATION("millrace.io/topic-sync", "two-way"));
+        put(sim, TOPIC, "t", "");
+        settle(sim);
+        Store *backup = back_up(sim);
+        sim_delete(sim, TOPIC, "t");
+        sweep(sim);
+        restore(sim, backup);
+        assert_string_equal(reviewed(sim, "items"), "[]");
+        assert_true(sim_is_stored(sim, TOPIC, "t"));
+        assert_true(sim_approve(sim, TOPIC, "t", "DeleteResource"));
+        sweep(sim);
+        assert_false(sim_is_stored(sim, TOPIC, "t"));
+}
+
+static void a_review_shows_another_approval_and_does_not_give_it(void **state) {
+        Sim *sim = *state;
+
+        put(sim, TOPIC, "t", "");
+        sim_patch(sim, TOPIC, "t", "metadata: {labels: {millrace.io/imported: 'true'}}");
+        settle(sim);
+        sim_delete(sim, TOPIC, "t");
+        restore(sim, back_up(sim));
+        assert_has(reviewed(sim, "items[0].steps[0].waits"), "millctl approve kafkatopic t");
+        assert_null(strstr(reviewed(sim, "items[0].steps[0].waits"), "needs your review"));
+        assert_int_equal(consent(sim, "[KafkaTopic/default/t]"), 0);
+        sweep(sim);
+        assert_non_null(sim_entity(sim, "Topic", "t"));
+}
+
+static void a_missing_file_ends_no_review_even_without_a_grace_time(void **state) {
+        Sim *sim = *state;
+
+        restore(sim, back_up_short_retention(sim));
+        assert_int_equal(
+                sqlite3_exec(sim->store->db,
+                             "UPDATE resources SET source = 'file:/t.yaml' WHERE name = 't'", NULL,
+                             NULL, NULL),
+                SQLITE_OK);
+        assert_true(store_delete_file_resource(sim->store, TOPIC, "default", "t", NULL) >= 0);
+        sweep(sim);
+        assert_has(reviewed(sim, "items[0].steps"), "remove");
+        assert_non_null(sim_entity(sim, "Topic", "t"));
+}
+
 static void a_review_has_a_token_that_only_a_new_spec_changes(void **state) {
         Sim *sim = *state;
         Store *backup = back_up(sim);
@@ -553,6 +600,9 @@ int main(void) {
                 TENANT_TEST(many_added_rules_hide_no_removed_one),
                 TENANT_TEST(a_backup_that_matches_needs_no_consent),
                 TENANT_TEST(an_old_retention_waits_for_consent),
+                TENANT_TEST(a_topic_that_only_waits_for_its_own_approval_leaves_the_review),
+                TENANT_TEST(a_review_shows_another_approval_and_does_not_give_it),
+                TENANT_TEST(a_missing_file_ends_no_review_even_without_a_grace_time),
                 TENANT_TEST(a_review_has_a_token_that_only_a_new_spec_changes),
                 TENANT_TEST(a_cluster_that_does_not_answer_ends_no_review),
                 TENANT_TEST(revoked_access_stays_revoked_and_a_correction_ends_the_review),

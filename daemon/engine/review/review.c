@@ -162,11 +162,13 @@ void review_allow_pruning(Review *review, const Tracked *cluster) {
 
 /* --- the comparison */
 
-/* A step on the resource itself follows what runs. A step without an object only names a wait. */
+/* A step on the resource itself follows what runs, so it needs no review unless it waits. A step
+ * without an object only names a wait. */
 static bool changes_anything(const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                if (step->manifest ? step->manifest->carrier != MR_CARRIER_RESOURCE : !!step->node)
+                if (step->manifest ? step->manifest->carrier != MR_CARRIER_RESOURCE || step->waits
+                                   : !!step->node)
                         return true;
         }
         return false;
@@ -191,14 +193,27 @@ static bool is_leaving(const Tracked *tracked) {
         return tracked->document->resource.is_deleted || file_grace_end(tracked->document->tree);
 }
 
+/* Whether a user has deleted the resource by a command. A missing file is no decision. */
+static bool is_deleted_by_user(const Review *review, const Tracked *tracked) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        return tracked->document->resource.is_deleted && !file_grace_end(tracked->document->tree) &&
+               (tracked->instead ||
+                (store_get_key(review->args->store, tracked->key, &stored, NULL) >= 0 &&
+                 !mr_starts_with(stored.source, "file:")));
+}
+
 /* Why the plan may lack steps, or NULL. A lost host must not keep its cluster under review, so a
  * ready node stands for its siblings. */
 static const char *why_unknown(const Tracked *tracked, const Desire *desire, const MrFacts *facts,
                                Plan *plan) {
         const MrNodeHealth *lack = desire_health_of(desire, NULL);
 
+        if (tracked->document->resource.is_deleted)
+                return changes_anything(plan) || plan_size(plan) == 0 ? NULL
+                                                                      : plan_at(plan, 0)->waits;
         if (is_leaving(tracked))
-                return tracked->document->resource.is_deleted ? NULL : "its file is missing";
+                return "its file is missing";
         if (lack && !lack->is_ready)
                 return lack->waits;
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
@@ -290,9 +305,12 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
         /* A procedure has passes without a step. */
         bool differs = changes_anything(plan) || desire->procedure.kind || desire->request;
         const char *unknown = why_unknown(tracked, desire, facts, plan);
+        /* An update of the spec is compared in the next pass. */
+        bool matches =
+                !differs && !unknown && !plan_has_ready(plan, STEP_BIT(MR_VERB_UPDATE), STEP_ANY);
         /* A deletion that comes after the first plan is a new command of the user. */
-        if ((is_leaving(tracked) && !mr_tree_get_bool(mark, "deleted", true)) ||
-            (plan_size(plan) == 0 && !unknown && !differs)) {
+        if (matches ||
+            (!mr_tree_get_bool(mark, "deleted", true) && is_deleted_by_user(review, tracked))) {
                 if (!tracked->instead)
                         set_mark(review, PLAN_PREFIX, tracked->key, false);
                 return;
@@ -332,6 +350,23 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
 
 /* --- the local API */
 
+/* The step then shows only the other approvals that it needs, which the review does not give. */
+static void keep_other_approvals(MrTree *step) {
+        const MrTree *waits = mr_tree_get(step, "waitsFor");
+        _cleanup_buf_ MrBuf text = {};
+
+        for (size_t i = 0; i < mr_tree_size(waits); i++) {
+                const MrTree *wait = mr_tree_at(waits, i);
+                if (mr_tree_get(wait, "token") &&
+                    !mr_streq(mr_tree_get_string(wait, "reason"), REASON))
+                        mr_buf_printf(&text, "%s%s", text.size > 0 ? "; " : "",
+                                      mr_tree_get_string(wait, "message"));
+        }
+        mr_tree_remove(step, "waits");
+        mr_tree_remove(step, "waitsFor");
+        mr_tree_set_string(step, "waits", text.data);
+}
+
 static void add_item(const Tracked *tracked, const MrTree *mark, MrTree *items) {
         MrTree *item = mr_tree_append(items, mr_tree_new_map());
         const char *unknown = tracked->error ? tracked->error : mr_tree_get_string(mark, "unknown");
@@ -343,10 +378,8 @@ static void add_item(const Tracked *tracked, const MrTree *mark, MrTree *items) 
         mr_tree_set_string(item, "procedure", mr_tree_get_string(mark, "procedure"));
         worst_copy(differs ? tracked->worst : NULL, item);
         MrTree *steps = differs ? mr_tree_set(item, "steps", tracked_steps(tracked)) : NULL;
-        for (size_t i = 0; i < mr_tree_size(steps); i++) {
-                mr_tree_remove(mr_tree_at(steps, i), "waits");
-                mr_tree_remove(mr_tree_at(steps, i), "waitsFor");
-        }
+        for (size_t i = 0; i < mr_tree_size(steps); i++)
+                keep_other_approvals(mr_tree_at(steps, i));
 }
 
 /* The owners of nodes that the state does not know, as the keys of a map. */

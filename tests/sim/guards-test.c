@@ -134,6 +134,21 @@ static bool starts_all_the_time(Sim *sim) {
         return sim->n_actions > 40;
 }
 
+/* A new daemon plans the cluster before its users. */
+static void turn_acls_on(Sim *sim) {
+        sim_apply(sim, SPEC("512m") "  entityOperator: {userOperator: {}}\n");
+        put(sim, USER, "bob", SCRAM ACLS("{resource: {type: topic, name: t}, operations: [Read]}"));
+        sim_run(sim, 120 * SIM_SEC);
+        sim_stop(sim);
+        sim_patch(sim, CLUSTER, "spec: {kafka: {authorization: {type: simple}}}");
+        sim_start(sim);
+}
+
+static bool refuses_the_user(Sim *sim) {
+        return any_broker_runs(sim, "authorizer.class.name") && !any_broker_runs(sim, "User:bob") &&
+               !sim_entity(sim, "ACL", "User:bob");
+}
+
 static void add_strays(Sim *sim) {
         sim_patch(sim, CLUSTER, ANNOTATION("millrace.io/stray-users", "prune"));
         for (char name[] = "a"; *name < 'f'; (*name)++)
@@ -208,6 +223,7 @@ static const Held cases[] = {
         {"procedure", CLUSTER, scale_down_unsaved, has_moved_data, save_statuses},
         {"way back", CLUSTER, upgrade_while_reversible, is_upgraded_and_reversible},
         {"repeats", CLUSTER, break_a_broker, starts_all_the_time},
+        {"tenants first", CLUSTER, turn_acls_on, refuses_the_user, .is_new = true},
         {"pruning", CLUSTER, add_strays, has_pruned, approve_pruning},
         {"teams", CLUSTER, tighten_a_team, has_revoked, approve_excess},
         {"deletions", TOPIC, "t", delete_an_imported_topic, lacks_the_topic, approve_deletion},

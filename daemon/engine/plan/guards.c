@@ -71,7 +71,7 @@ static void slow_repeats(Planner *planner, Guarded *g) {
         limiter_guard(planner->emitter, g->tracked, g->plan);
 }
 
-static void follow_tenants(Planner *planner _unused_, Guarded *g) {
+static void await_tenants(Planner *planner _unused_, Guarded *g) {
         system_follow_notes(g->tracked->system, g->desire, g->facts, g->plan);
 }
 
@@ -108,7 +108,7 @@ const Guard guards[] = {
          .only_notes = true},
         {"request", pass_request_on, IN_PASS | OF_TENANT | IF_ANY, .only_notes = true},
         {"repeats", slow_repeats, IN_REPORT | OF_ANY | IF_ANY},
-        {"notes of tenants", follow_tenants, IN_REPORT | OF_CLUSTER | IF_ANY, .only_notes = true},
+        {"tenants first", await_tenants, IN_REPORT | OF_CLUSTER | IF_ANY},
         {"pruning", confirm_pruning, IN_REPORT | OF_CLUSTER | IF_ANY},
         {"teams", confirm_excess, IN_REPORT | OF_CLUSTER | IF_ANY},
         {"deletions", confirm_deletions, IN_REPORT | OF_TENANT | IF_ANY},

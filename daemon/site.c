@@ -146,6 +146,7 @@ static const ApiOps api_ops = {
         .file_errors = api_file_errors,
         .approve = engine_approve,
         .withdraw = engine_withdraw,
+        .set_applying = engine_set_applying,
         .review = engine_review,
         .backups_changed = engine_backups_changed,
         .logs = api_logs,

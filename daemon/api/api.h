@@ -79,6 +79,9 @@ typedef struct ApiOps {
                        const char *token, MrError *err);
         int (*withdraw)(Engine *engine, const char *ns, const MrTree *what, MrTree **ret,
                         MrError *err);
+        /* As engine_set_applying(). */
+        bool (*set_applying)(Engine *engine, const char *ns, const char *id, bool is_of_tenants,
+                             bool is_open);
         /* Returns a list of maps {path, message}. */
         MrTree *(*file_errors)(void *userdata);
         /* As engine_review() and engine_backups_changed(). */

@@ -29,6 +29,8 @@ const Route api_routes[] = {
         {"POST", OWN "/{ns}/undeletions", ROLE_EDIT, 0, api_handle_undeletions},
         {"POST", OWN "/{ns}/reserve-releases", ROLE_EDIT, 0, api_handle_reserve_releases},
         {"POST", OWN "/{ns}/logs", ROLE_EDIT, ROUTE_READS, api_handle_logs},
+        {"PUT DELETE", OWN "/{ns}/applies/{name}", ROLE_EDIT, ROUTE_READS | ROUTE_TEAM,
+         api_handle_applies},
         {"POST", OWN "/previews", ROLE_EDIT, ROUTE_READS | ROUTE_FILTERS | ROUTE_TEAM,
          api_handle_previews},
         {"GET", OWN "/distributions", ROLE_VIEW, 0, api_handle_distributions},

@@ -89,6 +89,10 @@ int engine_approve(Engine *engine, const char *kind, const char *ns, const char 
  * name} for all requests and unused approvals of a resource. Returns a list of maps, each {action,
  * node} or {token}. Fails if there is nothing to withdraw. */
 int engine_withdraw(Engine *engine, const char *ns, const MrTree *what, MrTree **ret, MrError *err);
+/* Begins, renews or ends an apply of several resources. Meanwhile the namespace gets no pass, or
+ * only its tenants get none. Returns false if the namespace has too many applies. */
+bool engine_set_applying(Engine *engine, const char *ns, const char *id, bool is_of_tenants,
+                         bool is_open);
 /* A backup was made, or the standbys have changed. */
 void engine_backups_changed(Engine *engine);
 int engine_health(Engine *engine, bool ready, MrError *err);

@@ -25,7 +25,7 @@ typedef enum RouteFlags {
         ROUTE_FILTERS = 1U << 2,
         /* The answer tells of other namespaces than the path's, so limited users are refused. */
         ROUTE_ALL_NAMESPACES = 1U << 3,
-        /* It changes nothing although it is a POST, so it is not logged. */
+        /* It stores nothing although it is no GET, so it is not logged. */
         ROUTE_READS = 1U << 4,
         /* The handler honors dryRun. Other writes refuse it. */
         ROUTE_DRY_RUN = 1U << 5,

@@ -97,6 +97,21 @@ void api_handle_holds(Call *call) {
         delete_hold(call);
 }
 
+/* A team must not hold a cluster that shares its namespace. */
+void api_handle_applies(Call *call) {
+        const Api *api = call->api;
+
+        if (!mr_is_object_name(call->ns) || !mr_is_object_name(call->name))
+                return call_fail(call, 400, "name the namespace and the apply like objects");
+        if (!api->ops->set_applying)
+                return call_fail(call, 501, "applies cannot be announced here");
+        if (!api->ops->set_applying(api->engine, call->ns, call->name,
+                                    call->caller.role == ROLE_TEAM, call_is(call, "PUT")))
+                return call_fail(call, 429, "too many applies are under way in %s; try again",
+                                 call->ns);
+        answer_success(call, 200, call_is(call, "PUT") ? "passes wait" : "passes go on");
+}
+
 void api_handle_restarts(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;

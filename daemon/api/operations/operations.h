@@ -34,6 +34,8 @@ void api_handle_reviews(Call *call);
 /* {items: resources, write}: returns their plans and stores nothing. `write` is apply, the default,
  * update or delete. The answer repeats it, because earlier releases ignore it. */
 void api_handle_previews(Call *call);
+/* PUT begins or renews an apply of several resources, and DELETE ends it. */
+void api_handle_applies(Call *call);
 /* Gives each plan of a preview its `summary`. */
 void api_add_summaries(MrTree *plans);
 /* GET returns {text, hasSecrets, source, resource}. POST takes such a text and returns {spec,

@@ -2,12 +2,18 @@
  * nothing is half-applied. */
 
 #include <errno.h>
+#include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/deadline.h"
 #include "ctl/ctl-api.h"
 #include "ctl/losses.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+
+/* The daemon ends an apply that was not renewed for 30 seconds. */
+#define RENEW_USEC (5 * UINT64_C(1000000))
 
 /* The metadata that users set, plus the generation, which counts their other changes. */
 static MrTree *what_users_change(const MrTree *object) {
@@ -82,20 +88,64 @@ static int apply_one(Ctl *ctl, const Document *document, MrTree *warnings, MrErr
         return 0;
 }
 
+/* The paths that keep the daemon from acting on a part of the documents, as a set. Tenants of one
+ * kind do not depend on each other, so the daemon works on thousands while the rest arrives. */
+static MrTree *announcements_of(const Documents *documents) {
+        _cleanup_free_ char *id = mr_strf("%d-%" PRIu64, getpid(), now_usec());
+        MrTree *targets = mr_tree_new_map();
+        bool are_related = false;
+
+        for (size_t i = 1; i < documents->n; i++)
+                are_related |=
+                        !documents->items[i]->resource.kind->about_kind ||
+                        documents->items[i]->resource.kind != documents->items[0]->resource.kind;
+        for (size_t i = 0; are_related && i < documents->n; i++) {
+                _cleanup_free_ char *target =
+                        api_own_target(documents->items[i]->resource.ns, "applies", id, NULL);
+                mr_tree_set(targets, target, NULL);
+        }
+        return targets;
+}
+
+/* An earlier daemon lacks the route, and each write reports a missing right itself. */
+static int announce(Ctl *ctl, const char *method, const MrTree *targets, MrError *err) {
+        for (size_t i = 0; i < mr_tree_size(targets); i++) {
+                _cleanup_error_ MrError why = MR_ERROR_INIT;
+                _cleanup_reply_ ApiReply reply = {};
+                int r = api_call(ctl, method, mr_tree_key(targets, i), NULL, NULL, &reply, &why);
+                if (r < 0 && (reply.status == 0 || reply.status == 429)) {
+                        mr_error_move(err, &why);
+                        return r;
+                }
+        }
+        return 0;
+}
+
 int apply_documents(Ctl *ctl, const Documents *documents) {
-        _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list();
+        _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list(),
+                                        *targets = announcements_of(documents);
+        _cleanup_error_ MrError unended = MR_ERROR_INIT;
+        Deadline renewal = {};
         int code = CTL_OK;
 
         ctl_warn_of_documents(ctl, documents);
         for (size_t i = 0; i < documents->n; i++) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
 
+                if (deadline_left_usec(renewal) == 0) {
+                        if (announce(ctl, "PUT", targets, &err) < 0) {
+                                code = ctl_fail(ctl, &err);
+                                break;
+                        }
+                        renewal = deadline_in(RENEW_USEC);
+                }
                 if (apply_one(ctl, documents->items[i], warnings, &err) < 0) {
                         code = ctl_fail(ctl, &err);
                         if (err.kind == MR_TRANSIENT) /* The daemon is unreachable. */
                                 break;
                 }
         }
+        (void) announce(ctl, "DELETE", targets, &unended);
         ctl_print_warnings(ctl, warnings);
         return code;
 }

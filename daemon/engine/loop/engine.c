@@ -22,6 +22,16 @@ void engine_backups_changed(Engine *engine) {
         workqueue_add_all(engine->queue, NULL, NULL, 0, "the backups changed");
 }
 
+bool engine_set_applying(Engine *engine, const char *ns, const char *id, bool is_of_tenants,
+                         bool is_open) {
+        const ApplyScope scope = is_of_tenants ? APPLY_OF_TENANTS : APPLY_OF_ALL;
+
+        if (is_open)
+                return workqueue_begin_apply(engine->queue, scope, ns, id);
+        workqueue_end_apply(engine->queue, scope, ns, id);
+        return true;
+}
+
 /* Sends the line for `systemctl status millraced` when it changes. Each line wakes systemd, so a
  * long queue of tenants sends one a second. */
 static void notify_state(Engine *engine, CacheCounts counts) {

@@ -1,4 +1,5 @@
 core_sources += files(
+  'applies.c',
   'queue.c',
   'timers.c',
 )

@@ -47,7 +47,9 @@ struct WorkQueue {
         List lanes[_LANE_MAX];
         /* Tenants that need an observation: too many to skip for each pass. */
         List parked, parked_asked;
-        unsigned n_asked; /* passes of LANE_ASKED since the last routine check */
+        List in_apply;                     /* resources that wait for the end of an apply */
+        MrTree *applies[_APPLY_SCOPE_MAX]; /* namespace → id → its deadline; may be NULL */
+        unsigned n_asked;                  /* passes of LANE_ASKED since the last routine check */
         List jobs;
         size_t n_tenant_jobs;
         uint64_t tenant_timer_usec; /* the earliest timer of a tenant; 0: none */
@@ -55,3 +57,11 @@ struct WorkQueue {
         uint64_t all_usec;          /* when all resources were last queued */
         uint64_t new_needs;         /* the oldest observation that a new resource may use */
 };
+
+/* queue.c: moves a resource into the list that it waits in. */
+void queue_place(WorkItem *item);
+
+/* applies.c */
+bool queue_is_in_apply(const WorkItem *item);
+uint64_t queue_next_apply_usec(const WorkQueue *queue); /* 0: none is open */
+void queue_expire_applies(WorkQueue *queue);

@@ -17,6 +17,8 @@ WorkQueue *workqueue_new(const EngineArgs *args, ResourceCache *cache, Observer 
 
 void workqueue_free(WorkQueue *queue) {
         assert(queue->jobs.n == 0 && !workqueue_has_tenants(queue));
+        for (ApplyScope scope = 0; scope < _APPLY_SCOPE_MAX; scope++)
+                mr_tree_free(queue->applies[scope]);
         free(queue);
 }
 
@@ -48,6 +50,8 @@ static bool needs_observation(const WorkItem *item) {
 static List *list_of(const WorkItem *item) {
         WorkQueue *queue = item->queue;
 
+        if (queue_is_in_apply(item))
+                return &queue->in_apply;
         if (item->priority != PRIORITY_TENANT)
                 return &queue->queued[item->priority];
         if (needs_observation(item))
@@ -57,7 +61,7 @@ static List *list_of(const WorkItem *item) {
         return &queue->lanes[item->is_asked ? LANE_ASKED : LANE_ROUTINE];
 }
 
-static void place(WorkItem *item) {
+void queue_place(WorkItem *item) {
         List *list = list_of(item);
 
         if (item->entry.in == list)
@@ -91,7 +95,7 @@ void workqueue_add(const Tracked *tracked, unsigned flags, const char *why) {
                 return;
         if (!item->entry.in)
                 log_item(tracked, "is queued because", why);
-        place(item);
+        queue_place(item);
         workqueue_wake(item->queue);
 }
 
@@ -150,7 +154,7 @@ void workqueue_set_priority(const Tracked *tracked, Priority priority) {
         if (!tracked->tenant)
                 tracked->work->priority = priority;
         if (tracked->work->entry.in)
-                place(tracked->work);
+                queue_place(tracked->work);
 }
 
 bool workqueue_is_asked(const Tracked *tracked) {
@@ -160,15 +164,15 @@ bool workqueue_is_asked(const Tracked *tracked) {
 void workqueue_set_asked(const Tracked *tracked, bool is_asked) {
         tracked->work->is_asked = is_asked;
         if (tracked->work->entry.in)
-                place(tracked->work);
+                queue_place(tracked->work);
 }
 
 void workqueue_observed(WorkQueue *queue) {
         queue->observed_usec = now_usec();
         LIST_EACH (WorkItem, item, &queue->parked_asked)
-                place(item);
+                queue_place(item);
         LIST_EACH (WorkItem, item, &queue->parked)
-                place(item);
+                queue_place(item);
         workqueue_wake(queue);
 }
 
@@ -226,6 +230,8 @@ static const char *common_wait(const WorkQueue *queue, Priority priority) {
 }
 
 static const char *own_wait(const WorkItem *item) {
+        if (item->entry.in == &item->queue->in_apply)
+                return "the rest of an apply";
         if (item->retry_usec > 0 && now_usec() < item->retry_usec)
                 return "its backoff to end";
         return has_job(item) ? "its steps to end" : NULL;
@@ -292,7 +298,8 @@ bool workqueue_is_pending(const Tracked *tracked) {
 }
 
 bool workqueue_has_tenants(const WorkQueue *queue) {
-        size_t n = queue->parked.n + queue->parked_asked.n + queue->n_tenant_jobs;
+        size_t n =
+                queue->parked.n + queue->parked_asked.n + queue->in_apply.n + queue->n_tenant_jobs;
 
         for (Lane lane = 0; lane < _LANE_MAX; lane++)
                 n += queue->lanes[lane].n;
@@ -353,4 +360,5 @@ void workqueue_log_waits(const WorkQueue *queue) {
                 log_waits(queue, &queue->lanes[lane]);
         log_waits(queue, &queue->parked_asked);
         log_waits(queue, &queue->parked);
+        log_waits(queue, &queue->in_apply);
 }

@@ -27,6 +27,8 @@ enum {
         WORK_READ = 1 << 1,    /* a tenant's entities are read again */
 };
 
+typedef enum ApplyScope { APPLY_OF_ALL, APPLY_OF_TENANTS, _APPLY_SCOPE_MAX } ApplyScope;
+
 /* Steps that run in the background. A job may outlive its resource. */
 typedef struct WorkJob {
         ListEntry entry;
@@ -70,6 +72,10 @@ void workqueue_resync(WorkQueue *queue, const char *why);
 /* Keeps it out of the queue until workqueue_resume(). */
 void workqueue_suspend(const Tracked *tracked, const char *what);
 void workqueue_resume(const Tracked *tracked, unsigned flags, const char *why);
+/* The namespace gets no pass until the apply ends, or until it has not been begun again for 30
+ * seconds. Returns false if the namespace has too many applies. */
+bool workqueue_begin_apply(WorkQueue *queue, ApplyScope scope, const char *ns, const char *id);
+void workqueue_end_apply(WorkQueue *queue, ApplyScope scope, const char *ns, const char *id);
 Priority workqueue_priority(const Tracked *tracked);
 /* Does nothing for a tenant. */
 void workqueue_set_priority(const Tracked *tracked, Priority priority);
@@ -92,7 +98,7 @@ bool workqueue_is_ready(const Tracked *tracked);
 void workqueue_take(const Tracked *tracked);
 /* Whether another pass is sure to follow. */
 bool workqueue_is_pending(const Tracked *tracked);
-/* Whether any tenant is queued or has a job. */
+/* Whether any tenant is queued or has a job, or an apply may still bring one. */
 bool workqueue_has_tenants(const WorkQueue *queue);
 /* Whether the last observation began after it was queued. */
 bool workqueue_is_observed(const Tracked *tracked);

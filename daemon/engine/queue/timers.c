@@ -100,6 +100,7 @@ uint64_t workqueue_next_usec(const WorkQueue *queue) {
                 else if (is_unsettled(tracked))
                         next = earlier_usec(next, unsettled_usec(queue));
         }
+        next = earlier_usec(next, queue_next_apply_usec(queue));
         return earlier_usec(next, future(observer_retry_usec(queue->observer), now));
 }
 
@@ -120,6 +121,7 @@ static uint64_t expire_timers(const TrackedList *list, unsigned flags, uint64_t 
 void workqueue_expire(WorkQueue *queue) {
         uint64_t now = now_usec(), soonest = now + TIMER_GRAIN_USEC;
 
+        queue_expire_applies(queue);
         if (now >= resync_usec(queue)) {
                 queue->all_usec = now;
                 observer_refresh(queue->observer);

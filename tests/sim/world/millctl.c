@@ -165,6 +165,7 @@ int sim_millctl(Sim *sim, SimApiServer *server, const char *line, MrBuf *out) {
                                    .discard = engine_discard,
                                    .leftovers = engine_list_kept,
                                    .approve = engine_approve,
+                                   .set_applying = engine_set_applying,
                                    .withdraw = engine_withdraw};
         _cleanup_free_ char *words = mr_strf("millctl %s", line);
         FILE *file = fopencookie(out, "w", (cookie_io_functions_t){.write = collect});

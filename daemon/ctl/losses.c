@@ -148,9 +148,10 @@ static size_t add(MrTree *batch, const Document *document) {
         return mr_tree_size(items);
 }
 
-/* A cluster, its pools and its Secrets make sense only together. */
-static void preview_clusters(Losses *losses, const Documents *documents) {
-        _cleanup_(mr_tree_freep) MrTree *batch = mr_tree_new_map();
+/* A cluster, its pools and its Secrets make sense only together. Returns them as a batch, which is
+ * empty if none has changed. */
+static MrTree *changed_clusters(Losses *losses, const Documents *documents) {
+        MrTree *batch = mr_tree_new_map();
         bool has_change = false;
 
         for (size_t i = 0; i < documents->n && !has_change; i++)
@@ -159,18 +160,25 @@ static void preview_clusters(Losses *losses, const Documents *documents) {
         for (size_t i = 0; has_change && i < documents->n; i++)
                 if (!documents->items[i]->resource.kind->about_kind)
                         (void) add(batch, documents->items[i]);
-        preview(losses, batch);
+        return batch;
 }
 
-static void preview_tenants(Losses *losses, const Documents *documents) {
-        _cleanup_(mr_tree_freep) MrTree *batch = mr_tree_new_map();
+/* Each batch has the changed clusters, because a topic may rely on a new default. */
+static void preview_all(Losses *losses, const Documents *documents) {
+        _cleanup_(mr_tree_freep) MrTree *clusters = changed_clusters(losses, documents);
+        const size_t n_clusters = mr_tree_size(mr_tree_get(clusters, "items"));
 
-        for (size_t i = 0; i < documents->n; i++)
-                if (documents->items[i]->resource.kind->about_kind &&
-                    is_changed(losses, documents->items[i]) &&
-                    add(batch, documents->items[i]) == BATCH_MAX)
-                        preview(losses, batch);
-        preview(losses, batch);
+        for (size_t i = 0; i < documents->n;) {
+                _cleanup_(mr_tree_freep) MrTree *batch = mr_tree_copy(clusters);
+                const size_t first = i, n_missed = losses->n_missed;
+                for (size_t n = 0; i < documents->n && n < n_clusters + BATCH_MAX; i++)
+                        if (documents->items[i]->resource.kind->about_kind &&
+                            is_changed(losses, documents->items[i]))
+                                n = add(batch, documents->items[i]);
+                preview(losses, batch);
+                if (first > 0 && losses->n_missed > n_missed)
+                        losses->n_missed -= n_clusters;
+        }
 }
 
 static Losses losses_begin(Ctl *ctl, const char *write) {
@@ -193,8 +201,7 @@ void losses_warn(Ctl *ctl, const Documents *documents) {
         _cleanup_(losses_end) Losses losses = losses_begin(ctl, "apply");
 
         losses.lists = documents->n > READ_SINGLY_MAX ? mr_tree_new_map() : NULL;
-        preview_clusters(&losses, documents);
-        preview_tenants(&losses, documents);
+        preview_all(&losses, documents);
 }
 
 void losses_warn_of_edit(Ctl *ctl, const Document *document) {

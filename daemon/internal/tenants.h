@@ -15,10 +15,12 @@
 /* --- A status may be older than the system, as after a restore. Where the system differs from what
  * the status recorded, a write that destroys or revives something waits for an approval. */
 
-/* The path of a map in a cluster's status. It has the defaults that are in force although the spec
- * has others. The view of each tenant has it under MR_DEFAULTS. */
+/* The path of a map in a cluster's status. It lists the values in force for each default of its
+ * tenants. The view of each tenant has it under MR_DEFAULTS, once the cluster had a pass. */
 #define MR_DEFAULTS "defaults"
 #define MR_DEFAULTS_PATH "inForce." MR_DEFAULTS
+/* True in the view if a command makes the change, so that it does not wait for a new default. */
+#define MR_AT_ONCE "at_once"
 
 /* A platform adds this annotation to a referenced Secret that has gone back to an older version. */
 #define MR_RESTORED_ANNOTATION "millrace.io/restored"

@@ -2,6 +2,7 @@ library_sources += files(
   'adoption.c',
   'annotation-table.c',
   'approvals.c',
+  'arrival.c',
   'artifacts.c',
   'assumed.c',
   'ca-key-rule.c',

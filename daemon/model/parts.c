@@ -11,6 +11,7 @@
 #include "awaited.h"
 #include "core-work.h"
 #include "drains.h"
+#include "internal/arrival.h"
 #include "internal/certificates.h"
 #include "internal/reach.h"
 #include "internal/sharing.h"
@@ -70,6 +71,7 @@ struct MrParts {
         WorkList *work;
         MrShared shared;
         MrNotes tenant_notes;
+        MrAwaits awaits;
         bool guards_drains;
         Drain *drains;
 };
@@ -131,6 +133,10 @@ MrShared *mr_parts_shared(MrParts *parts) {
 
 MrNotes *mr_parts_notes(MrParts *parts) {
         return &parts->tenant_notes;
+}
+
+MrAwaits *mr_parts_awaits(MrParts *parts) {
+        return &parts->awaits;
 }
 
 MrParts *mr_parts_free(MrParts *parts) {

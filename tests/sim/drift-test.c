@@ -65,7 +65,7 @@ static void approve(Sim *sim, const char *kind, const char *name, const char *re
 
 static void change(Sim *sim, const char *kind, const char *name, const char *spec) {
         put(sim, kind, name, spec);
-        sim_run(sim, 5 * SIM_SEC);
+        sim_run(sim, 35 * SIM_SEC);
         assert_ready(sim, kind, name);
 }
 

@@ -11,6 +11,7 @@ sim_tests += [
   'cluster-stop',
   'commits',
   'crash',
+  'defaults',
   'deletions',
   'disks',
   'drift',

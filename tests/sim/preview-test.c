@@ -44,8 +44,8 @@ static void a_preview_is_what_follows(void **state) {
         } changes[] = {
                 {"c", SPEC("640m")},
                 {"c", METADATA("c") "    replicas: 2\n    jvmOptions: {\"-Xmx\": 640m}\n"
-                                    "    config: {log.retention.ms: 1000000}\n"},
-                {"c", METADATA("c") "    replicas: 3\n"},
+                                    "    config: {log.retention.ms: -1}\n"},
+                {"c", METADATA("c") "    replicas: 3\n    config: {log.retention.ms: -1}\n"},
                 {"d", METADATA("d") "    replicas: 1\n"},
         };
         Sim *sim = *state;

@@ -85,6 +85,7 @@ static MrFacts *facts_of(const MrTree *change, const Document *cluster) {
         tree_carry(mr_tree_need_map(mr_tree_need_map(view, "entities"), key), "found", change,
                    "found");
         mr_tree_set_bool(view, "read_only", true);
+        mr_tree_set_bool(view, MR_AT_ONCE, true);
         if (cluster) {
                 facts_add_resource(facts, &cluster->resource);
                 tree_carry(view, MR_DEFAULTS, mr_tree_find(cluster->tree, "status.inForce", false),

@@ -72,6 +72,7 @@ void tracked_free(Tracked *tracked) {
         document_free(tracked->document);
         mr_tree_free(tracked->followed);
         mr_tree_free(tracked->secrets);
+        mr_tree_free(tracked->arrival.unwritten);
         mr_tree_free(tracked->steps);
         mr_tree_free(tracked->worst);
         mr_tree_free(tracked->losses);

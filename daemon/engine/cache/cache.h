@@ -5,6 +5,7 @@
  * A key is in the cache at most once. There may be tens of thousands of tenants, so they have a
  * list of their own, and a tenant has its document only during a pass. */
 
+#include "base/deadline.h"
 #include "base/log.h"
 #include "crypto/certificate-memo.h"
 #include "engine/args.h"
@@ -18,6 +19,14 @@ typedef struct ResourceCache ResourceCache;
 typedef struct System System;
 typedef struct Tenant Tenant;
 
+/* See entities/arrival.h. */
+typedef struct TrackedArrival {
+        int64_t generation; /* of the last edit that a pass has seen */
+        Deadline end;       /* of the time for the rest of that commit */
+        MrTree *unwritten;  /* the set of MrAwaits.unwritten; may be NULL */
+        bool is_unplanned;  /* a tenant that had no pass over the newest specs */
+} TrackedArrival;
+
 typedef struct Tracked {
         ResourceCache *cache;
         char *key;          /* "Kafka/default/my-cluster" */
@@ -28,6 +37,7 @@ typedef struct Tracked {
         Document *document;       /* NULL while what is stored cannot be decoded */
         const Documents *instead; /* in a preview, what replaces the stored documents */
         uint64_t arrived_usec;    /* when it appeared, or one of its members changed */
+        TrackedArrival arrival;
 
         /* What its passes have read. */
         MrTree *followed; /* map "Secret/NS/NAME" → null: data of users */

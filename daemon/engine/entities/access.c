@@ -198,6 +198,15 @@ static void set_custody(System *system, Custody custody, const char *reason) {
         workqueue_wake(system->tenants->queue);
 }
 
+/* `defaults` may be NULL. */
+static void set_defaults(System *system, const MrTree *defaults) {
+        _cleanup_(mr_tree_freep) MrTree *old = system->defaults;
+
+        system->defaults = defaults ? mr_tree_copy(defaults) : mr_tree_new_map();
+        if (old && !mr_tree_equal(old, system->defaults))
+                system_wake_unsettled(system);
+}
+
 static void follow_creation(System *system, const Desire *desire) {
         if (!system->is_new || system->down)
                 return;
@@ -227,9 +236,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
                     mr_parts_relocation(desire->parts)->tenants_wait);
         meter_note_transfer(cluster, system->custody == CUSTODY_MOVING);
         system->sweep_ms = desire->sweep_ms;
-        const MrTree *defaults = mr_tree_find(desire->status, MR_DEFAULTS_PATH, false);
-        mr_tree_free(system->defaults);
-        system->defaults = defaults ? mr_tree_copy(defaults) : NULL;
+        set_defaults(system, mr_tree_find(desire->status, MR_DEFAULTS_PATH, false));
         system_connect(system, access, down);
         system_follow_starts(system, desire, facts, view);
         follow_creation(system, desire);

@@ -1,5 +1,6 @@
 core_sources += files(
   'access.c',
+  'arrival.c',
   'deletions.c',
   'inventory.c',
   'kept-secrets.c',

@@ -7,9 +7,11 @@
 #include "attempts.h"
 #include "base/clock.h"
 #include "base/message-ids.h"
+#include "engine/entities/arrival.h"
 #include "engine/entities/stalled.h"
 #include "engine/plan/guards.h"
 #include "engine/secrets/hand-over.h"
+#include "internal/arrival.h"
 #include "internal/effects.h"
 #include "internal/tenants.h"
 #include "private.h"
@@ -172,7 +174,7 @@ static bool may_end_anything(const Pass *pass) {
 static bool is_settled(const Pass *pass) {
         const Views *views = monitor_views(pass->tracked);
 
-        if (plan_size(pass->plan) > 0)
+        if (plan_size(pass->plan) > 0 || mr_parts_awaits(pass->desire->parts)->brief)
                 return false;
         return mr_effects(pass->desire->parts).rests ||
                (desire_all_ready(pass->desire) && !desire_progress(pass->desire) &&
@@ -256,6 +258,7 @@ static int prepare_tenant(Engine *engine, Pass *pass, MrError *err) {
 
 static int follow_tenant(Engine *engine _unused_, Pass *pass, MrError *err _unused_) {
         tenant_schedule(pass->tracked->tenant, pass->desire, pass->facts);
+        arrival_note_pass(pass->tracked, pass->desire);
         return PASS_GOES_ON;
 }
 

@@ -123,6 +123,7 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
 /* A tenant is decoded only for its passes. */
 static void take_tenant(Engine *engine, Tracked *tracked) {
         tenants_stored(engine->tenants, tracked);
+        tracked->arrival.is_unplanned = true;
         planner_binding_stored(&engine->planner, tracked);
         engine_clear_failure(tracked);
         tracked_set_settled(tracked, false);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "engine/entities/arrival.h"
 #include "internal/certificates.h"
 #include "internal/clocks.h"
 #include "internal/effects.h"
@@ -324,6 +325,7 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         planner_add_approvals(planner, tracked, facts);
         planner_add_users(tracked, facts);
         planner_add_proven(tracked, facts);
+        arrival_add_facts(planner->tenants, tracked, facts);
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))
                 views_add_facts(monitor_views(tracked), facts);

@@ -107,6 +107,11 @@ static void add_tenant(const Pass *pass, MrTree *view) {
         if (!resource->is_deleted ||
             !mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "false"))
                 owned = paper_pass_owned(pass, arena);
+        const MrTree *defaults =
+                cluster ? mr_tree_find(cluster->status, MR_DEFAULTS_PATH, false) : NULL;
+        if (cluster && cluster->status)
+                mr_tree_set(view, MR_DEFAULTS,
+                            defaults ? mr_tree_copy(defaults) : mr_tree_new_map());
         listing_add_facts(pass);
         for (size_t i = 0; i < owned.n; i++) {
                 const char *key =

@@ -17,6 +17,7 @@
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/config/ciphers.h"
+#include "plugins/kafka/config/defaults.h"
 #include "plugins/kafka/config/logging.h"
 #include "plugins/kafka/config/metrics.h"
 #include "plugins/kafka/config/minimum.h"
@@ -408,6 +409,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         frozen_guard_retention(&cluster, ret);
         options_hold_restarts(&cluster, &ret->health);
         minimum_guard(&cluster, ret);
+        defaults_guard(&cluster, ret);
         ret->health.roll = kafka_pace(&cluster);
         kafka_serving(&cluster, ret);
         if (!kafka_has_effect(&cluster, KAFKA_NO_FINDINGS))
@@ -419,6 +421,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_status(&cluster, ret->status);
         option_changes_record(&cluster, ret->status);
         overrides_record(&cluster, ret->status);
+        defaults_record(&cluster, ret->status);
         tiered_record(&cluster, ret->status);
         listeners_state_changes(&cluster, ret);
         losses_state(&cluster, ret->parts);

@@ -2,6 +2,8 @@ kafka_sources += files(
   'authorization-change.c',
   'authorization.c',
   'ciphers.c',
+  'defaults-wait.c',
+  'defaults.c',
   'entity.c',
   'logging.c',
   'metrics.c',

@@ -111,6 +111,13 @@ static const char *value_now(const Override *o, const KafkaNode *node) {
         return top ? top : file_value(o, node);
 }
 
+const char *overrides_value_now(const KafkaCluster *cluster, const KafkaNode *node,
+                                const Retention *option) {
+        const Override o = override_of(cluster, option, NULL);
+
+        return value_now(&o, node);
+}
+
 const char *overrides_value_lost(const KafkaCluster *cluster, const KafkaNode *node,
                                  const Retention *option, const char *next) {
         Override o = override_of(cluster, option, NULL);
@@ -405,35 +412,12 @@ static void record(const Override *o, MrTree *status) {
                 is_used = is_used || top_value(o, node);
                 note_broker(o, node, &values);
                 is_settled =
-                        is_settled && is_seen(o, node) && mr_streq(value_now(o, node), o->goal);
+                        is_settled && is_running(o, node) && mr_streq(value_now(o, node), o->goal);
         }
         for (size_t i = 0; !is_settled && i < o->had.n; i++)
                 note(o, &values, o->had.items[i]);
         if (is_used || values.n > 1)
                 set_list(mr_tree_need_map(status, OVERRIDES_STATUS_KEY), o->option->key, &values);
-}
-
-/* Tells topics which other values than the spec's are in force. A view lacks all options for a
- * moment after each write, so the last answer stays until a broker is seen. */
-static void record_defaults(const Override *o, const MrTree *old, MrTree *status) {
-        const MrTree *last =
-                mr_tree_get(mr_tree_find(old, MR_DEFAULTS_PATH, false), o->option->topic_key);
-        MrStrings others = {};
-        bool is_any_seen = false;
-
-        for (size_t i = 0; i < o->cluster->n_nodes; i++) {
-                const KafkaNode *node = &o->cluster->nodes[i];
-                if (!is_running(o, node))
-                        continue;
-                is_any_seen = true;
-                if (!mr_streq(value_now(o, node), o->goal))
-                        note(o, &others, value_now(o, node));
-        }
-        for (size_t i = 0; !is_any_seen && i < mr_tree_size(last); i++)
-                note(o, &others, mr_tree_string(mr_tree_at(last, i)));
-        if (others.n > 0)
-                set_list(mr_tree_need_map(mr_tree_need_map(status, EFFECT_RECORD), MR_DEFAULTS),
-                         o->option->topic_key, &others);
 }
 
 void overrides_record(const KafkaCluster *cluster, MrTree *status) {
@@ -448,7 +432,6 @@ void overrides_record(const KafkaCluster *cluster, MrTree *status) {
                             mr_tree_copy(mr_tree_get(old, OVERRIDES_STATUS_KEY)));
         for (size_t i = 0; (option = retention_at(i)); i++) {
                 Override o = override_of(cluster, option, old);
-                record_defaults(&o, old, status);
                 if (!is_stopped)
                         record(&o, status);
                 else if (!inherited_keeps(cluster, option->key))

@@ -16,6 +16,9 @@ void overrides_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, 
                             MrPairs *restart);
 /* Records the values that the spec has had, for as long as a broker may use them. */
 void overrides_record(const KafkaCluster *cluster, MrTree *status);
+/* The value that a running broker uses. NULL: it is unknown. */
+const char *overrides_value_now(const KafkaCluster *cluster, const KafkaNode *node,
+                                const Retention *option);
 /* The value in the file of a running broker, if `next` keeps less than that and than any override.
  * Otherwise NULL. */
 const char *overrides_value_lost(const KafkaCluster *cluster, const KafkaNode *node,

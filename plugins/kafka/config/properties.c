@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "authorization.h"
+#include "defaults.h"
 #include "internal/kafka-rules.h"
 #include "metrics.h"
 #include "options.h"
@@ -431,6 +432,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         inherited_add_options(cluster, node, &writer.pairs);
         frozen_keep_retention(cluster, node, &writer.pairs, &result.restart);
         overrides_keep_in_file(cluster, node, &writer.pairs, &result.restart);
+        defaults_keep_in_file(cluster, node, &writer.pairs);
         set_log_dirs(&writer);
         set_addresses(&writer, parts);
         if (node->mode != MODE_ZOOKEEPER)

@@ -55,35 +55,31 @@ const char *topic_value_in(MrArena *arena, const KafkaPolicy *policy, const MrPa
                         NULL);
 }
 
-/* Brokers may have other defaults than their spec. A change goes from the one that keeps most to
- * the one that keeps least. */
+/* A change starts from the loosest default that a broker runs. It ends at that of their spec,
+ * because defaults.c lets it wait for that. */
 static const char *at_worst(const TopicChange *change, const Option *option, bool is_before,
                             MrArena *arena) {
         const char *own = mr_pairs_get(is_before ? &change->merge->kafka : &change->merge->target,
                                        option->key),
-                   *worst = in_force(arena, change->policy, option, own);
-        const Retention *retention = retention_of_topic(option->key);
-        const MrTree *others =
-                mr_tree_get(mr_tree_get(mr_facts_view(change->facts, MR_SYSTEM_VIEW), MR_DEFAULTS),
-                            option->key);
+                   *by_spec = in_force(arena, change->policy, option, own);
 
-        for (size_t i = 0; retention && !own && worst && i < mr_tree_size(others); i++) {
-                const char *other = mr_tree_string(mr_tree_at(others, i));
-                if (is_before ? retention_loses(retention, other, worst)
-                              : retention_loses(retention, worst, other))
-                        worst = other;
-        }
-        return worst;
+        if (own || !change->policy->kafka ||
+            !(is_before || ((const KafkaSpec *) change->policy->kafka->spec)->inherited ||
+              mr_tree_get(mr_facts_view(change->facts, MR_SYSTEM_VIEW), MR_AT_ONCE)))
+                return by_spec;
+        return topic_running_default(change, option->key, !is_before, arena) ?: by_spec;
 }
 
 const char *topic_longer_default(const TopicChange *change, const char *key, MrArena *arena) {
         const Option *option = topic_option_find(key, NULL);
         const char *now = at_worst(change, option, true, arena);
+        const char *by_spec =
+                in_force(arena, change->policy, option, mr_pairs_get(&change->merge->kafka, key));
 
-        return mr_streq(now, in_force(arena, change->policy, option,
-                                      mr_pairs_get(&change->merge->kafka, key)))
-                       ? NULL
-                       : now;
+        return retention_of_topic(key) && by_spec &&
+                               retention_loses(retention_of_topic(key), now, by_spec)
+                       ? now
+                       : NULL;
 }
 
 bool topic_is_compacted(const TopicChange *change, MrArena *arena) {
@@ -176,12 +172,17 @@ static const char *risk_of(int64_t replicas, int64_t minimum) {
                                    : NULL;
 }
 
-static void state_replicas(const KafkaPolicy *policy, const char *name, const TopicMerge *merge,
-                           MrParts *parts) {
+static void state_replicas(const TopicChange *change, MrParts *parts) {
+        const KafkaPolicy *policy = change->policy;
+        const TopicMerge *merge = change->merge;
+        const char *name = change->name;
         int64_t before = number_of(mr_pairs_get(&merge->kafka, TOPIC_REPLICAS)),
                 after = number_of(topic_value_after(merge, TOPIC_REPLICAS)),
                 partitions = number_of(mr_pairs_get(&merge->kafka, TOPIC_PARTITIONS)),
-                old_minimum = minimum_of(policy, mr_pairs_get(&merge->kafka, MINIMUM)),
+                old_minimum =
+                        minimum_of(policy, mr_pairs_get(&merge->kafka, MINIMUM)
+                                                   ?: topic_running_default(change, MINIMUM, false,
+                                                                            mr_parts_arena(parts))),
                 minimum = minimum_of(policy, topic_value_after(merge, MINIMUM));
         const char *risk = risk_of(after, minimum), *unit = after == 1 ? "replica" : "replicas";
 
@@ -266,15 +267,6 @@ MrStrings topic_state_losses(const TopicChange *change, MrParts *parts) {
                         mr_strings_add(arena, &losing, field);
         }
         if (merge->sending.n > 0)
-                state_replicas(change->policy, change->name, merge, parts);
+                state_replicas(change, parts);
         return losing;
-}
-
-void topic_foresee(const KafkaPolicy *policy, const char *name, TopicMerge merge,
-                   const MrFacts *facts, MrParts *parts) {
-        const TopicChange change = {policy, name, &merge, facts, .is_recalled = true};
-
-        topic_merge(&merge, NULL, mr_parts_arena(parts));
-        topic_guard_state(&change, parts);
-        (void) topic_state_losses(&change, parts);
 }

@@ -1,5 +1,6 @@
 kafka_sources += files(
   'check.c',
+  'defaults.c',
   'deletion.c',
   'drift.c',
   'import.c',

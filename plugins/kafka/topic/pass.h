@@ -26,6 +26,12 @@ bool topic_has_base(const Topic *topic);
 MrPairs topic_fields_in_kafka(const Topic *topic);
 bool topic_spec_agrees(const Topic *topic, MrPairs fields);
 
+/* defaults.c. Tells the cluster which of its defaults must stay until the change is written. */
+void topic_need_defaults(const Topic *topic, const TopicChange *change);
+/* Takes out of `sending` what must wait for a default. If nothing else is left to send, it returns
+ * what the write waits for instead. */
+const char *topic_await_defaults(const Topic *topic, const TopicChange *change);
+
 /* deletion.c */
 void topic_delete(const Topic *topic);
 bool topic_was_deleted_in_kafka(const Topic *topic);

@@ -194,8 +194,8 @@ static const char *hold_minimum(const Topic *topic, TopicMerge *merge) {
         return NULL;
 }
 
-static void send_changes(const Topic *topic, TopicMerge *merge) {
-        const char *held = hold_minimum(topic, merge);
+static void send_changes(const Topic *topic, TopicMerge *merge, const char *held) {
+        held = held ?: hold_minimum(topic, merge);
         const MrTree *found = topic->fact.found;
         MrTree *wanted =
                 mr_parts_own(topic->out->parts, found ? mr_tree_copy(found) : mr_tree_new_map());
@@ -305,8 +305,10 @@ static void synchronize(const Topic *topic) {
                 topic_shape_state(&change, topic->out->parts);
         topic_merge(&merge, topic_is_known(topic) ? mr_tree_get(topic->old, "sync") : NULL,
                     topic->arena);
-        if (topic->fact.found)
+        if (topic->fact.found) {
                 topic_guard_state(&change, topic->out->parts);
+                topic_need_defaults(topic, &change);
+        }
         if (topic->policy.team && !topic_fits_budget(&change, topic->resource, topic->out))
                 return keep_status(topic);
         if (topic->fact.found)
@@ -316,13 +318,14 @@ static void synchronize(const Topic *topic) {
                 return keep_status(topic);
         if (topic_has_base(topic))
                 topic_guard_drift(&change, &losing, topic->fact.found, topic->out);
+        const char *waits = topic->fact.found ? topic_await_defaults(topic, &change) : NULL;
         topic_merge_record(&merge, mr_tree_need_map(status, "sync"));
         mr_tree_set_string(status, "topicName", topic->name);
         mr_tree_set_string(status, "topicId", mr_tree_get_string(topic->fact.found, "id"));
         mr_tree_set_string(status, "clusterId", topic->cluster_id);
         note_recreation(topic);
         warn(topic, &merge);
-        send_changes(topic, &merge);
+        send_changes(topic, &merge, waits);
         if (merge.taking.n > 0)
                 take_changes(topic, &merge);
 }
@@ -377,14 +380,22 @@ static bool is_foreign(const Topic *topic) {
         return true;
 }
 
+/* While Kafka cannot be read, the last agreed values stand for the topic. */
 static void wait_for_kafka(const Topic *topic) {
         const MrTree *agreed = mr_tree_get(mr_tree_get(topic->old, "sync"), "agreed");
 
         keep_status(topic);
-        if (topic->fact.unknown && mr_tree_size(agreed) > 0)
-                topic_foresee(&topic->policy, topic->name,
-                              merge_with(topic, mr_pairs_of(topic->arena, agreed)), topic->facts,
-                              topic->out->parts);
+        if (!topic->fact.unknown)
+                return;
+        TopicMerge merge = merge_with(topic, mr_pairs_of(topic->arena, agreed));
+        const TopicChange change = {&topic->policy, topic->name, &merge, topic->facts,
+                                    .is_recalled = true};
+        topic_merge(&merge, NULL, topic->arena);
+        if (mr_tree_size(agreed) > 0) {
+                topic_guard_state(&change, topic->out->parts);
+                (void) topic_state_losses(&change, topic->out->parts);
+        }
+        topic_need_defaults(topic, &change);
 }
 
 int topic_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {

@@ -103,9 +103,6 @@ typedef struct TopicChange {
 
 /* loss.c: states what the changes lose; see sdk/loss.h. Returns the fields that can lose data. */
 MrStrings topic_state_losses(const TopicChange *change, MrParts *parts);
-/* The same while Kafka cannot be read. `merge` has the spec and the last agreed values. */
-void topic_foresee(const KafkaPolicy *policy, const char *name, TopicMerge merge,
-                   const MrFacts *facts, MrParts *parts);
 /* The default that Kafka applies to the topic, if it keeps more than that of the brokers' spec. */
 const char *topic_longer_default(const TopicChange *change, const char *key, MrArena *arena);
 bool topic_is_compacted(const TopicChange *change, MrArena *arena);
@@ -114,6 +111,10 @@ const char *topic_value_in(MrArena *arena, const KafkaPolicy *policy, const MrPa
                            const char *key);
 /* The policy must have a Kafka. */
 const MrPairs *topic_broker_options(const KafkaPolicy *policy);
+
+/* defaults.c: the loosest or strictest default of an option that any broker runs, or NULL. */
+const char *topic_running_default(const TopicChange *change, const char *key, bool is_strictest,
+                                  MrArena *arena);
 
 /* drift.c: takes out of `sending` what would lose messages over a value that was never recorded.
  * That waits for an approval. `found` is the topic in Kafka. */

@@ -102,6 +102,18 @@ static bool has_namesakes(const MrTree *settings) {
         return false;
 }
 
+/* A listener gets another port. If a listener has that port, the two swap. */
+static void move_listener(Draw *d, MrTree *settings) {
+        _cleanup_free_ char *from = mr_strf("%d", 9092 + (int) sim_random(d->sim, 4)),
+                            *to = mr_strf("%d", 9092 + (int) sim_random(d->sim, 4));
+        _cleanup_(mr_tree_freep) MrTree *before = mr_tree_copy(settings);
+
+        mr_tree_remove(settings, from);
+        mr_tree_remove(settings, to);
+        tree_carry(settings, to, before, from);
+        tree_carry(settings, from, before, to);
+}
+
 /* Each setting of the subjects is drawn anew with this chance. The result is another valid set. */
 static MrTree *draw_settings(Draw *d, unsigned percent) {
         for (;;) {
@@ -109,6 +121,8 @@ static MrTree *draw_settings(Draw *d, unsigned percent) {
                 for (size_t i = 0; i < MR_ELEMENTS(table); i++)
                         if ((table[i].subjects & d->subjects) && sim_chance(d->sim, percent))
                                 draw_setting(d, &table[i], settings);
+                if ((d->subjects & LISTENERS) && sim_chance(d->sim, 20))
+                        move_listener(d, settings);
                 if (!has_namesakes(settings) && !mr_tree_equal(settings, d->settings))
                         return TAKE(settings);
         }

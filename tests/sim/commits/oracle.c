@@ -20,7 +20,7 @@
 #include "commits.h"
 #include "sim/world/messages/objects.h"
 
-#define REPAIR_USEC (60 * SIM_SEC)
+#define REPAIR_USEC (10 * SIM_SEC)
 
 static const char *const topics[] = {"orders", "pairs"};
 

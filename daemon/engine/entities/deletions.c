@@ -37,21 +37,38 @@ static size_t count_siblings(const Tenant *tenant) {
         return n;
 }
 
-/* Returns the burst of its kind, a map: n, total (tenants when it began), last (its latest time).
- */
+/* Its members may get their next pass only after a later burst has begun. */
+static void mark_as_large(const Tenant *member) {
+        TRACKED_EACH (tracked, cache_tenants(member->tenants->cache))
+                if (tracked->kind == member->tracked->kind &&
+                    tracked->tenant->system == member->system &&
+                    tracked->tenant->burst_usec == member->burst_usec)
+                        tracked->tenant->is_one_of_many = true;
+}
+
+/* Returns the latest burst of its kind, a map: n, total (tenants when it began), first and last
+ * (times), and large. */
 static const MrTree *join_burst(Tenant *tenant) {
         MrTree *burst = mr_tree_need_map(tenant->system->bursts, tenant->tracked->kind->name);
         uint64_t now = now_usec(), last = (uint64_t) mr_tree_get_int(burst, "last", 0);
 
-        if (tenant->is_counted)
+        if (tenant->burst_usec > 0)
                 return burst;
-        tenant->is_counted = true;
         if (last == 0 || now > last + GAP_USEC) {
-                mr_tree_set_int(burst, "n", 0);
+                burst = mr_tree_set(tenant->system->bursts, tenant->tracked->kind->name,
+                                    mr_tree_new_map());
+                mr_tree_set_int(burst, "first", (int64_t) now);
                 mr_tree_set_int(burst, "total", (int64_t) count_siblings(tenant));
         }
-        mr_tree_set_int(burst, "n", mr_tree_get_int(burst, "n", 0) + 1);
+        const int64_t n = mr_tree_get_int(burst, "n", 0) + 1;
+        mr_tree_set_int(burst, "n", n);
         mr_tree_set_int(burst, "last", (int64_t) now);
+        tenant->burst_usec = (uint64_t) mr_tree_get_int(burst, "first", 0);
+        tenant->is_one_of_many =
+                deletions_are_many((size_t) n, (size_t) mr_tree_get_int(burst, "total", 0));
+        if (tenant->is_one_of_many && !mr_tree_get_bool(burst, "large", false))
+                mark_as_large(tenant);
+        mr_tree_set_bool(burst, "large", tenant->is_one_of_many);
         return burst;
 }
 
@@ -222,9 +239,16 @@ const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const Mr
         /* A deletion joins a burst only when its grace time is over. */
         if (file_grace_end(resource->tree) && plan_size(plan) > 0 && plan_ready(plan) == 0)
                 return REASON_FILE_REMOVED;
-        if (!deletes(tenant, plan) || tenant->system->ops->deletes_at_once ||
+        /* A deletion during an outage counts when it arrives, and not when the cluster returns. */
+        const bool is_early = !deletes(tenant, plan) && tenant->is_deleted && tenant->system &&
+                              facts_entities_have(facts, "unknown");
+        if (!(is_early || deletes(tenant, plan)) || tenant->system->ops->deletes_at_once ||
             mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "true")) {
-                tenant->is_counted = false;
+                tenant->burst_usec = 0;
+                return NULL;
+        }
+        if (is_early) {
+                (void) join_burst(tenant);
                 return NULL;
         }
         /* The cluster may answer until its next pass, and its storage may be kept. */
@@ -239,9 +263,7 @@ const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const Mr
         if (mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) || is_listed(resource))
                 return hold_for_approval(tenant, desire, facts, plan);
         const MrTree *burst = join_burst(tenant);
-        if (why_protected(tenant, plan_arena(plan)) ||
-            deletions_are_many((size_t) mr_tree_get_int(burst, "n", 0),
-                               (size_t) mr_tree_get_int(burst, "total", 0)))
+        if (why_protected(tenant, plan_arena(plan)) || tenant->is_one_of_many)
                 return hold_for_approval(tenant, desire, facts, plan);
         uint64_t now = now_usec(),
                  pause = (uint64_t) mr_tree_get_int(burst, "last", 0) + PAUSE_USEC;

@@ -36,10 +36,11 @@ struct Tenant {
         bool is_read_only, is_unreadable, is_of_platform;
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
-                is_behind;  /* its last pass could not read an entity; because a node lags */
-        bool is_counted;    /* in a burst of deletions */
-        bool was_held;      /* its deletion has waited for an approval */
-        bool gives_up_copy; /* see tenant_keep_secrets() */
+                is_behind;   /* its last pass could not read an entity; because a node lags */
+        uint64_t burst_usec; /* when its burst of deletions began; 0: it is in none */
+        bool is_one_of_many; /* that burst is large */
+        bool was_held;       /* its deletion has waited for an approval */
+        bool gives_up_copy;  /* see tenant_keep_secrets() */
         bool is_kept; /* it is deleted, and the system has permanently refused to remove its entity
                        */
 };

@@ -77,8 +77,8 @@ static void on_connected(Stream *stream _unused_, void *userdata) {
         end_check(userdata, MR_PORT_OPEN);
 }
 
-static void on_closed(Stream *stream _unused_, const MrError *err _unused_, void *userdata) {
-        end_check(userdata, MR_PORT_SILENT);
+static void on_closed(Stream *stream, const MrError *err _unused_, void *userdata) {
+        end_check(userdata, stream_lacked_resources(stream) ? MR_PORT_UNDECIDED : MR_PORT_SILENT);
 }
 
 /* The stream would resolve the name too, but its failure must mean the port. */

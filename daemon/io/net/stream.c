@@ -54,7 +54,8 @@ struct Stream {
         sd_event_source *timer;
 
         unsigned n_entered; /* > 0 while one of our functions is on the stack */
-        bool is_freed;      /* free the memory when n_entered drops to 0 */
+        bool lacked_resources;
+        bool is_freed; /* free the memory when n_entered drops to 0 */
 };
 
 static void stream_attend(Stream *stream);
@@ -123,7 +124,13 @@ static void stream_close(Stream *stream, const MrError *err) {
         stream->ops->closed(stream, err, stream->userdata);
 }
 
+bool stream_lacked_resources(const Stream *stream) {
+        return stream->lacked_resources;
+}
+
 static void stream_close_failed(Stream *stream, int r, MrError *err) {
+        stream->lacked_resources =
+                r == -EMFILE || r == -ENFILE || r == -ENOBUFS || r == -ENOMEM || r == -ENOSPC;
         (void) mr_error_within(err, r, "%s", stream->peer);
         stream_close(stream, err);
 }

@@ -42,6 +42,9 @@ int stream_new(sd_event *event, const StreamArgs *args, Stream **ret, MrError *e
 /* Closes without a further callback. Takes and returns NULL. */
 Stream *stream_free(Stream *stream);
 DEFINE_CLEANUP(Stream *, stream_free);
+/* Whether it closed because this machine had no descriptor or memory for it. That says nothing
+ * about the peer. */
+bool stream_lacked_resources(const Stream *stream);
 /* Queues bytes. They are buffered until the stream connects, and dropped after it has closed. */
 void stream_write(Stream *stream, const void *data, size_t size);
 /* Returns what the peer presented in the handshake; see tls_session_shown(). Call it once

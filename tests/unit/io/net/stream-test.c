@@ -11,6 +11,7 @@
 #include <openssl/crypto.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "io/net/stream.h"
 #include "sdk/alloc.h"
@@ -118,6 +119,24 @@ static TlsClient *make_tls(const TestIdentity *own, const char *trust) {
 
         assert_int_equal(tls_client_new(&args, &tls, &err), 0);
         return tls;
+}
+
+static void a_lack_of_descriptors_is_no_fault_of_the_peer(void **state _unused_) {
+        struct rlimit usual;
+
+        assert_int_equal(getrlimit(RLIMIT_NOFILE, &usual), 0);
+        for (int lacks = 0; lacks < 2; lacks++) {
+                Trace trace = {};
+                trace_start(&trace, (StreamArgs){.host = "127.0.0.1", .port = 1});
+                assert_int_equal(setrlimit(RLIMIT_NOFILE,
+                                           lacks ? &(struct rlimit){0, usual.rlim_max} : &usual),
+                                 0);
+                assert_true(sd_event_loop(trace.event) >= 0);
+                assert_int_equal(setrlimit(RLIMIT_NOFILE, &usual), 0);
+                assert_non_null(trace.error);
+                assert_int_equal(stream_lacked_resources(trace.stream), lacks);
+                trace_done(&trace);
+        }
 }
 
 static void plain_bytes_come_back(void **state) {
@@ -368,6 +387,7 @@ static void bad_pem_is_named(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(plain_bytes_come_back),
+                cmocka_unit_test(a_lack_of_descriptors_is_no_fault_of_the_peer),
                 cmocka_unit_test(a_name_is_resolved),
                 cmocka_unit_test(a_bad_name_is_an_error),
                 cmocka_unit_test(freed_while_it_resolves),

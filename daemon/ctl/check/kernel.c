@@ -61,10 +61,11 @@ static void check_maps(Check *check) {
         if (limit < 0)
                 return check_add(check, CHECK_WARN, "check it as root: sysctl vm.max_map_count",
                                  "vm.max_map_count cannot be read");
-        check_add(check, limit < MAPS_NEEDED ? CHECK_WARN : CHECK_OK,
-                  "each log segment takes two maps, and a broker without maps dies; "
-                  "echo vm.max_map_count=262144 >> /etc/sysctl.d/60-millrace.conf; sysctl --system",
-                  "vm.max_map_count is %lld", (long long) limit);
+        check_add(
+                check, limit < MAPS_NEEDED ? CHECK_WARN : CHECK_OK,
+                "each log segment takes two maps, and a broker without maps dies; "
+                "echo vm.max_map_count=1048576 >> /etc/sysctl.d/60-millrace.conf; sysctl --system",
+                "vm.max_map_count is %lld", (long long) limit);
         if (used * 10 >= (size_t) limit * 8)
                 check_add(check, CHECK_FAIL, "raise vm.max_map_count before the process dies",
                           "a process uses %zu of %lld maps", used, (long long) limit);

@@ -8,6 +8,7 @@
 #define SOURCE_DYNAMIC_BROKER 2
 #define SOURCE_DYNAMIC_DEFAULT 3
 #define SOURCE_FILE 4
+#define SOURCE_DEFAULT 5
 
 /* Kafka calls every option of a single listener read-only, also those that can be altered. */
 static bool is_fixed(const char *name, const MrTree *entry) {
@@ -43,10 +44,49 @@ static void add_hidden(const MrTree *entry, const char *broker, MrTree *view) {
         }
 }
 
+/* The option's value in one source, under its own name. NULL if that source has none. */
+static const char *value_from(const MrTree *entry, int64_t source) {
+        const MrTree *synonyms = mr_tree_get(entry, "synonyms");
+
+        for (size_t i = 0; i < mr_tree_size(synonyms); i++) {
+                const MrTree *synonym = mr_tree_at(synonyms, i);
+                if (mr_tree_get_int(synonym, "source", 0) == source &&
+                    mr_streq(mr_tree_get_string(synonym, "name"),
+                             mr_tree_get_string(entry, "name")))
+                        return mr_tree_get_string(synonym, "value");
+        }
+        return NULL;
+}
+
+static void put(MrTree *view, const char *part, const char *broker, const MrTree *entry,
+                const char *value) {
+        if (value)
+                mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(view, part), broker),
+                                   mr_tree_get_string(entry, "name"), value);
+}
+
+/* A broker that cannot apply one override at its start ignores them all. The entry then has the
+ * value in force, and only a synonym has the stored one. */
+static void add_sources(const MrTree *entry, const char *broker, MrTree *view) {
+        const char *value = mr_tree_get_string(entry, "value"),
+                   *file = value_from(entry, SOURCE_FILE),
+                   *usual = value_from(entry, SOURCE_DEFAULT);
+        int64_t source = mr_tree_get_int(entry, "config_source", 0);
+
+        if (source == SOURCE_DYNAMIC_BROKER)
+                put(view, "overrides", broker, entry, value_from(entry, source) ?: value);
+        if (source == SOURCE_DYNAMIC_BROKER || source == SOURCE_DYNAMIC_DEFAULT)
+                put(view, "beneath", broker, entry, file ?: usual);
+        if (source == SOURCE_FILE)
+                put(view, "read", broker, entry, value);
+        if (file && !mr_streq(file, usual))
+                put(view, "usual", broker, entry, usual);
+}
+
 void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view) {
         MrTree *kept = mr_tree_need_map(mr_tree_need_map(view, "configs"), broker);
-        MrTree *overrides = mr_tree_need_map(mr_tree_need_map(view, "overrides"), broker);
 
+        mr_tree_need_map(mr_tree_need_map(view, "overrides"), broker);
         for (size_t i = 0; i < mr_tree_size(configs); i++) {
                 const MrTree *entry = mr_tree_at(configs, i);
                 const char *name = mr_tree_get_string(entry, "name"),
@@ -66,13 +106,7 @@ void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view)
                         add_hidden(entry, broker, view);
                 /* Without a value it falls back to another key, and can still be set. */
                 mr_tree_set(kept, name, mr_tree_new_string(value));
-                if (!value)
-                        continue;
-                if (mr_tree_get_int(entry, "config_source", 0) == SOURCE_DYNAMIC_BROKER)
-                        mr_tree_set_string(overrides, name, value);
-                if (mr_tree_get_int(entry, "config_source", 0) == SOURCE_FILE)
-                        mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(view, "read"), broker),
-                                           name, value);
+                add_sources(entry, broker, view);
         }
 }
 

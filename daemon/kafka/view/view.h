@@ -23,7 +23,10 @@
  *      behind: {ID: n}                messages that its replicas lack, if some are not in sync
  *      configs: {ID: {KEY: VALUE}}    dynamic options in force; null: falls back to another key
  *      overrides: {ID: {KEY: VALUE}}  those set at run time; ID "" has all cluster-wide defaults
+ *                                     These are the stored values, which a broker may be ignoring.
+ *      beneath: {ID: {KEY: VALUE}}    for each overridden option, the file's value or the default
  *      read: {ID: {KEY: VALUE}}       those from the broker's file
+ *      usual: {ID: {KEY: VALUE}}      Kafka's default, for each option that this file changes
  *      hidden: {ID: {KEY: VALUE}}     options of logs in that file, beneath an override or synonym
  *      fixed: {ID: {KEY: VALUE}}      a few read-only options in force; see configs.c
  *      remote_topics: {TOPIC: true}   those with remote.storage.enable, if any

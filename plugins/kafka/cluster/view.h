@@ -147,7 +147,8 @@ typedef struct ClusterView {
         SeenMembers observers;
         SeenPartitions partitions;
         SeenLeaders leaders;
-        SeenTrees configs, overrides, read, hidden, fixed, rates, disk_rates, loggers;
+        SeenTrees configs, overrides, beneath, read, usual, hidden, fixed, rates, disk_rates,
+                loggers;
         SeenTrees quotas, features, votes, registrations, controllers;
         SeenGroups log_dirs;
         SeenTrees offline_dirs;

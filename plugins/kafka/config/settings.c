@@ -11,6 +11,7 @@
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/rebalance/cordon.h"
 #include "providers.h"
 #include "retention.h"
 
@@ -58,6 +59,12 @@ static const char *next_size(MrArena *arena, const char *wanted, const char *cur
         return mr_arena_strf(arena, "%" PRId64, to);
 }
 
+static bool is_pool_size(const char *key) {
+        const Option *option = option_find(key, NULL);
+
+        return option && option->kind == KIND_THREADS;
+}
+
 MrPairs options_wanted(const KafkaCluster *cluster) {
         const KafkaServer *server = cluster->spec->kafka;
         MrPairs pairs = {};
@@ -93,9 +100,8 @@ static void add_broker_setting(const KafkaCluster *cluster, const KafkaNode *nod
         MrArena *arena = cluster->arena;
         const char *seen = mr_tree_get_string(configs_of(cluster, node), pair->key),
                    *value = option_as_reported(arena, pair->key, pair->value, seen);
-        const Option *option = option_find(option_of_listener(pair->key), NULL);
 
-        if (option && option->kind == KIND_THREADS)
+        if (is_pool_size(pair->key))
                 value = next_size(arena, value, seen);
         kafka_add_setting(cluster->raw_view,
                           (KafkaSetting){broker_scope(cluster, node), pair->key, value,
@@ -170,22 +176,54 @@ static bool is_over(const KafkaCluster *cluster, const MrPairs *wanted, const ch
                mr_streq(option_as_reported(cluster->arena, key, value, now), now);
 }
 
+/* The broker whose pool a cluster-wide override sizes. NULL while a broker has its own override,
+ * which goes first. */
+static const char *follower_of_shared(const KafkaCluster *cluster, const char *key) {
+        const char *first = NULL;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const char *id = kafka_id_text(cluster, cluster->nodes[i].id);
+                if (mr_tree_get(view_tree(cluster->raw_view->overrides, id), key))
+                        return NULL;
+                if (!first && configs_of(cluster, &cluster->nodes[i]))
+                        first = id;
+        }
+        return first;
+}
+
+/* A deletion resizes a thread pool too, so the override first comes near the value beneath it. */
+static void add_reset(const KafkaCluster *cluster, const char *id, const char *key,
+                      MrParts *parts) {
+        const ClusterView *view = cluster->raw_view;
+        KafkaSetting setting = {mr_arena_strf(cluster->arena, "broker/%s", id),
+                                mr_arena_strdup(cluster->arena, key)};
+
+        if (is_pool_size(key)) {
+                const char *broker = *id ? id : follower_of_shared(cluster, key);
+                if (!broker)
+                        return;
+                const char *goal = (*id ? shared_now(cluster, key) : NULL)
+                                           ?: mr_tree_get_string(view_tree(view->beneath, broker),
+                                                                 key),
+                           *now = mr_tree_get_string(view_tree(view->configs, broker), key);
+                goal = goal ? option_canonical(cluster->arena, key, goal) : NULL;
+                if (goal && !mr_streq(next_size(cluster->arena, goal, now), goal))
+                        setting.value = next_size(cluster->arena, goal, now);
+        }
+        kafka_add_setting(view, setting, parts);
+}
+
 /* Deletes overrides that the spec no longer has. Options outside the table, such as reassignment
  * throttles, belong to other tools and stay. */
 static void add_resets(const KafkaCluster *cluster, const MrPairs *wanted, const char *id,
                        MrParts *parts) {
         const MrTree *overrides = view_tree(cluster->raw_view->overrides, id);
-        const char *scope = mr_arena_strf(cluster->arena, "broker/%s", id);
 
         for (size_t i = 0; i < mr_tree_size(overrides); i++) {
                 const char *key = mr_tree_key(overrides, i);
                 if (option_is_dynamic(key, cluster->version) && !is_limit(cluster, key) &&
                     !retention_of_broker(key) && is_over(cluster, wanted, id, key))
-                        kafka_add_setting(cluster->raw_view,
-                                          (KafkaSetting){scope,
-                                                         mr_arena_strdup(cluster->arena, key), NULL,
-                                                         false},
-                                          parts);
+                        add_reset(cluster, id, key, parts);
         }
 }
 
@@ -206,8 +244,32 @@ static void add_lifted_limits(const KafkaCluster *cluster, const MrPairs *wanted
         }
 }
 
-/* An option from the startup file stays in effect after the spec drops it. Resetting it would need
- * Kafka's default, and an unrequested restart costs too much, so only warn. */
+static bool is_removed(const KafkaCluster *cluster, const MrPairs *wanted, const KafkaNode *node,
+                       const char *key) {
+        return !mr_pairs_get(wanted, key) && !mr_starts_with(key, "listener.name.") &&
+               !mr_pairs_get(&node->inherited, key) && option_is_dynamic(key, cluster->version);
+}
+
+/* An option from the startup file stays in effect after the spec drops it. So the broker gets
+ * Kafka's default as an override, until it has started with a file that lacks the option. */
+static MrPairs wanted_of(const KafkaCluster *cluster, const MrPairs *wanted,
+                         const KafkaNode *node) {
+        MrPairs usual = mr_pairs_of(cluster->arena, view_tree(cluster->raw_view->usual,
+                                                              kafka_id_text(cluster, node->id))),
+                all = {};
+
+        MR_EACH (pair, *wanted)
+                mr_pairs_set(cluster->arena, &all, pair->key, pair->value);
+        MR_EACH (pair, usual)
+                if (is_removed(cluster, wanted, node, pair->key) && !mr_is_empty(pair->value) &&
+                    find_shared(pair->key) < 0 && !retention_of_broker(pair->key))
+                        mr_pairs_set(cluster->arena, &all,
+                                     mr_arena_strdup(cluster->arena, pair->key),
+                                     mr_arena_strdup(cluster->arena, pair->value));
+        return all;
+}
+
+/* For the other removed options, an unrequested restart costs too much, so only warn. */
 static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
                             const KafkaNode *node, MrParts *parts) {
         const MrTree *read = view_tree(cluster->raw_view->read, kafka_id_text(cluster, node->id));
@@ -216,9 +278,7 @@ static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
         for (size_t i = 0; i < mr_tree_size(read); i++) {
                 const char *key = mr_tree_key(read, i);
                 int at = find_shared(key);
-                if (mr_pairs_get(wanted, key) || mr_starts_with(key, "listener.name.") ||
-                    mr_pairs_get(&node->inherited, key) ||
-                    !option_is_dynamic(key, cluster->version) || (at >= 0 && shared[at].own))
+                if (!is_removed(cluster, wanted, node, key) || (at >= 0 && shared[at].own))
                         continue;
                 list = mr_arena_strf(cluster->arena, "%s%s%s=%s", list ? list : "",
                                      list ? ", " : "", key, mr_tree_string(mr_tree_at(read, i)));
@@ -230,8 +290,10 @@ static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
                               node->name, list);
 }
 
-static void add_of_broker(const KafkaCluster *cluster, const MrPairs *wanted, const KafkaNode *node,
-                          MrParts *parts) {
+static void add_of_broker(const KafkaCluster *cluster, const MrPairs *of_spec,
+                          const KafkaNode *node, MrParts *parts) {
+        const MrPairs all = wanted_of(cluster, of_spec, node), *wanted = &all;
+
         for (size_t i = 0; i < wanted->n; i++)
                 if (find_shared(wanted->items[i].key) < 0 &&
                     !providers_are_used(wanted->items[i].value) &&
@@ -240,6 +302,33 @@ static void add_of_broker(const KafkaCluster *cluster, const MrPairs *wanted, co
         add_lifted_limits(cluster, wanted, node, parts);
         warn_of_remains(cluster, wanted, node, parts);
         add_resets(cluster, wanted, kafka_id_text(cluster, node->id), parts);
+        cordon_drop_removed(cluster, node, parts);
+}
+
+/* A broker that ignores its overrides may run with the wanted value, while Kafka stores an older
+ * one. That value would apply as soon as the cause is repaired, so it is replaced with the repair.
+ */
+static void replace_ignored(const KafkaCluster *cluster, MrParts *parts) {
+        for (size_t i = 0; i < mr_parts_size(parts); i++) {
+                MrPart *part = mr_parts_edit(parts, i);
+                if (part->kind != MR_PART_ENTITY || part->entity.reloads)
+                        continue;
+                const MrTree *body = part->entity.wanted;
+                const char *id = mr_below(mr_tree_get_string(body, "scope") ?: "", "broker"),
+                           *key = mr_tree_get_string(body, "key"),
+                           *value = mr_tree_get_string(body, "value"),
+                           *stored = id && value
+                                             ? mr_tree_get_string(
+                                                       view_tree(cluster->raw_view->overrides, id),
+                                                       key)
+                                             : NULL;
+                if (!stored ||
+                    mr_streq(option_as_reported(cluster->arena, key, value, stored), stored))
+                        continue;
+                MrTree *found = mr_parts_own(parts, mr_tree_copy(part->entity.found));
+                mr_tree_set_string(found, "value", stored);
+                part->entity.found = found;
+        }
 }
 
 void options_add_settings(const KafkaCluster *cluster, MrParts *parts) {
@@ -251,4 +340,5 @@ void options_add_settings(const KafkaCluster *cluster, MrParts *parts) {
                         add_of_broker(cluster, &wanted, &cluster->nodes[i], parts);
         add_resets(cluster, &wanted, "", parts);
         overrides_add_settings(cluster, parts);
+        replace_ignored(cluster, parts);
 }

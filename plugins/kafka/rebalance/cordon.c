@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "moves.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/entity.h"
 #include "sdk/stored.h"
 
@@ -115,6 +116,38 @@ const char *cordon_unlifted(const KafkaCluster *cluster) {
                         return mr_arena_strf(cluster->arena, "broker %s is still cordoned",
                                              kafka_id_text(cluster, ours.ids[i]));
         return NULL;
+}
+
+/* --- the cordons of users */
+
+void cordon_drop_removed(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const char *id = kafka_id_text(cluster, node->id), *kept = NULL,
+                   *stored =
+                           mr_tree_get_string(view_tree(cluster->raw_view->overrides, id), OPTION),
+                   *in_force =
+                           mr_tree_get_string(view_tree(cluster->raw_view->configs, id), OPTION);
+        MrArena *arena = cluster->arena;
+
+        /* A list that is in force is valid, whatever an older observation of the node says. */
+        if (!stored || !mr_is_empty(in_force) || !fact || !mr_tree_get(fact->settings, "log.dirs"))
+                return;
+        MrStrings paths = inherited_split(arena, stored),
+                  present = inherited_split(arena, mr_tree_get_string(fact->settings, "log.dirs"));
+        bool has_removed = false;
+        for (size_t i = 0; i < paths.n; i++)
+                if (mr_streq(paths.items[i], ALL) || mr_strings_has(&present, paths.items[i]))
+                        kept = mr_arena_strf(arena, "%s%s%s", kept ?: "", kept ? "," : "",
+                                             paths.items[i]);
+                else
+                        has_removed = true;
+        if (!has_removed)
+                return;
+        MrEntity entity = kafka_setting_entity((KafkaSetting){mr_arena_strf(arena, "broker/%s", id),
+                                                              OPTION, kept, .repairs = true},
+                                               stored, parts);
+        entity.reason = "it names a removed volume, so the broker refuses every dynamic change";
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
 /* --- planning */

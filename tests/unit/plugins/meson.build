@@ -31,6 +31,7 @@ unit_tests += [
   'plugins/operand-options',
   'plugins/operand-providers',
   'plugins/operand-quorum',
+  'plugins/operand-resets',
   'plugins/operand-retention',
   'plugins/operand-rules',
   'plugins/operand-settings',

@@ -37,6 +37,9 @@ static const char *const answers[] = {
                 OPTION("num.io.threads", 4)
                 OPTION("remote.log.storage.system.enable", 4)
                 "{name: remote.storage.enable, value: 'true'}, "
+                "{name: num.network.threads, value: '4', config_source: 2, read_only: false, "
+                "is_sensitive: false, synonyms: [{name: num.network.threads, value: '2', source: 4}, "
+                "{name: num.network.threads, value: '3', source: 5}]}, "
                 "{name: log.roll.ms, value: '1', "
                 "synonyms: [{name: log.roll.hours, value: '1', source: 4}]}]}]}",
         [KAFKA_DESCRIBE_QUORUM] =

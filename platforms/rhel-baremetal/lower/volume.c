@@ -71,13 +71,14 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
 }
 
 /* A host never rewrites an identity, so a claim keeps the variant of the quorum that it was made
- * for. The variant follows a dash. */
+ * for. The variant follows a dash. It also keeps its directory id when its node stops voting. */
 static MrTree *identity_of(const MrVolume *volume, MrClaimFact found) {
         const char *quorum = found.identity.quorum;
         MrVolume kept = *volume;
 
         if (quorum && kept.quorum && strncmp(quorum, kept.quorum, strcspn(quorum, "-") + 1) == 0)
                 kept.quorum = quorum;
+        kept.directory_id = kept.directory_id ?: found.identity.directory_id;
         return mr_volume_identity(&kept);
 }
 

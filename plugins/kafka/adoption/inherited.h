@@ -12,6 +12,7 @@
 #define OPTION_OF_BROKERS "inter.broker.listener.name"
 #define OPTION_OF_CONTROLLERS "controller.listener.names"
 #define OPTION_CONTROL_PLANE "control.plane.listener.name"
+#define OPTION_AUTO_JOIN "controller.quorum.auto.join.enable"
 #define OPTION_VOTERS "controller.quorum.voters"
 /* A restart setting of every node of such a cluster. */
 #define SETTING_TRAFFIC "inherited.traffic"
@@ -78,6 +79,11 @@ MrPairs inherited_options(const KafkaCluster *cluster, const KafkaNode *node);
 MrPairs inherited_broker_options(const KafkaCluster *cluster);
 /* Joins them with those of spec.kafka.config, before millrace derives any. */
 void inherited_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *pairs);
+/* No file gets OPTION_AUTO_JOIN, because a removed voter would add itself again. A node whose
+ * restart settings have it keeps that entry, so it restarts for this only before it leaves. */
+void inherited_record_auto_join(const KafkaCluster *cluster, const KafkaNode *node,
+                                MrPairs *settings);
+bool inherited_joins_by_itself(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether a node needs its certificate from the cluster CA. True for other clusters. */
 bool inherited_uses_own_tls(const KafkaCluster *cluster);
 

@@ -134,7 +134,8 @@ static bool is_replaced(const KafkaCluster *cluster, const KafkaNode *node, cons
                 OPTION_OF_BROKERS, "security.inter.broker.protocol", OPTION_CONTROL_PLANE,
                 OPTION_VOTERS, BOOTSTRAP_SERVERS};
 
-        return mr_streq(key, OPTION_ADVERTISED) || is_of_own_listener(cluster, key) ||
+        return mr_streq(key, OPTION_ADVERTISED) || mr_streq(key, OPTION_AUTO_JOIN) ||
+               is_of_own_listener(cluster, key) ||
                (cluster->traffic >= TRAFFIC_SWITCHED &&
                 mr_is_among(key, of_traffic, MR_ELEMENTS(of_traffic))) ||
                (cluster->traffic >= TRAFFIC_OPENED && mr_streq(key, "early.start.listeners")) ||
@@ -171,15 +172,60 @@ static void confine(const KafkaCluster *cluster, const KafkaNode *node, MrPair o
         }
 }
 
+static bool has_path(const KafkaNode *node, const char *path) {
+        for (size_t i = 0; i < storage_volumes(node->storage); i++)
+                if (mr_streq(inherited_directory(node, i), path))
+                        return true;
+        return false;
+}
+
+/* A broker does not start if its cordon names a directory that it lacks. */
+static const char *cordon_of(const KafkaCluster *cluster, const KafkaNode *node, const char *list) {
+        MrStrings paths = inherited_split(cluster->arena, list);
+        const char *kept = NULL;
+        bool is_whole = true;
+
+        for (size_t i = 0; i < paths.n; i++) {
+                bool was_its = false;
+                for (int64_t id = 0; inherited_path(node->entry, id); id++)
+                        was_its |= mr_streq(inherited_path(node->entry, id), paths.items[i]);
+                if (was_its ? has_path(node, paths.items[i])
+                            : inherited_is_adopted(node->entry) || mr_streq(paths.items[i], "*"))
+                        kept = list_append(cluster->arena, kept, paths.items[i]);
+                else
+                        is_whole = false;
+        }
+        return is_whole ? list : kept ?: "";
+}
+
 void inherited_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *pairs) {
         for (size_t i = 0; i < node->inherited.n; i++) {
                 MrPair option = node->inherited.items[i];
                 if (is_replaced(cluster, node, option.key))
                         continue;
+                if (node->is_broker && mr_streq(option.key, "cordoned.log.dirs"))
+                        option.value = cordon_of(cluster, node, option.value);
                 if (is_of_identity(option.key) && inherited_uses_own_tls(cluster))
                         confine(cluster, node, option, pairs);
                 else if (!mr_pairs_get(pairs, option.key) ||
                          (node->entry && own_value(cluster, node->entry, option.key)))
                         mr_pairs_set(cluster->arena, pairs, option.key, option.value);
         }
+}
+
+void inherited_record_auto_join(const KafkaCluster *cluster, const KafkaNode *node,
+                                MrPairs *settings) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const char *value = fact ? mr_tree_get_string(mr_node_told(fact), OPTION_AUTO_JOIN) : NULL;
+
+        if (value && !node->leaves)
+                mr_pairs_set(cluster->arena, settings, OPTION_AUTO_JOIN,
+                             mr_arena_strdup(cluster->arena, value));
+}
+
+bool inherited_joins_by_itself(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return fact &&
+               strcasestr(mr_tree_get_string(fact->settings, OPTION_AUTO_JOIN) ?: "", "true");
 }

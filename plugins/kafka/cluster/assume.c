@@ -102,7 +102,7 @@ static void compare_storage(const KafkaCluster *cluster, bool of_brokers, MrTree
                         ephemeral += volume->type == STORAGE_EPHEMERAL;
                 }
         }
-        if (all == 0 && mr_tree_get_int(old, "all", 0) > 0)
+        if (all == 0 && mr_tree_get_int(old, "all", 0) > 0 && !cluster->lacks)
                 mr_remark(cluster->facts, MR_UNKNOWN,
                           "the new files leave the cluster without %s; check the replicas and "
                           "roles of its pools",

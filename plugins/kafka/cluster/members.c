@@ -10,6 +10,8 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "internal/assumed.h"
+#include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/relocation/relocation.h"
 
@@ -112,6 +114,12 @@ static bool dismiss(const KafkaCluster *cluster, const KafkaNode *node, MrParts 
         if (!inherited_is_secured(cluster)) {
                 mr_parts_block(parts, "ControllerScaling",
                                "%s stays a voter, because inherited options name it; " SECURE_FIRST,
+                               node->name);
+                return false;
+        }
+        if (node->leaves && inherited_joins_by_itself(cluster, node)) {
+                mr_parts_await(parts, cluster->facts, "ControllerScaling",
+                               "%s stays a voter until it has restarted without " OPTION_AUTO_JOIN,
                                node->name);
                 return false;
         }
@@ -257,6 +265,19 @@ size_t kafka_voters_stage(const KafkaCluster *cluster) {
         return adds ? VOTERS_ADDING : removes ? VOTERS_REMOVING : MR_STAGE_END;
 }
 
+static bool asks_for_controllers(const KafkaCluster *cluster) {
+        const MrResource *const *pools;
+        size_t n = mr_facts_members(cluster->facts, POOL_KIND, cluster->resource->name, &pools);
+
+        for (size_t i = 0; i < n; i++) {
+                const MrTree *spec = mr_tree_get(pools[i]->tree, "spec");
+                if (mr_tree_get_int(spec, "replicas", 0) > 0 &&
+                    mr_tree_has_string(mr_tree_get(spec, "roles"), "controller"))
+                        return true;
+        }
+        return false;
+}
+
 /* An even number of voters is half a step, so a pause waits for an odd one. The vote of a lost disk
  * moves in the same two halves. A pause holds the second only if the quorum was even before. */
 static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
@@ -264,10 +285,15 @@ static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
         size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
 
         if (n_voters > 0 && !dynamic_may_shrink(cluster))
-                return mr_parts_block(parts, "ControllerScaling",
-                                      "the voters do not change: no controller would remain; "
-                                      "take the change of the node pools back, or add a new pool "
-                                      "of controllers");
+                return mr_parts_block(
+                        parts, "ControllerScaling",
+                        "the voters do not change: no controller would remain; %s",
+                        cluster->lacks && asks_for_controllers(cluster)
+                                ? "new controllers can only join present ones, so keep the new "
+                                  "pool and put the pools of the present controllers back; once "
+                                  "the new ones vote, repeat the rest of the change"
+                                : "take the change of the node pools back, or add a new pool of "
+                                  "controllers");
         if (take_lost_vote(cluster, parts) || take_vanished_vote(cluster, parts) ||
             take_diskless_vote(cluster, parts))
                 return;

@@ -462,6 +462,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         inherited_record(cluster, node, &result.restart);
         listeners_record_ids(cluster, node, &result.restart);
         listeners_record_types(cluster, node, &result.restart);
+        inherited_record_auto_join(cluster, node, &result.restart);
         outer_record(cluster, node, &result.restart);
         kafka_record_registration(cluster, node, &result.restart);
         if (!node->is_controller && relocation_servers(cluster))

@@ -84,6 +84,11 @@ static void prepare(Survey *survey, Found *node) {
                                     "lines of the configuration that are not options of Kafka are "
                                     "dropped");
                         mr_tree_remove(node->options, key);
+                } else if (mr_streq(key, "controller.quorum.auto.join.enable")) {
+                        survey_note(survey, NULL,
+                                    "%s is dropped, because millrace adds and removes the voters",
+                                    key);
+                        mr_tree_remove(node->options, key);
                 } else if (strstr(value, "${"))
                         find_provided(survey, node, key, value);
                 else if (*value && mr_ends_with(key, "store.location"))

@@ -13,6 +13,7 @@ operand_common_sources += effect_sources + files(
   'secret-keys.c',
   'tags.c',
   'template-spec.c',
+  'tls-change.c',
   'trusted.c',
   'version-choice.c',
   'version.c',

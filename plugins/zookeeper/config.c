@@ -5,6 +5,7 @@
 
 #include "claim.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/common/tls-change.h"
 #include "records.h"
 #include "sdk/empty.h"
 
@@ -169,6 +170,34 @@ static void add_transport(const Ensemble *ensemble, int64_t i, MrPairs *ret) {
                 mr_pairs_set(arena, ret, "portUnification", "true");
 }
 
+/* Brokers offer Java's defaults, which fit any options of the client port that work at all. */
+static void keep_tls(const Ensemble *ensemble, int64_t i, MrParts *parts, MrPairs *config) {
+        const char *node = ensemble_node(ensemble, i),
+                   *algorithm = tls_key_algorithm(ensemble->arena, ensemble->facts, node);
+        const TlsLink quorum = {"spec.zookeeper.config",
+                                {"ssl.quorum.protocol", "ssl.quorum.enabledProtocols",
+                                 "ssl.quorum.ciphersuites"},
+                                .algorithm = algorithm},
+                      clients = {"spec.zookeeper.config",
+                                 {"ssl.protocol", "ssl.enabledProtocols", "ssl.ciphersuites"},
+                                 .algorithm = algorithm};
+        TlsNodes nodes = {};
+        bool has_served = false;
+
+        if (ensemble->tls.stage == ENSEMBLE_PLAIN || ensemble->resource->is_deleted)
+                return;
+        for (int64_t k = 0; k < ensemble->n; k++) {
+                const char *other = ensemble_node(ensemble, k);
+                tls_nodes_add(ensemble->arena, &nodes, mr_facts_node(ensemble->facts, other), node);
+                has_served |= ensemble_serves(ensemble, other);
+        }
+        /* Members with a misspelled suite run, but never form a quorum. */
+        nodes.is_any_working &= has_served || !ensemble->view.is_asked;
+        if (!ensemble_is_standalone(ensemble))
+                tls_guard(&quorum, &nodes, config, parts);
+        tls_guard(&clients, &(TlsNodes){nodes.own}, config, parts);
+}
+
 /* --- members that begin without data */
 
 /* An empty member could vote for a leader that lacks transactions. With "false", its vote is
@@ -299,6 +328,7 @@ MrPairs zookeeper_config(const Ensemble *ensemble, int64_t i, MrParts *parts) {
         if (member)
                 add_inherited(ensemble, &member->config, parts, &config);
         add_transport(ensemble, i, &config);
+        keep_tls(ensemble, i, parts, &config);
         /* Reconfiguration would write to the read-only configuration directory. */
         mr_pairs_set(ensemble->arena, &config, "reconfigEnabled", "false");
         mr_pairs_set(ensemble->arena, &config, "dataDir", ensemble_data_dir(ensemble, i));

@@ -92,6 +92,7 @@ sim_tests += [
   'teams',
   'tenants-order',
   'tenants-waiting',
+  'tls-changes',
   'topic-guards',
   'topics',
   'trust',

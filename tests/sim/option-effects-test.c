@@ -132,6 +132,10 @@ static Case case_of(MrArena *arena, const Option *option, bool is_topic) {
                 c.to = mr_arena_strndup(arena, word, strcspn(word, ","));
         } else if (option->min > 3) {
                 c.to = mr_arena_strf(arena, "%" PRId64, option->min);
+        } else if (mr_streq(option->key, "ssl.cipher.suites")) {
+                c.to = "TLS_AES_128_GCM_SHA256";
+        } else if (mr_streq(option->key, "ssl.enabled.protocols")) {
+                c.to = "TLSv1.3";
         } else if (mr_ends_with(option->key, ".key")) {
                 c.from = "hunter2";
         }

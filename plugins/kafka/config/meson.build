@@ -24,5 +24,6 @@ kafka_sources += files(
   'settings.c',
   'tiered-change.c',
   'tiered.c',
+  'tls.c',
   'zookeeper-link.c',
 )

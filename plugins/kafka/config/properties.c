@@ -27,6 +27,7 @@
 #include "sdk/properties.h"
 #include "tiered-change.h"
 #include "tiered.h"
+#include "tls.h"
 #include "zookeeper-link.h"
 
 typedef struct Writer {
@@ -445,6 +446,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         quotas_add_options(cluster, node, &writer.pairs, parts);
         tiered_add_options(cluster, node, &writer.pairs, parts);
         tiered_keep_options(cluster, node, &writer.pairs, parts);
+        tls_keep_options(cluster, node, &writer.pairs, parts);
         result.all = writer.pairs;
         for (size_t i = 0; i < writer.pairs.n; i++) {
                 const char *key = writer.pairs.items[i].key;

@@ -40,6 +40,7 @@ unit_tests += [
   'plugins/operand-starts',
   'plugins/operand-state',
   'plugins/operand-storage',
+  'plugins/operand-tls',
   'plugins/operand-twins',
   'plugins/operand-trusted',
   'plugins/operand-unknown-release',

@@ -338,8 +338,63 @@ static void a_controller_moves_only_after_the_move_to_mutual_tls(void **state _u
         assert_non_null(strstr(health.items[0].only_here, "internalTraffic: mtls"));
 }
 
+#define WITH(option) "config: {inter.broker", "config: {" option ", inter.broker"
+#define AUTO_JOIN "controller.quorum.auto.join.enable"
+
+static const char *file_of(const MrParts *parts) {
+        return parts_find(parts, MR_PART_FILE, "c-a-0", "server.properties")->file.content;
+}
+
+static size_t workload_at(const MrParts *parts, const char *node) {
+        size_t i = 0;
+
+        while (mr_parts_at(parts, i) != mr_parts_find_workload(parts, node))
+                i++;
+        return i;
+}
+
+static void no_node_joins_the_quorum_by_itself(void **state _unused_) {
+        _cleanup_(world_freep) World *world = edited(WITH(AUTO_JOIN ": 'true'"));
+        _cleanup_(mr_parts_freep) MrParts *adopted = parts_of(world);
+
+        assert_null(strstr(file_of(adopted), AUTO_JOIN));
+        /* A node that runs with the option does not restart for that. */
+        mr_pairs_set(mr_parts_arena(adopted),
+                     &mr_parts_edit(adopted, workload_at(adopted, "c-a-0"))->workload.settings,
+                     AUTO_JOIN, "true");
+        run(world, "c-a-0", adopted);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_null(strstr(file_of(parts), AUTO_JOIN));
+        assert_string_equal(setting_of(parts, "c-a-0", AUTO_JOIN), "true");
+}
+
+static void an_inherited_cordon_names_only_present_directories(void **state _unused_) {
+        _cleanup_(world_freep) World *world =
+                edited("logDirs: [/srv/0], config: {",
+                       "logDirs: [/srv/0, /srv/x], config: {cordoned.log.dirs: '/srv/x,/srv/0', ");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_string_equal(setting_of(parts, "c-a-0", "cordoned.log.dirs"), "/srv/0");
+}
+
+static void new_tls_options_of_the_listener_between_brokers_wait(void **state _unused_) {
+#define PROTOCOLS "listener.name.apps.ssl.enabled.protocols"
+        _cleanup_(world_freep) World *first = edited(WITH(PROTOCOLS ": TLSv1.2")),
+                                     *world = edited(WITH(PROTOCOLS ": TLSv1.3"));
+        _cleanup_(mr_parts_freep) MrParts *old = parts_of(first);
+
+        run(world, "c-a-0", old);
+        run(world, "c-a-1", old);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_string_equal(setting_of(parts, "c-a-0", PROTOCOLS), "TLSv1.2");
+        assert_true(is_warned(parts, "TlsChange", "set " PROTOCOLS " to TLSv1.2,TLSv1.3"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(no_node_joins_the_quorum_by_itself),
+                cmocka_unit_test(an_inherited_cordon_names_only_present_directories),
+                cmocka_unit_test(new_tls_options_of_the_listener_between_brokers_wait),
                 cmocka_unit_test(a_node_on_another_host_than_its_options_is_reported),
                 cmocka_unit_test(an_adopted_node_gets_its_former_options_and_no_others),
                 cmocka_unit_test(a_slip_in_the_inherited_section_is_refused),

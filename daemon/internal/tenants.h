@@ -12,6 +12,10 @@
  * tenant's data entity. See `uses` in operand.h. */
 #define MR_STATE_USER_FACT "state-user"
 
+/* A key in the MR_SYSTEM_VIEW of a cluster whose tenants own the entities, if its operand has
+ * `is_owner`. It has what an owner would see, but the core does not wait for these entities. */
+#define MR_OF_TENANTS "of_tenants"
+
 /* --- A status may be older than the system, as after a restore. Where the system differs from what
  * the status recorded, a write that destroys or revives something waits for an approval. */
 

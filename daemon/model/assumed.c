@@ -31,6 +31,7 @@ void mr_assume_node(const MrFacts *facts, const MrWorkload *workload, MrObserved
         node.fact.version = workload->version;
         node.fact.order = workload->order;
         MrTree *map = mr_node_set_applied_version(mr_node_write(&node), workload->version);
+        mr_node_set_applied_image(map, workload->image);
         limits_write(limits_of_workload(workload), mr_tree_need_map(map, MR_LIMITS_KEY));
         mr_tree_set(facts->assumed->nodes, workload->node, map);
 }

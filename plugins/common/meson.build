@@ -9,6 +9,7 @@ operand_common_sources += effect_sources + files(
   'desired.c',
   'former.c',
   'in-force.c',
+  'mirrored.c',
   'probe.c',
   'secret-keys.c',
   'tags.c',

@@ -153,6 +153,33 @@ const KafkaVersion *kafka_version_wanted(MrArena *arena, const char *name, bool 
                        ?: best_offered(&choice, used.n > 0 || has_data(&choice));
 }
 
+/* --- an upgrade that waits */
+
+const char *kafka_release_of(const MrFacts *facts, const MrNodeFact *node) {
+        return node ? node->version ?: mr_node_applied_version(facts, node->node) : NULL;
+}
+
+bool kafka_release_image(MrArena *arena, const MrResource *resource, const MrFacts *facts,
+                         const char *release, const char **image) {
+        const MrTree *listed = mr_tree_get(mr_environment(facts)->images, CLUSTER_SOFTWARE);
+        const char *adopted = mr_pairs_get(&resource->annotations, MR_ADOPTED_IMAGES_ANNOTATION);
+        const MrNodeFact *node;
+
+        for (size_t i = 0; (node = mr_facts_next_node_of(facts, resource, &i));) {
+                const char *former = mr_node_applied_image(facts, node->node);
+                if (mr_streq(node->role, "zookeeper") ||
+                    !mr_streq(mr_node_applied_version(facts, node->node), release))
+                        continue;
+                /* To name the image that the platform chooses by itself could restart the pods. */
+                bool is_implied = !former ||
+                                  mr_streq(former, mr_tree_get_string(listed, release)) ||
+                                  (!*image && adopted && strstr(adopted, former));
+                *image = is_implied ? NULL : mr_arena_strdup(arena, former);
+                return true;
+        }
+        return !*image || !java_is_in_container(facts);
+}
+
 /* --- unknown releases */
 
 static const char *text_at(const Choice *choice, const char *path) {

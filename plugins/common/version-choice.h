@@ -15,6 +15,13 @@
 const KafkaVersion *kafka_version_wanted(MrArena *arena, const char *name, bool with_zookeeper,
                                          const MrResource *resource, const MrFacts *facts);
 
+/* What the node runs, or else would start with. NULL if that is unknown. `node` may be NULL. */
+const char *kafka_release_of(const MrFacts *facts, const MrNodeFact *node);
+/* For nodes that stay on a release while the spec's image may hold the next one. Replaces *image,
+ * which is the spec's or NULL, with the former one. Returns false if that is not known. */
+bool kafka_release_image(MrArena *arena, const MrResource *resource, const MrFacts *facts,
+                         const char *release, const char **image);
+
 typedef struct VersionUse {
         const KafkaVersion *version;
         const MrResource *resource;

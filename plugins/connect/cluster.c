@@ -6,6 +6,7 @@
 
 #include "artifacts.h"
 #include "plugins/common/nodes/pools.h"
+#include "plugins/connect/connector/connector.h"
 #include "sdk/adoption.h"
 #include "strays.h"
 
@@ -33,7 +34,7 @@ const MrPair connect_log_levels[] = {{"org.reflections", "ERROR"}, {}};
 
 static const MrServicePort ports[] = {{.name = REST_ENDPOINT, .port = 8083}};
 
-int connect_begin(Workers *workers, MrError *err) {
+int connect_begin(Workers *workers, const Filtered *connectors, MrError *err) {
         workers->ports = ports;
         workers->n_ports = MR_ELEMENTS(ports);
         /* They keep their image, and nothing else tells which version it has. */
@@ -41,6 +42,11 @@ int connect_begin(Workers *workers, MrError *err) {
                 mr_adoption_refuse(workers->parts, "spec.version is missing; set it to the version "
                                                    "of Kafka that the workers run");
         int r = workers_choose_kafka(workers, false, err);
+        if (r >= 0)
+                r = filters_guard_upgrade(workers, connectors,
+                                          workers->resource->kind == &connect_kind &&
+                                                  !connector_uses_resources(workers->resource),
+                                          err);
         return r < 0 ? r : workers_begin(workers, err);
 }
 
@@ -136,18 +142,24 @@ int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) {
         return 0;
 }
 
-/* The configurations of the resource's KafkaConnectors. */
-static const MrTree *connectors_of(const Workers *workers) {
+/* The configurations of the resource's KafkaConnectors. Adds those that run to *filtered. */
+static const MrTree *connectors_of(const Workers *workers, const Filtered **filtered) {
         MrTree *list = mr_parts_own(workers->parts, mr_tree_new_list());
         const MrResource *connector;
         size_t cursor = 0;
 
-        while ((connector = mr_facts_next_resource(workers->facts, "KafkaConnector", &cursor)))
-                if (mr_streq(connector->ns, workers->resource->ns) &&
-                    mr_streq(mr_pairs_get(&connector->labels, CLUSTER_LABEL),
-                             workers->resource->name))
-                        mr_tree_append(list, mr_tree_copy(mr_tree_find(connector->tree,
-                                                                       "spec.config", false)));
+        while ((connector = mr_facts_next_resource(workers->facts, "KafkaConnector", &cursor))) {
+                const ConnectorSpec *spec = connector->spec;
+                if (!mr_streq(connector->ns, workers->resource->ns) ||
+                    !mr_streq(mr_pairs_get(&connector->labels, CLUSTER_LABEL),
+                              workers->resource->name))
+                        continue;
+                mr_tree_append(list,
+                               mr_tree_copy(mr_tree_find(connector->tree, "spec.config", false)));
+                if (connector_uses_resources(workers->resource))
+                        filters_add(workers->arena, filtered,
+                                    (Filtered){connector->name, spec->class, spec->config});
+        }
         return list;
 }
 
@@ -186,13 +198,14 @@ int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *
         static const MrPair defaults[] = {{"key.converter", JSON}, {"value.converter", JSON}, {}};
         const ConnectSpec *spec = resource->spec;
         Workers workers = workers_of(&kind, &spec->workers, resource, facts, ret->parts);
+        const Filtered *filtered = NULL;
         ConnectCluster cluster = {.workers = &workers,
                                   .home = &spec->home,
                                   .where = "spec",
                                   .defaults = defaults,
-                                  .connectors = connectors_of(&workers)};
+                                  .connectors = connectors_of(&workers, &filtered)};
 
-        int r = connect_begin(&workers, err);
+        int r = connect_begin(&workers, filtered, err);
         if (r < 0)
                 return r;
         cluster.has_artifacts = build_add(&workers, spec->build, PLUGIN_DIRECTORY, ret);

@@ -4,6 +4,7 @@
 
 #include "build.h"
 #include "client.h"
+#include "filters.h"
 #include "rest-tls.h"
 
 #define CONNECT_KIND "KafkaConnect"
@@ -80,7 +81,7 @@ extern const MrPair connect_log_levels[];
 extern const EffectRow connect_effects[];
 int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);
 /* Calls workers_begin() with the software and ports of Connect. */
-int connect_begin(Workers *workers, MrError *err) _must_check_;
+int connect_begin(Workers *workers, const Filtered *connectors, MrError *err) _must_check_;
 /* Adds the workers, their shared objects, the probe, health and status. */
 int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) _must_check_;
 

@@ -9,6 +9,7 @@ connect_sources += files(
   'client-spec.c',
   'client.c',
   'cluster.c',
+  'filters.c',
   'group.c',
   'health.c',
   'legacy-mirror.c',

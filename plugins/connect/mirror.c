@@ -157,6 +157,29 @@ static void warn_of_replaced(const Workers *workers, const MrPairs *own, const M
                                   i, roles[role].field, own->items[k].key);
 }
 
+static const char *name_of(MrArena *arena, const MirrorSpec *spec, const Mirror *mirror,
+                           size_t role) {
+        return mr_arena_strf(arena, "%s->%s.%s", mirror_source(spec, mirror)->alias,
+                             mirror_target(spec, mirror)->alias, roles[role].class);
+}
+
+/* The options of the clusters depend on the release, and hold no filter. */
+static const Filtered *filters_of(MrArena *arena, const MirrorSpec *spec) {
+        const Filtered *list = NULL;
+
+        for (size_t i = 0; i < spec->mirrors.n; i++)
+                for (size_t role = _MIRROR_ROLE_MAX; role-- > 0;) {
+                        const Mirror *mirror = (const Mirror *) spec->mirrors.items + i;
+                        if (!mirror->connectors[role])
+                                continue;
+                        Filtered one = {name_of(arena, spec, mirror, role), roles[role].class};
+                        options_add(arena, "", &mirror->connectors[role]->config, &one.config);
+                        set_patterns(arena, mirror, &one.config);
+                        filters_add(arena, &list, one);
+                }
+        return list;
+}
+
 /* A connector's own options win over those of its clusters, and the patterns over both. */
 static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, MirrorConnectors *ret,
                       MrError *err) {
@@ -180,8 +203,7 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                 check_factors(workers, spec, i, role);
                 MirrorConnector *connector = &ret->items[ret->n++];
                 *connector = (MirrorConnector){
-                        .name = mr_arena_strf(arena, "%s->%s.%s", source->alias, target->alias,
-                                              roles[role].class),
+                        .name = name_of(arena, spec, mirror, role),
                         .class = mr_arena_strf(arena, "org.apache.kafka.connect.mirror.%s",
                                                roles[role].class),
                         .tree = mr_tree_get(tree, roles[role].field),
@@ -242,7 +264,7 @@ int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
         Workers workers = workers_of(&kind, &spec->workers, resource, facts, ret->parts);
         MirrorConnectors connectors;
 
-        int r = connect_begin(&workers, err);
+        int r = connect_begin(&workers, filters_of(workers.arena, spec), err);
         if (r >= 0)
                 r = mirror_connectors(&workers, spec, &connectors, err);
         if (r < 0)

@@ -6,6 +6,7 @@
 #include "access.h"
 #include "plugins/kafka/access/kafka-access.h"
 #include "plugins/kafka/cluster/dynamic.h"
+#include "plugins/kafka/config/mirrors.h"
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/rebalance/demotion.h"
@@ -33,8 +34,12 @@ static int desire(const MrResource *resource, const void *spec, const MrFacts *f
         /* The parts of a pool belong to its cluster. */
         if (resource->kind == &pool_kind)
                 return pool_status(resource, spec, facts, ret->status, err);
-        return (resource->kind == &topic_kind ? topic_desire : user_desire)(resource, facts, ret,
-                                                                            err);
+        if (resource->kind == &user_kind)
+                return user_desire(resource, facts, ret, err);
+        int r = topic_desire(resource, facts, ret, err);
+        if (r >= 0)
+                mirrors_state_topic(resource, facts, ret->parts);
+        return r;
 }
 
 static int admit(const MrResource *resource, const void *spec, MrError *err) {

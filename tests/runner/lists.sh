@@ -1,6 +1,6 @@
 # The named lists of tests/run. An entry is a suite, a job or another list.
 
-short=(lint runner unit golden/{programs,abi,annotations,before,review,effects,teams,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,quickstart,reference,secrets,selinux,usage} {sim,fuzz}/programs journeys/tenants)
+short=(lint runner unit golden/{programs,abi,annotations,before,review,mirrors,effects,teams,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,quickstart,reference,secrets,selinux,usage} {sim,fuzz}/programs journeys/tenants)
 
 # CI has about 35 minutes on two processors. A new job with real servers belongs in the gate.
 ci=(
@@ -21,6 +21,8 @@ release=(
         journeys/{losing-a-disk,own-topics,every-verb,storage-slips,needed-nodes,tiers-on-a-host} hosts/{slips-long,files,crash,standby,old-backup}
         # Offsets, transactions, share groups and tiered segments; addresses in ACLs, and mirrors that loop
         journeys/{all-state,denials-and-loops}
+        # Removed thread counts and cordoned volumes
+        journeys/dynamic-options
         # A late Secret, a wrong clock, a refused spec, Flux, and revocations
         journeys/{late-secret-in-pods,clock-on-hosts} cluster/{protections,flux,users}
         # A hanging transaction, a share group, and remote segments without their store

@@ -33,6 +33,7 @@ jobs_for() { # FILE
 		packaging/(.*/)?[^./]+$                         golden/usage
 		packaging/ssh/millrace-recover                  golden/recover
 		daemon/.*/before|tests/golden/review/           golden/{before,review,teams}
+		plugins/.*/(mirror|filters)                     golden/mirrors
 		packaging/site/                                 golden/site
 		(daemon|plugins|platforms|packaging/site)/      golden/reference
 		packaging/selinux/                              golden/selinux

@@ -26,6 +26,7 @@ sim_tests += [
   'existing',
   'factors',
   'files',
+  'filters',
   'finalizers',
   'fleet',
   'full-disks',

@@ -15,8 +15,14 @@ static bool is_owner(const MrTenantOps *ops, const MrResource *cluster) {
         return ops && ops->is_owner && cluster && ops->is_owner(cluster);
 }
 
+/* An operand that can own entities sees them in each of its clusters, also where tenants own them.
+ */
+static bool sees_entities(const MrTenantOps *ops, const MrResource *cluster) {
+        return ops && ops->is_owner && cluster;
+}
+
 void system_wake_owner(const System *system) {
-        if (system->watched_kind || is_owner(system->ops, system_resource(system)))
+        if (system->watched_kind || sees_entities(system->ops, system_resource(system)))
                 workqueue_add(system->cluster, 0, "one of its entities changed");
 }
 
@@ -42,7 +48,7 @@ void system_submit_own(System *system, const MrTree *changes) {
 
 void system_end_own(System *system, const MrTree *change, const char *error) {
         if (!mr_tree_get(change, "own"))
-                return;
+                return system_wake_owner(system);
         Entry *entry = system_entry(system, change);
         if (error)
                 set_own(entry, now_usec() + RETRY_USEC, error);
@@ -93,9 +99,11 @@ void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                 facts_store(facts, MR_SURVEY_FACT, system->survey);
                 system_add_unaccepted(system, resource, facts);
         }
-        if (!operand || !is_owner(operand->tenants, resource))
+        if (!operand || !sees_entities(operand->tenants, resource))
                 return;
-        MrTree *view = mr_tree_new_map();
+        MrTree *whole = mr_tree_new_map(), *view = is_owner(operand->tenants, resource)
+                                                           ? whole
+                                                           : mr_tree_need_map(whole, MR_OF_TENANTS);
         if (system && system_trouble(system))
                 mr_tree_set_string(view, "unknown", system_trouble(system));
         else if (!system || !system->is_listed)
@@ -104,5 +112,5 @@ void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                 for (size_t i = 0; i < system->inventory.n; i++)
                         add_entity(system->inventory.entries[i],
                                    mr_tree_need_map(view, "entities"));
-        facts_take_system(facts, view);
+        facts_take_system(facts, whole);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "plugins/common/java/classes.h"
+#include "plugins/common/mirrored.h"
 #include "plugins/connect/mirror.h"
 
 #define CLASS "connector.class"
@@ -25,7 +26,8 @@ static const EffectRow effects[] = {
          {EFFECT_CLIENTS, WHEN_GAINS, "it skips each message that fails", "none", "all"}},
         {"producer.override.acks",
          {EFFECT_CLIENTS, WHEN_GAINS, "a broker that fails may lose its messages", "all", "0,1"}},
-        {"name|tasks.max|errors.log.*|consumer.override.@(heartbeat.interval|session.timeout).ms",
+        {MIRRORED_SYNC
+         "|name|tasks.max|errors.log.*|consumer.override.@(heartbeat.interval|session.timeout).ms",
          {EFFECT_NONE}},
         {},
 };
@@ -170,6 +172,36 @@ static void state_position(const Edit *edit) {
                 state_mirror_option(edit, mr_tree_key(edit->to, i));
 }
 
+/* No pass sees the topics of both clusters, so each option that is newly copied counts as a loss.
+ */
+static void state_copied_retention(const Edit *edit) {
+        static const char *const keys[] = {"retention.ms", "retention.bytes", "cleanup.policy"};
+        const Connector *connector = edit->connector;
+        const Mirrored from = {.config = edit->from, .is_before_4 = true},
+                       to = {.config = edit->to, .is_before_4 = true};
+        const char *key = NULL, *ns = connector->resource->ns;
+
+        for (size_t i = 0; !key && i < MR_ELEMENTS(keys); i++)
+                if (mirrored_has_option(&to, keys[i]) &&
+                    (!mirrored_has_option(&from, keys[i]) ||
+                     (mirrored_has_defaults(&to) && !mirrored_has_defaults(&from))))
+                        key = keys[i];
+        if (!key)
+                return;
+        const MrResource *source = mirrored_kafka(
+                                 connector->facts, ns,
+                                 mr_tree_get_string(edit->to, "source.cluster." SERVERS_OPTION)),
+                         *target = mirrored_kafka(
+                                 connector->facts, ns,
+                                 mr_tree_get_string(edit->to, "target.cluster." SERVERS_OPTION));
+        effect_line(connector->out->parts, source && target ? EFFECT_LOSS : EFFECT_CLIENTS,
+                    mr_arena_strf(connector->arena,
+                                  "connector %s begins to copy %s from %s to %s: where the source "
+                                  "keeps less, messages of the copies are deleted",
+                                  connector->name, key, source ? source->name : "its source",
+                                  target ? target->name : "its target"));
+}
+
 /* mirror-change.c states the clusters and the position of a KafkaMirrorMaker2. */
 static MrPairs others_in(const Edit *edit, const MrTree *config) {
         const Connector *connector = edit->connector;
@@ -194,6 +226,8 @@ void connector_state_changes(const Connector *connector) {
                 return;
         if (connector->resource->kind == &connector_kind)
                 state_position(&edit);
+        if (connector_is_mirror(connector->class))
+                state_copied_retention(&edit);
         const char *where = mr_arena_strf(connector->arena, "in connector %s, ", connector->name);
         const MrPairs from = others_in(&edit, edit.from), to = others_in(&edit, edit.to);
         effects_compare(connector->out->parts, effects, where, &from, &to);

@@ -108,6 +108,8 @@ char *connector_trace(const Connector *connector, const char *trace);
 
 /* resource.c */
 extern const MrTenantOps connector_tenant_ops;
+/* Whether it is a KafkaConnect that takes its connectors from resources. `cluster` may be NULL. */
+bool connector_uses_resources(const MrResource *cluster);
 int connector_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret,
                      MrError *err);
 

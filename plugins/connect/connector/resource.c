@@ -13,7 +13,7 @@
 #define RESTART_TASK_ANNOTATION "strimzi.io/restart-task"
 
 /* Until an adoption has finished, the resources are Strimzi's and are not reported. */
-static bool uses_resources(const MrResource *cluster) {
+bool connector_uses_resources(const MrResource *cluster) {
         return cluster && cluster->kind == &connect_kind &&
                !mr_pairs_get(&cluster->annotations, MR_FOREIGN_ANNOTATION) &&
                mr_streq(mr_pairs_get(&cluster->annotations, USE_ANNOTATION), "true");
@@ -134,14 +134,14 @@ int connector_desire(const MrResource *resource, const MrFacts *facts, MrDesired
                 return mr_fail(err, MR_INVALID, "metadata.labels",
                                "a connector belongs to a " CONNECT_KIND
                                "; add the label " CLUSTER_LABEL " with its name");
-        if (uses_resources(cluster) && !resource->is_deleted) {
+        if (connector_uses_resources(cluster) && !resource->is_deleted) {
                 synchronize(resource, cluster, facts, ret);
                 return 0;
         }
         desired_keep_status(ret, resource);
         if (!resource->is_deleted)
                 desired_lacks(ret, NULL, why_not_served(cluster, name, mr_parts_arena(ret->parts)));
-        else if (uses_resources(cluster))
+        else if (connector_uses_resources(cluster))
                 remove_connector(resource, facts, ret);
         return 0;
 }
@@ -158,7 +158,7 @@ static bool serves(const MrResource *cluster _unused_, const MrKind *kind _unuse
 }
 
 static MrStrayFate stray(const MrStray *entity, MrTree *resource _unused_) {
-        return uses_resources(entity->cluster) ? MR_STRAY_PRUNE : MR_STRAY_IGNORE;
+        return connector_uses_resources(entity->cluster) ? MR_STRAY_PRUNE : MR_STRAY_IGNORE;
 }
 
 static bool is_owner(const MrResource *cluster) {
@@ -168,19 +168,21 @@ static bool is_owner(const MrResource *cluster) {
 static MrStrings lists(const MrResource *cluster, MrArena *arena) {
         MrStrings kinds = {};
 
-        if (uses_resources(cluster) || is_owner(cluster))
+        if (connector_uses_resources(cluster) || is_owner(cluster))
                 mr_strings_add(arena, &kinds, CONNECTOR_ENTITY);
         return kinds;
 }
 
-/* The workers may need a file for a placeholder, and mirrors must see each other. */
+/* The workers may need a file for a placeholder, their upgrade depends on filters, and mirrors must
+ * see each other. */
 static bool concerns_cluster(const MrResource *resource) {
         const ConnectorSpec *spec = resource->spec;
 
         for (size_t i = 0; i < spec->config.n; i++)
-                if (strstr(spec->config.items[i].value, "${"))
+                if (strstr(spec->config.items[i].value, "${") ||
+                    strstr(spec->config.items[i].value, "ReplaceField"))
                         return true;
-        return connector_is_mirror(spec->class);
+        return connector_is_mirror(spec->class) || strstr(spec->class, "MirrorCheckpoint");
 }
 
 const MrTenantOps connector_tenant_ops = {

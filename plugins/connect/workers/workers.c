@@ -125,6 +125,8 @@ MrWorkload workers_workload(const Workers *workers, int64_t i) {
                 mr_strings_add(workers->arena, &workload.jvm_options,
                                workers->jvm_options.items[k]);
         workers_tag(workers, &workload);
+        if (workers->keeps_release)
+                workload.image = workers->kept_image;
         if (!workers->image)
                 classes_supply_oauth(workers->arena, workers->facts,
                                      mr_tree_get(workers->resource->tree, "spec"), &workload);

@@ -77,6 +77,8 @@ typedef struct Workers {
         const char *software, *version;
         LogLibrary log_library;
         const char *image;          /* without spec.image; NULL: the platform's choice */
+        bool keeps_release;         /* the upgrade in the spec waits; see filters.h */
+        const char *kept_image;     /* then in place of spec.image; may be NULL */
         const MrServicePort *ports; /* the first says that a worker has started */
         size_t n_ports;
         bool is_https;

@@ -21,6 +21,7 @@
 #include "plugins/kafka/config/logging.h"
 #include "plugins/kafka/config/metrics.h"
 #include "plugins/kafka/config/minimum.h"
+#include "plugins/kafka/config/mirrors.h"
 #include "plugins/kafka/config/option-changes.h"
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/config/options.h"
@@ -430,6 +431,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
                 return 0;
         rollout_report(&cluster, ret);
         kafka_assume(&cluster);
+        mirrors_state_defaults(&cluster, ret->parts);
         own_names_check(&cluster, ret);
         desired_lacks(ret, NULL, kafka_lacks(resource, spec, facts, arena));
         if (!has_broker(&cluster))

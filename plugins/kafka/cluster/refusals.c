@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "environment.h"
-#include "node-version.h"
 #include "objects.h"
 #include "owner.h"
 #include "plugins/common/java/classes.h"
@@ -12,7 +10,6 @@
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/config/properties.h"
 #include "plugins/kafka/listeners/exposure.h"
-#include "sdk/foreign-names.h"
 #include "strays.h"
 
 #define ALLOWED_URLS "org.apache.kafka.sasl.oauthbearer.allowed.urls"
@@ -90,11 +87,6 @@ static const char *refusal_of(const KafkaCluster *cluster, const KafkaVersion *f
 
 /* --- the present release */
 
-/* What the node runs, or else would start with. NULL if that is unknown. */
-static const char *release_of(const MrFacts *facts, const MrNodeFact *node) {
-        return node ? node->version ?: mr_node_applied_version(facts, node->node) : NULL;
-}
-
 /* Spares most passes the trial. */
 static bool may_change(const KafkaCluster *given) {
         const KafkaVersion *wanted = kafka_version_wanted(
@@ -103,7 +95,7 @@ static bool may_change(const KafkaCluster *given) {
         const MrNodeFact *node;
 
         for (size_t i = 0; (node = mr_facts_next_node_of(given->facts, given->resource, &i));)
-                if (!mr_streq(release_of(given->facts, node) ?: wanted->name, wanted->name))
+                if (!mr_streq(kafka_release_of(given->facts, node) ?: wanted->name, wanted->name))
                         return !given->resource->is_deleted;
         return false;
 }
@@ -115,8 +107,8 @@ static const KafkaVersion *release_left(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaVersion *one = kafka_version_named(
                         cluster->arena,
-                        release_of(cluster->facts,
-                                   mr_facts_node(cluster->facts, cluster->nodes[i].name)));
+                        kafka_release_of(cluster->facts,
+                                         mr_facts_node(cluster->facts, cluster->nodes[i].name)));
                 if (one && !mr_streq(one->name, cluster->version->name) &&
                     (!newest || kafka_version_compare(one->name, newest->name) > 0))
                         newest = one;
@@ -135,30 +127,9 @@ static bool has_begun(const KafkaCluster *cluster) {
         return false;
 }
 
-/* Whether the platform chooses this image by itself. Naming it could restart the pods. */
-static bool is_implied(const KafkaCluster *cluster, const char *image) {
-        const MrTree *listed =
-                mr_tree_get(mr_environment(cluster->facts)->images, CLUSTER_SOFTWARE);
-        const char *adopted =
-                mr_pairs_get(&cluster->resource->annotations, MR_ADOPTED_IMAGES_ANNOTATION);
-
-        return !image || mr_streq(image, mr_tree_get_string(listed, cluster->version->name)) ||
-               (!cluster->image && adopted && strstr(adopted, image));
-}
-
-/* The spec's image may hold the new release. Returns false if the former one is not known. */
 static bool keep_image(KafkaCluster *cluster) {
-        for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const char *node = cluster->nodes[i].name,
-                           *image = mr_node_applied_image(cluster->facts, node);
-                if (!mr_streq(mr_node_applied_version(cluster->facts, node),
-                              cluster->version->name))
-                        continue;
-                cluster->image =
-                        is_implied(cluster, image) ? NULL : mr_arena_strdup(cluster->arena, image);
-                return true;
-        }
-        return !cluster->image || !java_is_in_container(cluster->facts);
+        return kafka_release_image(cluster->arena, cluster->resource, cluster->facts,
+                                   cluster->version->name, &cluster->image);
 }
 
 static int stay(KafkaCluster *cluster, const KafkaVersion *present, const char *why, MrError *err) {

@@ -8,6 +8,7 @@ kafka_sources += files(
   'logging.c',
   'metrics.c',
   'minimum.c',
+  'mirrors.c',
   'mounts.c',
   'option-changes.c',
   'option-check.c',

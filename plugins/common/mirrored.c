@@ -1,0 +1,187 @@
+#include "mirrored.h"
+
+#include <string.h>
+
+#include "in-force.h"
+#include "sdk/strays.h"
+#include "str.h"
+
+#define PATTERN_MAX 500U
+#define ITEMS_MAX 100U
+/* The regular expressions that mean the same in Java and in POSIX, and always compile. */
+#define ATOM "([A-Za-z0-9_.-]|\\\\[.]|\\[(a-z|A-Z|0-9|[_.])+-?\\])"
+#define WORD "(" ATOM "[*+?]?)+"
+#define BRANCH "\\^?((" ATOM "|\\(" WORD "(\\|" WORD ")*\\))[*+?]?)+\\$?"
+#define PORTABLE BRANCH "(\\|" BRANCH ")*"
+
+/* Returns the next element of a list with commas, which the caller frees, or NULL at the end. */
+static char *next_item(const char **list) {
+        const char *start = *list + strspn(*list, ", \t\n");
+        size_t n = strcspn(start, ", \t\n");
+
+        *list = start + n;
+        return n > 0 ? mr_strndup(start, n) : NULL;
+}
+
+static bool matches(const char *patterns, const char *name, bool in_doubt) {
+        for (size_t i = 0; i < ITEMS_MAX; i++) {
+                _cleanup_free_ char *pattern = next_item(&patterns);
+                if (!pattern)
+                        return false;
+                if (strlen(pattern) <= PATTERN_MAX && mr_matches(pattern, PORTABLE)
+                            ? mr_matches(name, pattern)
+                            : in_doubt)
+                        return true;
+        }
+        return in_doubt;
+}
+
+/* A spec may have a boolean where Connect has its text. */
+static bool is_off(const MrTree *value) {
+        return mr_tree_string(value) ? !!strcasestr(mr_tree_string(value), "false")
+                                     : !mr_tree_bool(value, true);
+}
+
+static const char *exclusion(const Mirrored *one, const char *key, const char *former) {
+        return mr_tree_get_string(one->config, key)
+                       ?: one->is_before_4 ? mr_tree_get_string(one->config, former)
+                                           : NULL;
+}
+
+bool mirrored_has_topic(const Mirrored *one, const char *topic) {
+        return matches(one->topics ?: mr_tree_get_string(one->config, "topics") ?: ".*", topic, true) &&
+               !matches(one->excluded ?: exclusion(one, "topics.exclude", "topics.blacklist") ?: ".*[.]replica,__.*", topic, false);
+}
+
+bool mirrored_has_option(const Mirrored *one, const char *key) {
+        return !is_off(mr_tree_get(one->config, MIRRORED_SYNC)) &&
+               !matches(exclusion(one, "config.properties.exclude", "config.properties.blacklist")
+                                ?: "",
+                        key, false);
+}
+
+bool mirrored_has_defaults(const Mirrored *one) {
+        return mr_streq(mr_tree_get_string(one->config, "use.defaults.from"), "source");
+}
+
+/* --- the clusters */
+
+/* "[POD.]NAME-kafka-SERVICE[.NAMESPACE[.svc[.cluster.local]]]:PORT". Another domain may belong to
+ * another Kubernetes cluster. */
+static bool is_service_of(const MrResource *kafka, const char *ns, const char *server) {
+        _cleanup_free_ char *pattern = NULL;
+
+        if (!strstr(server, kafka->name) || !mr_is_object_name(kafka->name) ||
+            !mr_is_object_name(kafka->ns))
+                return false;
+        pattern = mr_strf(
+                "([A-Za-z_]+://)?(%s-kafka-([a-z0-9]+-)?bootstrap|([^.]+[.])?%s-kafka-brokers)"
+                "([.]%s([.]svc([.]cluster[.]local)?)?[.]?)%s:[0-9]+",
+                kafka->name, kafka->name, kafka->ns, mr_streq(kafka->ns, ns) ? "?" : "");
+        return mr_matches(server, pattern);
+}
+
+static bool lists(const char *addresses, const char *server) {
+        for (addresses = addresses ?: "";;) {
+                _cleanup_free_ char *one = next_item(&addresses);
+                if (!one || mr_streq(strstr(one, "://") ? strstr(one, "://") + 3 : one, server))
+                        return one;
+        }
+}
+
+static bool is_address_of(const MrFacts *facts, const MrResource *kafka, const char *server) {
+        const MrTree *listeners = mr_tree_find(kafka->tree, "status.listeners", false);
+
+        for (size_t i = 0; i < mr_tree_size(listeners); i++)
+                if (lists(mr_tree_get_string(mr_tree_at(listeners, i), "bootstrapServers"), server))
+                        return true;
+        IN_FORCE_EACH (one, facts, kafka)
+                if (lists(in_force_get(&one, "advertised.listeners"), server))
+                        return true;
+        return false;
+}
+
+const MrResource *mirrored_kafka(const MrFacts *facts, const char *ns, const char *servers) {
+        const MrResource *kafka;
+
+        for (size_t i = 0; servers && i < ITEMS_MAX; i++) {
+                _cleanup_free_ char *server = next_item(&servers);
+                if (!server)
+                        break;
+                for (size_t cursor = 0; (kafka = mr_facts_next_resource(facts, "Kafka", &cursor));)
+                        if (is_service_of(kafka, ns, server) || is_address_of(facts, kafka, server))
+                                return kafka;
+        }
+        return NULL;
+}
+
+/* --- the mirrors. Their kinds belong to another plugin, so this reads their documents. */
+
+static void set_clusters(const MrFacts *facts, Mirrored *one, const MrTree *source,
+                         const MrTree *target) {
+        one->source =
+                mirrored_kafka(facts, one->mirror->ns,
+                               mr_tree_get_string(one->config, "source.cluster.bootstrap.servers")
+                                       ?: mr_tree_get_string(source, "bootstrapServers"));
+        one->target =
+                mirrored_kafka(facts, one->mirror->ns,
+                               mr_tree_get_string(one->config, "target.cluster.bootstrap.servers")
+                                       ?: mr_tree_get_string(target, "bootstrapServers"));
+        one->alias = mr_tree_get_string(one->config, "source.cluster.alias")
+                             ?: mr_tree_get_string(source, "alias") ?: "source";
+}
+
+static const MrTree *cluster_called(const MrTree *spec, const char *alias) {
+        return alias ? mr_tree_element(mr_tree_get(spec, "clusters"), "alias", alias) : NULL;
+}
+
+static bool read_mirror(const MrFacts *facts, Mirrored *one, const MrTree *spec,
+                        const MrTree *mirror) {
+        if (!mr_tree_get(mirror, "sourceConnector"))
+                return false;
+        one->config = mr_tree_find(mirror, "sourceConnector.config", false);
+        one->topics = mr_tree_get_string(mirror, "topicsPattern");
+        one->excluded = mr_tree_get_string(mirror, "topicsExcludePattern")
+                                ?: mr_tree_get_string(mirror, "topicsBlacklistPattern");
+        one->is_before_4 = mr_starts_with(mr_tree_get_string(spec, "version") ?: "", "3.");
+        set_clusters(facts, one,
+                     mr_tree_get(mirror, "source")
+                             ?: cluster_called(spec, mr_tree_get_string(mirror, "sourceCluster")),
+                     mr_tree_get(spec, "target")
+                             ?: cluster_called(spec, mr_tree_get_string(spec, "connectCluster")));
+        return true;
+}
+
+static bool read_connector(const MrFacts *facts, Mirrored *one, const MrTree *spec) {
+        if (!mr_matches(mr_tree_get_string(spec, "class") ?: "",
+                        "(.*[.])?MirrorSource(Connector)?"))
+                return false;
+        one->config = mr_tree_get(spec, "config");
+        one->topics = one->excluded = NULL;
+        one->is_before_4 = false;
+        set_clusters(facts, one, NULL, NULL);
+        return true;
+}
+
+/* A paused mirror counts, because it copies the options when it runs again. */
+bool mirrored_next(const MrFacts *facts, Mirrored *one) {
+        static const char *const kinds[] = {"KafkaMirrorMaker2", "KafkaConnector"};
+
+        while (one->kind < MR_ELEMENTS(kinds)) {
+                const MrTree *spec = one->mirror ? mr_tree_get(one->mirror->tree, "spec") : NULL,
+                             *mirror = mr_tree_at(mr_tree_get(spec, "mirrors"), one->element);
+                if (!spec || (one->kind == 0 ? !mirror : one->element > 0)) {
+                        one->mirror = mr_facts_next_resource(facts, kinds[one->kind], &one->cursor);
+                        one->element = 0;
+                        if (!one->mirror)
+                                *one = (Mirrored){.kind = one->kind + 1};
+                        continue;
+                }
+                one->element++;
+                if ((mirror ? read_mirror(facts, one, spec, mirror)
+                            : read_connector(facts, one, spec)) &&
+                    one->source && one->target && !one->mirror->is_deleted)
+                        return true;
+        }
+        return false;
+}

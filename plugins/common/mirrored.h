@@ -1,0 +1,34 @@
+#pragma once
+
+/* Which options of topics a mirror copies. Its source connector writes each option that is set on a
+ * topic or dynamically on a broker into the copy, and deletes each that has Kafka's default. It
+ * skips values from a broker's file (MirrorSourceConnector.targetConfig). */
+
+#include "facts.h"
+
+#define MIRRORED_SYNC "sync.topic.configs.enabled"
+#define MIRRORED_ADVICE "to prevent that, set " MIRRORED_SYNC ": false in the mirror first"
+
+/* A source connector between two clusters that the facts have. */
+typedef struct Mirrored {
+        const MrResource *mirror; /* a KafkaMirrorMaker2 or a KafkaConnector */
+        const MrResource *source, *target;
+        const MrTree *config;
+        const char *topics, *excluded; /* lists of Java's regular expressions, or NULL */
+        const char *alias;             /* of the source */
+        bool is_before_4;
+        size_t kind, cursor, element;
+} Mirrored;
+
+bool mirrored_next(const MrFacts *facts, Mirrored *one);
+
+#define MIRRORED_EACH(one, facts) for (Mirrored one = {}; mirrored_next((facts), &(one));)
+
+/* The Kafka that a list of servers in this namespace leads to, or NULL. */
+const MrResource *mirrored_kafka(const MrFacts *facts, const char *ns, const char *servers);
+/* These two answer true if only Java can evaluate a pattern. They read `config`, and the first also
+ * the patterns. */
+bool mirrored_has_topic(const Mirrored *one, const char *topic);
+bool mirrored_has_option(const Mirrored *one, const char *key);
+/* Whether a copy gets Kafka's default for an option that the source lacks, and not the target's. */
+bool mirrored_has_defaults(const Mirrored *one);

@@ -18,7 +18,7 @@ logs_in() { wait_for 30 "the logins" slowly is_everywhere accepted orders "$@"; 
 restart() { # NUMBER
         local before
         before=$(processes_of "dual-$1")
-        millctl restart "my-cluster-dual-$1" && wait_for 180 "the restart" has_restarted "$before" && settled
+        millctl restart "my-cluster-dual-$1" && wait_for 180 "the restart" has_restarted "$before" && are_ready kafka/my-cluster
 }
 visits_are() { prints "$2" visits "$1" orders; } # NAME OUTCOMES
 
@@ -35,7 +35,7 @@ test_loss() {
         local node
         must "a node restarts while the daemon is stopped" eval 'h1 systemctl stop millraced && h1 systemctl restart "$(unit dual-1)"'
         must "Kafka loses a password on that broker alone" wait_for 60 "the broker" slowly visits_are shop "accepted locked-out accepted"
-        must "the daemon starts" eval 'h1 systemctl start millraced && wait_for 30 "the daemon" ctl get kafka && settled'
+        must "the daemon starts" eval 'h1 systemctl start millraced && wait_for 30 "the daemon" ctl get kafka && are_ready kafka/my-cluster'
         check "each broker accepts the password that a node lost while the daemon was stopped" logs_in shop
         for node in 0 2; do
                 must "millctl restarts node $node" restart "$node"

@@ -45,7 +45,7 @@ test_move() { # HOW topic|brokers CMD...
         check "all old messages stay when the retention moves to the $2 $1" prints "$before" old_messages && note "$before"
 }
 
-must "the topics exist" eval 'applications_up && at_once && new_topic brief 3 3 && are_ready kafkatopic/{first,last}'
+must "the topics exist" eval 'applications_up && at_once && new_topic brief 3 3 "retention.ms: 1000" && are_ready kafkatopic/{first,last}'
 test_move "in one apply" brokers at_once "log.retention.ms: $month"
 test_move "in one apply" topic at_once
 test_move "document by document" brokers one_by_one "log.retention.ms: $month"

@@ -24,6 +24,10 @@
  * system has turned that kind off. Its entities may exist, although none is found. */
 #define MR_DISABLED "disabled"
 
+/* A key in the found body of an entity that is removed: the body that stays in its place. A deleted
+ * tenant can plan no update, and the guard against mass deletion sees only removals. */
+#define MR_REMAINDER "remainder"
+
 typedef struct MrNotes {
         /* Of a tenant: */
         const char *note;

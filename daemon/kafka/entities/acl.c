@@ -224,6 +224,7 @@ static int prepare(EntityChange *change, MrError *err) {
         if (!strchr(change->name, ':'))
                 return mr_fail(err, MR_INVALID, NULL,
                                "a principal starts with its type, as in User:%s", change->name);
+        change->wanted = change->wanted ?: mr_tree_get(change->found, MR_REMAINDER);
         if (tree_count(change->wanted, "rules") > 0) {
                 change->now = mr_tree_new_map();
                 mr_tree_set(change->now, "rules", rules_beyond(change->wanted, NULL));

@@ -140,17 +140,22 @@ static void add_tenant(const Pass *pass, MrTree *view) {
         }
 }
 
+static void add_nodes(const Pass *pass) {
+        const MrTree *nodes = pass->world->nodes;
+
+        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
+                const char *node = mr_below(mr_tree_key(nodes, i), pass->item->any->ns);
+                if (node)
+                        facts_add_node(pass->facts, node, mr_tree_at(nodes, i));
+        }
+        facts_set_all_nodes(pass->facts, nodes);
+}
+
 static void add_cluster(const Pass *pass) {
         const World *world = pass->world;
         const Item *item = pass->item;
         MrFacts *facts = pass->facts;
 
-        for (size_t i = 0; i < mr_tree_size(world->nodes); i++) {
-                const char *node = mr_below(mr_tree_key(world->nodes, i), item->any->ns);
-                if (node)
-                        facts_add_node(facts, node, mr_tree_at(world->nodes, i));
-        }
-        facts_set_all_nodes(facts, world->nodes);
         facts_set_claims(facts, item->any->ns, world->claims);
         for (size_t i = 0; i < mr_tree_size(item->views); i++)
                 facts_set_view(facts, mr_tree_key(item->views, i), mr_tree_at(item->views, i));
@@ -177,6 +182,7 @@ static void make_facts(Pass *pass) {
         mr_tree_set_string(view, "id", home_of(pass)->key);
         mr_tree_set_bool(view, "read_only", true);
         facts_take_system(pass->facts, view);
+        add_nodes(pass);
         if (resource->kind->about_kind)
                 return add_tenant(pass, view);
         add_cluster(pass);

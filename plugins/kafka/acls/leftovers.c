@@ -70,7 +70,9 @@ static bool is_ignored(const KafkaCluster *cluster, const char *principal) {
 }
 
 bool leftovers_are_awaited(const KafkaCluster *cluster) {
-        const MrTree *removed = cluster->acls->uses_acls ? last_removed(cluster) : NULL;
+        const MrTree *removed = cluster->acls->uses_acls && !cluster->acls->leniency.ends
+                                        ? last_removed(cluster)
+                                        : NULL;
 
         for (size_t i = 0; i < mr_tree_size(removed); i++)
                 if (!is_ignored(cluster, mr_tree_key(removed, i)))
@@ -88,6 +90,8 @@ static bool remove_one(const KafkaCluster *cluster, const MrTree *listed, const 
         if (listed && (!mr_tree_get(listed, principal) ||
                        has_state(rollout, principal, ACLS_STORED, ACLS_CLEARED)))
                 return mr_tree_get(rollout->users[ACLS_LEAVING], principal);
+        if (rollout->leniency.ends && (!found || has_only_placeholders(found)))
+                return true;
         if (rollout->uses_acls && !is_ignored(cluster, principal))
                 mr_tree_set(pending, principal, NULL);
         if (found && !has_state(rollout, principal, ACLS_WAITING, ACLS_CLEARING))
@@ -95,8 +99,8 @@ static bool remove_one(const KafkaCluster *cluster, const MrTree *listed, const 
                              (MrPart){.kind = MR_PART_ENTITY,
                                       .entity = {ACL_ENTITY,
                                                  mr_arena_strdup(cluster->arena, principal), found,
-                                                 .reason = "its KafkaUser gave it up while ACLs "
-                                                           "were off"}});
+                                                 .reason = "its KafkaUser could not "
+                                                           "remove it earlier"}});
         return true;
 }
 

@@ -1,4 +1,5 @@
 kafka_sources += files(
+  'entries.c',
   'leftovers.c',
   'report.c',
   'rights.c',

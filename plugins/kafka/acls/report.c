@@ -119,7 +119,11 @@ static void warn_of_demotion(const KafkaCluster *cluster, Demotion demotion) {
                 mr_parts_warn(cluster->parts, "RightsWaitForRoll",
                               "these users keep all rights until the nodes have restarted: %s",
                               rollout_names(cluster->arena, demotion.users));
-        if (demotion.closes && !mr_assumed(cluster->facts))
+        if (cluster->acls->stays_lenient)
+                mr_parts_warn(cluster->parts, "RightsWaitForRoll",
+                              "the nodes restart twice: first with the new super users, and "
+                              "without " EVERYONE_OPTION " when Kafka has the new ACLs");
+        else if (demotion.closes && !mr_assumed(cluster->facts))
                 mr_parts_warn(cluster->parts, "RightsWaitForRoll",
                               "every client may use each topic and group without an ACL until the "
                               "nodes have restarted");
@@ -230,16 +234,21 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         const MrTree *left = leftovers_desire(cluster, out, notice);
         const Demotion demotion = hold_demotions(cluster, &out->health);
         warn_of_demotion(cluster, demotion);
-        notes->needs_all = rollout->is_starting;
+        notes->needs_all =
+                rollout->is_starting || (rollout->leniency.ends && rollout->leniency.is_everywhere);
         notes->follows = !rollout->can_store || rollout->has_open || rollout->in_files ||
-                         notes->watched_kind || demotion.users || demotion.closes ||
+                         notes->watched_kind || demotion.users || rollout->leniency.ends ||
                          mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
         if (!rollout->uses_acls)
                 return;
         const char *waits = wait_text(cluster, rollout->awaited, left);
-        if (rollout->can_store)
+        if (rollout->can_store && !rollout->stays_lenient)
                 hold_open_brokers(cluster, waits, &out->health);
+        /* Until the first roll has ended, its restarts say more. */
         if (!rollout->has_open && cluster->view->brokers.n > 0 &&
-            (rollout->wanted || mr_tree_size(rollout->awaited) + mr_tree_size(left) > 0))
+            !(rollout->stays_lenient &&
+              leniency_lacks_super_user(cluster->facts, cluster->resource, cluster->arena)) &&
+            (rollout->wanted || rollout->stays_lenient ||
+             mr_tree_size(rollout->awaited) + mr_tree_size(left) > 0))
                 notes->progress = waits ?: "the second roll waits for the active controller";
 }

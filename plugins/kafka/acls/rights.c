@@ -9,8 +9,8 @@
 
 #define BLANKS " \t\r\n"
 
-const char *const acl_states[_ACLS_MAX] = {"absent",  "waiting", "stored", "clearing",
-                                           "cleared", "refused", "leaving"};
+const char *const acl_states[_ACLS_MAX] = {"absent",   "waiting", "deferred", "stored",
+                                           "clearing", "cleared", "refused",  "leaving"};
 
 /* An adopted node keeps its authorizer, even without spec.kafka.authorization. */
 static bool inherits_authorizer(const Inherited *inherited) {
@@ -61,6 +61,47 @@ Rights rights_on_node(const InForce *one, const char *principal) {
                 return RIGHTS_ALL;
         return mr_is_word(in_force_get(one, EVERYONE_OPTION), "true") ? RIGHTS_UNLESS_ACL
                                                                       : RIGHTS_OF_ACLS;
+}
+
+static bool is_lenient(const InForce *one) {
+        return !lacks_authorizer(one->settings) &&
+               mr_is_word(in_force_get(one, EVERYONE_OPTION), "true");
+}
+
+Leniency leniency_of(const MrFacts *facts, const MrResource *kafka) {
+        bool any = false, has_strict = false, is_temporary = false;
+
+        IN_FORCE_EACH (one, facts, kafka) {
+                any |= is_lenient(&one);
+                has_strict |= !is_lenient(&one) && !lacks_authorizer(one.settings);
+                is_temporary |= !!in_force_get(&one, TEMPORARY_EVERYONE_OPTION);
+        }
+        return (Leniency){any && !has_strict,
+                          any && rights_in_spec(kafka, "", NULL) == RIGHTS_OF_ACLS, is_temporary};
+}
+
+bool leniency_lacks_super_user(const MrFacts *facts, const MrResource *kafka, MrArena *arena) {
+        const Authorization *authorization =
+                ((const KafkaSpec *) kafka->spec)->kafka->authorization;
+
+        for (size_t i = 0; authorization && i < authorization->super_users.n; i++) {
+                const char *principal =
+                        mr_arena_strf(arena, "User:%s",
+                                      properties_value(arena, authorization->super_users.items[i]));
+                IN_FORCE_EACH (one, facts, kafka)
+                        if (rights_on_node(&one, principal) == RIGHTS_UNLESS_ACL)
+                                return true;
+        }
+        return false;
+}
+
+bool has_only_placeholders(const MrTree *body) {
+        const MrTree *rules = mr_tree_get(body, "rules");
+
+        for (size_t i = 0; i < mr_tree_size(rules); i++)
+                if (!mr_streq(mr_tree_get_string(mr_tree_at(rules, i), "host"), PLACEHOLDER_HOST))
+                        return false;
+        return true;
 }
 
 SuperUsers super_users_split(MrArena *arena, const char *list, const char *count) {

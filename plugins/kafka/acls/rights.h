@@ -11,6 +11,8 @@
 #define EVERYONE_OPTION "allow.everyone.if.no.acl.found"
 /* How many entries at the end of super.users are temporary. Kafka ignores this option. */
 #define TEMPORARY_OPTION "millrace.temporary.super.users"
+/* Likewise: EVERYONE_OPTION is true only until Kafka has the users' ACLs. */
+#define TEMPORARY_EVERYONE_OPTION "millrace.temporary.allow.everyone"
 
 typedef enum Rights {
         RIGHTS_OF_ACLS,
@@ -18,9 +20,26 @@ typedef enum Rights {
         RIGHTS_ALL,
 } Rights;
 
+/* For the principal "", it needs no arena, and tells what every user has. */
 Rights rights_in_spec(const MrResource *kafka, const char *principal, MrArena *arena);
 Rights rights_on_node(const InForce *one, const char *principal);
 bool lacks_authorizer(const MrTree *settings);
+
+/* A node with an authorizer is lenient if it has EVERYONE_OPTION. `kafka` may be NULL. */
+typedef struct Leniency {
+        bool is_everywhere; /* some node is lenient, and every other one lacks an authorizer */
+        bool ends;          /* some node is lenient, and the spec is not */
+        bool is_temporary;  /* a node has TEMPORARY_EVERYONE_OPTION */
+} Leniency;
+
+Leniency leniency_of(const MrFacts *facts, const MrResource *kafka);
+/* Whether a lenient node lacks a super user of the spec. */
+bool leniency_lacks_super_user(const MrFacts *facts, const MrResource *kafka, MrArena *arena);
+
+/* A placeholder is a denial for this address, which no client has. It only keeps its resource
+ * closed on a lenient node. */
+#define PLACEHOLDER_HOST "0.0.0.0"
+bool has_only_placeholders(const MrTree *body);
 
 /* The two parts of super.users. Each may be NULL. */
 typedef struct SuperUsers {
@@ -36,10 +55,11 @@ MrTree *super_users_set(const char *list);
 /* The note of a user is one of these words, a blank and a principal; see internal/tenant-notes.h.
  */
 typedef enum AclState {
-        ACLS_ABSENT,  /* the spec has no spec.authorization */
-        ACLS_WAITING, /* the spec allows something, and Kafka is not known to match it */
+        ACLS_ABSENT,   /* the spec has no spec.authorization */
+        ACLS_WAITING,  /* the spec allows something, and Kafka is not known to match it */
+        ACLS_DEFERRED, /* some of that waits for a roll; see entries.c */
         ACLS_STORED,
-        ACLS_CLEARING, /* like the last two, but the spec allows nothing */
+        ACLS_CLEARING, /* like WAITING and STORED, but the spec allows nothing */
         ACLS_CLEARED,
         ACLS_REFUSED,
         ACLS_LEAVING, /* Kafka cannot delete them now, so the cluster must record the principal */

@@ -86,7 +86,9 @@ static void read_nodes(const KafkaCluster *cluster, AclRollout *rollout) {
 static MrTree *set_for(const AclRollout *rollout, AclState state, bool is_stuck) {
         if (is_stuck && state == ACLS_WAITING)
                 return rollout->stuck;
-        return rollout->users[is_stuck && state == ACLS_CLEARING ? ACLS_REFUSED : state];
+        return rollout->users[is_stuck && (state == ACLS_CLEARING || state == ACLS_DEFERRED)
+                                      ? ACLS_REFUSED
+                                      : state];
 }
 
 /* Thousands of notes would slow each pass, so most states count only during a change. */
@@ -105,7 +107,8 @@ static void read_notes(const KafkaCluster *cluster, AclRollout *rollout) {
                 const bool is_stuck = mr_starts_with(note, MR_NOTE_STUCK);
                 for (AclState state = 0; blank && state < _ACLS_MAX; state++)
                         if ((reads_all || state == ACLS_LEAVING ||
-                             (state == ACLS_WAITING && rollout->uses_acls)) &&
+                             ((state == ACLS_WAITING || state == ACLS_DEFERRED) &&
+                              rollout->uses_acls)) &&
                             mr_starts_with(note + is_stuck, acl_states[state]))
                                 mr_tree_set(set_for(rollout, state, is_stuck), blank + 1, NULL);
         }
@@ -155,10 +158,25 @@ static bool is_starting(const KafkaCluster *cluster, const AclRollout *rollout) 
                !rollout->in_files && knows_all_nodes(cluster);
 }
 
+/* Users whose first ACLs wait for new super users rely on lenient nodes until then. */
+static void settle_leniency(const KafkaCluster *cluster, AclRollout *rollout) {
+        const Leniency leniency = rollout->leniency;
+
+        if (!rollout->uses_acls || !leniency.ends || !leniency.is_everywhere)
+                return;
+        MrTree *users = rollout_either(cluster, rollout->users[ACLS_DEFERRED],
+                                       leniency.is_temporary ? rollout->users[ACLS_WAITING] : NULL);
+        rollout->stays_lenient =
+                mr_tree_size(users) > 0 || (leniency.is_temporary && rollout->lags);
+        if (rollout->stays_lenient)
+                rollout->awaited = rollout_either(cluster, rollout->awaited, users);
+}
+
 void rollout_settle(KafkaCluster *cluster) {
         AclRollout *rollout = cluster->acls = mr_arena_new_array(cluster->arena, AclRollout, 1);
 
         rollout->uses_acls = policy_of(cluster->resource, NULL, cluster->arena).has_acls;
+        rollout->leniency = leniency_of(cluster->facts, cluster->resource);
         read_nodes(cluster, rollout);
         read_notes(cluster, rollout);
         rollout->is_starting = is_starting(cluster, rollout);
@@ -173,12 +191,17 @@ void rollout_settle(KafkaCluster *cluster) {
             (!rollout->can_store || rollout->lags || mr_tree_size(rollout->awaited) > 0 ||
              leftovers_are_awaited(cluster)))
                 rollout->wanted = rollout->in_files;
+        settle_leniency(cluster, rollout);
 }
 
 void rollout_add_options(const KafkaCluster *cluster, MrPairs *properties) {
         const char *list = mr_pairs_get(properties, SUPER_USERS_OPTION) ?: "";
         MrArena *arena = cluster->arena;
 
+        if (cluster->acls && cluster->acls->stays_lenient) {
+                mr_pairs_set(arena, properties, EVERYONE_OPTION, "true");
+                mr_pairs_set(arena, properties, TEMPORARY_EVERYONE_OPTION, "true");
+        }
         if (!cluster->acls || !cluster->acls->wanted)
                 return;
         mr_pairs_set(arena, properties, SUPER_USERS_OPTION,

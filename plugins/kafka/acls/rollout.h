@@ -12,12 +12,14 @@ typedef struct AclRollout {
         bool has_enforcing;             /* a node has one, and no temporary super users */
         bool can_store;                 /* Kafka can read and write ACLs now */
         bool is_starting;               /* no node has an authorizer or the list yet */
-        bool lags;                      /* the notes may be incomplete */
-        MrTree *users[_ACLS_MAX];       /* by their notes */
-        MrTree *stuck;                  /* they wait, but are paused, or Kafka refuses a write */
-        const char *in_files, *wanted;  /* the list of temporary super users; each may be NULL */
-        MrTree *listed;                 /* those of either list */
-        MrTree *awaited;                /* the second roll waits for their ACLs */
+        Leniency leniency;
+        bool stays_lenient;            /* for now, although the spec is not */
+        bool lags;                     /* the notes may be incomplete */
+        MrTree *users[_ACLS_MAX];      /* by their notes */
+        MrTree *stuck;                 /* they wait, but are paused, or Kafka refuses a write */
+        const char *in_files, *wanted; /* the list of temporary super users; each may be NULL */
+        MrTree *listed;                /* those of either list */
+        MrTree *awaited;               /* the second roll waits for their ACLs */
 } AclRollout;
 
 /* rollout.c. Call the first before the nodes' files are made. */

@@ -2,12 +2,14 @@
 
 #include "plugins/kafka/user/user.h"
 
+#include "internal/arrival.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "rights.h"
 
 /* The cluster's notice queues the user sooner. */
 #define RECHECK_SEC 600
+#define REFUSED "clients of that user may be refused"
 
 static const MrTree *notice_of(const User *user) {
         return mr_tree_get(mr_facts_view(user->facts, MR_SYSTEM_VIEW), MR_NOTICE);
@@ -39,6 +41,16 @@ bool user_gets_all_rights(const User *user) {
         return rights_of(user) == RIGHTS_ALL;
 }
 
+void user_await_roll(const User *user, const char *what) {
+        mr_parts_await(user->out->parts, user->facts, "RightsWaitForRoll", "%s", what);
+        mr_remark(user->facts, MR_LATER, "%s", what);
+        recheck(user);
+}
+
+static bool has_authorization(const User *user) {
+        return ((const KafkaSpec *) user->policy.kafka->spec)->kafka->authorization;
+}
+
 bool user_await_node(const User *user) {
         const Rights rights = user->resource->is_deleted ? RIGHTS_OF_ACLS : rights_of(user);
         const char *principal = user_principal(user);
@@ -46,21 +58,30 @@ bool user_await_node(const User *user) {
         IN_FORCE_EACH (one, user->facts, rights > RIGHTS_OF_ACLS ? user->policy.kafka : NULL) {
                 if (rights_on_node(&one, principal) >= rights)
                         continue;
-                const char *why =
-                        rights == RIGHTS_UNLESS_ACL ? "with " EVERYONE_OPTION
-                        : ((const KafkaSpec *) user->policy.kafka->spec)->kafka->authorization
-                                ? "with it as a super user"
-                                : "without an authorizer";
-                mr_parts_await(user->out->parts, user->facts, "RightsWaitForRoll",
-                               "the former ACLs of %s stay until all nodes of %s have restarted %s",
-                               user->name, user->policy.cluster, why);
-                mr_remark(user->facts, MR_LATER,
-                          "the former ACLs of %s stay until all nodes have restarted %s",
-                          user->name, why);
-                recheck(user);
+                user_await_roll(user,
+                                mr_arena_strf(user->arena,
+                                              "the former ACLs of %s stay until all nodes have "
+                                              "restarted %s",
+                                              user->name,
+                                              rights == RIGHTS_UNLESS_ACL ? "with " EVERYONE_OPTION
+                                              : has_authorization(user) ? "with the new super users"
+                                                                        : "without an authorizer"));
+                mr_arrives_first(user->out->parts, user->facts, user->policy.kafka, user->resource,
+                                 REFUSED);
                 return true;
         }
         return false;
+}
+
+/* A new user has no clients yet, and an unchanged one has arrived. */
+void user_precede_cluster(const User *user) {
+        if (!mr_tree_get(user->old, "username") ||
+            mr_tree_get_int(user->old, "observedGeneration", -1) == user->resource->generation)
+                return;
+        IN_FORCE_EACH (one, user->facts, user->policy.kafka)
+                if (rights_on_node(&one, user_principal(user)) > rights_of(user))
+                        return mr_arrives_first(user->out->parts, user->facts, user->resource,
+                                                user->policy.kafka, REFUSED);
 }
 
 bool user_leave_acls(User *user, const char *principal) {
@@ -109,6 +130,8 @@ static AclState state_of(const User *user, bool has_ended) {
                 return entity ? ACLS_CLEARING : ACLS_ABSENT;
         if (!is_stored && is_refused(user, has_ended))
                 return ACLS_REFUSED;
+        if (is_stored && user->out->recheck_sec > 0 && user_lacks_rules(user, entity->found))
+                return ACLS_DEFERRED;
         if (user_allows_anything(user))
                 return is_stored ? ACLS_STORED : ACLS_WAITING;
         return is_stored ? ACLS_CLEARED : ACLS_CLEARING;
@@ -121,9 +144,8 @@ static const char *kept_access(const User *user) {
         if (!user->policy.kafka || user_has_type(user->spec, USER_SCRAM_SHA_512))
                 return NULL;
         if (user_gets_all_rights(user))
-                why = ((const KafkaSpec *) user->policy.kafka->spec)->kafka->authorization
-                              ? "while it is in superUsers"
-                              : "until the cluster uses ACLs";
+                why = has_authorization(user) ? "while it is in superUsers"
+                                              : "until the cluster uses ACLs";
         IN_FORCE_EACH (one, user->facts, why ? NULL : user->policy.kafka)
                 if (rights_on_node(&one, user_principal(user)) == RIGHTS_ALL)
                         why = "until the nodes have restarted";
@@ -152,7 +174,7 @@ void user_tell_cluster(const User *user, bool has_ended) {
                                             acl_states[state_of(user, has_ended)], principal);
         if (user->leaving && is_deleted)
                 desired_lacks(user->out, NULL,
-                              "Kafka cannot delete its ACLs now, so the status of the cluster "
+                              "its ACLs cannot be deleted yet, so the status of the cluster "
                               "records them first; to leave them in Kafka, annotate this resource "
                               "with millrace.io/confirm-deletion=false");
 }

@@ -75,7 +75,10 @@ static void state_options(const KafkaCluster *cluster, const MrTree *old, const 
         for (size_t i = 0; i < MR_ELEMENTS(switches); i++)
                 effect_state(cluster->parts, &switches[i].effect, switches[i].key,
                              mr_tree_get_string(old, switches[i].key),
-                             mr_pairs_get(wanted, switches[i].key));
+                             mr_streq(switches[i].key, EVERYONE) &&
+                                             mr_pairs_get(wanted, TEMPORARY_EVERYONE_OPTION)
+                                     ? NULL
+                                     : mr_pairs_get(wanted, switches[i].key));
         for (size_t i = 0; i < MR_ELEMENTS(sources); i++)
                 if (!mr_streq(mr_tree_get_string(old, sources[i]),
                               mr_pairs_get(wanted, sources[i])))

@@ -398,30 +398,6 @@ static void keep_denials(const User *user, const MrTree *found, MrTree *wanted) 
 
 /* --- changes */
 
-/* Whether `set` has an entry of this type that `other` lacks. */
-static bool has_more(const MrTree *set, const MrTree *other, bool of_denials) {
-        for (size_t i = 0; i < mr_tree_size(set); i++)
-                if (denies(mr_tree_at(set, i)) == of_denials &&
-                    !mr_tree_get(other, mr_tree_key(set, i)))
-                        return true;
-        return false;
-}
-
-/* A right that gives way to one without an ACL stays until every node gives that. For a user that
- * gets all rights, a new denial waits too. */
-static void keep_for_roll(const User *user, const MrTree *found, MrTree *wanted) {
-        const bool has_all = user_gets_all_rights(user);
-
-        if (!(has_more(found, wanted, false) || (has_all && has_more(wanted, found, true))) ||
-            !user_await_node(user))
-                return;
-        for (size_t i = mr_tree_size(wanted); has_all && i-- > 0;)
-                if (denies(mr_tree_at(wanted, i)))
-                        mr_tree_remove_at(wanted, i);
-        for (size_t i = 0; i < mr_tree_size(found); i++)
-                set_add(wanted, mr_tree_copy(mr_tree_at(found, i)));
-}
-
 /* Added and removed rules are counted apart, so that neither hides the other. */
 static void name_difference(const MrTree *set, const MrTree *other, const char *verb, MrBuf *out) {
         size_t n = 0;
@@ -442,6 +418,17 @@ static void caution(const User *user, const MrTree *set, const MrTree *other, co
                                                        user->name, verb, mr_tree_key(set, i)));
 }
 
+bool user_lacks_rules(const User *user, const MrTree *body) {
+        _cleanup_(mr_tree_freep)
+                MrTree *wanted = set_respell(user->arena, set_of_spec(user->spec->authorization)),
+                       *found = set_of_body(body);
+
+        for (size_t i = 0; i < mr_tree_size(wanted); i++)
+                if (!mr_tree_get(found, mr_tree_key(wanted, i)))
+                        return true;
+        return false;
+}
+
 void user_want_acls(const User *user, MrEntity *entity) {
         _cleanup_(mr_tree_freep)
                 MrTree *wanted = set_respell(user->arena, set_of_spec(user->spec->authorization)),
@@ -449,8 +436,7 @@ void user_want_acls(const User *user, MrEntity *entity) {
         _cleanup_buf_ MrBuf words = {};
 
         keep_denials(user, found, wanted);
-        if (entity->found)
-                keep_for_roll(user, found, wanted);
+        user_order_acls(user, found, wanted);
         name_difference(wanted, found, "added", &words);
         name_difference(found, wanted, "removed", &words);
         caution(user, found, wanted, "loses");

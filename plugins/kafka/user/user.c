@@ -229,6 +229,9 @@ static bool withdraw(User *user, const Section *section, const char *name) {
                 return true;
         if (is_acls(section) && user_acls_are_off(user, name))
                 return user_leave_acls(user, name);
+        if (is_acls(section) && fact.found && !fact.owner &&
+            !(fact.found = user_close_acls(user, fact.found)))
+                return user_leave_acls(user, name);
         if (fact.owner || (!fact.found && !fact.unknown))
                 return false;
         /* A certificate or a password may outlast the resource, and must not outlast its quotas. */
@@ -279,6 +282,7 @@ static void grant(const User *user, const Section *section, const char *name) {
         } else if (refusal) {
                 desired_lacks(user->out, REASON_NOT_SUPPORTED, refusal);
         } else if (is_acls(section) && user_acls_are_off(user, name)) {
+                user_precede_cluster(user);
                 desired_lacks(user->out, NULL,
                               "Kafka stores its ACLs once the nodes have restarted with an "
                               "authorizer");

@@ -186,12 +186,22 @@ bool user_acls_are_off(const User *user, const char *principal);
 bool user_gets_all_rights(const User *user); /* by the cluster's spec */
 /* Whether a node needs the user's removed ACLs until it restarts. It then says so. */
 bool user_await_node(const User *user);
+/* Says that its ACLs differ from the spec until the nodes have restarted. */
+void user_await_roll(const User *user, const char *what);
+/* Call it when the user gets a new right, which may replace one that the nodes give it. */
+void user_precede_cluster(const User *user);
 /* Asks the cluster to record ACLs that are off. Returns false once it has. */
 bool user_leave_acls(User *user, const char *principal);
 /* Call it last. `has_ended`: the user was refused before its sections. */
 void user_tell_cluster(const User *user, bool has_ended);
 
+/* ../acls/entries.c: changes the set of wanted entries to what the nodes allow now. */
+void user_order_acls(const User *user, const MrTree *found, MrTree *wanted);
+/* The found body for a removal of all its ACLs. NULL: only placeholders are left, and must stay. */
+const MrTree *user_close_acls(const User *user, const MrTree *body);
+
 /* acl.c */
+bool user_lacks_rules(const User *user, const MrTree *body);
 bool user_allows_anything(const User *user);
 extern const MrField user_authorization_fields[];
 /* Sets the wanted body and the reason, given the found body. */

@@ -1,5 +1,6 @@
 sim_tests += [
   'access',
+  'acls',
   'adoption',
   'approvals',
   'aside',
@@ -114,7 +115,7 @@ subdir('world')
 sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'existing',
   'listeners', 'preview_losses', 'teams', 'topics', 'users']
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
-sim_long = ['adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
+sim_long = ['acls', 'adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
   'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'room', 'slips', 'stops',
   'clones', 'guards']
 sim_longest = ['commits', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',

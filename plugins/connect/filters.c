@@ -4,6 +4,7 @@
 
 #include "internal/assumed.h"
 #include "internal/tenants.h"
+#include "node-version.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/connect/connector/connector.h"
 #include "sdk/loss.h"
@@ -99,13 +100,17 @@ static bool has_new_name(const Filtered *connector) {
         return false;
 }
 
-static bool is_any_running(const Workers *workers) {
+/* Workers that are down cannot answer, and reads also fail while the first one gets Kafka 4. */
+static bool can_be_read(const Workers *workers) {
         const MrNodeFact *node;
+        bool is_any_running = false;
 
-        for (size_t i = 0; (node = mr_facts_next_node_of(workers->facts, workers->resource, &i));)
-                if (node->state == MR_NODE_RUNNING)
-                        return true;
-        return false;
+        for (size_t i = 0; (node = mr_facts_next_node_of(workers->facts, workers->resource, &i));) {
+                if (mr_streq(mr_node_applied_version(workers->facts, node->node), workers->version))
+                        return false;
+                is_any_running |= node->state == MR_NODE_RUNNING;
+        }
+        return is_any_running;
 }
 
 /* The edit that renames an option may come together with the upgrade, or be refused by Connect. */
@@ -125,7 +130,7 @@ static const char *obstacle_in_connect(const Workers *workers, const Filtered *c
                                 arena, "the connector %s first has to run with this renaming: %s",
                                 mr_below(mr_tree_key(entities, i), CONNECTOR_ENTITY), text);
         }
-        for (const Filtered *one = connectors; one && is_any_running(workers); one = one->next) {
+        for (const Filtered *one = connectors; one && can_be_read(workers); one = one->next) {
                 const MrTree *entity = mr_tree_get(
                         entities, mr_arena_strf(arena, CONNECTOR_ENTITY "/%s", one->name));
                 const char *unknown = mr_tree_get_string(entity ?: view, "unknown");

@@ -53,9 +53,29 @@ static void an_upgrade_waits_until_connect_has_the_new_name(void **state) {
         check(sim, 4, NULL);
 }
 
+/* Reads often fail while a worker restarts. */
+static void a_failed_read_does_not_take_an_upgrade_back(void **state) {
+        Sim *sim = *state;
+
+        sim->start_usec = 30 * SIM_SEC;
+        sim_apply(sim, CONNECT("3.9.1") "\n---\n" CONNECTOR("exclude"));
+        check(sim, 2, NULL);
+        sim->start_usec = 90 * SIM_SEC;
+        sim_apply(sim, CONNECT("4.3.1"));
+        sim_run(sim, 10 * SIM_SEC);
+        sim->link_fails = 100;
+        sim_run(sim, 70 * SIM_SEC);
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "KafkaConnect", "c");
+        assert_null(mr_tree_element(mr_tree_get(status, "conditions"), "reason", "UpgradeWaits"));
+        sim->link_fails = 0;
+        sim_run(sim, 200 * SIM_SEC);
+        check(sim, 4, NULL);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST_EMPTY(an_upgrade_waits_until_connect_has_the_new_name),
+                TEST_EMPTY(a_failed_read_does_not_take_an_upgrade_back),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

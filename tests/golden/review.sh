@@ -60,6 +60,9 @@ done
 begin
 topic u 'authorization: {type: simple, acls: [{resource: {type: cluster}, operations: [Describe]}]}' | sed s/Topic/User/ >>old/t.yaml
 edit "an edit that ends the flaw of another resource passes" kafka.yaml '$a\    authorization: {type: simple}' 0 '^create '
+begin 's/config: *{/&ssl.enabled.protocols: TLSv1.2, /'
+edit "TLS options that the other nodes lack fail with the first step" kafka.yaml 's/TLSv1.2/TLSv1.3/' 1 '^unknown .*to TLSv1.2,TLSv1.3' '^restart'
+edit "that first step passes" kafka.yaml 's/TLSv1.2/"TLSv1.2,TLSv1.3"/' 0 '^restart'
 begin
 { topic bad 'partitions: "${N}"'; topic twice ''; topic twice 'partitions: 2'; topic '"${NAME}"' ''; } >old/flawed.yaml
 edit "unchanged flaws pass" t.yaml '' 0 '^Total: 0 errors, 0 losses, 0 approvals, 0 unknown, 0 accepted, 3 warnings$' deleted

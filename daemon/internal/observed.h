@@ -27,6 +27,7 @@ typedef struct ClaimFact {
         MrClaimFact released;
         bool lacks_log;
         const char *handed_over;
+        MrNumber created;
 } ClaimFact;
 
 /* It leaves out the large MrMachine, because a machine is decoded each time it is read. */

@@ -87,6 +87,7 @@ const MrFactField mr_claim_fields[] = {
 const MrFactField facts_claim_fields[] = {
         MR_FACT(MR_NO_LOG_KEY, ClaimFact, lacks_log),
         MR_FACT(MR_HANDED_OVER_KEY, ClaimFact, handed_over),
+        MR_FACT(MR_CREATED_KEY, ClaimFact, created),
         {},
 };
 

@@ -64,6 +64,9 @@
 #define MR_NO_LOG_KEY "no_log"
 /* A text: the mark of a relocation. It is also in the identity, where that is an annotation. */
 #define MR_HANDED_OVER_KEY "handed_over"
+/* A number, which that function does not copy: when it was created, by the clock that dates the
+ * resources. It is for a platform that forgets `held_data` with the resource. */
+#define MR_CREATED_KEY "created"
 
 /* --- In MrObservation.host */
 

@@ -1,4 +1,5 @@
 core_sources += files(
+  'presence.c',
   'status.c',
   'tenants.c',
   'waits.c',

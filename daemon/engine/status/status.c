@@ -6,6 +6,7 @@
 #include "engine/monitor/progress.h"
 #include "model/annotations.h"
 #include "model/host-states.h"
+#include "presence.h"
 #include "private.h"
 #include "reconcile/expiry.h"
 #include "reconcile/readiness.h"
@@ -66,6 +67,9 @@ static void gather_pass(Draft *draft, const Desire *desire) {
         input->approvals = mr_tree_get(desire ? desire->status : draft->old, MR_APPROVALS_KEY);
         input->pace.is_stalled = progress_is_stalled(tracked);
         input->pace.has_crash_loop = progress_has_crash_loop(tracked);
+        if (tracked->kind && mr_kind_has_verdict(tracked->kind))
+                input->presence =
+                        presence_of(observer_last(draft->reporter->observer), tracked, draft->old);
 }
 
 /* For a pass that renews no certificate. */
@@ -131,23 +135,6 @@ static bool stays_stopped(const Draft *draft) {
                            fact.state == MR_NODE_HELD;
         }
         return was_stopped || is_down;
-}
-
-/* A pod that counts as starting may serve; see plan/unprobed.c. */
-static bool are_all_down(const Draft *draft) {
-        const MrObservation *seen = observer_last(draft->reporter->observer);
-        bool has_node = false;
-
-        for (size_t i = 0; i < mr_tree_size(seen->nodes); i++) {
-                const MrObservedNode node = mr_node_read(mr_tree_at(seen->nodes, i));
-                if (!mr_streq(node.fact.owner, draft->tracked->key))
-                        continue;
-                if (node.fact.state == MR_NODE_RUNNING || node.fact.state == MR_NODE_UNKNOWN ||
-                    (node.fact.state == MR_NODE_STARTING && node.run))
-                        return false;
-                has_node = true;
-        }
-        return has_node && !mr_tree_get(seen->unseen, draft->tracked->ns);
 }
 
 /* --- the result */
@@ -395,7 +382,6 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
         draft.input.stays_stopped = stays_stopped(&draft);
         progress_note_failure(tracked, draft.input.stays_stopped);
         gather_pass(&draft, NULL);
-        draft.input.are_all_down = !tracked->tenant && are_all_down(&draft);
         draft.input.stand_in = stand_in;
         if (stand_in)
                 gather_running(&draft, stand_in, facts);

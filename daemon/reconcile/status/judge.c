@@ -4,6 +4,31 @@ static Verdict found(MrVerdict verdict, const char *message) {
         return (Verdict){VERDICT_FINDING, {verdict, message}};
 }
 
+/* The status of a recreated resource does not show that the cluster was ready, but its claims do.
+ * Only a node that runs ends such an outage, because a crash loop keeps starting. */
+static bool is_missed(const JudgeInput *input) {
+        return input->presence.should_run &&
+               (!input->presence.starts ||
+                input->last.verdict.finding.verdict == MR_VERDICT_OFFLINE);
+}
+
+static void note_missed(const JudgeInput *input, Judgement *judgement) {
+        const MrVerdict verdict =
+                input->presence.is_unseen ? MR_VERDICT_UNKNOWN : MR_VERDICT_OFFLINE;
+
+        if (is_missed(input) && judgement->verdict.finding.verdict <= MR_VERDICT_WAITING_FOR_YOU)
+                judgement->verdict =
+                        found(verdict,
+                              mr_arena_strf(input->arena, "no node %s: %s",
+                                            input->presence.is_unseen ? "is seen to run" : "runs",
+                                            judgement->standing.missing ?: "they are down"));
+}
+
+static bool are_all_down(const Presence *presence) {
+        return (presence->has_node || presence->should_run) && !presence->runs &&
+               !presence->starts && !presence->is_unseen;
+}
+
 /* Before the first probe of a new daemon, no node counts as ready, so the last verdict stays. */
 static void judge_with_plan(const JudgeInput *input, Judgement *judgement) {
         if (input->pace.is_planned_outage) {
@@ -12,8 +37,11 @@ static void judge_with_plan(const JudgeInput *input, Judgement *judgement) {
                         mr_streq(input->desire->condition, MR_STOPPED)
                                 ? (Verdict){VERDICT_STOPPED, {.message = input->effects.outage}}
                                 : found(MR_VERDICT_CHANGING, input->effects.outage);
-        } else if (!input->sight.is_unprobed || input->last.verdict.kind == VERDICT_NONE)
+        } else if (!input->sight.is_unprobed || input->last.verdict.kind == VERDICT_NONE) {
                 judgement->verdict = (Verdict){VERDICT_FINDING, judge_worst(input, judgement)};
+                if (input->nodes->n > 0 && !input->desire->state.reason)
+                        note_missed(input, judgement);
+        }
 }
 
 /* Failed steps follow a plan, so a worse verdict of that plan still holds. So does that of the last
@@ -24,15 +52,16 @@ static void judge_without_plan(const JudgeInput *input, Judgement *judgement) {
         } else if (input->pass == JUDGE_UNOBSERVED || (input->pass != JUDGE_STEPS_FAILED &&
                                                        input->last.was_ready && !input->stand_in)) {
                 judgement->voids_findings = true;
-                judgement->verdict =
-                        found(input->are_all_down ? MR_VERDICT_OFFLINE : MR_VERDICT_UNKNOWN,
-                              mr_arena_strf(input->arena, "%s: %s",
-                                            input->are_all_down
-                                                    ? "no node runs, and it cannot be planned"
-                                                    : "it is not checked until this is solved",
-                                            input->error));
+                judgement->verdict = found(
+                        are_all_down(&input->presence) ? MR_VERDICT_OFFLINE : MR_VERDICT_UNKNOWN,
+                        mr_arena_strf(input->arena, "%s: %s",
+                                      are_all_down(&input->presence)
+                                              ? "no node runs, and it cannot be planned"
+                                              : "it is not checked until this is solved",
+                                      input->error));
         } else if (input->last.verdict.finding.verdict <= MR_VERDICT_WAITING_FOR_YOU)
                 judgement->verdict = found(MR_VERDICT_WAITING_FOR_YOU, input->error);
+        note_missed(input, judgement);
 }
 
 Judgement judge_cluster(const JudgeInput *input) {

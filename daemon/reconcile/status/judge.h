@@ -31,6 +31,14 @@ typedef struct Sight {
         bool is_unseen;   /* a node was started since the last view */
 } Sight;
 
+/* What the platform shows of the cluster's nodes and claims. */
+typedef struct Presence {
+        bool has_node;
+        bool runs, starts, is_unseen; /* of any node. One that starts has a process */
+        /* No node runs, although its claims show that it has run, and nobody has stopped it. */
+        bool should_run;
+} Presence;
+
 typedef struct JudgeInput {
         MrArena *arena; /* for the result, which also borrows from the other members */
         JudgeCase pass;
@@ -42,7 +50,7 @@ typedef struct JudgeInput {
         const char *pool_of;     /* the name of that cluster; NULL: it is no pool */
         Pace pace;
         bool stays_stopped; /* without a plan: it was stopped, is to stay so, and no node runs */
-        bool are_all_down;  /* without a plan: the platform shows nodes, and none of them runs */
+        Presence presence;
         /* Without a plan: it has the findings; may be NULL. It comes with fresh `nodes`,
          * `sight.is_unprobed` and `failed_tenants`. */
         const Desire *stand_in;

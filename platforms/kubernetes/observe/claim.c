@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "fact-keys.h"
 #include "observe.h"
 #include "relocation.h"
 #include "state.h"
@@ -188,11 +189,10 @@ void observe_claim(Seen *seen, const char *ns, const char *name, const Object *o
         note_terminating(seen, key, node, object);
         note_growth(seen, key, object);
         observe_content(seen, key, object, &claim);
-        if (claim.is_seen)
-                mr_tree_set(seen->out->claims, key,
-                            mr_claim_carry_mark(mr_claim_write(&claim),
-                                                object ? mr_tree_get(object->state, "identity")
-                                                       : NULL));
-        else
-                mr_tree_remove(seen->out->claims, key);
+        if (!claim.is_seen)
+                return (void) mr_tree_remove(seen->out->claims, key);
+        const MrTree *state = object ? object->state : NULL;
+        MrTree *entry = mr_claim_carry_mark(mr_claim_write(&claim), mr_tree_get(state, "identity"));
+        copy_field(entry, MR_CREATED_KEY, state, MR_CREATED_KEY);
+        mr_tree_set(seen->out->claims, key, entry);
 }

@@ -44,6 +44,9 @@ void state_of_claim(MrTree *state, const MrTree *claim) {
         if (!mr_tree_get(state, "capacity") && mr_tree_get(metadata, "creationTimestamp"))
                 mr_tree_set_int(state, "unbound_since",
                                 seconds_of(mr_tree_get_string(metadata, "creationTimestamp")));
+        if (mr_tree_get(state, "capacity") && mr_tree_get(metadata, "creationTimestamp"))
+                mr_tree_set_int(state, MR_CREATED_KEY,
+                                seconds_of(mr_tree_get_string(metadata, "creationTimestamp")));
         if (!mr_tree_get(state, "capacity")) {
                 const char *volume = mr_tree_get_string(spec, "volumeName"),
                            *source = mr_tree_get_string(mr_tree_get(spec, "dataSourceRef"), "name");

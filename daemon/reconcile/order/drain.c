@@ -6,6 +6,7 @@
 
 #include "gates.h"
 #include "internal/effects.h"
+#include "internal/guards.h"
 #include "model/drains.h"
 #include "sdk/restart.h"
 #include "str.h"
@@ -29,11 +30,13 @@ static bool is_member(const MrParts *parts, const MrFacts *facts, const char *no
 }
 
 static MrHealth members_of(MrParts *parts, const MrFacts *facts, const MrHealth *all,
-                           const char *group) {
+                           const MrGuard *guard) {
+        const char *group = guard_whole_group(parts, guard);
         MrHealth members = {mr_arena_new_array(mr_parts_arena(parts), MrNodeHealth, all->n + 1)};
 
         for (size_t i = 0; i < all->n; i++)
-                if (all->items[i].node && is_member(parts, facts, all->items[i].node, group))
+                if (all->items[i].node && is_member(parts, facts, all->items[i].node, group) &&
+                    guard_takes(parts, facts, guard, all->items[i].node))
                         members.items[members.n++] = all->items[i];
         return members;
 }
@@ -97,11 +100,10 @@ void drain_judge(MrParts *parts, const MrFacts *facts, const MrHealth *health) {
         /* The platform cannot guard the nodes of another supervisor. */
         if (!drains_are_guarded(parts) || mr_has_effect(facts, parts, MR_EFFECT_FOREIGN_NODES))
                 return;
-        PART_EACH (part, parts, MR_PART_GUARD) {
-                const char *group = part->guard.group;
-                drains_set(parts, group,
-                           verdict_of(parts, facts, members_of(parts, facts, health, group)));
-        }
+        PART_EACH (part, parts, MR_PART_GUARD)
+                drains_set(
+                        parts, part->guard.group,
+                        verdict_of(parts, facts, members_of(parts, facts, health, &part->guard)));
 }
 
 /* Such a step is routine. It is no change of the spec, and needs no event. */
@@ -121,7 +123,16 @@ void drain_mark_steps(const PlanInput *input, Plan *plan) {
         }
 }
 
+/* The guard whose step is dropped may be about to take over the nodes of one that goes. */
+static void keep_others(Plan *plan, const char *kind) {
+        for (size_t i = plan_size(plan); kind && i-- > 0;)
+                if (plan_at(plan, i)->verb == MR_VERB_REMOVE && plan_at(plan, i)->manifest &&
+                    mr_streq(plan_at(plan, i)->manifest->kind, kind))
+                        plan_remove(plan, i);
+}
+
 void drain_await_views(const MrProbes *probes, const PlanInput *input, Plan *plan) {
+        const char *kind = NULL;
         bool lacks_view = false;
 
         for (size_t i = 0; i < probes->n; i++)
@@ -131,6 +142,9 @@ void drain_await_views(const MrProbes *probes, const PlanInput *input, Plan *pla
                 lacks_view &= gates_state(input, wanted->node) == MR_NODE_RUNNING;
         }
         for (size_t i = plan_size(plan); lacks_view && i-- > 0;)
-                if (plan_at(plan, i)->is_of_drain && !plan_at(plan, i)->is_gated)
+                if (plan_at(plan, i)->is_of_drain && !plan_at(plan, i)->is_gated) {
+                        kind = plan_at(plan, i)->manifest->kind;
                         plan_remove(plan, i);
+                }
+        keep_others(plan, kind);
 }

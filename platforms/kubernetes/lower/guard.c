@@ -11,9 +11,13 @@
  *   evicted pod does not count when it becomes ready, however late the daemon is.
  * - The second selects the other pods, and is always closed.
  *
+ * A guard can leave some of its nodes to another; see internal/guards.h. Their budgets are written
+ * first and removed last, so a pod may briefly have two budgets, but never none.
+ *
  * A closed budget needs all pods. It does not select the exempt ones, so those can be evicted. */
 
 #include "internal/effects.h"
+#include "internal/guards.h"
 #include "internal/names.h"
 #include "lower.h"
 #include "owner.h"
@@ -25,15 +29,16 @@
  * matches their pods, so each would otherwise allow one more eviction while it still holds data or
  * a vote. A group whose pools are all deleted has no role, and counts all nodes of its owner. */
 static MrStrings nodes_of(const Lowering *lowering, const MrGuard *guard) {
-        const char *role = NULL;
+        const char *role = NULL, *group = guard_whole_group(lowering->parts, guard);
         const MrNodeFact *fact;
         MrStrings nodes = {};
 
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
-                if (!mr_streq(part->workload.group, guard->group))
+                if (!mr_streq(part->workload.group, group))
                         continue;
                 role = part->workload.role;
-                mr_strings_add(lowering->arena, &nodes, part->workload.node);
+                if (guard_takes(lowering->parts, lowering->facts, guard, part->workload.node))
+                        mr_strings_add(lowering->arena, &nodes, part->workload.node);
         }
         if (!guard->tags.owner)
                 return nodes;
@@ -42,7 +47,8 @@ static MrStrings nodes_of(const Lowering *lowering, const MrGuard *guard) {
         for (size_t i = 0; (fact = mr_facts_next_node(lowering->facts, cluster->name, &i));)
                 if (fact->state != MR_NODE_ABSENT && fact->state != MR_NODE_STOPPED &&
                     (!role || mr_streq(fact->role, role)) && mr_streq(fact->owner, owner) &&
-                    !mr_parts_find_workload(lowering->parts, fact->node))
+                    !mr_parts_find_workload(lowering->parts, fact->node) &&
+                    guard_takes(lowering->parts, lowering->facts, guard, fact->node))
                         mr_strings_add(lowering->arena, &nodes, fact->node);
         return nodes;
 }
@@ -146,7 +152,18 @@ static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const 
 
         object_set_labels(mr_tree_need_map(mr_tree_need_map(body, "spec"), "selector"),
                           "matchLabels", &guard->selector);
+        PART_EACH (part, lowering->parts, MR_PART_GUARD) {
+                const MrPair *label = guard_label_within(&part->guard, guard);
+                if (label)
+                        leave_out(body, label->key,
+                                  &(MrStrings){(const char *[]){label->value}, 1});
+        }
         return body;
+}
+
+static int rank_of(const Lowering *lowering, const MrGuard *guard) {
+        return mr_streq(guard_whole_group(lowering->parts, guard), guard->group) ? RANK_SHARED
+                                                                                 : RANK_SHARED - 2;
 }
 
 static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int rank) {
@@ -179,10 +196,10 @@ static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drai
                 need_none(second, 0);
         }
         leave_out(second, CAUGHT_UP_LABEL, &(MrStrings){(const char *[]){"true"}, 1});
-        mr_manifests_gate_drains(lowering->out, add_budget(lowering, second, RANK_SHARED - 1),
-                                 waits);
-        mr_manifests_gate_drains(lowering->out, add_budget(lowering, take_first, RANK_SHARED),
-                                 waits);
+        mr_manifests_gate_drains(lowering->out,
+                                 add_budget(lowering, second, rank_of(lowering, guard) - 1), waits);
+        mr_manifests_gate_drains(lowering->out,
+                                 add_budget(lowering, take_first, rank_of(lowering, guard)), waits);
 }
 
 /* No daemon would ever open a budget that is printed for a user to apply. */
@@ -240,8 +257,8 @@ void lower_guard(Lowering *lowering, const MrGuard *guard) {
         if (drain)
                 follow(lowering, guard, drain, &nodes, body);
         else if (mr_effects(lowering->parts).keeps_nodes_down)
-                mr_manifests_gate_drains(lowering->out, add_budget(lowering, body, RANK_SHARED),
-                                         NULL);
+                mr_manifests_gate_drains(
+                        lowering->out, add_budget(lowering, body, rank_of(lowering, guard)), NULL);
         else
-                (void) add_budget(lowering, body, RANK_SHARED);
+                (void) add_budget(lowering, body, rank_of(lowering, guard));
 }

@@ -3,8 +3,11 @@
 #include "objects.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "internal/closed.h"
+#include "internal/effects.h"
+#include "plugins/common/in-force.h"
 #include "plugins/common/java/classes.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/config/tiered-change.h"
@@ -12,6 +15,7 @@
 #include "plugins/kafka/relocation/outer.h"
 
 #define OWN_CERTIFICATE "cluster-operator-certs"
+#define BROKER_LABEL "strimzi.io/broker-role"
 
 const MrResource *kafka_node_pool(const KafkaCluster *cluster, const KafkaNode *node) {
         return node->pool ? mr_facts_resource(cluster->facts, POOL_KIND, node->pool) : NULL;
@@ -84,8 +88,7 @@ static MrPairs pod_labels(const KafkaCluster *cluster, const KafkaNode *node) {
         MrTags tags = kafka_node_tags(cluster, node);
 
         tags_label(cluster->arena, &tags, POD_NAME_LABEL, node->name);
-        tags_label(cluster->arena, &tags, "strimzi.io/broker-role",
-                   node->is_broker ? "true" : "false");
+        tags_label(cluster->arena, &tags, BROKER_LABEL, node->is_broker ? "true" : "false");
         tags_label(cluster->arena, &tags, "strimzi.io/controller-role",
                    node->is_controller ? "true" : "false");
         return tags.labels;
@@ -174,6 +177,41 @@ static void tag_part(const KafkaCluster *cluster, MrParts *parts, MrPart *part) 
                 tag_jmx(cluster, &part->secret);
         else if (part->kind == MR_PART_GUARD && mr_streq(part->guard.group, kafka_group(cluster)))
                 tag_guard(cluster, &part->guard);
+}
+
+/* --- drains */
+
+/* During a change of roles, a node still runs with those that it loses. */
+static bool has_separate_roles(const KafkaCluster *cluster) {
+        bool has_controller = false;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                if (cluster->nodes[i].is_broker && cluster->nodes[i].is_controller)
+                        return false;
+                has_controller |= cluster->nodes[i].is_controller;
+        }
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource)
+                if (one.is_broker &&
+                    strstr(in_force_get(&one, "process.roles") ?: "", "controller"))
+                        return false;
+        return has_controller && kafka_brokers(cluster) > 0;
+}
+
+/* A machine may have a broker and a controller, and the broker may return only with the machine.
+ * The quorum can spare that controller meanwhile. */
+static void add_controllers_guard(const KafkaCluster *cluster, MrParts *parts) {
+        MrGuard guard = {
+                .group = mr_arena_strf(cluster->arena, "%s-controllers", kafka_group(cluster)),
+                .max_unavailable = 1};
+
+        tag_guard(cluster, &guard);
+        if (guard.max_unavailable <= 0 || !has_separate_roles(cluster) ||
+            mr_has_effect(cluster->facts, parts, MR_EFFECT_FOREIGN_NODES))
+                return;
+        /* The template's number is meant for brokers. A quorum of three can spare only one. */
+        guard.max_unavailable = 1;
+        mr_pairs_set(cluster->arena, &guard.selector, BROKER_LABEL, "false");
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_GUARD, .guard = guard});
 }
 
 /* --- account and firewall */
@@ -281,6 +319,7 @@ static void add_firewall(const KafkaCluster *cluster, MrParts *parts) {
 void kafka_add_objects(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < mr_parts_size(parts); i++)
                 tag_part(cluster, parts, mr_parts_edit(parts, i));
+        add_controllers_guard(cluster, parts);
         add_account(cluster, parts);
         add_firewall(cluster, parts);
         kafka_add_services(cluster, parts);

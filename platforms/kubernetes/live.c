@@ -273,6 +273,11 @@ static int make_sources(MrPlatform *platform, MrError *err) {
         if (r >= 0)
                 r = timer_add_off(platform->event, &platform->retry_sizes, 0, sizes_retry,
                                   platform);
+        if (r >= 0)
+                r = timer_add_off(platform->event, &platform->try_pods, 0, successors_on_time,
+                                  platform);
+        if (r >= 0)
+                timer_after(platform->try_pods, 10 * SEC);
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot set up the event loop") : 0;
 }
 
@@ -396,6 +401,7 @@ void kubernetes_close(MrPlatform *platform) {
         sd_event_source_disable_unref(platform->deadline);
         sd_event_source_disable_unref(platform->keep_claims);
         sd_event_source_disable_unref(platform->retry_sizes);
+        sd_event_source_disable_unref(platform->try_pods);
         sd_event_unref(platform->event);
         kubeconfig_done(&platform->config);
         mr_tree_free(platform->unreadable);

@@ -49,6 +49,7 @@ struct MrPlatform {
         sd_event_source *deadline;    /* its timeout */
         sd_event_source *keep_claims; /* calls kept_claims_look() */
         sd_event_source *retry_sizes; /* calls sizes_retry() */
+        sd_event_source *try_pods;    /* calls successors_on_time() */
         unsigned n_size_tries;
         Batch *batches;                      /* in progress */
         AnnotationPatch *annotation_patches; /* in progress */
@@ -79,6 +80,9 @@ void kept_claims_note(MrPlatform *platform, Watched *watched, const MrTree *stat
 int kept_claims_look(sd_event_source *source, uint64_t usec, void *userdata);
 /* apply/act-size.c: a timer's handler. */
 int sizes_retry(sd_event_source *source, uint64_t usec, void *userdata);
+/* apply/successors.c: the second is a timer's handler. */
+void successors_try(MrPlatform *platform);
+int successors_on_time(sd_event_source *source, uint64_t usec, void *userdata);
 /* apply/annotate.c */
 void revisions_update(MrPlatform *platform);
 void annotation_patches_done(MrPlatform *platform);

@@ -30,7 +30,7 @@ release=(
         # Adoptions, the migration from ZooKeeper, and relocations from a host into pods and back
         hosts/{adopt,hostd-adopt} cluster/adoption journeys/migration-in-pods cluster/pods-relocation
         # A limit, a policy, a quota, owners and modes, an old state, and a wait that outlasts the certificates
-        journeys/{low-limit-in-pods,high-request,image-policy,permissions,etcd-restore,going-back-in-pods,late-renewal-on-a-host,lost-password} cluster/next-pod hosts/old-state
+        journeys/{low-limit-in-pods,high-request,low-request,drain-roles,image-policy,permissions,etcd-restore,going-back-in-pods,late-renewal-on-a-host,lost-password} cluster/next-pod hosts/old-state
         # A lost right, a refused growth, an unmounted disk, a kubelet that restarts, clones, and systemd at boot and shutdown
         cluster/{rights,growth} journeys/{disks-and-clones,kubelet,share-group} hosts/{control-clone,hostd-systemd}
         # The spread over zones, and the verdict of a cluster that cannot be planned

@@ -1,4 +1,4 @@
-/* Edits with which a pod fits no machine. sim/world/messages/sizes.c has the machines. */
+/* Pods that find no room, and drains beside them. sim/world/messages/sizes.c has the machines. */
 
 #include "played.h"
 #include "sim/world/messages/objects.h"
@@ -223,6 +223,115 @@ static void a_higher_limit_alone_reaches_all_templates_without_a_turn(void **sta
         }
 }
 
+static void a_lower_request_warns_until_the_restart_frees_the_room(void **state _unused_) {
+        _cleanup_slip_ slip = cluster_with(REQUESTS("1", "2Gi"));
+        Sim *sim = slip.sim;
+
+        CHECK(sim, !status_has(sim, "conditions", "RestartFreesRoom"));
+        play(&slip, PODS, REQUESTS("1", "1Gi") "; wait 200; expect-recovery");
+        CHECK(sim, status_has(sim, "conditions", "RestartFreesRoom"));
+        play(&slip, PODS, "quota; restart");
+        CHECK(sim, status_has(sim, "conditions", "raise that quota"));
+        CHECK(sim, !status_has(sim, "conditions", "delete the pod") && count_running(sim) == 3);
+        mr_tree_remove(sim->kafka->kubernetes->neighbours, "");
+        play(&slip, PODS, "wait 200; expect-recovery");
+        CHECK(sim, !status_has(sim, "conditions", "RestartFreesRoom"));
+}
+
+static void try_next_pods(Sim *sim) {
+        sim_watch_try_pods(sim->kafka->kubernetes->watch);
+        sim_run(sim, 30 * SIM_SEC);
+}
+
+static void a_drain_waits_while_the_next_pod_would_be_refused(void **state _unused_) {
+        _cleanup_slip_ slip = cluster_with("full-quota");
+        Sim *sim = slip.sim;
+        const size_t before = count_all_starts(sim);
+
+        try_next_pods(sim);
+        CHECK(sim, status_has(sim, "conditions[Drainable].status", "True"));
+        play(&slip, PODS, "quota");
+        try_next_pods(sim);
+        play(&slip, PODS, "evict A");
+        CHECK(sim, status_has(sim, "conditions[Drainable].message", "next pod is not admitted"));
+        CHECK(sim, status_has(sim, "conditions", "CannotStart"));
+        CHECK(sim, count_running(sim) == 3 && count_all_starts(sim) == before);
+        mr_tree_remove(sim->kafka->kubernetes->neighbours, "");
+        try_next_pods(sim);
+        play(&slip, PODS, "expect-evicted; expect-recovery");
+        CHECK(sim, !status_has(sim, "conditions", "CannotStart"));
+}
+
+#define SPLIT "pods-jbod"
+
+static void keep_away(Slip *slip, const char *node) {
+        _cleanup_free_ char *step = mr_strf("quota %s & evict %s", node, node);
+
+        play(slip, SPLIT, step);
+}
+
+static void a_controller_is_evicted_beside_a_broker_that_stays_away(void **state _unused_) {
+        CLUSTER_EACH(first, SLIP_SAFE_DRAIN, "wait 1") {
+                const SlipCluster *cluster = cluster_named(SPLIT);
+                _cleanup_slip_ slip = slip_set_up(cluster, 1);
+                Sim *sim = slip.sim;
+                play(&slip, SPLIT, *first);
+                keep_away(&slip, cluster->brokers[1]);
+                keep_away(&slip, cluster->voters[1]);
+                CHECK(sim, !pod_of(sim->kafka, cluster->brokers[1]) &&
+                                   !pod_of(sim->kafka, cluster->voters[1]));
+                keep_away(&slip, cluster->brokers[2]);
+                keep_away(&slip, cluster->voters[2]);
+                CHECK(sim,
+                      process_of(sim, cluster->brokers[2]) && process_of(sim, cluster->voters[2]));
+        }
+}
+
+/* Returns the most budgets that a pod has in the end. */
+static size_t watch_budgets(Sim *sim, int sec) {
+        size_t most = 0;
+
+        for (int i = 0; i < sec * 200; i++) {
+                sim_run(sim, 5 * SIM_MSEC);
+                most = 0;
+                TREE_EACH (pod, objects_of(sim->kafka, POD)) {
+                        const size_t n = evictions_count_budgets(sim->kafka, pod);
+                        CHECK(sim, n > 0);
+                        most = n > most ? n : most;
+                }
+        }
+        return most;
+}
+
+/* A budget that allows no eviction covers all nodes, as each budget did up to 0.7. */
+static void no_pod_is_without_a_budget_while_the_budgets_are_joined_or_split(
+        void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named(SPLIT), 1);
+        Sim *sim = slip.sim;
+        const MrTree *budgets = objects_of(sim->kafka, "PodDisruptionBudget");
+        char add[] =
+                "set Kafka/c spec.kafka.template={\"podDisruptionBudget\":{\"maxUnavailable\":0}}",
+             revert[] = "set Kafka/c spec.kafka.template";
+
+        play(&slip, SPLIT, SLIP_SAFE_DRAIN);
+        CHECK(sim, mr_tree_size(budgets) == 4);
+        slip_step(&slip, add);
+        CHECK(sim, watch_budgets(sim, 10) == 1 && mr_tree_size(budgets) == 1);
+        slip_step(&slip, revert);
+        CHECK(sim, watch_budgets(sim, 10) == 1 && mr_tree_size(budgets) == 4);
+}
+
+static void a_recreated_cluster_without_nodes_is_offline(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("pods-zookeeper"), 1);
+        Sim *sim = slip.sim;
+        const MrTree *kafka = mr_tree_get(slip.original, "Kafka/c");
+
+        play(&slip, "pods-zookeeper", "delete Kafka/c; daemon; quota");
+        slip_apply(&slip, kafka);
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, status_has(sim, "verdict.state", "Offline"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_edit_that_fits_no_machine_costs_one_node_until_its_revert),
@@ -231,6 +340,11 @@ int main(void) {
                 cmocka_unit_test(nodes_that_lack_memory_get_their_templates_one_at_a_time),
                 cmocka_unit_test(a_stopped_cluster_starts_with_a_request_that_fits_no_machine),
                 cmocka_unit_test(a_higher_limit_alone_reaches_all_templates_without_a_turn),
+                cmocka_unit_test(a_lower_request_warns_until_the_restart_frees_the_room),
+                cmocka_unit_test(a_drain_waits_while_the_next_pod_would_be_refused),
+                cmocka_unit_test(a_controller_is_evicted_beside_a_broker_that_stays_away),
+                cmocka_unit_test(no_pod_is_without_a_budget_while_the_budgets_are_joined_or_split),
+                cmocka_unit_test(a_recreated_cluster_without_nodes_is_offline),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

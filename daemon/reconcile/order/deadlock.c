@@ -2,12 +2,23 @@
  * the choice is the user's, so its wait names the way out. */
 
 #include "gates.h"
+#include "internal/observed.h"
 #include "naming.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/advice.h"
 #include "resize.h"
 #include "sdk/restart.h"
 #include "str.h"
+
+/* A node that could not start again must not be stopped by hand either. */
+static const char *how_to_force(Order *order, const char *ns, const char *node) {
+        const NodeFact *seen = mr_observed_node(order->input->facts, node);
+        MrArena *arena = plan_arena(order->plan);
+
+        return seen->cannot_start
+                       ? mr_arena_strf(arena, "first let it start again: %s", seen->cannot_start)
+                       : advice_to_force(arena, order->input->platform, ns, &seen->released.fact);
+}
 
 /* `step` is the next restart, and `wanted` may be the cause of its wait. */
 static const char *way_out(Order *order, const Step *step, const MrNodeWanted *wanted) {
@@ -19,19 +30,15 @@ static const char *way_out(Order *order, const Step *step, const MrNodeWanted *w
         if (naming_needs_roll(input, wanted->node) &&
             (!unready || mr_streq(unready->subject, wanted->node)))
                 return mr_arena_strf(arena, "%s cannot serve before this restart; %s", wanted->node,
-                                     advice_to_force(arena, input->platform, step->ns,
-                                                     mr_facts_node(input->facts, step->node)));
+                                     how_to_force(order, step->ns, step->node));
         if (gates_has_reason(input, wanted->node, MR_HEALTH_UNFOLLOWED) &&
             order_restart_reason(order, wanted) && !naming_lacks_any(input, wanted->node))
                 return mr_arena_strf(arena, "if no node can catch up with %s, %s", wanted->node,
-                                     advice_to_force(arena, input->platform, step->ns,
-                                                     mr_facts_node(input->facts, wanted->node)));
+                                     how_to_force(order, step->ns, wanted->node));
         if (mr_streq(wanted->node, step->node) && resize_ends_starving(input, step->node) &&
             health && !health->is_ready && !health->may_stop)
                 return mr_arena_strf(arena, "if its CPU limit keeps %s from serving, %s",
-                                     step->node,
-                                     advice_to_force(arena, input->platform, step->ns,
-                                                     mr_facts_node(input->facts, step->node)));
+                                     step->node, how_to_force(order, step->ns, step->node));
         return NULL;
 }
 

@@ -443,6 +443,10 @@ static int change_pod(Act *act) {
 int act_begin(Act *act, MrError *err) {
         const MrManifest *manifest = action_of(act)->manifest;
 
+        if (act->batch->trials) {
+                set_target(act, "Pod", mr_pod_name(action_of(act)->node).text);
+                return act_evict_if_admitted(act);
+        }
         if (act_is_adoption(act))
                 return act_adoption(act, err);
         if (act_is_transfer(act))

@@ -36,6 +36,7 @@ struct Batch {
         int r;
         MrError err;
         uint64_t place_usec; /* of its requests; see RequestArgs */
+        MrArena *trials;     /* it only tries the next pods, and this holds its actions */
         MrApplied done;
         void *userdata;
         sd_event_source *go;      /* starts the next steps, or ends the batch */
@@ -92,6 +93,8 @@ bool act_is_transfer(const Act *act);
 int act_transfer(Act *act);
 /* admission.c: calls act_evict() unless the server would refuse the next pod. */
 int act_evict_if_admitted(Act *act);
+/* successors.c: records the result of a trial. NULL: the next pod is admitted. */
+void successors_note(const Act *act, const char *refusal);
 bool act_exceeds_quota(const MrError *err);
 bool act_is_denial(const char *message);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */

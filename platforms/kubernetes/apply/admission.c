@@ -1,6 +1,8 @@
 /* Before a node that serves is stopped, a dry run asks whether its set may create the next pod.
  * Quotas, policies and webhooks check pods, so the server has accepted the set without them.
  *
+ * In a batch of successors.c, the node keeps running in any case.
+ *
  * Act.trial has the pods "next" and "old", and the "refusal" of the dry run. */
 
 #include <errno.h>
@@ -12,8 +14,9 @@
 #define TIMEOUT_SEC 30
 /* A policy need not say whether it looked at the pod or at who asked. */
 #define IF_ABOUT_CALLER                                                                            \
-        "; if that policy only limits who creates pods, let it admit dry runs (request.dryRun), "  \
-        "or delete the pod"
+        "; if that policy only limits who creates pods, let it admit dry runs (request.dryRun)"
+/* The other pods count as they were created, so a quota that fits the spec may be too small. */
+#define IF_OF_QUOTA "; raise that quota, at least until all nodes have restarted"
 
 static bool says(const MrError *err, const char *words) {
         return err->message && strstr(err->message, words);
@@ -29,7 +32,9 @@ bool act_is_denial(const char *message) {
 }
 
 static void evict(Act *act) {
-        if (act_evict(act) == 0)
+        if (act->batch->trials)
+                successors_note(act, NULL);
+        if (act->batch->trials || act_evict(act) == 0)
                 act_done(act, 0, NULL);
 }
 
@@ -40,13 +45,24 @@ static bool is_about_request(const MrError *err) {
                says(err, "does not support dry run");
 }
 
+static const char *advice_for(const Act *act, const char *why) {
+        if (act_is_denial(why))
+                return IF_ABOUT_CALLER;
+        /* Only quotas are judged in stages. */
+        return act->stage > 0 || strstr(why, "exceeded quota: ") ? IF_OF_QUOTA : "";
+}
+
 static void keep_running(Act *act, const char *why) {
         _cleanup_error_ MrError err = {};
+        _cleanup_free_ char *text =
+                mr_strf("its next pod is not admitted: %s%s",
+                        why ?: "the API server does not answer", advice_for(act, why ?: ""));
 
-        int r = mr_fail(&err, MR_TRANSIENT, NULL,
-                        "it keeps running, because its next pod is not admitted: %s%s",
-                        why ?: "the API server does not answer",
-                        why && act_is_denial(why) ? IF_ABOUT_CALLER : "");
+        if (act->batch->trials) {
+                successors_note(act, text);
+                return act_done(act, 0, NULL);
+        }
+        int r = mr_fail(&err, MR_TRANSIENT, NULL, "it keeps running, because %s", text);
         act_done(act, r, &err);
 }
 
@@ -152,6 +168,10 @@ static void on_tried(void *userdata, int r, const MrError *err, unsigned status,
         act->request = NULL;
         if (is_admitted(r, err, status))
                 return evict(act);
+        /* A server that is busy or out of reach says nothing about the pod. */
+        if (act->batch->trials && status != 400 && status != 403 && status != 422 &&
+            !says(err, "webhook"))
+                return act_done(act, r, err);
         mr_tree_set_string(act->trial, "refusal", err->message);
         if (act_exceeds_quota(err) || (status < 500 && is_about_request(err))) {
                 act_send(act, "GET", "", NULL, NULL, on_old_pod);

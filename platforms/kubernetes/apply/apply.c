@@ -31,6 +31,7 @@ static Batch *batch_free(Batch *batch) {
                 mr_tree_free(batch->acts[i].trial);
         }
         free(batch->acts);
+        mr_arena_free(batch->trials);
         sd_event_source_disable_unref(batch->go);
         sd_event_source_disable_unref(batch->timeout);
         mr_error_done(&batch->err);

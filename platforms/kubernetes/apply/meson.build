@@ -18,4 +18,5 @@ kubernetes_sources += files(
   'pod-change.c',
   'pod-write.c',
   'quota.c',
+  'successors.c',
 )

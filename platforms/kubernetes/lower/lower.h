@@ -445,8 +445,8 @@ MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload);
  * fingerprint} if admission may have chosen that image. Of its pod, what dry runs have shown as
  * {unwritable, stays_unwritable, unpinned}. If the set or its pod has the place container,
  * {account} and its command as {set_place, pod_place}. The name of its pod's machine as
- * {placed_on}, and while that pod does not serve, the set's constraints as {spread}. What a user
- * can add to the set's init containers as {init}, with the set's {fingerprint}. NULL if it has none
- * of these. */
+ * {placed_on}, {still_holds} after a lower request, and while that pod does not serve, the set's
+ * constraints as {spread}. What a user can add to the set's init containers as {init}, with the
+ * set's {fingerprint}. NULL if it has none of these. */
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

@@ -5,6 +5,7 @@
 #include "build.h"
 #include "claim-fact.h"
 #include "internal/names.h"
+#include "internal/observed.h"
 #include "lower.h"
 
 /* The kubelet notices a grown disk when it next syncs the pod, after up to 90 s. The resize of a
@@ -53,10 +54,21 @@ static void warn_of_rollout(const Lowering *lowering, const char *node) {
                                   node, node);
 }
 
+static void warn_of_held_room(const Lowering *lowering, const MrWorkload *workload) {
+        if (mr_tree_get(lower_seen_set(lowering, workload->node), "still_holds"))
+                lower_warn_once(lowering, "RestartFreesRoom",
+                                mr_arena_strf(lowering->arena,
+                                              "pods of %s free their former CPU or memory at their "
+                                              "next restart; until then, the scheduler and quotas "
+                                              "count it. To free it now, run 'millctl restart'",
+                                              workload->group));
+}
+
 const char *lower_no_return(const Lowering *lowering, const char *node) {
-        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
-        const char *why =
-                fact && fact->state == MR_NODE_RUNNING ? sizes_lack_room(lowering, node) : NULL;
+        const NodeFact *seen = mr_observed_node(lowering->facts, node);
+        const char *why = seen->released.fact.state == MR_NODE_RUNNING
+                                  ? seen->cannot_start ?: sizes_lack_room(lowering, node)
+                                  : NULL;
 
         return why ? mr_arena_strf(lowering->arena, "%s could not start again: %s", node, why)
                    : NULL;
@@ -69,6 +81,7 @@ void lower_restart(const Lowering *lowering, const MrWorkload *workload, const M
         int64_t since;
 
         warn_of_rollout(lowering, workload->node);
+        warn_of_held_room(lowering, workload);
         if (no_return)
                 mr_manifests_warn(lowering->out, "CannotStart", "%s", no_return);
         if (!fact || !wanted->fingerprint || !mr_streq(fact->fingerprint, wanted->fingerprint))

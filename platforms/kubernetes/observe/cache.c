@@ -22,6 +22,7 @@ static Object *object_free(Object *object) {
         free(object->resource);
         free(object->revision);
         free(object->size_refusal);
+        free(object->no_successor);
         mr_tree_free(object->unwritable);
         free(object->first_unwritable);
         free(object);
@@ -302,6 +303,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
                 object->uid = mr_strdup(mr_tree_get_string(metadata, "uid"));
                 object->is_refused = object->is_unpinned = false;
                 free(TAKE(object->size_refusal));
+                free(TAKE(object->no_successor));
                 object->unwritable = mr_tree_free(object->unwritable);
                 is_changed = true;
         }

@@ -36,6 +36,7 @@ typedef struct Object {
         char *first_unwritable; /* of a set: the uid of the first such pod since the last write */
         bool is_unpinned;       /* of a pod: its successor is admitted only under another SCC */
         char *size_refusal;     /* of a claim: why the server did not take the size last sent */
+        char *no_successor;     /* of a pod: why the next one is refused; see apply/successors.c */
         Refusals refusals;
         char texts[]; /* of `ns` and `name` */
 } Object;

@@ -218,6 +218,8 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         add_limits(set, pod, node);
         if (set && set->killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, set->killed);
+        if (fact.state == MR_NODE_RUNNING)
+                mr_tree_set_string(node, MR_CANNOT_START_KEY, pod ? pod->no_successor : NULL);
         if (pod && mr_tree_get(pod->state, "ephemeral"))
                 mr_tree_set_string(node, MR_STOP_REFUSAL_KEY,
                                    "it would lose its ephemeral storage; move the data to a pool "
@@ -240,6 +242,7 @@ static bool may_be_resolved(const Seen *seen, const char *ns, const char *image)
 
 static void note_pod(MrTree *entry, const Object *set, const Object *pod) {
         copy_field(entry, "placed_on", pod->state, "placed_on");
+        copy_field(entry, "still_holds", pod->state, "still_holds");
         if (set && !mr_tree_get_bool(pod->state, "serves", false))
                 copy_field(entry, "spread", set->state, "spread");
         copy_field(entry, "unwritable", pod->unwritable, "why");

@@ -74,6 +74,27 @@ static bool is_outdated(const MrTree *condition, const MrTree *pod, const MrTree
                (mr_tree_get(own, "resources") && mr_tree_equal(asked, has));
 }
 
+/* A pod counts with the most that any of its containers has, and init containers cannot be resized.
+ * They get the node's own sizes, because smaller ones may change the QoS class or break a
+ * LimitRange. */
+static void note_held(MrTree *state, const MrTree *pod) {
+        _cleanup_(mr_tree_freep)
+                MrTree *sizes = sizes_read(mr_tree_get_string(state, "fingerprint")),
+                       *now = mr_limits_copy(sizes),
+                       *first = state_limits_of(
+                               mr_tree_element(mr_tree_find(pod, "spec.initContainers", false),
+                                               "name", LAUNCHER_CONTAINER));
+
+        for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
+                const int64_t limit = mr_tree_get_int(now, rows[i].limit, 0),
+                              request = mr_tree_get_int(now, rows[i].request, 0) ?: limit,
+                              had_limit = mr_tree_get_int(first, rows[i].limit, 0);
+                if ((limit > 0 && limit < had_limit) ||
+                    (request > 0 && request < mr_tree_get_int(first, rows[i].request, 0)))
+                        mr_tree_set_bool(state, "still_holds", true);
+        }
+}
+
 /* A resize that is only slow has no reason. */
 void state_of_sizes(MrTree *state, const MrTree *pod, const MrTree *container) {
         const MrTree *status = mr_tree_get(pod, "status"),
@@ -83,6 +104,7 @@ void state_of_sizes(MrTree *state, const MrTree *pod, const MrTree *container) {
         const char *reason = mr_tree_get_string(stuck, "reason");
         MrTree *granted = granted_of(status, container);
 
+        note_held(state, pod);
         if (granted)
                 mr_tree_set(state, MR_GRANTED_KEY, granted);
         if (reason && !is_resized_by_other(mr_tree_get(pod, "metadata")) &&

@@ -33,7 +33,7 @@ const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState stat
 /* state-down.c: adds failed, message, restarts, held (by a finalizer) and full, {path, size, free}.
  * It needs the result of state_of_serving(). */
 void state_of_down(MrTree *state, const MrTree *pod);
-/* state-sizes.c: adds granted and unresized. */
+/* state-sizes.c: adds granted, unresized and still_holds (more than its fingerprint says). */
 void state_of_sizes(MrTree *state, const MrTree *pod, const MrTree *container);
 /* The container's sizes in the form of MR_LIMITS_KEY. The caller frees the result. */
 MrTree *state_limits_of(const MrTree *container);

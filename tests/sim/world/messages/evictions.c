@@ -32,6 +32,14 @@ static const MrTree *budget_of(const SimKafka *kafka, const MrTree *pod) {
         return NULL;
 }
 
+size_t evictions_count_budgets(const SimKafka *kafka, const MrTree *pod) {
+        size_t n = 0;
+
+        TREE_EACH (budget, objects_of(kafka, BUDGET))
+                n += selects(budget, pod);
+        return n;
+}
+
 static bool is_healthy(const MrTree *pod) {
         return !object_is_deleted(pod) &&
                mr_streq(mr_tree_string(find(pod, "status.conditions[Ready].status")), "True");
@@ -44,6 +52,8 @@ static bool evictions_allow(const SimKafka *kafka, const MrTree *pod) {
 
         if (!budget || !find(pod, "status.phase"))
                 return true;
+        if (evictions_count_budgets(kafka, pod) > 1)
+                return false;
         TREE_EACH (other, objects_of(kafka, POD))
                 if (selects(budget, other)) {
                         n++;

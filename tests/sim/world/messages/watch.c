@@ -187,6 +187,11 @@ void sim_watch_serve(SimWatch *watch) {
                 ;
 }
 
+void sim_watch_try_pods(SimWatch *watch) {
+        successors_try(&watch->platform);
+        sim_watch_serve(watch);
+}
+
 typedef struct Outcome {
         int r; /* 1: the step has not ended */
         MrError *err;

@@ -37,4 +37,5 @@ int sim_watch_act(SimWatch *watch, const MrAction *action, size_t *n_done, MrErr
 void sim_watch_count_as(SimWatch *watch, const char *node, const char *fingerprint);
 /* That call and an observation may leave requests behind. */
 bool sim_watch_has_requests(const SimWatch *watch);
+void sim_watch_try_pods(SimWatch *watch); /* what the timer of the real platform does */
 void sim_watch_serve(SimWatch *watch);

@@ -15,7 +15,7 @@ holding() { # KIND VALUE: the objects whose container requests it
 held_by() { same "$1" "$(holding "$2" "$3" | wc -l)"; } # NUMBER KIND VALUE
 unplaced() { kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -er '.items[] | select(any(.status.conditions[]?; .reason == "Unschedulable")).metadata.name'; }
 returns() { # POD
-        replaced "pod/$1" kubectl delete pod "$1" --grace-period 20 --wait=false && kubectl wait --for=condition=Ready "pod/$1" --timeout 4m
+        replaced "pod/$1" kubectl delete pod "$1" --grace-period 20 --wait=false && kubectl wait --for=condition=Ready "pod/$1" --timeout 3m
 }
 drainable() { status_becomes 'conditions[] | select(.type == "Drainable").status' "$1" 120; }
 # It leaves 1 GiB of the machine, beside what the pods have now.
@@ -43,7 +43,7 @@ must "the cluster waits for room" annotate kafka my-cluster strimzi.io/in-place-
 must "the kubelet defers a request of 2Gi" eval 'requesting 2Gi && wait_for 60 "the resizes" held_by 3 pods 2Gi && warns ResizeDeferred'
 check "no template has the deferred request" held_by 0 statefulsets 2Gi
 check "the verdict names the missing room" verdict_becomes "WaitingForYou"
-check "drains may go on beside a deferred resize" drainable True
+check "drains wait while a deferred resize claims the room of other pods" eval 'drainable False && warns "claims all room"'
 check "a deleted pod returns beside a deferred resize" returns my-cluster-dual-1-0
 must "the returned pod is asked to resize too" wait_for 60 "the resize" held_by 3 pods 2Gi
 before=$(processes)

@@ -142,6 +142,24 @@ static void a_deferred_resize_reaches_the_templates_when_it_is_granted(void **st
         CHECK(sim, count_templates(sim, "8Gi") == 3 && count_all_starts(sim) == before);
 }
 
+static void a_deferred_resize_yields_to_a_pod_on_the_same_machine(void **state _unused_) {
+        CLUSTER_EACH(first, WAIT_FOR_ROOM " & " LIMIT("1Gi"), LIMIT("1Gi")) {
+                _cleanup_slip_ slip = cluster_with(*first);
+                Sim *sim = slip.sim;
+                const size_t n = strstr(*first, "deferred") ? 3 : 2;
+                sim_kubernetes_add_neighbour(sim, "crowd", NULL);
+                sim_kubernetes_add_neighbour(sim, "sharing", NULL);
+                play(&slip, PODS, LIMIT("8Gi") "; wait 60");
+                CHECK(sim, status_has(sim, "conditions", "claims all room") == (n == 3));
+                CHECK(sim, status_has(sim, "conditions[Drainable].status", "False"));
+                delete_pods_that_run(&slip);
+                CHECK(sim, count_running(sim) == n && count_templates(sim, "8Gi") == 3 - n);
+                mr_tree_remove(sim->kafka->kubernetes->neighbours, "");
+                play(&slip, PODS, "wait 60; expect-recovery");
+                CHECK(sim, count_templates(sim, "8Gi") == 3);
+        }
+}
+
 static void a_return_reaches_the_templates_that_release_0_7_has_raised(void **state _unused_) {
         static const char *const former[] = {REQUESTS("1", "1Gi"),
                                              RESOURCES("{\"requests\":{\"cpu\":\"1\"}}")};
@@ -336,6 +354,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_edit_that_fits_no_machine_costs_one_node_until_its_revert),
                 cmocka_unit_test(a_deferred_resize_reaches_the_templates_when_it_is_granted),
+                cmocka_unit_test(a_deferred_resize_yields_to_a_pod_on_the_same_machine),
                 cmocka_unit_test(a_return_reaches_the_templates_that_release_0_7_has_raised),
                 cmocka_unit_test(nodes_that_lack_memory_get_their_templates_one_at_a_time),
                 cmocka_unit_test(a_stopped_cluster_starts_with_a_request_that_fits_no_machine),

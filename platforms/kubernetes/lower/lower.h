@@ -406,6 +406,10 @@ const char *sizes_raised(const Lowering *lowering, const MrWorkload *workload, c
 /* Whether a template may get the fingerprint `to` ahead of the node's restart: only sizes differ,
  * and the pod has those already, or a limit rises while none falls and no request rises. */
 bool sizes_only_relax(const Lowering *lowering, const MrWorkload *workload, const char *to);
+/* The scheduler counts a deferred resize as granted, so it can keep the next pod of another node
+ * from its machine. While a pod finds no room, this returns the fingerprint of what the node has,
+ * in place of one with a higher request. Otherwise NULL. */
+const char *sizes_yielded(const Lowering *lowering, const MrWorkload *workload);
 /* Why the next pod of a running node would find no room on its machine, or NULL. */
 const char *sizes_lack_room(const Lowering *lowering, const char *node);
 /* running.c: returns the wanted fingerprint. That is the running one if all changes can be
@@ -445,8 +449,8 @@ MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload);
  * fingerprint} if admission may have chosen that image. Of its pod, what dry runs have shown as
  * {unwritable, stays_unwritable, unpinned}. If the set or its pod has the place container,
  * {account} and its command as {set_place, pod_place}. The name of its pod's machine as
- * {placed_on}, {still_holds} after a lower request, and while that pod does not serve, the set's
- * constraints as {spread}. What a user can add to the set's init containers as {init}, with the
- * set's {fingerprint}. NULL if it has none of these. */
+ * {placed_on}, {still_holds} after a lower request, {lacks_room} if no machine has any, and while
+ * that pod does not serve, the set's constraints as {spread}. What a user can add to the set's init
+ * containers as {init}, with the set's {fingerprint}. NULL if it has none of these. */
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

@@ -98,7 +98,7 @@ void lower_restart(const Lowering *lowering, const MrWorkload *workload, const M
                 wanted->restart_sec = since + GROWTH_SEC - mr_facts_now(lowering->facts);
         } else if (mr_starts_with(fact->unresized ?: "", "Deferred") && workload->waits_for_room)
                 wait_for_room(lowering, workload);
-        else if (fact->unresized)
+        else if (fact->unresized && !sizes_yielded(lowering, workload))
                 wanted->restart =
                         mr_arena_strf(lowering->arena, "its machine cannot resize it in place: %s",
                                       fact->unresized);

@@ -54,7 +54,10 @@ const char *lower_running(Lowering *lowering, const MrWorkload *workload, const 
                 return fingerprint;
         const bool stays = is_same || sizes_may_change(lowering, workload, running, fingerprint);
         /* Higher limits come first, because the rest may have to wait for its turn. */
-        const char *sizes = is_same ? NULL : sizes_raised(lowering, workload, running, fingerprint);
+        const char *sizes = sizes_yielded(lowering, workload)
+                                    ?: is_same
+                                       ? NULL
+                                       : sizes_raised(lowering, workload, running, fingerprint);
         if (!stays && !sizes)
                 return fingerprint;
         /* The scheduler and the kubelet would judge a new pod by the sizes of a resize. */
@@ -64,7 +67,7 @@ const char *lower_running(Lowering *lowering, const MrWorkload *workload, const 
         _cleanup_(mr_tree_freep) MrTree *pod = mr_tree_copy(fact->object);
         if (stays)
                 add_tags(template, pod);
-        if (!is_same)
+        if (!mr_streq(sizes ?: fingerprint, running))
                 add_sizes(sizes ?: fingerprint, pod);
         if (fact->state != MR_NODE_STOPPING && !mr_tree_equal(pod, fact->object))
                 want_pod(lowering, workload, TAKE(pod));

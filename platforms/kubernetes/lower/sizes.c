@@ -220,6 +220,57 @@ bool sizes_only_relax(const Lowering *lowering, const MrWorkload *workload, cons
         return is_raised;
 }
 
+static bool is_deferred(const MrNodeFact *fact) {
+        return fact && mr_starts_with(fact->unresized ?: "", "Deferred");
+}
+
+static bool does_any_lack_room(const Lowering *lowering) {
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
+                if (mr_tree_get(lower_seen_set(lowering, part->workload.node), "lacks_room"))
+                        return true;
+        return false;
+}
+
+const char *sizes_yielded(const Lowering *lowering, const MrWorkload *workload) {
+        const NodeFact *node = mr_observed_node(lowering->facts, workload->node);
+        const MrNodeFact *fact = &node->released.fact;
+        const MrWorkload has = {
+                .cpu_limit = (uint64_t) mr_tree_get_int(node->limits, "cpu_limit", 0),
+                .cpu_request = (uint64_t) mr_tree_get_int(node->limits, "cpu_request", 0),
+                .memory_limit = (uint64_t) mr_tree_get_int(node->limits, MEMORY_LIMIT, 0),
+                .memory_request = (uint64_t) mr_tree_get_int(node->limits, "memory_request", 0)};
+
+        if (!node->granted || !fact->fingerprint || (fact->unresized && !is_deferred(fact)) ||
+            ((workload->cpu_request ?: workload->cpu_limit) <= (has.cpu_request ?: has.cpu_limit) &&
+             (workload->memory_request ?: workload->memory_limit) <=
+                     (has.memory_request ?: has.memory_limit)) ||
+            !does_any_lack_room(lowering))
+                return NULL;
+        if (!fact->unresized)
+                return fact->fingerprint;
+        const char *ret = sizes_fingerprint(lowering, &has,
+                                            mr_arena_strndup(lowering->arena, fact->fingerprint,
+                                                             strcspn(fact->fingerprint, " ")));
+        _cleanup_(mr_tree_freep) MrTree *before = sizes_read(fact->fingerprint),
+                                        *after = sizes_read(ret);
+        return has_all(after, before) ? ret : NULL;
+}
+
+/* Another node on the same machine whose resize is deferred, or NULL. */
+static const char *deferred_neighbour(const Lowering *lowering, const char *node) {
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
+                const char *other = part->workload.node;
+                if (mr_streq(other, node) || !is_deferred(mr_facts_node(lowering->facts, other)))
+                        continue;
+                const char *machine =
+                        mr_tree_get_string(lower_seen_set(lowering, other), "placed_on");
+                if (machine && mr_streq(machine, mr_tree_get_string(lower_seen_set(lowering, node),
+                                                                    "placed_on")))
+                        return other;
+        }
+        return NULL;
+}
+
 /* Up to 0.7, each template got a request before its pod. */
 const char *sizes_lack_room(const Lowering *lowering, const char *node) {
         const NodeFact *fact = mr_observed_node(lowering->facts, node);
@@ -232,5 +283,10 @@ const char *sizes_lack_room(const Lowering *lowering, const char *node) {
                                              "its next pod asks for more %s than its machine has "
                                              "granted (%s); make room, or lower the request",
                                              mr_streq(rows[i].name, "cpu") ? "CPU" : "memory", why);
-        return NULL;
+        const char *other = deferred_neighbour(lowering, node);
+        return other ? mr_arena_strf(lowering->arena,
+                                     "the deferred resize of %s claims all room on their machine; "
+                                     "make room, or lower the request",
+                                     other)
+                     : NULL;
 }

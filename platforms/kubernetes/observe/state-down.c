@@ -173,6 +173,8 @@ static void note_unplaced(MrTree *state, const MrTree *pod) {
                 mr_tree_set_string(state, "message", "its pod waits for a claim to be bound");
                 return;
         }
+        if (strstr(message, "Insufficient "))
+                mr_tree_set_bool(state, "lacks_room", true);
         note_replacement(state, pod);
         const char *advice = mr_tree_get_string(state, MR_REPLACEMENT_KEY);
         _cleanup_free_ char *advised =

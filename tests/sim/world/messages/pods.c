@@ -227,9 +227,11 @@ static void report_failed_probe(SimKafka *kafka, MrTree *pod) {
 static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *claim, bool is_there) {
         MrTree *status = mr_tree_new_map(),
                *condition = tree_add_named(status, "conditions", "type", "PodScheduled");
-        _cleanup_free_ char *message = claim ? mr_strf("persistentvolumeclaim \"%s\" %s", claim,
-                                                       is_there ? "is being deleted" : "not found")
-                                             : mr_strdup("0/3 nodes are available");
+        _cleanup_free_ char *message =
+                claim ? mr_strf("persistentvolumeclaim \"%s\" %s", claim,
+                                is_there ? "is being deleted" : "not found")
+                      : mr_strdup(sizes_are_refused(kafka, pod) ? "Insufficient memory"
+                                                                : "no match");
 
         mr_tree_set_string(condition, "status", "False");
         mr_tree_set_string(condition, "reason", "Unschedulable");

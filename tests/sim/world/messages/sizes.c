@@ -1,6 +1,7 @@
 /* Room on machines, for the scheduler and for the kubelet's resizes. Each pod has a machine of its
  * own, with 16 cores and 24 GiB. The neighbour "crowd" leaves only 4 cores and 4 GiB of each. With
- * the neighbour "hunger", a process needs 2 GiB. */
+ * the neighbour "hunger", a process needs 2 GiB. With "sharing", all pods are on one machine, where
+ * the scheduler counts deferred resizes too. */
 
 #include "sizes.h"
 
@@ -38,8 +39,16 @@ static const char *refusal_for(const SimKafka *kafka, const MrTree *pod) {
                           find(pod, "spec.containers[0].resources"));
 }
 
+bool sizes_are_refused(const SimKafka *kafka, const MrTree *pod) {
+        TREE_EACH (other, objects_of(kafka, POD))
+                if (has_neighbour(kafka, NULL, "sharing") && find(other, "sim.granted") &&
+                    mr_streq(refusal_for(kafka, other), "Deferred"))
+                        return true;
+        return refusal_for(kafka, pod);
+}
+
 bool sizes_fit(const SimKafka *kafka, const MrTree *pod) {
-        return !refusal_for(kafka, pod) &&
+        return !sizes_are_refused(kafka, pod) &&
                !find(pod, "spec.initContainers[launcher].env[NOWHERE]") &&
                !find(pod, "spec.affinity.nodeAffinity."
                           "requiredDuringSchedulingIgnoredDuringExecution."
@@ -50,6 +59,8 @@ const MrTree *sizes_grant(const SimKafka *kafka, MrTree *pod) {
         MrTree *own = mr_tree_need_map(pod, "sim");
         const MrTree *asked = find(pod, "spec.containers[0].resources");
 
+        if (has_neighbour(kafka, NULL, "sharing"))
+                mr_tree_set_string(mr_tree_get(pod, "spec"), "nodeName", "shared");
         if (refusal_for(kafka, pod))
                 return mr_tree_get(own, "granted");
         MrTree *granted =

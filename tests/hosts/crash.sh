@@ -157,7 +157,7 @@ test_processes() {
         before=$(all_pids)
         mark
         daemon_dies_always
-        check "the cluster settles on a dynamic setting when the daemon dies after each batch" eval 'change "s/^      min.insync/      log.retention.ms: 7200000\n&/" && settled'
+        check "the cluster settles on a dynamic setting when the daemon dies after each batch" eval 'change "s/^      min.insync/      log.retention.ms: 7200000000\n&/" && settled'
         died millraced 1
         live
         check "a dynamic setting restarts no node despite the crashes" kept_running "$before"

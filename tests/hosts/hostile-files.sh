@@ -180,12 +180,12 @@ gone private.yaml
 # --- files under way
 
 mark
-{ retained 3600000 | head -n 12; sleep 2; retained 3600000 | tail -n +13; } \
+{ retained 36000000 | head -n 12; sleep 2; retained 36000000 | tail -n +13; } \
         >"$(resources)/cluster.yaml" &
 sleep 1
 check "half a file is not read while it is being written" prints_nothing said
 wait $!
-check "a slowly written file takes effect once it is complete" wait_for 20 "the file" file_has log.retention.ms=3600000
+check "a slowly written file takes effect once it is complete" wait_for 20 "the file" file_has log.retention.ms=36000000
 example kafka-single >"$(resources)/cluster.yaml"
 mark
 example kafka-single | head -n 8 >"$(resources)/cluster.yaml"

@@ -41,14 +41,14 @@ remember_all
 
 mark
 h1 dd if=/dev/zero of=$state/fill bs=4k 2>/dev/null
-retained 7200000 | put cluster.yaml
+retained 7200000000 | put cluster.yaml
 check "the daemon logs that its disk is full" gets_logged "no space left for $state/state.db; until that is fixed, changed resources are kept in memory"
 check "millctl apply is refused while the daemon's disk is full" contains "no space left" < <(example kafka-single | sed 's/my-cluster/other/' | ctl apply -f - 2>&1)
-check "a changed resource file is kept in memory while the daemon's disk is full" spec_has 7200000
+check "a changed resource file is kept in memory while the daemon's disk is full" spec_has 7200000000
 check "a full disk of the daemon restarts neither the daemon nor a node" nothing_harmed
 h1 rm $state/fill
-check "the changed spec is saved once the daemon's disk has space" wait_for 20 "the state file" is_saved 7200000
-check "the changed spec reaches server.properties once the disk has space" wait_for 20 "the file" file_has log.retention.ms=7200000
+check "the changed spec is saved once the daemon's disk has space" wait_for 20 "the state file" is_saved 7200000000
+check "the changed spec reaches server.properties once the disk has space" wait_for 20 "the file" file_has log.retention.ms=7200000000
 check "the cluster is ready after the daemon's disk was full" ready my-cluster
 check "nothing has crashed or restarted after the daemon's disk was full" lives_on
 
@@ -56,11 +56,11 @@ check "nothing has crashed or restarted after the daemon's disk was full" lives_
 
 mark
 h1 mount -o remount,ro $nodes_directory
-retained 3600000 | put cluster.yaml
+retained 9000000000 | put cluster.yaml
 check "the status reports a read-only file system for the nodes' files" shows my-cluster "Read-only file system"
 check "the status advises to mount the nodes' file system writable" shows my-cluster "the file system is read-only, mount it writable"
 h1 mount -o remount,rw $nodes_directory
-check "the change is applied once the nodes' file system is writable again" wait_for 30 "the file" file_has log.retention.ms=3600000
+check "the change is applied once the nodes' file system is writable again" wait_for 30 "the file" file_has log.retention.ms=9000000000
 check "nothing has crashed or restarted after the nodes' files were read-only" lives_on
 
 # --- the host service, and the bus

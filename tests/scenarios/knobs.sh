@@ -82,13 +82,13 @@ test_live() {
         check "the broker's unit has the limits and requests of the spec" same "1610612736 1.500000s 268435456 50" \
                 "$(for name in MemoryMax CPUQuotaPerSecUSec MemoryMin CPUWeight; do property "$unit" "$name"; done | xargs)"
         check "the broker's drop-in has the memory limit" h1 grep -x MemoryMax=1610612736 "/etc/systemd/system/$unit.d/50-millrace.conf"
-        is_live "a set of dynamic options, quotas, peers and the stop timeout" 'k.config["log.retention.ms"] = 7654321 |
+        is_live "a set of dynamic options, quotas, peers and the stop timeout" 'k.config["log.retention.ms"] = 7654321000 |
                 k.listeners[0] += {configuration: {maxConnections: 77, maxConnectionCreationRate: 66}, networkPolicyPeers: [{ipBlock: {cidr: "10.77.0.0/24"}}]} |
                 k.quotas = {type: "kafka", producerByteRate: 50000000, controllerMutationRate: 2.5} | k.template.pod.terminationGracePeriodSeconds = 77' \
                 "update setting "{"broker/0/$listener.max.connection"{s,.creation.rate},"*log.retention.ms","quota/*producer_byte_rate"}": *alter?" \
                 "update unit $broker: stop timeout sec 900 → 77"
         read_options
-        for option in log.retention.ms=7654321 "$listener.max.connection"{s=77,.creation.rate=66}; do
+        for option in log.retention.ms=7654321000 "$listener.max.connection"{s=77,.creation.rate=66}; do
                 check "the running broker has $option" has_option "$option "
         done
         check "the cluster has the default quota of the spec" prints 50000000 byte_rates

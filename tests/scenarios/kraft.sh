@@ -61,9 +61,9 @@ test_live_changes() {
         check "a removed file is written again" tells "Warning Repaired $node: create file $node/server.properties: it was removed"
         check "an edited drop-in is written again" tells "Warning Repaired $node: update unit $node: 50-millrace.conf was edited and is written again*"
         must "an administrator sets a replication throttle" configs --alter --add-config leader.replication.throttled.rate=999999
-        must "a dynamic option changes" eval 'change "s/^      min.insync/      log.retention.ms: 7200000\n&/" && settles'
+        must "a dynamic option changes" eval 'change "s/^      min.insync/      log.retention.ms: 7200000000\n&/" && settles'
         configs --describe --all >"$scratch/configs"
-        check "the running broker has a changed dynamic option" grep -F "  log.retention.ms=7200000 " "$scratch/configs"
+        check "the running broker has a changed dynamic option" grep -F "  log.retention.ms=7200000000 " "$scratch/configs"
         check "an administrator's replication throttle stays" grep -F DYNAMIC_BROKER_CONFIG:leader.replication.throttled.rate "$scratch/configs"
 }
 

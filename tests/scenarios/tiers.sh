@@ -55,7 +55,7 @@ check "all messages are read after that start" all_are_read
 check "the approval restarts the broker" restarts_after millctl approve kafka my-cluster "$(token)"
 check "the broker then has no tiered storage" lacks remote.log.storage.system.enable -- node_file $broker server.properties
 check "the removal has one event" wait_for 120 "the event" prints 1 losses_told "tiered storage is turned off"
-check "the shorter retention has one event" prints 1 losses_told "older than 1 day"
+check "the shorter retention has one event" wait_for 60 "the event" prints 1 losses_told "older than 1 day"
 check "tiered storage returns without an approval" restarts_after apply cluster_tiers remote
 check "all messages are read after its return" all_are_read
 must "the topic is deleted" delete_topics older

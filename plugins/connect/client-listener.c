@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "internal/arrival.h"
 #include "plugins/common/in-force.h"
 #include "spelling.h"
 
@@ -112,11 +113,14 @@ static void await_listener(Workers *workers, const NamedKafka *named, const Offe
                            mr_arena_strf(workers->arena, "%s%s", offer->mechanism ? "SASL_" : "",
                                          offer->has_tls ? "SSL" : "PLAINTEXT"),
                    *mechanism = strstr(offer->mechanism ?: "", "${") ? NULL : offer->mechanism;
+        const char *waits = in_force_listener_waits(
+                workers->arena, workers->facts, named->kafka,
+                (InForceClient){named->port, protocol, mechanism, offer->has_certificate});
 
-        if (!workers->listener_waits)
-                workers->listener_waits = in_force_listener_waits(
-                        workers->arena, workers->facts, named->kafka,
-                        (InForceClient){named->port, protocol, mechanism, offer->has_certificate});
+        if (waits)
+                mr_arrives_first(workers->parts, workers->facts, named->kafka, workers->resource,
+                                 "the workers may restart before the brokers have their listener");
+        workers->listener_waits = workers->listener_waits ?: waits;
 }
 
 static void check_listener(Workers *workers, const char *where, const NamedKafka *named,

@@ -15,9 +15,11 @@
         "metadata: {name: dual, labels: {strimzi.io/cluster: c}}\n"                                \
         "spec: {replicas: 3, roles: [controller, broker], "                                        \
         "storage: {type: persistent-claim, size: 1Gi}}\n"
-#define KAFKA(config)                                                                              \
+#define KAFKA(config) KAFKA_WITH("", config)
+#define KAFKA_WITH(more, config)                                                                   \
         "---\napiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\n"                 \
-        "spec: {entityOperator: {topicOperator: {}}, kafka: {version: 4.3.1, config: {" config     \
+        "spec: {entityOperator: {topicOperator: {}, userOperator: {}}, kafka: {version: "          \
+        "4.3.1, " more "config: {" config                                                          \
         "}, listeners: [{name: plain, port: 9092, type: internal, tls: false}]}}\n"
 #define TOPIC(config)                                                                              \
         "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\n"                                 \
@@ -285,33 +287,49 @@ static MrTree *review(Sim *sim, const char *old, const char *next) {
                            &(BeforeInput){from.items, from.n}, NULL);
 }
 
-static void a_plan_names_the_resource_that_must_arrive_first(void **state) {
-#define KAFKA_FIRST "Kafka/c must arrive before KafkaTopic/t"
-#define TOPIC_FIRST "KafkaTopic/t must arrive before Kafka/c"
+#define ORDER(first, second) first " must arrive before " second
+#define KAFKA_FIRST(other) ORDER("Kafka/c", other)
+#define BEFORE_KAFKA(other) ORDER(other, "Kafka/c")
 #define BIG "max.message.bytes: 5000000"
-        static const char *const commits[][3] = {
-                {POOL KAFKA("") TOPIC(MONTH), POOL KAFKA(MONTH_IN_HOURS) TOPIC(""), KAFKA_FIRST},
-                {POOL KAFKA(MONTH_IN_HOURS) TOPIC(""), POOL KAFKA("") TOPIC(MONTH), TOPIC_FIRST},
-                {POOL KAFKA("") TOPIC(BIG), POOL KAFKA("message.max.bytes: 5000000") TOPIC(""),
-                 KAFKA_FIRST},
-                {POOL KAFKA("message.max.bytes: 5000000") TOPIC(""), POOL KAFKA("") TOPIC(BIG),
-                 TOPIC_FIRST},
-                {POOL KAFKA("") TOPIC(MONTH),
-                 POOL KAFKA("num.partitions: 2") TOPIC(MONTH ", " BIG)},
-        };
+#define BIG_DEFAULT "message.max.bytes: 5000000"
+#define WITH_ACLS(super) KAFKA_WITH("authorization: {type: simple, superUsers: [" super "]}, ", "")
+#define USER(more)                                                                                 \
+        "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaUser\n"                                  \
+        "metadata: {name: u, labels: {strimzi.io/cluster: c}}\n"                                   \
+        "spec: {authentication: {type: scram-sha-512}" more "}\n"
+#define RULES                                                                                      \
+        ", authorization: {type: simple, acls: [{resource: {type: topic, name: t}, "               \
+        "operations: [Write]}]}"
 
-        for (size_t i = 0; i < MR_ELEMENTS(commits); i++) {
-                _cleanup_world_ w = start(state, commits[i][0]);
-                _cleanup_(mr_tree_freep) MrTree *plans = mr_tree_new_list();
-                mr_tree_append(plans, sim_preview(w.sim, commits[i][1]));
-                mr_tree_append(plans, review(w.sim, commits[i][0], commits[i][1]));
-                TREE_EACH (plan, plans) {
-                        CHECK(w.sim, has(mr_tree_copy(plan), KAFKA_FIRST) ==
-                                             mr_streq(commits[i][2], KAFKA_FIRST));
-                        CHECK(w.sim, has(mr_tree_copy(plan), TOPIC_FIRST) ==
-                                             mr_streq(commits[i][2], TOPIC_FIRST));
-                        CHECK(w.sim, !has(mr_tree_copy(plan), "in topic t,"));
-                }
+static void check_order(Sim *sim, MrTree *take_plans, const char *order) {
+        _cleanup_(mr_tree_freep) MrTree *plans = take_plans;
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(plans, 0, &text);
+        const char *first = strstr(mr_buf_text(&text), ORDER("", ""));
+        sim_note(sim, "%s", mr_buf_text(&text));
+        CHECK(sim, order ? first && strstr(text.data, order) : !first);
+        CHECK(sim, !first || !strstr(first + 1, ORDER("", "")));
+        CHECK(sim, !strstr(mr_buf_text(&text), "in topic t,"));
+}
+
+/* Each row is applied after its plans, so it is the old side of the next row. */
+static void a_plan_names_the_resource_that_must_arrive_first(void **state) {
+        static const char *const commits[][2] = {
+                {POOL KAFKA("") TOPIC(MONTH) USER("")},
+                {POOL KAFKA(MONTH_IN_HOURS) TOPIC("") USER(""), KAFKA_FIRST("KafkaTopic/t")},
+                {POOL KAFKA("") TOPIC(MONTH) USER(""), BEFORE_KAFKA("KafkaTopic/t")},
+                {POOL KAFKA("num.partitions: 2") TOPIC(MONTH ", " BIG) USER("")},
+                {POOL KAFKA(BIG_DEFAULT) TOPIC(MONTH) USER(""), KAFKA_FIRST("KafkaTopic/t")},
+                {POOL KAFKA("") TOPIC(MONTH ", " BIG) USER(""), BEFORE_KAFKA("KafkaTopic/t")},
+        };
+        _cleanup_world_ w = start(state, commits[0][0]);
+
+        for (size_t i = 1; i < MR_ELEMENTS(commits); i++) {
+                check_order(w.sim, sim_preview(w.sim, commits[i][0]), commits[i][1]);
+                check_order(w.sim, review(w.sim, commits[i - 1][0], commits[i][0]), commits[i][1]);
+                sim_apply(w.sim, commits[i][0]);
+                CHECK(w.sim, sim_kafka_calm(w.sim, 35, 900));
         }
 }
 

@@ -17,21 +17,14 @@ typedef struct MrArrival {
         bool is_cluster_refused; /* the cluster's newest spec is not the one in the facts */
         /* For a cluster. The strings are keys of tenants. */
         const char *unplanned;   /* one that had no pass over the newest specs; may be NULL */
-        const MrTree *unwritten; /* a map from the subjects of MrAwaits; may be NULL */
+        const MrTree *unwritten; /* a map from the subjects below; may be NULL */
 } MrArrival;
 
 /* All is zero in a pass without a daemon. */
 MrArrival mr_arrival(const MrFacts *facts);
 
-/* What an operand tells the core. */
-typedef struct MrAwaits {
-        /* Of a tenant: what its cluster must not change until the tenant's spec is written. */
-        MrStrings unwritten;
-        /* Of a cluster: what a change waits for, if that ends without the user; else NULL. */
-        const char *brief;
-} MrAwaits;
-
-MrAwaits *mr_parts_awaits(MrParts *parts);
+/* Of a tenant: the subjects that its cluster must not change until the tenant's spec is written. */
+MrStrings *mr_parts_unwritten(MrParts *parts);
 
 /* Warns that `first` must arrive before `second`. `harm` is a clause: "messages are deleted". Only
  * `plan --before` and the preview of an edited cluster show it, because both have arrived in any

@@ -71,7 +71,7 @@ struct MrParts {
         WorkList *work;
         MrShared shared;
         MrNotes tenant_notes;
-        MrAwaits awaits;
+        MrStrings unwritten;
         bool guards_drains;
         Drain *drains;
 };
@@ -135,8 +135,8 @@ MrNotes *mr_parts_notes(MrParts *parts) {
         return &parts->tenant_notes;
 }
 
-MrAwaits *mr_parts_awaits(MrParts *parts) {
-        return &parts->awaits;
+MrStrings *mr_parts_unwritten(MrParts *parts) {
+        return &parts->unwritten;
 }
 
 MrParts *mr_parts_free(MrParts *parts) {

@@ -107,7 +107,7 @@ void arrival_add_facts(Tenants *tenants, Tracked *tracked, MrFacts *facts) {
 }
 
 void arrival_note_pass(Tracked *tracked, const Desire *desire) {
-        const MrStrings *subjects = &mr_parts_awaits(desire->parts)->unwritten;
+        const MrStrings *subjects = mr_parts_unwritten(desire->parts);
 
         mr_tree_free(tracked->arrival.unwritten);
         tracked->arrival.unwritten = subjects->n > 0 ? mr_tree_new_map() : NULL;

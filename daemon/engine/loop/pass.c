@@ -11,7 +11,6 @@
 #include "engine/entities/stalled.h"
 #include "engine/plan/guards.h"
 #include "engine/secrets/hand-over.h"
-#include "internal/arrival.h"
 #include "internal/effects.h"
 #include "internal/tenants.h"
 #include "private.h"
@@ -174,7 +173,7 @@ static bool may_end_anything(const Pass *pass) {
 static bool is_settled(const Pass *pass) {
         const Views *views = monitor_views(pass->tracked);
 
-        if (plan_size(pass->plan) > 0 || mr_parts_awaits(pass->desire->parts)->brief)
+        if (plan_size(pass->plan) > 0)
                 return false;
         return mr_effects(pass->desire->parts).rests ||
                (desire_all_ready(pass->desire) && !desire_progress(pass->desire) &&

@@ -3,7 +3,6 @@
 #include <errno.h>
 
 #include "base/clock.h"
-#include "internal/arrival.h"
 #include "internal/effects.h"
 #include "internal/tenant-notes.h"
 #include "model/facts-stored.h"
@@ -190,9 +189,9 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *notes, MrTree *pre
         if (mr_effects(desire->parts).keeps_nodes_down)
                 mr_tree_append(mr_tree_need_list(preview, "waits"),
                                mr_tree_new_string(mr_effects(desire->parts).outage));
-        const char *brief = mr_parts_awaits(desire->parts)->brief;
-        if (brief && !mr_tree_element(mr_tree_get(preview, "steps"), "waits", brief))
-                mr_tree_append(mr_tree_need_list(preview, "waits"), mr_tree_new_string(brief));
+        const char *progress = mr_parts_notes(desire->parts)->progress;
+        if (progress && !mr_tree_element(mr_tree_get(preview, "steps"), "waits", progress))
+                mr_tree_append(mr_tree_need_list(preview, "waits"), mr_tree_new_string(progress));
         if (mr_tree_get(desire->status, MR_RELOCATION_KEY))
                 mr_tree_set(preview, MR_RELOCATION_KEY,
                             mr_tree_copy(mr_tree_get(desire->status, MR_RELOCATION_KEY)));

@@ -1,7 +1,6 @@
 /* How far a change of a cluster is, whether clients are served meanwhile, and whether it has
  * failed. */
 
-#include "internal/arrival.h"
 #include "model/failed.h"
 #include "private.h"
 #include "reconcile/entities.h"
@@ -58,16 +57,14 @@ static bool is_stuck(const JudgeInput *input) {
                         return false;
         }
         return node_states_ready(input->nodes) == input->nodes->n && plan_size(input->plan) > 0 &&
-               !desire_progress(input->desire) && !mr_parts_awaits(input->desire->parts)->brief;
+               !desire_progress(input->desire);
 }
 
 static const char *reconciling_reason(const JudgeInput *input) {
         if (!input->last.was_ready)
                 return CREATING;
         /* The last node of a roll needs no further step, and is not back yet. */
-        return is_changing(input->plan) || desire_progress(input->desire) ||
-                               input->last.is_updating ||
-                               mr_parts_awaits(input->desire->parts)->brief
+        return is_changing(input->plan) || desire_progress(input->desire) || input->last.is_updating
                        ? UPDATING
                        : REPAIRING;
 }
@@ -112,8 +109,6 @@ static const char *cause_of_wait(const JudgeInput *input) {
         MR_EACH (node, *input->nodes)
                 if (node->is_late)
                         return status_missing(input->desire, plan, input->nodes);
-        if (mr_parts_awaits(input->desire->parts)->brief)
-                return mr_parts_awaits(input->desire->parts)->brief;
         if (pending || (restart && input->pace.is_stalled))
                 return mr_arena_strf(input->arena, "restart %s waits: %s", restart->subject,
                                      restart->waits);
@@ -148,7 +143,6 @@ static const char *missing_of(const JudgeInput *input) {
                 if (limits)
                         return mr_arena_strf(input->arena, "%s; %s", missing, limits);
         }
-        missing = missing ?: mr_parts_awaits(input->desire->parts)->brief;
         if (!missing && input->sight.is_outdated)
                 return "the changed settings are being read back";
         /* A view from before the last steps may show a restarted node as still ready. */

@@ -10,6 +10,7 @@
 
 #include "internal/arrival.h"
 #include "internal/assumed.h"
+#include "internal/tenant-notes.h"
 #include "overrides.h"
 #include "plugins/common/effect.h"
 #include "plugins/kafka/adoption/inherited.h"
@@ -159,7 +160,7 @@ static bool hold_settings(const Retention *option, Hold hold, MrParts *parts) {
                 if (retention_of_broker(option->key) && !retention_loses(option, hold.value, value))
                         continue;
                 setting->pending = setting->pending ?: hold.waits;
-                any |= !mr_tree_equal(setting->found, setting->wanted);
+                any |= !setting->is_unknown && !mr_tree_equal(setting->found, setting->wanted);
         }
         return any;
 }
@@ -196,7 +197,7 @@ void defaults_guard(const KafkaCluster *cluster, MrDesired *out) {
                         continue;
                 }
                 hold_restarts(cluster, hold.waits, !is_retention, out);
-                mr_parts_awaits(out->parts)->brief = hold.waits;
+                mr_parts_notes(out->parts)->progress = hold.waits;
                 out->recheck_sec = 1;
         }
 }

@@ -73,7 +73,7 @@ static void note_all(MrArena *arena, MrStrings *values, const MrTree *list) {
 
 /* A view lacks all options for a moment after each write, and a broker that is down keeps its
  * overrides. So the last record stays until all brokers are seen. Up to 0.7 that record left out
- * the spec's value, which is in the record of overrides.c. */
+ * the spec's value, and only that of a retention is in the record of overrides.c. */
 MrStrings defaults_running(const KafkaCluster *cluster, const Retention *option) {
         const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         MrArena *arena = cluster->arena;
@@ -96,7 +96,7 @@ MrStrings defaults_running(const KafkaCluster *cluster, const Retention *option)
                          mr_tree_get(mr_tree_get(status, OVERRIDES_STATUS_KEY), option->key));
         if (values.n == 0)
                 note(arena, &values,
-                     mr_tree_get(status, EFFECT_RECORD)
+                     mr_tree_get(status, EFFECT_RECORD) && retention_of_broker(option->key)
                              ? option->usual
                              : retention_in(arena, option, &cluster->spec->kafka->config));
         return values;

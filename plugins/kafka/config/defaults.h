@@ -9,8 +9,8 @@
 #include "plugins/kafka/cluster/cluster.h"
 #include "retention.h"
 
-/* The subject in MrAwaits of all options of retention.h, which take effect only together. Any other
- * default has its topic_key. */
+/* The subject in mr_parts_unwritten() of all options of retention.h, which take effect only
+ * together. Any other default has its topic_key. */
 #define DEFAULTS_RETENTION "retention"
 #define DEFAULTS_REASON "TopicDefault"
 #define DEFAULTS_EARLY_TEXT                                                                        \

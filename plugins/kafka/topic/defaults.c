@@ -228,7 +228,7 @@ typedef struct Survey {
         MrStrings held;
         const Value *cause; /* its default must reach the brokers first; may be NULL */
         const Value *needs; /* its default must not change yet; may be NULL */
-        MrStrings needed;   /* as MrAwaits.unwritten */
+        MrStrings needed;   /* for mr_parts_unwritten() */
         bool is_early;      /* the rest of the commit may still arrive */
 } Survey;
 
@@ -308,7 +308,7 @@ static const char *harm_of(const Value *value) {
 void topic_need_defaults(const Topic *topic, const TopicChange *change) {
         const Survey survey = survey_of(change, topic->arena);
 
-        mr_parts_awaits(topic->out->parts)->unwritten = survey.needed;
+        *mr_parts_unwritten(topic->out->parts) = survey.needed;
         if (survey.needs)
                 mr_arrives_first(topic->out->parts, topic->facts, topic->resource,
                                  topic->policy.kafka, harm_of(survey.needs));
@@ -358,7 +358,8 @@ const char *topic_await_defaults(const Topic *topic, const TopicChange *change) 
                 else if (now && !topic_has_base(topic))
                         mr_pairs_set(topic->arena, &merge->agreed, field, now);
         }
-        if (others.n + merge->kept.n == 0)
+        /* A write that waits would also stop the move of its replicas. */
+        if (others.n + merge->kept.n == 0 && !mr_tree_get(topic->old, "replicasChange"))
                 return waits;
         merge->sending = others;
         mr_parts_block(topic->out->parts, DEFAULTS_REASON, "%s", waits);

@@ -113,7 +113,7 @@ static bool returns_to_default(const Value *value) {
 
 /* --- options that decide over writes */
 
-/* Brokers keep a default that left their spec until they restart, so only harm waits for that. */
+/* A default that left the spec may stay until a restart, so only harm waits for that. */
 static Delay delay_of_write(const Value *value) {
         const char *strictest = running_extreme(value, true);
 

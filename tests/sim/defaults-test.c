@@ -322,6 +322,10 @@ static void a_plan_names_the_resource_that_must_arrive_first(void **state) {
                 {POOL KAFKA("num.partitions: 2") TOPIC(MONTH ", " BIG) USER("")},
                 {POOL KAFKA(BIG_DEFAULT) TOPIC(MONTH) USER(""), KAFKA_FIRST("KafkaTopic/t")},
                 {POOL KAFKA("") TOPIC(MONTH ", " BIG) USER(""), BEFORE_KAFKA("KafkaTopic/t")},
+                {POOL WITH_ACLS("") TOPIC(MONTH ", " BIG) USER(RULES), BEFORE_KAFKA("KafkaUser/u")},
+                {POOL WITH_ACLS("u") TOPIC(MONTH ", " BIG) USER(""), KAFKA_FIRST("KafkaUser/u")},
+                {POOL WITH_ACLS("") TOPIC(MONTH ", " BIG) USER(RULES), BEFORE_KAFKA("KafkaUser/u")},
+                {POOL KAFKA("") TOPIC(MONTH ", " BIG) USER(""), KAFKA_FIRST("KafkaUser/u")},
         };
         _cleanup_world_ w = start(state, commits[0][0]);
 

@@ -54,9 +54,8 @@ struct MrParts {
         size_t n_logins, allocated_logins;
         MrIssuer *issuers;
         size_t n_issuers, allocated_issuers;
-        MrPairs awaited;     /* subject → a node that does not accept it yet */
-        MrPairs awaited_too; /* subject → a second such node */
-        MrTree *findings;    /* among the trees; NULL: none */
+        MrPairs awaited, awaited_too; /* subject → two nodes that do not accept it yet */
+        MrTree *findings;             /* among the trees; NULL: none */
         Asked *asked;
         MrPairs inspections, restarts, refusals, pinned, deferred;
         MrPairs verdicts; /* claim → why it stays, or "" */

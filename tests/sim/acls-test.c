@@ -372,6 +372,7 @@ static void the_record_survives_a_crash_at_any_moment(void **state) {
                 pass_time(sim);
                 assert_false(sim_is_stored(sim, USER, name));
         }
+        assert_int_equal(mr_tree_size(mr_tree_get(sim->entities, "ACL")), 8);
         authorize(sim, "{type: simple}");
         (void) wait_sees(sim, "");
         assert_int_equal(mr_tree_size(mr_tree_get(sim->entities, "ACL")), 0);

@@ -45,6 +45,7 @@ bool set_offers_access(const MrTree *set, Login login, const MrTree *listener);
 
 typedef struct TopicLimits {
         int64_t retention_ms, message_bytes;
+        int64_t own_ms;        /* the retention.ms of the topic itself, or 0 */
         bool survives_restart; /* it has more replicas than its minimum */
 } TopicLimits;
 
@@ -58,8 +59,8 @@ Oracle *oracle_new(Sim *sim);
 Oracle *oracle_free(Oracle *oracle);
 /* A change to this set begins. The earlier sets still count. */
 void oracle_add(Oracle *oracle, const MrTree *set);
-/* The same for a mix of two sets that lasts only seconds. It excuses no deleted message. */
-void oracle_add_mix(Oracle *oracle, const MrTree *set);
+/* The same for a mix of two sets, which lasts only seconds. `before` is the first of the two. */
+void oracle_add_mix(Oracle *o, const MrTree *set, const MrTree *before);
 /* The change has ended, so only this set counts. Applications read their addresses again. */
 void oracle_settle(Oracle *oracle, const MrTree *set);
 

@@ -10,7 +10,7 @@
  *
  *   - A topic that needs all its replicas takes no writes during a restart.
  *   - Documents that arrive one by one form mixed sets, and those count too. So an order that
- *     removes before it adds is excused. It still excuses no deleted message.
+ *     removes before it adds is excused. It excuses a deletion only by a topic's new retention.ms.
  *   - A broker that has lost its passwords may refuse them for REPAIR_USEC.
  *   - A KafkaAccess needs a listener that the change keeps: the one that it uses, or each that it
  *     may use afterwards.
@@ -298,15 +298,18 @@ static void need_login(Oracle *o, Login login) {
         SIM_APPEND(o->logins, Credentials)->login = login;
 }
 
-static void add_limits(Oracle *o, const MrTree *set, size_t topic, bool is_mix) {
+static void add_limits(Oracle *o, const MrTree *set, size_t topic, const MrTree *before) {
         const TopicLimits limits = set_limits(set, topics[topic]);
+        const bool may_delete =
+                !before ||
+                (limits.own_ms != 0 && limits.own_ms != set_limits(before, topics[topic]).own_ms);
         TopicLimits *least = &o->least[topic];
 
         if (mr_tree_size(o->sets) == 0) {
                 *least = limits;
                 o->most_bytes[topic] = 0;
         }
-        if (!is_mix && limits.retention_ms < least->retention_ms)
+        if (may_delete && limits.retention_ms < least->retention_ms)
                 least->retention_ms = limits.retention_ms;
         if (limits.message_bytes < least->message_bytes)
                 least->message_bytes = limits.message_bytes;
@@ -315,9 +318,9 @@ static void add_limits(Oracle *o, const MrTree *set, size_t topic, bool is_mix) 
         least->survives_restart &= limits.survives_restart;
 }
 
-static void add_set(Oracle *o, const MrTree *set, bool is_mix) {
+void oracle_add_mix(Oracle *o, const MrTree *set, const MrTree *before) {
         for (size_t i = 0; i < MR_ELEMENTS(topics); i++)
-                add_limits(o, set, i, is_mix);
+                add_limits(o, set, i, before);
         mr_tree_append(o->sets, mr_tree_copy(set));
         TREE_EACH (listener, set_listeners(set))
                 need_address(o, listener);
@@ -328,11 +331,7 @@ static void add_set(Oracle *o, const MrTree *set, bool is_mix) {
 }
 
 void oracle_add(Oracle *oracle, const MrTree *set) {
-        add_set(oracle, set, false);
-}
-
-void oracle_add_mix(Oracle *oracle, const MrTree *set) {
-        add_set(oracle, set, true);
+        oracle_add_mix(oracle, set, NULL);
 }
 
 static void read_addresses(Oracle *o, const MrTree *set) {

@@ -140,6 +140,7 @@ TopicLimits set_limits(const MrTree *set, const char *topic) {
         const SimOptions options = {.topic = own, .file = file};
 
         return (TopicLimits){options_retention_ms(options), options_message_bytes(options),
+                             atoll(mr_tree_get_string(own, "retention.ms") ?: "0"),
                              mr_tree_get_int(spec, "replicas", 0) >
                                      (int64_t) options_minimum(options)};
 }

@@ -95,7 +95,8 @@ static void commit(Case *c, char *words) {
 }
 
 static void trickle(Case *c, char *words) {
-        _cleanup_(mr_tree_freep) MrTree *set = next_set(c, words), *keys = differences(c, set);
+        _cleanup_(mr_tree_freep) MrTree *set = next_set(c, words), *keys = differences(c, set),
+                                        *before = mr_tree_copy(c->slip.documents);
 
         oracle_add(c->oracle, set);
         TREE_EACH (key, keys) {
@@ -107,7 +108,7 @@ static void trickle(Case *c, char *words) {
                         slip_apply(&c->slip, document);
                 } else
                         delete_resource(c, mr_tree_string(key));
-                oracle_add_mix(c->oracle, c->slip.documents);
+                oracle_add_mix(c->oracle, c->slip.documents, before);
         }
 }
 

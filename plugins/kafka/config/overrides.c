@@ -24,6 +24,7 @@
 #include "sdk/stored.h"
 
 #define RECORDED_MAX 8
+#define STARTED_SEC 10
 
 /* One option of a cluster. */
 typedef struct Override {
@@ -397,6 +398,14 @@ static void set_list(MrTree *map, const char *key, const MrStrings *values) {
                 mr_tree_append(list, mr_tree_new_string(values->items[i]));
 }
 
+/* The view may still show the options of the broker's last process. */
+static bool has_just_started(const Override *o, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(o->cluster->facts, node->name);
+
+        return fact && fact->since > 0 &&
+               llabs(mr_facts_now(o->cluster->facts) - fact->since) < STARTED_SEC;
+}
+
 /* The newest value comes first. Older ones are forgotten once all brokers have it, so that the same
  * value counts as foreign if an administrator sets it again. */
 static void record(const Override *o, MrTree *status) {
@@ -411,8 +420,8 @@ static void record(const Override *o, MrTree *status) {
                         continue;
                 is_used = is_used || top_value(o, node);
                 note_broker(o, node, &values);
-                is_settled =
-                        is_settled && is_running(o, node) && mr_streq(value_now(o, node), o->goal);
+                is_settled = is_settled && is_running(o, node) && !has_just_started(o, node) &&
+                             mr_streq(value_now(o, node), o->goal);
         }
         for (size_t i = 0; !is_settled && i < o->had.n; i++)
                 note(o, &values, o->had.items[i]);

@@ -37,6 +37,7 @@ sim_tests += [
   'ids',
   'inputs',
   'issuers',
+  'known-commits',
   'known-slips',
   'lag',
   'leaders',
@@ -117,8 +118,8 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
 sim_long = ['acls', 'adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
   'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops',
-  'clones', 'guards']
-sim_longest = ['commits', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
+  'clones', 'guards', 'commits', 'known_commits']
+sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',
   'stalls', 'volumes', 'votes', 'room']

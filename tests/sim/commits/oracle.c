@@ -12,6 +12,8 @@
  *   - Documents that arrive one by one form mixed sets, and those count too. So an order that
  *     removes before it adds is excused. It excuses a deletion only by a topic's new retention.ms.
  *   - A broker that has lost its passwords may refuse them for REPAIR_USEC.
+ *   - With allow.everyone.if.no.acl.found, a denial closes its topic until the next request
+ *     brings the user's rights. Denials go first, so that a failure opens nothing.
  *   - A KafkaAccess needs a listener that the change keeps: the one that it uses, or each that it
  *     may use afterwards.
  *   - The listener, the password and the right may come from different sets. So a new password
@@ -184,6 +186,10 @@ static bool is_excused(const Oracle *o, const Trial *trial, const char *why) {
                 if (topics[i] == trial->application.topic && !o->least[i].survives_restart &&
                     strstr(why, "too few replicas"))
                         return true;
+        if (strstr(why, "does not authorize") &&
+            set_authorizes(mr_tree_at(o->sets, 0), "", trial->application.topic, true) &&
+            acls_only_deny(o->sim->kafka->clusters.items[0], trial->application.topic))
+                return true;
         RUNNING_EACH (process, o->sim->kafka)
                 if (process->passwords_lost_before > 0 && mr_starts_with(why, process->name) &&
                     strstr(why, "refuses the password") &&

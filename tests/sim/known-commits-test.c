@@ -1,0 +1,81 @@
+/* Commits that applications once noticed. See commits/commits.h. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "commits/commits.h"
+
+#define LISTENERS " 9092=main/plain 9093=secure/tls 9094=login/scram "
+
+static const struct {
+        const char *name, *line;
+} cases[] = {
+        {"a retention moves from a topic to the brokers",
+         "hosts-dual orders.ms=720h; commit orders.ms=- hours=720"},
+        {"a retention moves to the brokers during a roll, document by document",
+         "pods-zookeeper orders.policy=compact pairs.ms=720h; trickle orders.policy=- pairs.ms=- "
+         "orders.ms=720h & starts 4 & trickle orders.ms=- hours=720"},
+        {"a topic falls back to a retention that the brokers had at their start",
+         "pods-zookeeper hours=2000 ms=24h pairs.ms=720h; trickle hours=- & starts 4 & "
+         "trickle ms=-; trickle pairs.ms=-"},
+        {"a revert takes back a shorter default together with a topic's own retention",
+         "machines-dual orders.policy=delete; commit ms=24h orders.ms=720h & starts 1 & "
+         "commit ms=- orders.ms=-"},
+        {"a revert just after a broker's restart needs no approval",
+         "pods-jbod ms=-1 policy=compact; commit ms=- policy=- hours=2000 & starts 4 & "
+         "commit hours=- ms=-1 policy=compact"},
+        {"a size limit that leaves the spec refuses no more messages",
+         "hosts-static bytes=500000 orders.bytes=5000000; commit bytes=-"},
+        {"a renamed listener serves its clients during the roll",
+         "pods-zookeeper 9093=secure/sasl ann=scram; commit 9093=zulu/sasl pause=2m"},
+        {"a topic's last rule stays until brokers stop allowing everyone",
+         "hosts-dual" LISTENERS "acls=on everyone=true ann=scram/write; commit ann=- everyone=-"},
+        {"a topic's first rule waits until brokers know the new super user",
+         "hosts-dual" LISTENERS "acls=on everyone=true ann=scram; commit everyone=- super=ann "
+         "bob=tls/orders"},
+        {"ACLs go on with KRaft",
+         "machines-dual" LISTENERS "ann=scram/orders bob=tls/all+deny; trickle bob=- acls=on & "
+         "starts 2 & trickle bob=tls/orders"},
+        {"ACLs go on with ZooKeeper",
+         "hosts-zookeeper" LISTENERS
+         "bob=scram/all+deny; commit acls=on bob=scram/write super=cat"},
+        {"ACLs go on in a closed window",
+         "hosts-static" LISTENERS "ann=scram/write; commit acls=on window=closed; commit window=-"},
+        {"a user's rules go together with the cluster's authorization",
+         "hosts-dual" LISTENERS "acls=on ann=scram/orders; commit acls=- ann=scram"},
+        {"a user's rules give way to superUsers",
+         "pods-dual" LISTENERS "acls=on bob=external/prefix; commit ann=scram/read+pairs "
+         "bob=external brokers=4 super=ann,bob"},
+        {"a KafkaAccess stays at its listener until the brokers have one that sorts first",
+         "machines-dual 9092=main/tls 9093=secure/tls 9094=login/scram access=ann "
+         "ann=scram/all+deny; trickle 9092=main/plain 9095=alpha/scram"},
+        {"a restarted broker gets its lost passwords back",
+         "pods-dual" LISTENERS "ann=tls bob=scram/write; forget c-dual-2 & starts 1 & "
+         "trickle ann=scram/orders"},
+        {"a deleted user loses its password although one broker lacks it",
+         "hosts-dual" LISTENERS "ann=scram; forget c-dual-0 & starts 1 & commit ann=-"},
+        {"a deletion ends no controller that has lost the password",
+         "hosts-dual" LISTENERS "ann=scram; forget-for-good c-dual-2 & starts 1 & commit ann=-"},
+        {"a user that is deleted while ACLs are off has no rights when they return",
+         "hosts-dual" LISTENERS "acls=on bob=tls/orders; commit acls=-; commit bob=-; "
+         "commit acls=on"},
+        {"rules that are removed while ACLs are off do not return with them",
+         "pods-zookeeper" LISTENERS "acls=on ann=scram/orders bob=tls/all+deny; commit acls=-; "
+         "commit bob=tls; commit acls=on"},
+};
+
+static void passes(void **state) {
+        assert_true(commits_pass(cases[(uintptr_t) *state].line, (SlipOptions){1}));
+}
+
+int main(void) {
+        struct CMUnitTest tests[MR_ELEMENTS(cases)];
+
+        for (uintptr_t i = 0; i < MR_ELEMENTS(cases); i++)
+                tests[i] = (struct CMUnitTest){cases[i].name, passes, .initial_state = (void *) i};
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

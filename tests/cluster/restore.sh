@@ -37,6 +37,8 @@ is_complete() {
         k get sts "$node" && k get secret ann bob my-cluster-{cluster,clients}-ca{,-cert} -o json >"$scratch/secrets" &&
                 jq -e '[.items[].metadata.ownerReferences] | all' "$scratch/secrets"
 }
+have_finalizers() { k get kafkausers -o json | jq -e '[.items[].metadata.finalizers] | all'; }
+have_no_owners() { k get secret ann bob -o json | jq -e '[.items[].metadata.ownerReferences] | any | not'; }
 is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
         remove_users --all && k delete secret ann bob --ignore-not-found && k delete -f "$example" &&
@@ -55,9 +57,17 @@ check "the daemon starts" daemon_up
 enter kafka
 check "a cluster and two users get their Secrets" eval 'bind_claim && k apply -f "$example" && user ann scram-sha-512 && user bob tls &&
         soon is_complete && k wait pvc --all --for=jsonpath={.status.phase}=Bound --timeout=90s' || bail "there is no cluster"
-check "the users get their finalizers" soon eval 'k get kafkausers -o json | jq -e "[.items[].metadata.finalizers] | all"'
+check "the users get their finalizers" soon have_finalizers
 saved=$(credentials)
 k get pvc,secrets,kafkanodepools,kafkas,kafkausers -o json >"$scratch/all.json"
+
+# --- a deletion that is declined in advance
+
+for propagation in background foreground; do
+        check "the Secrets lose their owners" eval 'k annotate kafkauser ann bob millrace.io/confirm-deletion=false && soon have_no_owners'
+        check "the users are deleted in the $propagation" k delete kafkauser ann bob --cascade=$propagation --timeout=60s
+        check "the users return with the same password and certificate" eval 'user ann scram-sha-512 && user bob tls && is_restored && soon have_finalizers'
+done
 
 # --- the commands of the manual
 

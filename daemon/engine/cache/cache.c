@@ -80,6 +80,7 @@ void tracked_free(Tracked *tracked) {
         mr_tree_free(tracked->snapshot);
         mr_tree_free(tracked->findings);
         free(tracked->error);
+        free(tracked->deleted_copy);
         free(tracked->cluster);
         free(tracked->ns);
         free(tracked->key);

@@ -38,6 +38,7 @@ typedef struct Tracked {
         const Documents *instead; /* in a preview, what replaces the stored documents */
         uint64_t arrived_usec;    /* when it appeared, or one of its members changed */
         TrackedArrival arrival;
+        char *deleted_copy; /* see secret_sync_follow_tenant(); may be NULL */
 
         /* What its passes have read. */
         MrTree *followed; /* map "Secret/NS/NAME" → null: data of users */

@@ -251,6 +251,9 @@ static int prepare_tenant(Engine *engine, Pass *pass, MrError *err) {
                 return tenant_is_deleted(tenant) ? finalize_tenant(engine, pass, err) : r;
         if (tenant_read_first(tenant))
                 return PASS_WAITS;
+        r = secret_sync_follow_tenant(&engine->secrets, pass->tracked, err);
+        if (r < 0)
+                return r;
         pass->facts = planner_facts(&engine->planner, pass->tracked, err);
         return pass->facts ? PASS_GOES_ON : -EAGAIN;
 }

@@ -197,20 +197,35 @@ static bool is_orphan(const SecretSync *secrets, const char *ns, const char *nam
         return key && !find_owner(secrets, ns, key);
 }
 
-/* In a foreground deletion, a garbage collector takes the Secret before the finalizer lets its user
- * go. That deletion may still be declined. */
-static bool is_collected_early(const SecretSync *secrets, const char *ns, const char *name) {
+static Tracked *tenant_of(const SecretSync *secrets, const char *ns, const char *name) {
         _cleanup_(mr_tree_freep) MrTree *notes = NULL;
-        _cleanup_resource_ StoreResource stored = {};
 
         (void) store_secret_annotations(secrets->args->store, ns, name, &notes, NULL);
-        const Tracked *owner = find_owner(
-                secrets, ns, mr_tree_get_string(mr_tree_get(notes, name), MR_OWNER_NOTE));
-        return owner && owner->tenant &&
-               store_get_key(secrets->args->store, owner->key, &stored, NULL) >= 0 &&
-               stored.is_deleting &&
-               mr_tree_has_string(mr_tree_find(stored.tree, "metadata.finalizers", false),
-                                  owner->kind->finalizer);
+        Tracked *owner = find_owner(secrets, ns,
+                                    mr_tree_get_string(mr_tree_get(notes, name), MR_OWNER_NOTE));
+        return owner && owner->tenant ? owner : NULL;
+}
+
+static int remove_secret(SecretSync *secrets, const char *ns, const char *name, MrError *err) {
+        int r = store_secret_remove(secrets->args->store, ns, name, err);
+
+        return r < 0 ? r
+                     : store_record_set(secrets->args->store, MR_RECORD_SIGNS, ns, name, NULL, err);
+}
+
+int secret_sync_follow_tenant(SecretSync *secrets, Tracked *tracked, MrError *err) {
+        const MrResource *resource = &tracked->document->resource;
+        bool may_be_declined =
+                resource->is_deleted &&
+                mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
+                                   resource->kind->finalizer);
+
+        int r = tracked->deleted_copy && !may_be_declined
+                        ? remove_secret(secrets, tracked->ns, tracked->deleted_copy, err)
+                        : 0;
+        if (r >= 0)
+                free(TAKE(tracked->deleted_copy));
+        return r;
 }
 
 /* A user gets new credentials. The Secrets of a cluster come back, because its nodes use them. */
@@ -219,16 +234,21 @@ static int follow_deletion(SecretSync *secrets, const char *ns, const char *name
             !store_secret_is_of_user(secrets->args->store, ns, name) &&
             !is_orphan(secrets, ns, name))
                 return 0;
-        if (is_collected_early(secrets, ns, name))
-                return 0;
-        int r = store_secret_remove(secrets->args->store, ns, name, err);
-        return r < 0 ? r
-                     : store_record_set(secrets->args->store, MR_RECORD_SIGNS, ns, name, NULL, err);
+        Tracked *tenant = tenant_of(secrets, ns, name);
+        if (!tenant || observer_is_recovering(secrets->observer, ns) ||
+            !mr_streq(tenant->deleted_copy ?: name, name))
+                return remove_secret(secrets, ns, name, err);
+        tenant->deleted_copy = tenant->deleted_copy ?: mr_strdup(name);
+        workqueue_add(tenant, WORK_READ, "its Secret was deleted");
+        return 0;
 }
 
 void secret_sync_take(SecretSync *secrets, const char *ns, const char *name, const MrTree *secret) {
+        Tracked *owner = find_owner(secrets, ns, mr_tree_get_string(secret, "owner"));
         _cleanup_error_ MrError err = {};
 
+        if (owner && mr_streq(owner->deleted_copy, name))
+                free(TAKE(owner->deleted_copy));
         int r = !secret ? follow_deletion(secrets, ns, name, &err)
                 : observer_is_recovering(secrets->observer, ns)
                         ? secret_sync_store(secrets, ns, name, secret, &err)

@@ -40,6 +40,9 @@ int secret_sync_store(SecretSync *secrets, const char *ns, const char *name, con
 void secret_sync_begin(SecretSync *secrets);
 /* Recovers a secret from the platform; see MrKept. */
 void secret_sync_take(SecretSync *secrets, const char *ns, const char *name, const MrTree *secret);
+/* Before a tenant is planned: removes the secret whose copy was deleted, unless a garbage collector
+ * did that during a deletion that may still be declined. The two events can come in any order. */
+int secret_sync_follow_tenant(SecretSync *secrets, Tracked *tracked, MrError *err) _must_check_;
 /* Removes the CAs of a deleted cluster if none of its storage is left. `owner` is its key. */
 void secret_sync_drop_authorities(SecretSync *secrets, const char *ns, const char *owner);
 /* Removes the request for the certificate in this secret, if there is one. */

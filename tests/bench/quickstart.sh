@@ -1,5 +1,5 @@
 #!/bin/bash
-# quickstart.sh [COMMIT]: (q) packaging/quickstart of HEAD against that of COMMIT (default: 58b03ac8). Each has fresh sources, no
+# quickstart.sh [COMMIT]: (q) packaging/quickstart of HEAD against that of COMMIT (default: f7cff580). Each has fresh sources, no
 # ccache, and empty caches of Maven and Kafka. The distribution's packages are installed before. HEAD runs first, so a proxy's cache
 # cannot favor it.
 . "$(dirname "$0")/lib.sh"
@@ -24,5 +24,5 @@ cold() { # NAME COMMIT
         "$home/millrace/packaging/quickstart" remove >/dev/null
 }
 
-now=$(cold now HEAD) && before=$(cold before "${1:-58b03ac8}") || die "the quickstart fails"
+now=$(cold now HEAD) && before=$(cold before "${1:-f7cff580}") || die "the quickstart fails"
 figure_against "(q) quickstart with empty caches" "$now" s "$before" 0.75 0

@@ -53,6 +53,12 @@ image_make() {
 
 node() { "$kube/nodes" "$1" "$MILLRACE_STACK" "${@:2}"; } # VERB I ...
 
+# With this file, a program outside the pods asks the cluster's DNS.
+resolver_write() {
+        printf '%s\n' "nameserver $(kubectl -n kube-system get service dns -o 'jsonpath={.spec.clusterIP}')" \
+                "search default.svc.cluster.local svc.cluster.local cluster.local" "options ndots:5" >"$scratch/resolv.conf"
+}
+
 # A host h1, and a way between its network and that of the nodes.
 way() {
         local there=millrace_$MILLRACE_STACK

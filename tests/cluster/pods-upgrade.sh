@@ -8,6 +8,7 @@ case $? in
 esac
 . "$(dirname "$0")/nodes-lib.sh"
 . "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../stack/upgrade-applications.sh"
 
 nodes_up 1 3.9.1 4.3.1 4.3.2
 
@@ -16,6 +17,7 @@ install_earlier() {
                 --output "$scratch/earlier.tar" daemon && "$kube/nodes" load "$MILLRACE_STACK" "$scratch/earlier.tar" &&
                 MILLRACE_REPOSITORY=$earlier daemon_config && sed -i 's/\btest\b/earlier/' "$scratch/overlay/kustomization.yaml" && daemon_up
 }
+client() { resolver_write && with_etc "$scratch/resolv.conf" "$@"; }
 is_alone() { same 1 "$(in_millrace get pods --no-headers | wc -l)"; }
 upgrade() {
         cp -r "$MILLRACE_REPOSITORY/packaging/kubernetes" "$scratch/packaging/" &&
@@ -25,11 +27,11 @@ restart_daemon() { in_millrace delete pod -l app.kubernetes.io/name=millrace && 
 
 # One cluster with ZooKeeper. One with a separate controller, a broker-only option, a Service per broker and no version.
 spec_make() {
-        sed -E 's/(replicas|factor|isr): [23]/\1: 1/' "$specs/zookeeper.yaml"
+        sed -E 's/(replicas|factor|isr): [23]/\1: 1/' "$specs/zookeeper.yaml" | with_logins 9095
         echo ---
         sed -E -e 's/(replicas|factor): [23]/\1: 1/; s/my-cluster/other/; s/my-user/other-user/; /^    version:/d' \
                 -e 's/^    config:/    - {name: each, port: 9094, type: cluster-ip, tls: false}\n&\n      group.initial.rebalance.delay.ms: 0/' \
-                "$specs/kraft-dedicated.yaml"
+                "$specs/kraft-dedicated.yaml" | with_logins 9095
 }
 version_of() { sed -n "s/^  version: '\(.*\)',/\1/p" "$1/meson.build" | head -n 1; } # SOURCES
 are_managed_by() { # SOURCES
@@ -46,6 +48,7 @@ spec_make >"$spec"
 check "two clusters are applied" kubectl apply -f "$spec"
 check "both clusters become ready under the earlier release" wait_for 150 "the clusters" are_managed_by "$earlier" || bail "the earlier release runs no clusters"
 check "four pods are ready under the earlier release" are_ready 4
+applications_before_upgrade
 before=$(processes) issued=$(certificates)
 
 check "the daemon is upgraded to this version" upgrade
@@ -61,6 +64,7 @@ check "messages pass with KRaft" passes in_clients other-kafka-bootstrap:9092 de
 check "the new daemon restarts" restart_daemon
 check "the restarted daemon has nothing to do" wait_for 60 "the clusters" are_managed_by "$MILLRACE_REPOSITORY"
 check "the daemon's restart has restarted no pod" same "$before" "$(processes)"
+applications_after_upgrade
 
 check "a static option restarts the broker" replaced pod/my-cluster-kafka-0-0 \
         kubectl patch kafka.v1beta2.kafka.strimzi.io my-cluster --type=merge -p '{"spec":{"kafka":{"config":{"queued.max.requests":400}}}}'

@@ -3,15 +3,18 @@
 MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2"
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/upgrade-applications.sh"
 
 # The second cluster has a separate controller and a broker-only option, which the first release also gave to controllers.
 spec_make() {
         sed -e '/^  zookeeper:/,/^[^ ]/{/jvmOptions:/d; s/^    storage:/    resources: {limits: {memory: 1Gi}}\n&/}' \
-                "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml"
+                "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" | with_logins 9095
         printf '%s\n' ---
         sed -E -e 's/(replicas|factor): [23]/\1: 1/; s/my-cluster/other/; s/my-user/other-user/; s/909([23])/1909\1/; /^    version:/d' \
-                -e 's/^    config:/&\n      group.initial.rebalance.delay.ms: 0/' "$MILLRACE_REPOSITORY/tests/specs/kraft-dedicated.yaml"
+                -e 's/^    config:/&\n      group.initial.rebalance.delay.ms: 0/' "$MILLRACE_REPOSITORY/tests/specs/kraft-dedicated.yaml" |
+                with_logins 19095
 }
+client() { with_etc "$(root_of h1)/etc/hosts" nsenter "--net=/run/netns/millrace_$MILLRACE_STACK" "$@"; }
 last_version() { ctl get kafka my-cluster -o json | jq -r .status.operatorLastSuccessfulVersion; }
 release_of() { ctl get kafka "$1" -o json | jq -r .status.kafkaVersion; } # CLUSTER
 install() {
@@ -55,6 +58,7 @@ if has_plugin; then
         check "the plugin's producer writes under the earlier release" beats before
         beating=$(producer_pid)
 fi
+applications_before_upgrade
 before=$(all_pids) release=$(release_of other)
 mark
 check "this version is installed over the earlier release" install
@@ -78,6 +82,7 @@ check "the new daemon restarts" h1 systemctl restart millraced
 calm "the cluster settles after the new daemon restarts"
 check "the restart of the new daemon has restarted no node" same "$before" "$(all_pids)"
 check "the upgrade is not taken for an old state" lacks "The state is older" -- h1 journalctl -q -u millraced -o cat
+applications_after_upgrade
 check "messages are produced and consumed after the upgrade" passes h1:9092 demo
 check "a change of min.insync.replicas is applied after the upgrade" eval 'sed "s/min.insync.replicas: 2/min.insync.replicas: 1/" "$scratch/spec.yaml" | ctl apply -f -'
 calm "the cluster settles on a change after the upgrade"

@@ -8,7 +8,7 @@ ci=(
         sanitized/{unit,golden,sim-core,fuzz} sim/long fuzz/seeded golden/{options,fips,recover}
         analysis api
         # Slips, three hosts, real pods, real Connect workers and the upgrade
-        hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.6
+        hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.7
         hosts/{hostd,isolation,hardened,backup,hostile-users,plugin}
         # An API server without nodes
         cluster/{running,resources,first-pass,lists,place,refusals}
@@ -44,7 +44,7 @@ release=(
         # The clients that Kafka 4 drops
         journeys/old-clients-{on-a-host,in-pods}
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM
-        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.6 hosts/rpm-signed
+        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.7 hosts/rpm-signed
         # What other machines have: Python 3.9, Java 11, the newest OpenSSH, and a proxy
         golden/old-python hosts/{proxy,quickstart-proxy}
         # The recovery of a quorum with the tools of apache/kafka, and the rights of a project's users

@@ -233,6 +233,9 @@ own_network() {
 # Runs a command that installs or downloads in the network where the script was started.
 downloading() { ${MILLRACE_OUTER_NETWORK:+nsenter "--net=$MILLRACE_OUTER_NETWORK"} "$@"; } # CMD...
 
+# Runs CMD with FILE in place of the file of that name in /etc.
+with_etc() { unshare --mount sh -c 'mount --bind "$0" "/etc/${0##*/}" && exec "$@"' "$@"; } # FILE CMD...
+
 # --- hosts
 
 # Fresh hosts with millrace's package installed and the daemon enabled, as an administrator would do it;

@@ -1,8 +1,5 @@
 # Clients of the cluster at $bootstrap. They share no code with millrace.
 
-# Runs CMD with FILE in place of the file of that name in /etc.
-with_etc() { unshare --mount sh -c 'mount --bind "$0" "/etc/${0##*/}" && exec "$@"' "$@"; } # FILE CMD...
-
 kcat() { client timeout 240 kcat -b "$bootstrap" "$@"; }
 kafka_tool() { # CLASS ARGUMENT...
         client java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-XX:SharedArchiveFile=$MILLRACE_TEST_CACHE/classes/kafka-$release.jsa" \

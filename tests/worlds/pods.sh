@@ -11,8 +11,7 @@ world_up() {
         # shellcheck disable=SC2086
         set_up "the node" nodes_start "${n_machines:-1}" $MILLRACE_NODES_IMAGES "$scratch/millraced.tar"
         must "the CRDs are installed" crds_install
-        printf '%s\n' "nameserver $(kubectl -n kube-system get service dns -o 'jsonpath={.spec.clusterIP}')" \
-                "search default.svc.cluster.local svc.cluster.local cluster.local" "options ndots:5" >"$scratch/resolv.conf"
+        resolver_write
         must "the daemon starts" daemon_install
 }
 

@@ -20,6 +20,9 @@
 
 /* The key of the cluster's notice in the view of a tenant. */
 #define MR_NOTICE "notice"
+/* In a notice: a kind whose entities affect other tenants too. The core gathers the changes of that
+ * kind for a few seconds, and sets this flag in each. The protocol then writes them together. */
+#define MR_TOGETHER "together"
 /* A set of kinds in the result of a describe, and a flag of an entity in the view of a tenant: the
  * system has turned that kind off. Its entities may exist, although none is found. */
 #define MR_DISABLED "disabled"

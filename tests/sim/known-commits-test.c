@@ -37,6 +37,18 @@ static const struct {
         {"a topic's first rule waits until brokers know the new super user",
          "hosts-dual" LISTENERS "acls=on everyone=true ann=scram; commit everyone=- super=ann "
          "bob=tls/orders"},
+        {"two users get the first rules of a topic that was open to everyone",
+         "machines-dual" LISTENERS "acls=on ann=scram/write bob=tls bob.resource=robert "
+         "everyone=true; commit everyone=- ann=scram/pairs bob=tls/pairs window=closed; "
+         "commit super=bob; commit window=-; commit bob=- ann=tls/write pause=2m"},
+        {"an edit and a deletion remove the last rules of a topic, which opens to everyone",
+         "machines-dual" LISTENERS "acls=on ann=scram/write bob=scram/read+pairs everyone=true "
+         "minimum=3 orders.minimum=2 pairs.minimum=1; commit ann=- pairs.minimum=- bob=scram & "
+         "starts 1 & commit ann=scram/write bob=scram/read+pairs pairs.minimum=1; "
+         "commit bob=- pairs.minimum=- orders.bytes=500000 super=ann version=4.3.1"},
+        {"a topic's only rule moves to another user, and the topic does not open to everyone",
+         "hosts-dual" LISTENERS "acls=on everyone=true ann=scram/write bob=tls; "
+         "commit ann=scram bob=tls/write"},
         {"ACLs go on with KRaft",
          "machines-dual" LISTENERS "ann=scram/orders bob=tls/all+deny; trickle bob=- acls=on & "
          "starts 2 & trickle bob=tls/orders"},

@@ -190,6 +190,7 @@ static void set_custody(System *system, Custody custody, const char *reason) {
         system->left_alone = mr_strdup(reason);
         system->custody = custody;
         tenant_release_all(&system->to_write, 0, why);
+        tenant_release_all(&system->gathering, 0, why);
         TRACKED_EACH (tracked, cache_tenants(system->tenants->cache))
                 if (tracked->tenant->system == system)
                         workqueue_add(tracked, WORK_READ, why);

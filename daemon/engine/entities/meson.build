@@ -2,6 +2,7 @@ core_sources += files(
   'access.c',
   'arrival.c',
   'deletions.c',
+  'gather.c',
   'inventory.c',
   'kept-secrets.c',
   'needs.c',

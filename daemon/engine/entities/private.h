@@ -81,6 +81,8 @@ struct System {
         char *id;
         Inventory inventory;
         List to_read, reading, to_write;
+        List gathering; /* these join `to_write` when `gathered` is due; see gather.c */
+        Deadline gathered;
         List writes;
         Tenant *scout;         /* see retry_unknown(); may be NULL */
         MrTree *query;         /* names for the next read; NULL: none */
@@ -184,6 +186,10 @@ void system_connect(System *system, MrTree *take_access, const char *down);
 /* The entry that a change is about. */
 Entry *system_entry(System *system, const MrTree *change);
 void system_request(System *system, const Entry *entry);
+/* Suspends a tenant until its changes are sent. */
+void tenant_await_write(Tenant *tenant);
+/* Does nothing before `gathered` is due. */
+void system_end_gathering(System *system);
 /* Sends the next requests that may go now. */
 void system_run(System *system);
 

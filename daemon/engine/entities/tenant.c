@@ -94,7 +94,7 @@ int system_submit(const Tracked *tracked, MrTree *take_changes, MrError *err) {
         assert(!tenant->entry.in);
         mr_tree_free(tenant->changes);
         tenant->changes = TAKE(changes);
-        tenant_suspend(tenant, &tenant->system->to_write, "the next write to its cluster");
+        tenant_await_write(tenant);
         return 0;
 }
 

@@ -177,10 +177,13 @@ void tenants_platform_changed(Tenants *tenants, const char *ns, const char *name
 uint64_t tenants_next_usec(const Tenants *tenants) {
         uint64_t next = 0;
 
-        LIST_EACH (System, system, &tenants->systems)
-                if (!observer_trouble(tenants->observer) && !system->down &&
-                    !system_is_busy(system))
+        if (observer_trouble(tenants->observer))
+                return 0;
+        LIST_EACH (System, system, &tenants->systems) {
+                next = earlier_usec(next, system->gathered.usec);
+                if (!system->down && !system_is_busy(system))
                         next = earlier_usec(next, system->sweep_usec);
+        }
         return next;
 }
 
@@ -190,6 +193,7 @@ void tenants_send(Tenants *tenants, bool has_more) {
         if (observer_trouble(tenants->observer))
                 return;
         LIST_EACH (System, system, &tenants->systems) {
+                system_end_gathering(system);
                 if (!has_more || system->to_write.n >= WRITE_EARLY ||
                     (system->to_read.n + system->to_write.n > 0 &&
                      workqueue_has_only_routine(tenants->queue)))

@@ -1,5 +1,6 @@
 /* The change operation. For each kind it removes, creates, alters, and then reads back. */
 
+#include "internal/tenant-notes.h"
 #include "kafka/entities/private.h"
 
 /* Removals come first, so that one operation can delete and recreate a name. */
@@ -93,6 +94,9 @@ static bool is_in_phase(const KafkaEntities *operation, const EntityChange *chan
                 return phase == PHASE_READ && change->may_be_done;
         if (phase == PHASE_READ)
                 return change->needs_reading || change == operation->last_written;
+        if (mr_tree_get(mr_tree_at(operation->input, (size_t) (change - operation->changes)),
+                        MR_TOGETHER))
+                return phase == PHASE_ALTER;
         if (!change->wanted)
                 return phase == PHASE_REMOVE;
         return phase == (change->found ? PHASE_ALTER : PHASE_CREATE);

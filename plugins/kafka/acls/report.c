@@ -4,6 +4,7 @@
 
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
+#include "plugins/kafka/user/user.h"
 #include "sdk/restart.h"
 #include "sdk/spelling.h"
 
@@ -226,6 +227,9 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         notes->notice = notice;
         mr_tree_set_bool(notice, NOTICE_NO_ACLS, !rollout->can_store);
         mr_tree_set_string(notice, "nodes", digest_of_nodes(cluster));
+        /* On lenient nodes, one user's ACL closes its resource to all other users. */
+        if (rollout->leniency.is_everywhere && !rollout->leniency.is_temporary)
+                mr_tree_set_string(notice, MR_TOGETHER, ACL_ENTITY);
         if (rollout->uses_acls && rollout->has_open_broker) {
                 warn_of_lockout(cluster);
                 warn_of_unlisted(cluster);

@@ -78,15 +78,22 @@ static const char *const allowed_per_listener[] = {
         "max.connection.creation.rate",
 };
 
-/* Whether the key is an allowed per-listener option of a listener in the spec. */
+/* Whether the key is an allowed per-listener option of a listener in the spec. A kept name in Kafka
+ * counts too; see listeners/ids.h. */
 static bool is_of_listener(const KafkaServer *server, const char *key) {
         const Listener *listeners = server->listeners.items;
 
         for (size_t i = 0; i < server->listeners.n && mr_starts_with(key, LISTENER_PREFIX); i++)
                 for (size_t k = 0; k < MR_ELEMENTS(allowed_per_listener); k++) {
                         _cleanup_free_ char *own =
-                                mr_strf(LISTENER_PREFIX "%s-%" PRId64 ".%s", listeners[i].name,
-                                        listeners[i].port, allowed_per_listener[k]);
+                                listeners[i].kept
+                                        ? mr_strf(LISTENER_PREFIX "%s.%s", listeners[i].kept,
+                                                  allowed_per_listener[k])
+                                        : mr_strf(LISTENER_PREFIX "%s-%" PRId64 ".%s",
+                                                  listeners[i].name, listeners[i].port,
+                                                  allowed_per_listener[k]);
+                        for (char *c = own; *c; c++)
+                                *c = (char) tolower((unsigned char) *c);
                         if (mr_streq(key, own))
                                 return true;
                 }

@@ -2,10 +2,13 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "listener.h"
 #include "plugins/kafka/adoption/inherited.h"
-#include "sdk/loss.h"
+
+/* Their values are names of listeners. */
+#define NAMING_OPTIONS "early.start.listeners|remote.log.metadata.manager.listener.name"
 
 /* "PLAIN-9092" → "plain" */
 static const char *name_of(MrArena *arena, const char *id) {
@@ -79,35 +82,46 @@ static const char *take_id(const KafkaCluster *cluster, const Listener *listener
         return NULL;
 }
 
-/* Kafka would ignore options for a name that it does not have, and they may be for security. */
-static bool has_options(const KafkaCluster *cluster, const char *id) {
-        const MrPairs *config = &cluster->spec->kafka->config;
-        const char *prefix = listener_key(cluster->arena, id, "");
-
-        for (size_t i = 0; i < config->n; i++)
-                if (mr_starts_with(config->items[i].key, prefix))
-                        return true;
-        return false;
-}
-
 /* Returns whether the listener keeps a name that differs from NAME-PORT. */
 static bool settle(const KafkaCluster *cluster, Listener *listener) {
-        const char *id = new_id(cluster, *listener);
-
-        if (mr_streq(listener->kept, id))
+        if (mr_streq(listener->kept, new_id(cluster, *listener)))
                 listener->kept = NULL;
-        if (!listener->kept || !has_options(cluster, id))
-                return listener->kept;
-        mr_parts_caution(cluster->parts,
-                         mr_arena_strf(cluster->arena,
-                                       "listener %s gets the name %s in Kafka, because "
-                                       "spec.kafka.config has options for that name: its clients "
-                                       "miss some partitions until the last broker has restarted; "
-                                       "to avoid that, begin those options with %s",
-                                       listener->name, id,
-                                       listener_key(cluster->arena, listener->kept, "")));
-        listener->kept = NULL;
-        return false;
+        return listener->kept;
+}
+
+/* Returns `names` itself if it lacks the listener, because another text would restart the nodes. */
+static const char *with_kept_id(const KafkaCluster *cluster, const Listener *listener,
+                                const char *names) {
+        MrStrings items = inherited_split(cluster->arena, names);
+        const char *id = new_id(cluster, *listener), *list = NULL;
+        bool has_id = false;
+
+        for (size_t i = 0; i < items.n; i++) {
+                bool is_id = strcasecmp(items.items[i], id) == 0;
+                list = list_append(cluster->arena, list, is_id ? listener->kept : items.items[i]);
+                has_id |= is_id;
+        }
+        return has_id ? list : names;
+}
+
+/* Options may call the listener NAME-PORT, which Kafka would ignore in a key and refuse in a value.
+ * Such a key wins over the same key with the kept name. */
+static MrPairs translated(const KafkaCluster *cluster, const Listener *listener, MrPairs config) {
+        MrArena *arena = cluster->arena;
+        const char *prefix = listener_key(arena, new_id(cluster, *listener), "");
+        MrPairs result = {};
+
+        for (size_t i = 0; i < config.n; i++) {
+                const char *key = config.items[i].key, *value = config.items[i].value;
+                if (mr_matches(key, NAMING_OPTIONS))
+                        value = with_kept_id(cluster, listener, value);
+                if (mr_starts_with(key, prefix))
+                        key = listener_key(arena, listener->kept, key + strlen(prefix));
+                else if (mr_pairs_get(&result, key))
+                        continue;
+                mr_pairs_set(arena, &result, key, value);
+        }
+        return result;
 }
 
 void listeners_keep_ids(KafkaCluster *cluster) {
@@ -132,6 +146,10 @@ void listeners_keep_ids(KafkaCluster *cluster) {
         copy->kafka = mr_arena_new_array(cluster->arena, KafkaServer, 1);
         *copy->kafka = *cluster->spec->kafka;
         copy->kafka->listeners.items = listeners;
+        for (size_t i = 0; i < list->n; i++)
+                if (listeners[i].kept)
+                        copy->kafka->config =
+                                translated(cluster, &listeners[i], copy->kafka->config);
         cluster->spec = copy;
 }
 

@@ -18,7 +18,8 @@ typedef struct RunningListener {
 /* A list of RunningListener. It lacks the listeners between nodes, and inherited ones. */
 MrList listeners_running(const KafkaCluster *cluster, const InForce *one);
 
-/* Replaces cluster->spec by a copy in which listeners have `kept`, if any needs it. */
+/* Replaces cluster->spec by a copy in which listeners have `kept`, if any needs it. The
+ * options of that copy use the kept names. */
 void listeners_keep_ids(KafkaCluster *cluster);
 /* Adds the kept names to a broker's restart settings, where the next pass finds them. */
 void listeners_record_ids(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings);

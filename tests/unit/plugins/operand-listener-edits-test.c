@@ -11,7 +11,6 @@
 
 #include "internal/closed.h"
 #include "operand-world.h"
-#include "sdk/loss.h"
 #include "str.h"
 
 #define LISTENER(name, port, rest) "{name: " name ", port: " port ", " rest "},"
@@ -149,17 +148,35 @@ static void a_listener_with_another_protocol_is_new(void **state _unused_) {
         assert_binds(&cluster, "B-9300", "b");
 }
 
-static void options_for_the_new_name_apply(void **state _unused_) {
-        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
-        _cleanup_buf_ MrBuf cautions = {};
+#define REAUTH(id) "listener.name." id ".connections.max.reauth.ms"
 
-        cluster.options = "listener.name.b-9300.connections.max.reauth.ms: 1000";
-        roll(&cluster, PLAIN("b", "9300"), 0);
-        assert_binds(&cluster, "B-9300", "b");
-        mr_json_write(mr_parts_losses(cluster.parts), 0, &cautions);
-        assert_non_null(
-                strstr(mr_buf_text(&cautions), "begin those options with listener.name.a-9300."));
-        roll(&cluster, PLAIN("b", "9300"), BROKERS);
+static void assert_option(Cluster *cluster, const char *options, const char *key,
+                          const char *value) {
+        cluster->options = options;
+        roll(cluster, PLAIN("a", "9301"), BROKERS);
+        assert_binds(cluster, "A-9300", "a");
+        assert_string_equal(mr_pairs_get(settings_of(cluster, 0), key) ?: "", value);
+}
+
+static void an_option_of_a_listener_applies_under_either_name(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
+
+        assert_option(&cluster, REAUTH("a-9300") ": 1", REAUTH("a-9300"), "1");
+        assert_option(&cluster, REAUTH("a-9301") ": 2", REAUTH("a-9300"), "2");
+        assert_option(&cluster, REAUTH("a-9301") ": 3, " REAUTH("a-9300") ": 4", REAUTH("a-9300"),
+                      "3");
+}
+
+static void a_value_that_names_a_listener_gets_the_kept_name(void **state _unused_) {
+#define EARLY "early.start.listeners"
+#define REMOTE "remote.log.metadata.manager.listener.name"
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(PLAIN("a", "9300"));
+
+        assert_option(&cluster, EARLY ": 'REPLICATION-9091, a-9301'", EARLY,
+                      "REPLICATION-9091,A-9300");
+        assert_option(&cluster, EARLY ": 'REPLICATION-9091, A-9300'", EARLY,
+                      "REPLICATION-9091, A-9300");
+        assert_option(&cluster, REMOTE ": A-9301", REMOTE, "A-9300");
 }
 
 /* --- the bootstrap address */
@@ -244,7 +261,8 @@ int main(void) {
                 cmocka_unit_test(the_name_in_kafka_stays_with_the_port),
                 cmocka_unit_test(no_two_listeners_have_one_name),
                 cmocka_unit_test(a_listener_with_another_protocol_is_new),
-                cmocka_unit_test(options_for_the_new_name_apply),
+                cmocka_unit_test(an_option_of_a_listener_applies_under_either_name),
+                cmocka_unit_test(a_value_that_names_a_listener_gets_the_kept_name),
                 cmocka_unit_test(clients_get_a_new_address_when_the_certificates_have_it),
                 cmocka_unit_test(a_new_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(an_old_service_does_not_expose_an_anonymous_broker),

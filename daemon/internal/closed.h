@@ -6,5 +6,8 @@
 /* No pod has this label, so a selector with it matches nothing. A shared Service keeps it until the
  * roll ends. */
 #define MR_CLOSED_LABEL "millrace.io/closed"
-/* On a firewall: ports, separated by commas, that admit only the peers that both specs admit. */
+/* On a firewall: ports, separated by commas, that admit only the peers that both specs admit. A
+ * port with a suffix admits the peers of one spec. A shared Service heeds only MR_STRICT_OLD. */
 #define MR_STRICT_PORTS_ANNOTATION "millrace.io/strict-ports"
+#define MR_STRICT_OLD ":old"
+#define MR_STRICT_NEW ":new"

@@ -36,34 +36,39 @@ static void keep_common_peers(MrTree *rule, const MrTree *other) {
         mr_tree_set(rule, "from", common);
 }
 
-static bool is_strict(const MrManifest *policy, const MrTree *rule) {
-        const char *ports =
-                mr_tree_get_string(mr_tree_find(policy->body, "metadata.annotations", false),
+/* Whether the object's annotation has the first of `ports`, with this suffix. */
+static bool is_strict(const MrManifest *object, const MrTree *ports, const char *suffix) {
+        const char *listed =
+                mr_tree_get_string(mr_tree_find(object->body, "metadata.annotations", false),
                                    MR_STRICT_PORTS_ANNOTATION);
-        _cleanup_free_ char *all = mr_strf(",%s,", ports ?: ""),
-                            *one = mr_strf(
-                                    ",%" PRId64 ",",
-                                    mr_tree_get_int(mr_tree_at(mr_tree_get(rule, "ports"), 0),
-                                                    "port", 0));
+        _cleanup_free_ char *all = mr_strf(",%s,", listed ?: ""),
+                            *one = mr_strf(",%" PRId64 "%s,",
+                                           mr_tree_get_int(mr_tree_at(ports, 0), "port", 0),
+                                           suffix);
 
         return strstr(all, one);
 }
 
-/* The union of the old and the new rules, but their intersection at a strict port. */
+/* The union of the old and the new rules. A strict port gets their intersection, or one of them. */
 static MrTree *join_policies(const MrManifest *wanted, const MrManifest *found) {
         const MrTree *old = mr_tree_find(found->body, "spec.ingress", false),
                      *rules = mr_tree_find(wanted->body, "spec.ingress", false);
         MrTree *body = mr_tree_copy(wanted->body), *both = mr_tree_new_list();
 
         for (size_t i = 0; i < mr_tree_size(old); i++) {
-                const MrTree *rule = mr_tree_at(old, i);
-                MrTree *kept = mr_tree_append(both, mr_tree_copy(rule));
-                if (is_strict(wanted, rule))
-                        keep_common_peers(kept, find_like(rules, rule, "ports"));
+                const MrTree *rule = mr_tree_at(old, i), *ports = mr_tree_get(rule, "ports"),
+                             *next = find_like(rules, rule, "ports");
+                MrTree *kept = mr_tree_append(
+                        both, mr_tree_copy(next && is_strict(wanted, ports, MR_STRICT_NEW) ? next
+                                                                                           : rule));
+                if (is_strict(wanted, ports, ""))
+                        keep_common_peers(kept, next);
         }
         for (size_t i = 0; i < mr_tree_size(rules); i++) {
-                const MrTree *rule = mr_tree_at(rules, i);
-                if (!find_like(old, rule, is_strict(wanted, rule) ? "ports" : NULL))
+                const MrTree *rule = mr_tree_at(rules, i), *ports = mr_tree_get(rule, "ports");
+                bool adds_no_peer =
+                        is_strict(wanted, ports, "") || is_strict(wanted, ports, MR_STRICT_OLD);
+                if (!find_like(both, rule, adds_no_peer ? "ports" : NULL))
                         mr_tree_append(both, mr_tree_copy(rule));
         }
         mr_tree_set(mr_tree_get(body, "spec"), "ingress", both);
@@ -135,22 +140,25 @@ static bool is_closed(const MrManifest *service) {
 }
 
 static MrTree *join_services(const MrManifest *wanted, const MrManifest *found) {
+        const MrTree *ports = mr_tree_find(wanted->body, "spec.ports", false);
         bool keeps_type = reach_of(wanted) < reach_of(found),
+             /* The old body has the old source ranges, and the annotations for its balancer. */
+                keeps_reach = reach_of(wanted) == reach_of(found) &&
+                              is_strict(wanted, ports, MR_STRICT_OLD),
              closes = is_closed(wanted) || is_closed(found),
              /* Clients know the node port, which follows the port's name. */
                 merges = !keeps_type && reach_of(wanted) != 1;
 
-        if (!keeps_type && !merges && !closes)
+        if (!keeps_type && !keeps_reach && !merges && !closes)
                 return NULL;
-        MrTree *body = mr_tree_copy(keeps_type ? found->body : wanted->body),
+        MrTree *body = mr_tree_copy(keeps_type || keeps_reach ? found->body : wanted->body),
                *spec = mr_tree_get(body, "spec");
         if (closes)
                 mr_tree_set_string(mr_tree_need_map(spec, "selector"), MR_CLOSED_LABEL, "true");
         if (!merges)
                 return body;
         mr_tree_set(spec, "ports",
-                    join_ports(mr_tree_get(spec, "ports"),
-                               mr_tree_find(found->body, "spec.ports", false)));
+                    join_ports(ports, mr_tree_find(found->body, "spec.ports", false)));
         return with_old_hosts(body, found);
 }
 

@@ -2,7 +2,6 @@
 
 #include "objects.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "internal/closed.h"
@@ -278,10 +277,11 @@ static MrTags firewall_tags(const KafkaCluster *cluster) {
         MrTags tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
         const char *ports = NULL;
 
-        for (size_t i = 0; i < list->n; i++)
-                if (logins_differ_at_port(cluster, &listeners[i]))
-                        ports = mr_arena_strf(cluster->arena, "%s%s%" PRId64, ports ?: "",
-                                              ports ? "," : "", listeners[i].port);
+        for (size_t i = 0; i < list->n; i++) {
+                const char *port = logins_strict_port(cluster, &listeners[i], true);
+                if (port)
+                        ports = ports ? mr_arena_strf(cluster->arena, "%s,%s", ports, port) : port;
+        }
         if (ports)
                 tags_annotate(cluster->arena, &tags, MR_STRICT_PORTS_ANNOTATION, ports);
         return tags;

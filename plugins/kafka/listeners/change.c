@@ -5,6 +5,7 @@
 
 #include "listener.h"
 #include "plugins/kafka/access/kafka-access.h"
+#include "plugins/kafka/acls/rights.h"
 #include "sdk/annotation.h"
 #include "sdk/loss.h"
 #include "sdk/stored.h"
@@ -75,12 +76,16 @@ static void collect(Fields *fields, const char *prefix, const MrTree *map, bool 
         }
 }
 
-/* Whether the nodes have yet to get the listeners of the spec. */
+/* Whether the nodes have yet to get the listeners of the spec, or to gain or lose an authorizer. */
 static bool is_pending(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrPart *part = mr_parts_find_workload(cluster->parts, cluster->nodes[i].name);
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 const MrTree *told = fact ? mr_node_told(fact) : NULL;
+                if (part && cluster->nodes[i].is_broker && mr_tree_size(told) > 0 &&
+                    lacks_authorizer(told) !=
+                            mr_is_empty(mr_pairs_get(&part->workload.settings, AUTHORIZER_OPTION)))
+                        return true;
                 for (size_t k = 0; told && part && k < part->workload.settings.n; k++) {
                         MrPair pair = part->workload.settings.items[k];
                         if (mr_starts_with(pair.key, "listener.") && !strstr(pair.value, "@{") &&
@@ -187,12 +192,41 @@ const MrTree *listener_record(const KafkaCluster *cluster, const Listener *liste
                            listener->name);
 }
 
+static Fields fields_of(const KafkaCluster *cluster, const MrTree *record, const MrTree *written) {
+        Fields fields = {cluster, recorded(cluster, record)};
+
+        collect(&fields, "", written, false);
+        if (mr_streq(mr_pairs_get(&fields.now, "type"), "loadbalancer"))
+                collect(&fields, "template.",
+                        mr_tree_find(cluster->resource->tree, "spec.kafka.template", false), false);
+        return fields;
+}
+
+static bool has_other_reach(const MrPairs *fields, const MrPairs *others) {
+        for (size_t i = 0; i < fields->n; i++) {
+                MrPair field = fields->items[i];
+                if ((mr_starts_with(field.key, "configuration.") ||
+                     mr_starts_with(field.key, "template.")) &&
+                    effect_row(listener_openings, field.key) &&
+                    !mr_streq(field.value, mr_pairs_get(others, field.key)))
+                        return true;
+        }
+        return false;
+}
+
+bool listener_changes_reach(const KafkaCluster *cluster, const Listener *listener) {
+        const MrTree *list = mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false);
+        Fields fields = fields_of(cluster, listener_record(cluster, listener),
+                                  mr_tree_element(list, "name", listener->name));
+
+        return has_other_reach(&fields.before, &fields.now) ||
+               has_other_reach(&fields.now, &fields.before);
+}
+
 void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out) {
         const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
                      *old = mr_tree_get(mr_tree_get(status, EFFECT_RECORD), LISTENERS),
-                     *list = mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false),
-                     *template =
-                             mr_tree_find(cluster->resource->tree, "spec.kafka.template", false);
+                     *list = mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false);
         const MrList *listeners = &cluster->spec->kafka->listeners;
 
         if (!status)
@@ -204,10 +238,7 @@ void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out) {
                 const char *name = mr_tree_get_string(mr_tree_at(list, i), "name");
                 if (!name)
                         continue;
-                Fields fields = {cluster, recorded(cluster, mr_tree_get(old, name))};
-                collect(&fields, "", mr_tree_at(list, i), false);
-                if (mr_streq(mr_pairs_get(&fields.now, "type"), "loadbalancer"))
-                        collect(&fields, "template.", template, false);
+                Fields fields = fields_of(cluster, mr_tree_get(old, name), mr_tree_at(list, i));
                 if (mr_tree_get(old, name))
                         state_edit(&fields, listener);
                 else if (old && !cluster->resource->is_deleted)

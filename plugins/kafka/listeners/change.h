@@ -12,5 +12,7 @@ extern const EffectRow listener_openings[];
 
 /* The listener's fields from before the roll, by their paths. NULL if the status lacks them. */
 const MrTree *listener_record(const KafkaCluster *cluster, const Listener *listener);
+/* Whether a field that decides who reaches the listener's Services differs from that record. */
+bool listener_changes_reach(const KafkaCluster *cluster, const Listener *listener);
 /* Compares the listeners with their record in the last status, and writes the next record. */
 void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out);

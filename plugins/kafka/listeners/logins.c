@@ -1,8 +1,12 @@
 #include "logins.h"
 
+#include <inttypes.h>
+
 #include "change.h"
 #include "ids.h"
+#include "internal/closed.h"
 #include "listener.h"
+#include "plugins/kafka/acls/rights.h"
 
 #define OUTSIDE "route|tlsroute|ingress|loadbalancer|nodeport"
 
@@ -22,38 +26,72 @@ static bool has_login(const KafkaCluster *cluster, const InForce *one,
         return true;
 }
 
+/* What the brokers of a listener have yet to get. */
+typedef struct Lag {
+        bool login;
+        bool gains_authorizer, loses_authorizer;
+} Lag;
+
 /* A policy knows a listener by its port, and a Service by its name. NULL asks for any node. */
-static bool differs(const KafkaCluster *cluster, const Listener *listener, const KafkaNode *node,
-                    bool by_port) {
+static Lag lag_of(const KafkaCluster *cluster, const Listener *listener, const KafkaNode *node,
+                  bool by_port) {
+        Lag lag = {};
+
         IN_FORCE_EACH (one, cluster->facts, cluster->resource) {
                 const MrPart *part = mr_parts_find_workload(cluster->parts, one.node->node);
                 if (!part || (node && !mr_streq(node->name, one.node->node)))
                         continue;
+                const MrPairs *wanted = &part->workload.settings;
+                bool has = !lacks_authorizer(one.settings),
+                     wants = !mr_is_empty(mr_pairs_get(wanted, AUTHORIZER_OPTION));
                 MrList list = listeners_running(cluster, &one);
                 const RunningListener *running = list.items;
-                for (size_t i = 0; i < list.n; i++)
-                        if ((by_port ? running[i].port == listener->port
-                                     : mr_streq(running[i].name, listener->name)) &&
-                            !has_login(cluster, &one, &running[i], listener,
-                                       &part->workload.settings))
-                                return true;
+                for (size_t i = 0; i < list.n; i++) {
+                        if (by_port ? running[i].port != listener->port
+                                    : !mr_streq(running[i].name, listener->name))
+                                continue;
+                        lag.login |= !has_login(cluster, &one, &running[i], listener, wanted);
+                        lag.gains_authorizer |= wants && !has;
+                        lag.loses_authorizer |= has && !wants;
+                }
         }
-        return false;
+        return lag;
 }
 
-bool logins_differ_at_port(const KafkaCluster *cluster, const Listener *listener) {
-        return differs(cluster, listener, NULL, true);
+/* A spec without an authorizer gives its clients all rights. So they can all stay, and the clients
+ * of the other spec gain nothing if they reach only brokers with an authorizer. */
+const char *logins_strict_port(const KafkaCluster *cluster, const Listener *listener,
+                               bool by_port) {
+        Lag lag = lag_of(cluster, listener, NULL, by_port);
+        const char *side = lag.login              ? ""
+                           : lag.gains_authorizer ? MR_STRICT_OLD
+                           : lag.loses_authorizer ? MR_STRICT_NEW
+                                                  : NULL;
+
+        return side ? mr_arena_strf(cluster->arena, "%" PRId64 "%s", listener->port, side) : NULL;
 }
 
 bool logins_close_service(const KafkaCluster *cluster, const Listener *listener,
                           const KafkaNode *node) {
         const MrTree *before = listener_record(cluster, listener);
-        bool is_outside = listener_is_outside(listener),
-             moves = mr_matches(mr_tree_get_string(before, "type") ?: "", OUTSIDE) != is_outside,
-             /* Brokers then run an edit that was taken back, and its type is not known. */
-                is_reverted = mr_streq(mr_tree_get_string(before, "authentication.type") ?: "none",
-                                       listener_login(listener));
+        const char *type = mr_tree_get_string(before, "type") ?: "";
+        bool is_outside = listener_is_outside(listener), was_outside = mr_matches(type, OUTSIDE),
+             moves = !mr_streq(type, listener_type_name(listener->type));
 
-        return before && (node ? is_outside && (moves || is_reverted) : moves) &&
-               differs(cluster, listener, node, false);
+        if (!before || !(is_outside || (was_outside && !node)))
+                return false;
+        Lag lag = lag_of(cluster, listener, node, false);
+        if (lag.login)
+                /* With the recorded authentication, brokers run an edit that was taken back, and
+                 * its type is not known. */
+                return moves || listener_changes_reach(cluster, listener) ||
+                       (node &&
+                        mr_streq(mr_tree_get_string(before, "authentication.type") ?: "none",
+                                 listener_login(listener)));
+        if (moves)
+                return (lag.gains_authorizer && is_outside) ||
+                       (lag.loses_authorizer && was_outside && !node);
+        /* A Service keeps its old reach by itself, but a route in front of it does not. */
+        return lag.gains_authorizer && !mr_matches(type, "loadbalancer|nodeport") &&
+               listener_changes_reach(cluster, listener);
 }

@@ -24,6 +24,7 @@
 typedef struct Cluster {
         MrTree *nodes, *status;
         const char *options;
+        bool has_acls;
         World *world;
         MrParts *parts;
 } Cluster;
@@ -42,8 +43,9 @@ static void plan(Cluster *cluster, const char *listeners) {
         _cleanup_free_ char *yaml =
                 mr_strf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
                         "spec: {kafka: {replicas: 2, storage: {type: ephemeral}, listeners: [%s], "
-                        "config: {%s}}, zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
-                        listeners, cluster->options ?: "");
+                        "config: {%s}%s}, zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
+                        listeners, cluster->options ?: "",
+                        cluster->has_acls ? ", authorization: {type: simple}" : "");
 
         mr_json_write(cluster->nodes, 0, &nodes);
         mr_json_write(cluster->status, 0, &status);
@@ -255,6 +257,59 @@ static void a_new_type_or_authentication_alone_closes_no_service(void **state _u
         assert_closed(&cluster, "9300");
 }
 
+#define BALANCER(login, configuration)                                                             \
+        ONLY(login("loadbalancer") ", configuration: {" configuration "}")
+#define RANGES "loadBalancerSourceRanges: [10.0.0.0/8]"
+
+static void assert_closed_by(const char *before, const char *after, const char *expected) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(before);
+
+        roll(&cluster, after, 1);
+        assert_closed(&cluster, expected);
+        roll(&cluster, after, BROKERS);
+        assert_closed(&cluster, "");
+}
+
+static void a_wider_service_does_not_expose_an_anonymous_broker(void **state _unused_) {
+        static const char closed[] = "a-bootstrap a-1 9300";
+
+        assert_closed_by(BALANCER(OPEN, RANGES), BALANCER(SCRAM, ""), closed);
+        assert_closed_by(BALANCER(SCRAM, ""), BALANCER(OPEN, RANGES), closed);
+        assert_closed_by(BALANCER(OPEN, "bootstrap: {annotations: {internal: x}}"),
+                         BALANCER(SCRAM, ""), closed);
+        assert_closed_by(ONLY(OPEN("nodeport")), BALANCER(SCRAM, ""), closed);
+        assert_closed_by(BALANCER(OPEN, RANGES), BALANCER(SCRAM, RANGES), "9300");
+}
+
+/* --- a new authorizer */
+
+static void new_clients_wait_until_all_brokers_have_the_authorizer(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(BALANCER(OPEN, RANGES));
+        const char *strict = "";
+
+        cluster.has_acls = true;
+        roll(&cluster, BALANCER(OPEN, ""), 0);
+        assert_closed(&cluster, "9300:old");
+        PART_EACH (part, cluster.parts, MR_PART_SERVICE)
+                strict = mr_pairs_get(&part->service.tags.annotations, MR_STRICT_PORTS_ANNOTATION)
+                                 ?: strict;
+        assert_string_equal(strict, "9300:old");
+        roll(&cluster, BALANCER(OPEN, ""), BROKERS);
+        assert_closed(&cluster, "");
+        cluster.has_acls = false;
+        roll(&cluster, BALANCER(OPEN, RANGES), 1);
+        assert_closed(&cluster, "9300:new");
+}
+
+static void a_new_service_does_not_expose_a_broker_without_the_authorizer(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(ONLY(OPEN("nodeport")));
+
+        cluster.has_acls = true;
+        roll(&cluster, BALANCER(OPEN, ""), 0);
+        roll(&cluster, BALANCER(OPEN, ""), 0);
+        assert_closed(&cluster, "a-bootstrap a-0 a-1 9300:old");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_listener_keeps_its_name_in_kafka),
@@ -267,6 +322,9 @@ int main(void) {
                 cmocka_unit_test(a_new_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(an_old_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(a_new_type_or_authentication_alone_closes_no_service),
+                cmocka_unit_test(a_wider_service_does_not_expose_an_anonymous_broker),
+                cmocka_unit_test(new_clients_wait_until_all_brokers_have_the_authorizer),
+                cmocka_unit_test(a_new_service_does_not_expose_a_broker_without_the_authorizer),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

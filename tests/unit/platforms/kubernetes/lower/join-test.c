@@ -46,7 +46,7 @@ static void nobody_is_shut_out(void **state _unused_) {
 static void assert_strict(const char *wanted, const char *found, const char *expected) {
 #define POLICY                                                                                     \
         "{\"metadata\":{\"annotations\":{\"millrace.io/"                                           \
-        "strict-ports\":\"7,11\"}},\"spec\":{\"ingress\":[%s]}}"
+        "strict-ports\":\"7,11,20:old,21:new\"}},\"spec\":{\"ingress\":[%s]}}"
         _cleanup_free_ char *now = mr_strf(POLICY, wanted), *before = mr_strf(POLICY, found),
                             *text = mr_strf(POLICY, expected);
         _cleanup_world_ w = kube_world("kubernetes");
@@ -64,6 +64,27 @@ static void a_strict_port_admits_only_the_peers_of_both(void **state _unused_) {
         assert_strict(RULE(FROM("1,2"), "7"), RULE(FROM("2,3"), "7"), RULE(FROM("2"), "7"));
         assert_strict(RULE(FROM("1"), "7"), RULE(FROM("2"), "7"), RULE(FROM(NOBODY), "7"));
         assert_strict(RULE(FROM("1"), "1"), RULE("", "1"), RULE("", "1") "," RULE(FROM("1"), "1"));
+}
+
+static void a_strict_port_may_admit_the_peers_of_one_spec(void **state _unused_) {
+        assert_strict(RULE(FROM("1"), "20"), RULE(FROM("2"), "20"), RULE(FROM("2"), "20"));
+        assert_strict(RULE(FROM("1"), "21"), RULE("", "21"), RULE(FROM("1"), "21"));
+}
+
+static void a_strict_balancer_keeps_its_source_ranges(void **state _unused_) {
+#define BALANCER(annotations, ranges)                                                              \
+        "{\"metadata\":{\"annotations\":{" annotations                                             \
+        "}},\"spec\":{\"type\":\"LoadBalancer\"," ranges                                           \
+        "\"ports\":[{\"port\":1,\"targetPort\":\"a\"}]}}"
+        static const char narrow[] =
+                BALANCER("\"internal\":\"true\"", "\"loadBalancerSourceRanges\":[\"10.0.0.0/8\"],");
+        _cleanup_world_ w = kube_world("kubernetes");
+        _cleanup_(mr_tree_freep)
+                MrTree *before = kube_json(narrow),
+                       *both = join(&w, "Service",
+                                    BALANCER("\"millrace.io/strict-ports\":\"1:old\"", ""), narrow);
+
+        assert_true(mr_tree_equal(both, before));
 }
 
 static void a_closed_service_stays_closed_during_the_roll(void **state _unused_) {
@@ -180,6 +201,8 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(nobody_is_shut_out),
                 cmocka_unit_test(a_strict_port_admits_only_the_peers_of_both),
+                cmocka_unit_test(a_strict_port_may_admit_the_peers_of_one_spec),
+                cmocka_unit_test(a_strict_balancer_keeps_its_source_ranges),
                 cmocka_unit_test(a_closed_service_stays_closed_during_the_roll),
                 cmocka_unit_test(a_port_that_is_not_wanted_stays_beside_a_new_one),
                 cmocka_unit_test(a_name_goes_on_to_another_port),

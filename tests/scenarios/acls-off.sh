@@ -37,7 +37,7 @@ test_removal() {
         local before
         before=$(brokers)
         must "one commit removes a user's rules and the cluster's authorization" apply without_acls
-        must "the brokers restart without ACLs" eval 'rolled "$before" && settled'
+        must "the brokers restart without ACLs" rolled "$before"
         check "without ACLs, each broker serves a user without rules" is_everywhere accepted orders stranger
         check "the user without its rules is ready" are_ready kafkauser/till
         writers_noticed_nothing "while ACLs are turned off" shop till

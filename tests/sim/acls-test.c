@@ -1,6 +1,7 @@
 /* The order between ACLs and restarts: what the nodes get, what waits, and what people are told.
  * The last test plays commits while applications write; see commits/commits.h. */
 
+#include "approvals.h"
 #include "teams.h"
 
 #include "commits/commits.h"
@@ -153,6 +154,38 @@ static void a_new_broker_of_the_same_commit_gets_the_whole_list(void **state) {
         sweep(sim);
         assert_has(text_at(sim_node(sim, "c-kafka-2")->running, "settings[\"super.users\"]"),
                    "User:ann");
+}
+
+static void users_whose_deletion_waits_get_their_rules(void **state) {
+        Sim *sim = *state;
+
+        for (char name[] = "a"; *name < 'f'; (*name)++)
+                put(sim, USER, name, SCRAM MAY("t"));
+        sweep(sim);
+        sim->denied_kind = "ACL";
+        authorize(sim, "{type: simple}");
+        await_authorizers(sim, 1);
+        for (char name[] = "a"; *name < 'f'; (*name)++)
+                sim_delete(sim, USER, name);
+        sim->denied_kind = NULL;
+        sweep(sim);
+        (void) wait_sees(sim, "");
+        assert_int_equal(count_with(sim, "super.users", "User:a"), 0);
+        assert_non_null(sim_entity(sim, "ACL", "User:a"));
+        assert_true(sim_approve(sim, USER, "b", "DeleteInCluster"));
+        sweep(sim);
+        assert_null(sim_entity(sim, "ACL", "User:b"));
+        assert_false(sim_is_stored(sim, USER, "b"));
+}
+
+static void no_event_names_a_user_that_gets_rules_in_the_same_commit(void **state) {
+        Sim *sim = *state;
+
+        put(sim, USER, "ann", SCRAM);
+        sweep(sim);
+        sim_apply(sim, WITH_ACLS(SIMPLE) A_USER("ann", SCRAM MAY("t")));
+        assert_true(wait_sees(sim, "User:ann"));
+        assert_false(is_told(sim, "AuthorizationBegins", "have no rules"));
 }
 
 static void the_list_is_fixed_and_stays_until_kafka_has_the_rules(void **state) {
@@ -434,6 +467,8 @@ int main(void) {
                 TEST(the_plan_names_both_rolls_and_the_users_without_rules),
                 TEST(wait_returns_after_the_second_roll),
                 TEST(a_new_broker_of_the_same_commit_gets_the_whole_list),
+                TEST(users_whose_deletion_waits_get_their_rules),
+                TEST(no_event_names_a_user_that_gets_rules_in_the_same_commit),
                 TEST(the_list_is_fixed_and_stays_until_kafka_has_the_rules),
                 TEST(refused_and_paused_users_do_not_delay_the_second_roll),
                 TEST(no_list_is_used_while_a_node_runs_an_authorizer),

@@ -9,6 +9,7 @@
 #include "model/annotations.h"
 #include "model/file-grace.h"
 #include "private.h"
+#include "reconcile/diff.h"
 #include "reconcile/readiness.h"
 
 #define PAUSE_USEC (2 * SEC)
@@ -189,6 +190,21 @@ static void hold_removals(const Desire *desire, const Wait *waits, Plan *plan) {
         }
 }
 
+/* Likewise for what the tenant still wants, and the cluster does not have yet. */
+static void add_missing(const Desire *desire, Plan *plan) {
+        const MrManifest *wanted;
+
+        for (size_t i = 0; (wanted = mr_manifests_at(desire->wanted, i)); i++)
+                if (wanted->carrier == MR_CARRIER_SYSTEM && !wanted->pending &&
+                    !mr_manifests_find(desire->found, wanted->kind, wanted->ns, wanted->name))
+                        plan_add(plan,
+                                 (Step){.verb = MR_VERB_CREATE,
+                                        .manifest = wanted,
+                                        .ns = wanted->ns,
+                                        .subject = diff_subject(plan_arena(plan), wanted),
+                                        .reason = "clients need it while the deletion waits"});
+}
+
 static const char *hold_for_approval(Tenant *tenant, const Desire *desire, const MrFacts *facts,
                                      Plan *plan) {
         MrApproval approval = approval_of(tenant, plan);
@@ -205,6 +221,8 @@ static const char *hold_for_approval(Tenant *tenant, const Desire *desire, const
                 if (tenant->is_deleted)
                         workqueue_add_after(tenant->tracked, SEC);
         }
+        if (tenant->is_deleted && plan_has_ready(plan, STEP_BIT(MR_VERB_REMOVE), STEP_ANY))
+                add_missing(desire, plan);
         if (tenant->is_deleted)
                 hold_removals(desire, waits, plan);
         else

@@ -92,6 +92,23 @@ bool user_leave_acls(User *user, const char *principal) {
         return true;
 }
 
+/* Only a temporary super user counts. It has all rights now, so its rules revive nothing. */
+bool user_needs_rules_meanwhile(const User *user) {
+        if (!user->resource->is_deleted || !user->spec->authorization ||
+            !user_allows_anything(user) || user_check_acls(user->resource, NULL) < 0 ||
+            (user->policy.team && user_why_acls_refused(user)))
+                return false;
+        const char *principal = user_principal(user);
+        const MrEntityFact fact = mr_facts_entity(user->facts, ACL_ENTITY, principal);
+        IN_FORCE_EACH (one, user->facts, fact.found || fact.owner ? NULL : user->policy.kafka) {
+                _cleanup_(mr_tree_freep) MrTree *listed =
+                        super_users_set(super_users_of(user->arena, one.settings).temporary);
+                if (mr_tree_get(listed, principal))
+                        return user->policy.has_acls;
+        }
+        return false;
+}
+
 /* --- the note */
 
 static const MrEntity *planned(const User *user, const char *kind) {
@@ -169,6 +186,10 @@ void user_tell_cluster(const User *user, bool has_ended) {
         if (user->leaving && !(is_deleted && planned(user, NULL)))
                 notes->note = mr_arena_strf(user->arena, "%s %s", acl_states[ACLS_LEAVING],
                                             user->leaving);
+        /* Its deletion may yet turn out to need an approval. */
+        else if (planned(user, NULL) && user_needs_rules_meanwhile(user))
+                notes->note =
+                        mr_arena_strf(user->arena, "%s %s", acl_states[ACLS_WAITING], principal);
         else if (!is_deleted && !mr_facts_entity(user->facts, ACL_ENTITY, principal).owner)
                 notes->note = mr_arena_strf(user->arena, "%s %s",
                                             acl_states[state_of(user, has_ended)], principal);

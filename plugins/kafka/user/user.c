@@ -318,6 +318,18 @@ static void desire_section(User *user, const Section *section) {
                 (void) withdraw(user, section, asked);
 }
 
+/* The core writes them only while the deletion waits. The deletion then covers them too. */
+static void grant_meanwhile(const User *user) {
+        MrEntity entity = {.kind = ACL_ENTITY, .name = user_principal(user)};
+
+        if (!user_awaits_confirmation(user) || !user_needs_rules_meanwhile(user) ||
+            user_acls_are_off(user, entity.name) ||
+            mr_facts_entity(user->facts, ACL_ENTITY, entity.name).unknown)
+                return;
+        user_want_acls(user, &entity);
+        add(user, &sections[0], entity);
+}
+
 /* Whether the user has managed this section before, and would create its entity again. */
 static bool is_continued(const User *user, const Section *section) {
         const char *asked = asked_entity(section, user->resource, user->arena);
@@ -393,6 +405,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 compare_with_record(&user);
         for (const Section *section = sections; section->kind && !user.policy.missing; section++)
                 desire_section(&user, section);
+        grant_meanwhile(&user);
         if (!asks_for_password(user.spec))
                 mr_tree_remove(ret->status, "scramRevision");
         user_keep_secret(&user);

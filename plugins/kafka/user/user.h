@@ -186,6 +186,8 @@ bool user_acls_are_off(const User *user, const char *principal);
 bool user_gets_all_rights(const User *user); /* by the cluster's spec */
 /* Whether a node needs the user's removed ACLs until it restarts. It then says so. */
 bool user_await_node(const User *user);
+/* Whether it is deleted, and the second roll would lock it out if that deletion waits. */
+bool user_needs_rules_meanwhile(const User *user);
 /* Says that its ACLs differ from the spec until the nodes have restarted. */
 void user_await_roll(const User *user, const char *what);
 /* Call it when the user gets a new right, which may replace one that the nodes give it. */

@@ -142,7 +142,8 @@ static const char *users_without_rules(const KafkaCluster *cluster) {
                 if (rights_in_spec(cluster->resource, mr_tree_key(users, i), cluster->arena) ==
                     RIGHTS_ALL)
                         mr_tree_remove_at(users, i);
-        return mr_tree_size(users) > 0
+        /* A user's note may be older than the rules of the same commit. */
+        return mr_tree_size(users) > 0 && !rollout->lags
                        ? mr_arena_strf(cluster->arena, ", and these users have no rules: %s",
                                        rollout_names(cluster->arena, users))
                        : "";
@@ -157,12 +158,15 @@ static void warn_of_lockout(const KafkaCluster *cluster) {
             (is_lenient && mr_tree_size(rollout->listed) == 0))
                 return;
         mr_parts_warn(cluster->parts, "AuthorizationBegins",
-                      "spec.kafka.authorization %s as the brokers restart%s; first add rules to "
-                      "their KafkaUsers, or name them in superUsers",
+                      "spec.kafka.authorization %s as the brokers restart%s; %s",
                       is_lenient ? "closes each topic and group that has an ACL to every client "
                                    "without one"
                                  : "locks out every client without an ACL",
-                      users_without_rules(cluster));
+                      users_without_rules(cluster),
+                      rollout->in_files
+                              ? "rules that you add now count once Kafka can store them, at the "
+                                "latest after the first roll"
+                              : "first add rules to their KafkaUsers, or name them in superUsers");
 }
 
 static void warn_of_unlisted(const KafkaCluster *cluster) {

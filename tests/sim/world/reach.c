@@ -77,5 +77,6 @@ static int connect_to(const StreamArgs *args, Stream **ret) {
 #define stream_new(event, args, ret, err) connect_to(args, ret)
 #define resolve_free call_free
 #define stream_free call_free
+#define stream_lacked_resources(stream) ((void) (stream), false)
 
 #include "protocols/reach.c"

@@ -27,9 +27,9 @@ static void a_change_is_one_event(void **state) {
 static void a_dynamic_setting_is_one_event(void **state) {
         Sim *sim = *state;
 
-        sim_apply(sim, SPEC("512m}\n    config: {log.retention.ms: 5"));
+        sim_apply(sim, SPEC("512m}\n    config: {log.retention.ms: -1"));
         assert_true(sim_settle(sim, 600));
-        assert_true(is_told(sim, "SpecChanged", "log.retention.ms: not set → 5"));
+        assert_true(is_told(sim, "SpecChanged", "log.retention.ms: not set → -1"));
         assert_int_equal(count_events(sim, "Updated") + count_events(sim, "Restarted"), 0);
 }
 

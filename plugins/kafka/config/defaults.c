@@ -80,8 +80,8 @@ MrStrings defaults_running(const KafkaCluster *cluster, const Retention *option)
         MrStrings values = {};
         bool lacks_broker = false;
 
-        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
-             node++) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
                 const char *value = node->is_broker ? value_of(cluster, node, option) : NULL;
                 note(arena, &values, value);
                 lacks_broker |=

@@ -135,7 +135,8 @@ static void a_broker_gets_a_certificate_for_new_names_with_those_names(void **st
         assert_verified_for(sim, 20);
         sim_crash(sim);
         assert_verified_for(sim, 20);
-        assert_has(stored(sim, "Kafka", "c", "status.conditions[Ready].message"), "which the new certificate lacks");
+        assert_has(stored(sim, "Kafka", "c", "status.conditions[Ready].message"),
+                   "which the new certificate lacks");
         sim->has_cause_to_restart = true;
         sim_patch(sim, "Kafka", "c", OWN(", advertisedHostTemplate: 'b{nodeId}.new.example.com'"));
         assert_verified_for(sim, 200);

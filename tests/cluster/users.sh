@@ -47,8 +47,15 @@ put_pruned() {
 }
 passwords() { kubectl get secret "${pruned[@]}" -o json | jq -er '.items[].data.password'; }
 have_owners() { kubectl get secret "${pruned[@]}" -o json | jq -e --argjson n "$1" 'all(.items[]; .metadata.ownerReferences | length == $n)'; } # NUMBER
+# A busy daemon gets the events of users and Secrets together, and may handle the Secrets first.
+delete_while_busy() { # PROPAGATION
+        local r=0
+        kill -STOP "$daemon" || return
+        kubectl annotate --overwrite secret p1 "touched=$1" && kubectl delete kafkauser "${pruned[@]}" --cascade="$1" --wait=false && is_collected || r=$?
+        kill -CONT "$daemon" && return "$r"
+}
 prune() { # PROPAGATION
-        kubectl delete kafkauser "${pruned[@]}" --cascade="$1" --wait=false && unready kafkauser/p1 confirm-deletion && unready kafkauser/p6 confirm-deletion
+        delete_while_busy "$1" && unready kafkauser/p1 confirm-deletion && unready kafkauser/p6 confirm-deletion
 }
 answer() { kubectl annotate kafkauser "${pruned[@]}" "millrace.io/confirm-deletion=$1" && kubectl wait --for=delete kafkauser "${pruned[@]}" --timeout=60s; }
 # After an adoption, Strimzi and millrace have both written the owner.

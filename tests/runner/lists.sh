@@ -49,8 +49,8 @@ release=(
         golden/old-python hosts/{proxy,quickstart-proxy}
         # The recovery of a quorum with the tools of apache/kafka, and the rights of a project's users
         journeys/quorum-from-outside cluster/user-rights
-        # Applications with names, while a retention moves, ACLs go on, and brokers lose passwords
-        journeys/applications{,-zookeeper}
+        # Applications with names, while a retention moves, ACLs go on or off, and brokers lose passwords
+        journeys/{applications,applications-zookeeper,acls-off}
         # The example of a platform
         hosts/processes
         # Teams with only their own role, and Kafka Streams

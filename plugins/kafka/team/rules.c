@@ -40,6 +40,12 @@ static int quota_rule(const void *object, MrError *err) {
         return 0;
 }
 
+static const MrField bound_fields[] = {
+        MR_NUMBER("min", TeamOption, min, .doc = "The lowest value."),
+        MR_NUMBER("max", TeamOption, max, .doc = "The highest value."),
+        {},
+};
+
 static const MrField team_fields[] = {
         MR_STRINGS("prefixes", Team, prefixes, PREFIXES,
                    .doc = "The team's topics, groups, transactional ids and users begin so."),
@@ -53,6 +59,14 @@ static const MrField team_fields[] = {
                .doc = "The sum over all its topics."),
         MR_INT("maxUsers", Team, max_users, .min = 0, .max = INT32_MAX,
                .doc = "The number of its users."),
+        MR_INT("minReplicas", Team, min_replicas, .min = 1, .max = INT16_MAX,
+               .doc = "The fewest replicas of a topic."),
+        MR_INT("maxReplicas", Team, max_replicas, .min = 1, .max = INT16_MAX,
+               .doc = "The most replicas of a topic."),
+        MR_TREE("topicOptions", Team, written_options, .flags = MR_ONLY_MAP,
+                .doc = "Further options that its topics may set, and other bounds."),
+        MR_BOOL("groupOptions", Team, sets_group_options, .fallback = "false",
+                .doc = "Whether its users may set the options of its groups."),
         MR_STRING("maxRetention", Team, max_retention, .pattern = "^([0-9]{1,6}[smhd])+$",
                   .form = "a time such as 12h or 30d", .doc = "The longest retention.ms."),
         MR_OBJECT("quotas", Team, quotas, TeamQuotas, quota_fields, .rule = quota_rule,
@@ -79,6 +93,32 @@ static int check_names(const Team *team, MrError *err) {
         return 0;
 }
 
+static int decode_option(const MrTree *bounds, MrArena *arena, TeamOption *option, MrError *err) {
+        if (mr_tree_type(bounds) != MR_TREE_MAP)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "must be bounds such as {min: 1, max: 9}, or {}");
+        int r = mr_decode_strict(bound_fields, bounds, arena, option, err);
+        if (r >= 0 && option->min > option->max)
+                return mr_fail(err, MR_INVALID, "min", "is above max; lower it");
+        return r;
+}
+
+/* A name may be unknown, because a newer Kafka has more options. */
+static int decode_options(Team *team, MrArena *arena, MrError *err) {
+        const MrTree *written = TAKE(team->written_options);
+
+        team->n_options = mr_tree_size(written);
+        team->options = mr_arena_new_array(arena, TeamOption, team->n_options);
+        for (size_t i = 0; i < team->n_options; i++) {
+                TeamOption *option = &team->options[i];
+                int r = decode_option(mr_tree_at(written, i), arena, option, err);
+                option->key = mr_arena_strdup(arena, mr_tree_key(written, i));
+                if (r < 0)
+                        return mr_error_within(err, r, "topicOptions[\"%.63s\"]", option->key);
+        }
+        return 0;
+}
+
 static int decode_team(const MrResource *kafka, const MrTree *tree, MrArena *arena, Team *team,
                        MrError *err) {
         int64_t sec;
@@ -101,7 +141,9 @@ static int decode_team(const MrResource *kafka, const MrTree *tree, MrArena *are
                                        "is too long; remove it for no limit");
                 team->max_retention_ms = sec * 1000;
         }
-        return check_names(team, err);
+        if (team->max_replicas != MR_INT_UNSET && team->min_replicas > team->max_replicas)
+                return mr_fail(err, MR_INVALID, "minReplicas", "is above maxReplicas; lower it");
+        return decode_options(team, arena, err) ?: check_names(team, err);
 }
 
 static int decode_all(const MrResource *kafka, const char *text, MrArena *arena, Teams *teams,

@@ -24,13 +24,24 @@ typedef struct TeamQuotas {
         double ceilings[TEAM_QUOTAS];
 } TeamQuotas;
 
+/* An option of topics that the owner allows. NaN: the bound that all teams have. */
+typedef struct TeamOption {
+        const char *key;
+        double min, max;
+} TeamOption;
+
 struct Team {
         const char *ns;
         MrStrings prefixes, topics, users, groups, reads, streams;
-        int64_t max_partitions, max_users; /* MR_INT_UNSET: no limit */
+        /* MR_INT_UNSET: no limit */
+        int64_t max_partitions, max_users, min_replicas, max_replicas;
         const char *max_retention;
         int64_t max_retention_ms;
         TeamQuotas *quotas;
+        const MrTree *written_options; /* only while it is decoded */
+        TeamOption *options;           /* sorted by key */
+        size_t n_options;
+        int sets_group_options; /* 1: yes */
         /* Why it may change nothing, or NULL. Such a team has no names. */
         const char *frozen;
 };

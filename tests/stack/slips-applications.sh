@@ -33,13 +33,21 @@ applications_of_set() {
         for user in ann bob; do echo "$user $near access-$user"; done
 }
 
-reaches() { # USER SOURCE BOOTSTRAP
+# No two listeners ever have the same port, so an address names its listener in every set.
+listener_at() { # BOOTSTRAP
+        case ${1%%,*} in
+        *:930[02] | *:"$(node_port_of scram)") echo scram ;;
+        *:930[13] | *:"$(node_port_of mtls)") echo mtls ;;
+        *) echo added ;;
+        esac
+}
+
+# Prints what keeps the application from the listener. An old address may work a little longer, which gives nobody a new right.
+lacks_way() { # USER SOURCE BOOTSTRAP
         local key
-        [[ $3 != access-* ]] || { has_access "$1"; return; }
-        for key in "${listener_keys[@]}"; do
-                [[ ${chosen[$key.login]} != "${login_of[$1]}" || $2:${chosen[$key.peers]} == "$far:near" || $3 != "$(address_of "$key")" ]] || return 0
-        done
-        return 1
+        key=$(listener_at "$3")
+        [[ ${chosen[$key.login]} == "${login_of[$1]}" && $2:${chosen[$key.peers]} != "$far:near" ]] || echo listener
+        [ "$3" = "$(address_of "$key")" ] || echo address
 }
 
 # Prints "served", or a line for each thing that the application lacks. Without ACLs, the certificate of a deleted user works, but no
@@ -47,10 +55,10 @@ reaches() { # USER SOURCE BOOTSTRAP
 set_gives() { # USER SOURCE BOOTSTRAP
         local rights=${chosen[$1]:-super}
         {
-                reaches "$@" || [[ $3 == access-* ]] || echo listener
+                [[ $3 == access-* ]] || lacks_way "$@"
                 [ "$rights:${login_of[$1]}" != gone:scram ] || echo password
                 [[ ! ${chosen[acls]}:$rights =~ on:(none|gone) ]] || echo right
-        } | grep . || [ "$rights" = gone ] || ! reaches "$@" || echo served
+        } | grep . || [ "$rights" = gone ] || { [[ $3 == access-* ]] && ! has_access "$1"; } || echo served
 }
 
 # Prints "USER SOURCE BOOTSTRAP yes|no" for each application on which the sets agree. The sets must lack the same thing, because a

@@ -7,6 +7,7 @@
 #include "internal/closed.h"
 #include "listener.h"
 #include "plugins/kafka/acls/rights.h"
+#include "sdk/spelling.h"
 
 #define OUTSIDE "route|tlsroute|ingress|loadbalancer|nodeport"
 
@@ -26,10 +27,29 @@ static bool has_login(const KafkaCluster *cluster, const InForce *one,
         return true;
 }
 
+/* Whether the first settings of a broker may allow a request that the second deny. */
+static bool allows_more(const MrTree *one, const MrTree *other) {
+        if (lacks_authorizer(one) || lacks_authorizer(other))
+                return !lacks_authorizer(other);
+        _cleanup_(mr_tree_freep)
+                MrTree *own = super_users_set(mr_tree_get_string(one, SUPER_USERS_OPTION) ?: ""),
+                       *others =
+                               super_users_set(mr_tree_get_string(other, SUPER_USERS_OPTION) ?: "");
+
+        for (size_t i = 0; i < mr_tree_size(own); i++)
+                if (!mr_tree_get(others, mr_tree_key(own, i)))
+                        return true;
+        return !mr_streq(mr_tree_get_string(one, AUTHORIZER_OPTION),
+                         mr_tree_get_string(other, AUTHORIZER_OPTION)) ||
+               (mr_is_word(mr_tree_get_string(one, EVERYONE_OPTION), "true") &&
+                !mr_is_word(mr_tree_get_string(other, EVERYONE_OPTION), "true"));
+}
+
 /* What the brokers of a listener have yet to get. */
 typedef struct Lag {
         bool login;
-        bool gains_authorizer, loses_authorizer;
+        bool narrows, widens; /* the rights of its clients */
+        bool loses_authorizer;
 } Lag;
 
 /* A policy knows a listener by its port, and a Service by its name. NULL asks for any node. */
@@ -42,8 +62,7 @@ static Lag lag_of(const KafkaCluster *cluster, const Listener *listener, const K
                 if (!part || (node && !mr_streq(node->name, one.node->node)))
                         continue;
                 const MrPairs *wanted = &part->workload.settings;
-                bool has = !lacks_authorizer(one.settings),
-                     wants = !mr_is_empty(mr_pairs_get(wanted, AUTHORIZER_OPTION));
+                _cleanup_(mr_tree_freep) MrTree *next = mr_pairs_tree(wanted);
                 MrList list = listeners_running(cluster, &one);
                 const RunningListener *running = list.items;
                 for (size_t i = 0; i < list.n; i++) {
@@ -51,22 +70,25 @@ static Lag lag_of(const KafkaCluster *cluster, const Listener *listener, const K
                                     : !mr_streq(running[i].name, listener->name))
                                 continue;
                         lag.login |= !has_login(cluster, &one, &running[i], listener, wanted);
-                        lag.gains_authorizer |= wants && !has;
-                        lag.loses_authorizer |= has && !wants;
+                        lag.narrows |= allows_more(one.settings, next);
+                        lag.widens |= allows_more(next, one.settings);
+                        lag.loses_authorizer |=
+                                lacks_authorizer(next) && !lacks_authorizer(one.settings);
                 }
         }
         return lag;
 }
 
-/* A spec without an authorizer gives its clients all rights. So they can all stay, and the clients
- * of the other spec gain nothing if they reach only brokers with an authorizer. */
+/* The peers of the spec with more rights gain nothing on any broker, and they include each client
+ * that both specs serve. If each spec has a right of its own, the old peers stay, so a super user
+ * that is being removed reaches no broker from a new place. */
 const char *logins_strict_port(const KafkaCluster *cluster, const Listener *listener,
                                bool by_port) {
         Lag lag = lag_of(cluster, listener, NULL, by_port);
-        const char *side = lag.login              ? ""
-                           : lag.gains_authorizer ? MR_STRICT_OLD
-                           : lag.loses_authorizer ? MR_STRICT_NEW
-                                                  : NULL;
+        const char *side = lag.login     ? ""
+                           : lag.narrows ? MR_STRICT_OLD
+                           : lag.widens  ? MR_STRICT_NEW
+                                         : NULL;
 
         return side ? mr_arena_strf(cluster->arena, "%" PRId64 "%s", listener->port, side) : NULL;
 }
@@ -89,9 +111,9 @@ bool logins_close_service(const KafkaCluster *cluster, const Listener *listener,
                         mr_streq(mr_tree_get_string(before, "authentication.type") ?: "none",
                                  listener_login(listener)));
         if (moves)
-                return (lag.gains_authorizer && is_outside) ||
+                return (lag.narrows && is_outside) ||
                        (lag.loses_authorizer && was_outside && !node);
         /* A Service keeps its old reach by itself, but a route in front of it does not. */
-        return lag.gains_authorizer && !mr_matches(type, "loadbalancer|nodeport") &&
+        return lag.narrows && !mr_matches(type, "loadbalancer|nodeport") &&
                listener_changes_reach(cluster, listener);
 }

@@ -8,7 +8,8 @@
 #include "plugins/kafka/cluster/cluster.h"
 
 /* The listener's entry for MR_STRICT_PORTS_ANNOTATION. NULL if its brokers have the spec's
- * authentication and authorizer. A policy asks `by_port`, and a Service by the listener's name. */
+ * authentication and authorization. A policy asks `by_port`, and a Service by the listener's name.
+ */
 const char *logins_strict_port(const KafkaCluster *cluster, const Listener *listener, bool by_port);
 /* Whether the listener's own Service for this broker must lead nowhere. NULL asks for the bootstrap
  * Service, which a listener may still have from its former type. */

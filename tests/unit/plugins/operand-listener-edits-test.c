@@ -24,7 +24,7 @@
 typedef struct Cluster {
         MrTree *nodes, *status;
         const char *options;
-        bool has_acls;
+        const char *authorization;
         World *world;
         MrParts *parts;
 } Cluster;
@@ -44,8 +44,7 @@ static void plan(Cluster *cluster, const char *listeners) {
                 mr_strf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
                         "spec: {kafka: {replicas: 2, storage: {type: ephemeral}, listeners: [%s], "
                         "config: {%s}%s}, zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
-                        listeners, cluster->options ?: "",
-                        cluster->has_acls ? ", authorization: {type: simple}" : "");
+                        listeners, cluster->options ?: "", cluster->authorization ?: "");
 
         mr_json_write(cluster->nodes, 0, &nodes);
         mr_json_write(cluster->status, 0, &status);
@@ -283,11 +282,13 @@ static void a_wider_service_does_not_expose_an_anonymous_broker(void **state _un
 
 /* --- a new authorizer */
 
+#define ACLS(super_users) ", authorization: {type: simple, superUsers: [" super_users "]}"
+
 static void new_clients_wait_until_all_brokers_have_the_authorizer(void **state _unused_) {
         _cleanup_(cluster_done) Cluster cluster = cluster_with(BALANCER(OPEN, RANGES));
         const char *strict = "";
 
-        cluster.has_acls = true;
+        cluster.authorization = ACLS("");
         roll(&cluster, BALANCER(OPEN, ""), 0);
         assert_closed(&cluster, "9300:old");
         PART_EACH (part, cluster.parts, MR_PART_SERVICE)
@@ -296,7 +297,7 @@ static void new_clients_wait_until_all_brokers_have_the_authorizer(void **state 
         assert_string_equal(strict, "9300:old");
         roll(&cluster, BALANCER(OPEN, ""), BROKERS);
         assert_closed(&cluster, "");
-        cluster.has_acls = false;
+        cluster.authorization = NULL;
         roll(&cluster, BALANCER(OPEN, RANGES), 1);
         assert_closed(&cluster, "9300:new");
 }
@@ -304,10 +305,32 @@ static void new_clients_wait_until_all_brokers_have_the_authorizer(void **state 
 static void a_new_service_does_not_expose_a_broker_without_the_authorizer(void **state _unused_) {
         _cleanup_(cluster_done) Cluster cluster = cluster_with(ONLY(OPEN("nodeport")));
 
-        cluster.has_acls = true;
+        cluster.authorization = ACLS("");
         roll(&cluster, BALANCER(OPEN, ""), 0);
         roll(&cluster, BALANCER(OPEN, ""), 0);
         assert_closed(&cluster, "a-bootstrap a-0 a-1 9300:old");
+}
+
+static void assert_peers_are(Cluster *cluster, const char *authorization, const char *expected) {
+        cluster->authorization = authorization;
+        roll(cluster, BALANCER(OPEN, ""), 1);
+        assert_closed(cluster, expected);
+        roll(cluster, BALANCER(OPEN, ""), BROKERS);
+        assert_closed(cluster, "");
+}
+
+static void the_peers_of_the_spec_with_more_rights_apply_during_a_roll(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(BALANCER(OPEN, ""));
+
+        assert_peers_are(&cluster, ACLS("ann"), "9300:old");
+        assert_peers_are(&cluster, ACLS("ann, bob"), "9300:new");
+        assert_peers_are(&cluster, ACLS("bob, ann"), "");
+        assert_peers_are(&cluster, ACLS("bob, eve"), "9300:old");
+        assert_peers_are(&cluster, ACLS("bob"), "9300:old");
+        cluster.options = "allow.everyone.if.no.acl.found: true";
+        assert_peers_are(&cluster, ACLS("bob"), "9300:new");
+        cluster.options = NULL;
+        assert_peers_are(&cluster, ACLS("bob"), "9300:old");
 }
 
 int main(void) {
@@ -325,6 +348,7 @@ int main(void) {
                 cmocka_unit_test(a_wider_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(new_clients_wait_until_all_brokers_have_the_authorizer),
                 cmocka_unit_test(a_new_service_does_not_expose_a_broker_without_the_authorizer),
+                cmocka_unit_test(the_peers_of_the_spec_with_more_rights_apply_during_a_roll),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

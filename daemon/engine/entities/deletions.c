@@ -168,41 +168,27 @@ static void log_held(const Tracked *tracked, const char *loss) {
                     tracked->key, loss, tracked->ns, tracked->kind->plural, tracked->name);
 }
 
-/* Clients keep their access meanwhile. So a password that a broker has lost is written again,
- * unless something else holds the plan. */
+/* Clients keep their access meanwhile. So the tenant still gets what the cluster lacks, and a
+ * password that a broker has lost, unless something else holds the plan. */
 static void hold_removals(const Desire *desire, const Wait *waits, Plan *plan) {
-        for (size_t i = 0, n = plan_size(plan); i < n; i++) {
-                Step step = *plan_at(plan, i);
-                if (step.verb != MR_VERB_REMOVE)
-                        continue;
-                plan_hold_step(plan, i, waits);
-                const MrManifest *wanted =
-                        !step.waits && step_carrier(&step) == MR_CARRIER_SYSTEM
-                                ? mr_manifests_find(desire->wanted, step.manifest->kind, step.ns,
-                                                    step.manifest->name)
-                                : NULL;
-                if (wanted && wanted->is_secret && !wanted->pending)
-                        plan_add(plan, (Step){.verb = MR_VERB_UPDATE,
-                                              .manifest = wanted,
-                                              .ns = step.ns,
-                                              .subject = step.subject,
-                                              .reason = "it was lost while its deletion waits"});
-        }
-}
-
-/* Likewise for what the tenant still wants, and the cluster does not have yet. */
-static void add_missing(const Desire *desire, Plan *plan) {
+        const bool may_write = plan_has_ready(plan, STEP_BIT(MR_VERB_REMOVE), STEP_ANY);
         const MrManifest *wanted;
 
-        for (size_t i = 0; (wanted = mr_manifests_at(desire->wanted, i)); i++)
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (plan_at(plan, i)->verb == MR_VERB_REMOVE)
+                        plan_hold_step(plan, i, waits);
+        for (size_t i = 0; may_write && (wanted = mr_manifests_at(desire->wanted, i)); i++) {
+                const bool exists =
+                        mr_manifests_find(desire->found, wanted->kind, wanted->ns, wanted->name);
                 if (wanted->carrier == MR_CARRIER_SYSTEM && !wanted->pending &&
-                    !mr_manifests_find(desire->found, wanted->kind, wanted->ns, wanted->name))
+                    (!exists || wanted->is_secret))
                         plan_add(plan,
-                                 (Step){.verb = MR_VERB_CREATE,
+                                 (Step){.verb = exists ? MR_VERB_UPDATE : MR_VERB_CREATE,
                                         .manifest = wanted,
                                         .ns = wanted->ns,
                                         .subject = diff_subject(plan_arena(plan), wanted),
                                         .reason = "clients need it while the deletion waits"});
+        }
 }
 
 static const char *hold_for_approval(Tenant *tenant, const Desire *desire, const MrFacts *facts,
@@ -221,8 +207,6 @@ static const char *hold_for_approval(Tenant *tenant, const Desire *desire, const
                 if (tenant->is_deleted)
                         workqueue_add_after(tenant->tracked, SEC);
         }
-        if (tenant->is_deleted && plan_has_ready(plan, STEP_BIT(MR_VERB_REMOVE), STEP_ANY))
-                add_missing(desire, plan);
         if (tenant->is_deleted)
                 hold_removals(desire, waits, plan);
         else

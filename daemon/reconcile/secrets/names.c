@@ -118,39 +118,43 @@ static const char *host_with_tls(MrArena *arena, const MrTree *settings, char *e
         return normal ? host : NULL;
 }
 
-MrStrings names_given_up(const Loading *loading, const char *node) {
+/* The hosts that a running node advertises for TLS. With a `file`, only where it presents that. */
+static MrStrings advertised_hosts(const Loading *loading, const char *node, const MrFile *file) {
+        MrArena *arena = loading->arena;
         const MrNodeFact *fact = mr_facts_node(loading->facts, node);
         const MrTree *settings = fact ? fact->settings : NULL;
-        char *rest = mr_arena_strdup(loading->arena,
-                                     mr_tree_get_string(settings, "advertised.listeners"));
+        char *rest = mr_arena_strdup(arena, mr_tree_get_string(settings, "advertised.listeners"));
+        MrStrings hosts = {};
+
+        for (char *listener; (listener = strsep(&rest, ","));) {
+                const char *host = host_with_tls(arena, settings, listener);
+                for (char *c = listener; *c; c++)
+                        *c = (char) tolower((unsigned char) *c);
+                const char *key =
+                        mr_arena_strf(arena, "listener.name.%s.ssl.keystore.location", listener);
+                if (host && (!file || mr_ends_with(mr_tree_get_string(settings, key) ?: "",
+                                                   mr_arena_strf(arena, "/%s", file->name))))
+                        mr_strings_add(arena, &hosts, host);
+        }
+        return hosts;
+}
+
+MrStrings names_given_up(const Loading *loading, const char *node) {
+        const MrStrings hosts = advertised_hosts(loading, node, NULL);
         MrStrings names = {};
 
-        while (rest) {
-                const char *host = host_with_tls(loading->arena, settings, strsep(&rest, ","));
-                if (host && !will_advertise(loading, node, host))
-                        mr_strings_add(loading->arena, &names, host);
-        }
+        for (size_t i = 0; i < hosts.n; i++)
+                if (!will_advertise(loading, node, hosts.items[i]))
+                        mr_strings_add(loading->arena, &names, hosts.items[i]);
         return names;
 }
 
 MrPairs names_served_by(const Loading *loading, const MrFile *file) {
-        const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
-        const MrTree *settings = fact ? fact->settings : NULL;
-        const char *suffix = mr_arena_strf(loading->arena, "/%s", file->name);
-        char *rest = mr_arena_strdup(loading->arena,
-                                     mr_tree_get_string(settings, "advertised.listeners"));
+        const MrStrings hosts = advertised_hosts(loading, file->node, file);
         MrPairs names = {};
 
-        while (rest) {
-                char *listener = strsep(&rest, ",");
-                const char *host = host_with_tls(loading->arena, settings, listener);
-                for (char *c = listener; *c; c++)
-                        *c = (char) tolower((unsigned char) *c);
-                const char *key = mr_arena_strf(loading->arena,
-                                                "listener.name.%s.ssl.keystore.location", listener);
-                if (host && mr_ends_with(mr_tree_get_string(settings, key) ?: "", suffix))
-                        mr_pairs_set(loading->arena, &names, host, host);
-        }
+        for (size_t i = 0; i < hosts.n; i++)
+                mr_pairs_set(loading->arena, &names, hosts.items[i], hosts.items[i]);
         return names;
 }
 

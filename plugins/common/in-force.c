@@ -27,6 +27,14 @@ bool in_force_next(const MrFacts *facts, const MrResource *kafka, InForce *one) 
         return false;
 }
 
+const char *listener_key(MrArena *arena, const char *id, const char *key) {
+        char *lower = mr_arena_strdup(arena, id);
+
+        for (char *c = lower; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
+        return mr_arena_strf(arena, "listener.name.%s.%s", lower, key);
+}
+
 const char *in_force_listener_origin(const MrTree *settings, const char *id) {
         for (size_t i = mr_tree_place(settings, IN_FORCE_KEPT);
              i < mr_tree_size(settings) && mr_starts_with(mr_tree_key(settings, i), IN_FORCE_KEPT);
@@ -51,11 +59,8 @@ const char *in_force_listener_id(MrArena *arena, const MrTree *settings, int64_t
 
 static const char *listener_option(MrArena *arena, const InForce *broker, const char *id,
                                    const char *option) {
-        char *key = mr_arena_strf(arena, "listener.name.%s.%s", id, option);
+        const char *value = in_force_get(broker, listener_key(arena, id, option));
 
-        for (char *c = key; *c; c++)
-                *c = (char) tolower((unsigned char) *c);
-        const char *value = in_force_get(broker, key);
         return value && !strstr(value, "${") ? value : NULL;
 }
 

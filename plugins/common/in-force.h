@@ -32,6 +32,8 @@ static inline const char *in_force_get(const InForce *one, const char *key) {
  * has a setting such as "listener.kept.SASL-9302" with the value "SCRAM-9300". */
 #define IN_FORCE_KEPT "listener.kept."
 
+/* "listener.name.plain-9092.KEY" */
+const char *listener_key(MrArena *arena, const char *id, const char *key);
 /* Returns NAME-PORT of the listener that Kafka calls `id`. */
 const char *in_force_listener_origin(const MrTree *settings, const char *id);
 /* What Kafka calls the listener with this port in the spec. NULL if the broker has none. */

@@ -34,14 +34,6 @@ const char *listener_id(MrArena *arena, const Listener *listener) {
         return id;
 }
 
-const char *listener_key(MrArena *arena, const char *id, const char *key) {
-        char *lower = mr_arena_strdup(arena, id);
-
-        for (char *c = lower; *c; c++)
-                *c = (char) tolower((unsigned char) *c);
-        return mr_arena_strf(arena, "listener.name.%s.%s", lower, key);
-}
-
 bool listener_has(const Listener *listener, AuthenticationType type) {
         return listener->authentication && listener->authentication->type == (int) type;
 }

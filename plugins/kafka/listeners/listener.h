@@ -3,14 +3,13 @@
 /* What a listener of the spec means for one broker: where it listens, what it advertises, and which
  * names its certificate needs. */
 
+#include "plugins/common/in-force.h"
 #include "plugins/kafka/cluster/cluster.h"
 
 /* "tcp-clients", "tcp-external" … */
 const char *listener_endpoint(MrArena *arena, const Listener *listener);
 /* "PLAIN-9092", or the name that it has kept; see ids.h */
 const char *listener_id(MrArena *arena, const Listener *listener);
-/* "listener.name.plain-9092.KEY" */
-const char *listener_key(MrArena *arena, const char *id, const char *key);
 bool listener_has(const Listener *listener, AuthenticationType type);
 bool listener_is_anonymous(const Listener *listener); /* it asks for no login */
 /* "none", or the type of its authentication */

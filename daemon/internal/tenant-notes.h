@@ -3,6 +3,7 @@
 /* What a cluster and its tenants tell each other, where the nodes and the entities must change in a
  * certain order. The core only carries the texts, and keeps none over a restart. */
 
+#include "facts.h"
 #include "part.h"
 
 /* For a cluster, mr_facts_stored() has {TENANT'S KEY: note}. */
@@ -35,6 +36,7 @@ typedef struct MrNotes {
         /* Of a tenant: */
         const char *note;
         const char *kept_access; /* a deletion says this instead of a loss of rights; may be NULL */
+        MrStrings unwritten; /* subjects that its cluster must not change before it is written */
 
         /* Of a cluster: */
         const MrTree *notice; /* a change queues the tenants that are not settled */
@@ -46,3 +48,29 @@ typedef struct MrNotes {
 } MrNotes;
 
 MrNotes *mr_parts_notes(MrParts *parts);
+
+/* --- The resources of one commit arrive one by one and in any order, unless `millctl apply` brings
+ * them. The core tells operands what may still be on its way. */
+
+#define MR_ARRIVAL_FACT "arrival"
+#define MR_ARRIVAL_SEC 30
+
+typedef struct MrArrival {
+        /* What is left of MR_ARRIVAL_SEC since the last edit of the resource or of its cluster. The
+         * clock is monotonic, and a new daemon starts it again. */
+        int64_t seconds;
+        /* For a tenant: */
+        bool is_cluster_refused; /* the cluster's newest spec is not the one in the facts */
+        /* For a cluster. The strings are keys of tenants. */
+        const char *unplanned;   /* one that had no pass over the newest specs; may be NULL */
+        const MrTree *unwritten; /* a map from their unwritten subjects; may be NULL */
+} MrArrival;
+
+/* All is zero in a pass without a daemon. */
+MrArrival mr_arrival(const MrFacts *facts);
+
+/* Warns that `first` must arrive before `second`. `harm` is a clause: "messages are deleted". Only
+ * `plan --before` and the preview of an edited cluster show it, because both have arrived in any
+ * other pass. */
+void mr_arrives_first(MrParts *parts, const MrFacts *facts, const MrResource *first,
+                      const MrResource *second, const char *harm);

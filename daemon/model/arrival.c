@@ -1,4 +1,4 @@
-#include "internal/arrival.h"
+#include "internal/tenant-notes.h"
 
 #include "internal/assumed.h"
 #include "sdk/loss.h"

@@ -11,7 +11,6 @@
 #include "awaited.h"
 #include "core-work.h"
 #include "drains.h"
-#include "internal/arrival.h"
 #include "internal/certificates.h"
 #include "internal/reach.h"
 #include "internal/sharing.h"
@@ -70,7 +69,6 @@ struct MrParts {
         WorkList *work;
         MrShared shared;
         MrNotes tenant_notes;
-        MrStrings unwritten;
         bool guards_drains;
         Drain *drains;
 };
@@ -132,10 +130,6 @@ MrShared *mr_parts_shared(MrParts *parts) {
 
 MrNotes *mr_parts_notes(MrParts *parts) {
         return &parts->tenant_notes;
-}
-
-MrStrings *mr_parts_unwritten(MrParts *parts) {
-        return &parts->unwritten;
 }
 
 MrParts *mr_parts_free(MrParts *parts) {

@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "internal/arrival.h"
+#include "internal/tenant-notes.h"
 #include "plugins/common/in-force.h"
 #include "spelling.h"
 

@@ -23,7 +23,7 @@ typedef struct Tenant Tenant;
 typedef struct TrackedArrival {
         int64_t generation; /* of the last edit that a pass has seen */
         Deadline end;       /* of the time for the rest of that commit */
-        MrTree *unwritten;  /* the set of mr_parts_unwritten(); may be NULL */
+        MrTree *unwritten;  /* the set of MrNotes.unwritten; may be NULL */
         bool is_unplanned;  /* a tenant that had no pass over the newest specs */
 } TrackedArrival;
 

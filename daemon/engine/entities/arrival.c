@@ -1,6 +1,6 @@
 #include "arrival.h"
 
-#include "internal/arrival.h"
+#include "internal/tenant-notes.h"
 #include "model/annotations.h"
 #include "model/facts-stored.h"
 #include "model/facts.h"
@@ -107,7 +107,7 @@ void arrival_add_facts(Tenants *tenants, Tracked *tracked, MrFacts *facts) {
 }
 
 void arrival_note_pass(Tracked *tracked, const Desire *desire) {
-        const MrStrings *subjects = mr_parts_unwritten(desire->parts);
+        const MrStrings *subjects = &mr_parts_notes(desire->parts)->unwritten;
 
         mr_tree_free(tracked->arrival.unwritten);
         tracked->arrival.unwritten = subjects->n > 0 ? mr_tree_new_map() : NULL;

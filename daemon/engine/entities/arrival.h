@@ -1,6 +1,6 @@
 #pragma once
 
-/* Makes the fact of internal/arrival.h. All of it is only in memory. */
+/* Makes MR_ARRIVAL_FACT of internal/tenant-notes.h. All of it is only in memory. */
 
 #include "entities.h"
 

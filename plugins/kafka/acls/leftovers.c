@@ -104,7 +104,7 @@ static bool remove_one(const KafkaCluster *cluster, const MrTree *listed, const 
         return true;
 }
 
-/* Whoever turns ACLs on may not know what Kafka has kept from an earlier time. */
+/* The administrator may not know which ACLs Kafka has kept from an earlier time. */
 static void name_unasked(const KafkaCluster *cluster, const MrTree *listed, const MrTree *removed,
                          MrDesired *out) {
         const AclRollout *rollout = cluster->acls;

@@ -101,8 +101,8 @@ static Demotion hold_demotions(const KafkaCluster *cluster, MrHealth *health) {
         return all;
 }
 
-/* They wait as soon as ACLs can change without them. So old ACLs are gone before the last broker
- * enforces them, unless that is the active controller of KRaft. */
+/* Brokers without an authorizer wait as soon as ACLs can change without them. So old ACLs are gone
+ * before the last broker enforces them, unless that is the active controller of KRaft. */
 static void hold_open_brokers(const KafkaCluster *cluster, const char *waits, MrHealth *health) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);

@@ -1,6 +1,6 @@
 /* A node stops giving a user all rights only when Kafka has that user's ACLs.
  *
- * Kafka stores no ACL before nodes run an authorizer, and such a node refuses everyone without one.
+ * Kafka stores no ACL before nodes run an authorizer, and such a node refuses a client without one.
  * So in a first roll, the users with rules are temporary super users. A second roll takes that list
  * out again. Only the nodes' files have the list, so they also tell how far the change is. */
 
@@ -122,7 +122,7 @@ static bool may_be_listed(const char *principal) {
                (unsigned char) principal[strlen(principal) - 1] > ' ';
 }
 
-/* NULL if nobody needs it. */
+/* Returns NULL if no user needs the list. */
 static const char *make_list(const KafkaCluster *cluster, const AclRollout *rollout) {
         const MrTree *users = rollout_either(cluster, rollout->users[ACLS_WAITING], rollout->stuck);
         const size_t share = ALL_LISTS_MAX / (cluster->n_nodes ?: 1),

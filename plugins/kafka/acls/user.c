@@ -2,7 +2,6 @@
 
 #include "plugins/kafka/user/user.h"
 
-#include "internal/arrival.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "rights.h"

@@ -8,7 +8,6 @@
 
 #include <string.h>
 
-#include "internal/arrival.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "overrides.h"

@@ -9,7 +9,7 @@
 #include "plugins/kafka/cluster/cluster.h"
 #include "retention.h"
 
-/* The subject in mr_parts_unwritten() of all options of retention.h, which take effect only
+/* The subject in MrNotes.unwritten of all options of retention.h, which take effect only
  * together. Any other default has its topic_key. */
 #define DEFAULTS_RETENTION "retention"
 #define DEFAULTS_REASON "TopicDefault"

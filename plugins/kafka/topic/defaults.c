@@ -6,8 +6,8 @@
 
 #include <string.h>
 
-#include "internal/arrival.h"
 #include "internal/assumed.h"
+#include "internal/tenant-notes.h"
 #include "internal/tenants.h"
 #include "plugins/kafka/config/defaults.h"
 #include "plugins/kafka/config/minimum.h"
@@ -228,7 +228,7 @@ typedef struct Survey {
         MrStrings held;
         const Value *cause; /* its default must reach the brokers first; may be NULL */
         const Value *needs; /* its default must not change yet; may be NULL */
-        MrStrings needed;   /* for mr_parts_unwritten() */
+        MrStrings needed;   /* for MrNotes.unwritten */
         bool is_early;      /* the rest of the commit may still arrive */
 } Survey;
 
@@ -308,7 +308,7 @@ static const char *harm_of(const Value *value) {
 void topic_need_defaults(const Topic *topic, const TopicChange *change) {
         const Survey survey = survey_of(change, topic->arena);
 
-        *mr_parts_unwritten(topic->out->parts) = survey.needed;
+        mr_parts_notes(topic->out->parts)->unwritten = survey.needed;
         if (survey.needs)
                 mr_arrives_first(topic->out->parts, topic->facts, topic->resource,
                                  topic->policy.kafka, harm_of(survey.needs));

@@ -319,6 +319,8 @@ static void a_certificate_is_renewed_while_another_is_missing(void **state) {
 
 /* --- certificates while an input is missing */
 
+#define CLOSED_WINDOW "metadata: {annotations: {millrace.io/roll-windows: '* * * ? * * 2199'}}"
+
 static void pass_days(Case *c, uint64_t days) {
         c->slip.sim->now += days * 86400 * SIM_SEC;
         sim_kick(c->slip.sim);
@@ -382,6 +384,32 @@ static void certificates_reach_all_pods_while_a_quota_holds_a_restart(void **sta
         sim_run(sim, 300 * SIM_SEC);
         for (size_t i = 0; i < MR_ELEMENTS(nodes); i++)
                 assert_string_not_equal(secret_of(c, nodes[i]), before[i]);
+}
+
+static void a_renewal_alone_leaves_a_pod_nothing_to_wait_for(void **state) {
+        Case *c = *state;
+
+        add_cluster(c);
+        const char *first = pod_text(c, "metadata.uid");
+        sim_patch(c->slip.sim, "Kafka", "c", CLOSED_WINDOW);
+        pass_days(c, 351);
+        assert_string_not_equal(pod_text(c, "metadata.uid"), first);
+        settle(c, "Kafka", "c");
+}
+
+/* The path of this edit has the same word as the path of the node's own fingerprint. */
+static void a_renewal_takes_no_edit_through_a_closed_window(void **state) {
+        Case *c = *state;
+
+        add_cluster(c);
+        const char *first = pod_text(c, "metadata.uid"),
+                   *resources = pod_text(c, "spec.containers[0].resources");
+        sim_patch(c->slip.sim, "Kafka", "c", CLOSED_WINDOW);
+        sim_patch(c->slip.sim, "KafkaNodePool", "p",
+                  "spec: {resources: {limits: {example.org/fingerprint-reader: 1}}}");
+        pass_days(c, 351);
+        assert_string_not_equal(pod_text(c, "metadata.uid"), first);
+        assert_string_equal(pod_text(c, "spec.containers[0].resources"), resources);
 }
 
 static void a_pod_that_could_not_start_again_keeps_running(void **state) {
@@ -523,6 +551,8 @@ int main(void) {
         ADD(&tests, a_certificate_is_renewed_while_another_is_missing, true);
         ADD(&tests, a_pod_restarts_as_it_is_for_its_certificate, true);
         ADD(&tests, certificates_reach_all_pods_while_a_quota_holds_a_restart, true);
+        ADD(&tests, a_renewal_alone_leaves_a_pod_nothing_to_wait_for, true);
+        ADD(&tests, a_renewal_takes_no_edit_through_a_closed_window, true);
         ADD(&tests, a_pod_that_could_not_start_again_keeps_running, true);
         ADD(&tests, workers_restart_as_they_are_for_their_certificate, false);
         ADD(&tests, workers_restart_as_they_are_for_their_certificate, true);

@@ -121,12 +121,6 @@ static bool must_wait(const Order *order, const Step *step) {
         return !has_former || !is_other_certificate(input, object);
 }
 
-static bool has_file(const MrManifest *object, const MrFile *file) {
-        return mr_streq(object->node, file->node) &&
-               (mr_streq(mr_below(object->name, file->node), file->name) ||
-                mr_tree_get(mr_tree_get(object->body, "digests"), file->name));
-}
-
 /* The Secret with a user's certificate may arrive before the spec with its new names. */
 static void keep_certificate(Order *order, const MrFile *file) {
         const Loading loading = renew_loading(order->input, order->plan);
@@ -134,7 +128,7 @@ static void keep_certificate(Order *order, const MrFile *file) {
         for (size_t i = 0; i < plan_size(order->plan); i++) {
                 const Step *step = plan_at(order->plan, i);
                 const char *name =
-                        step->manifest && !step->is_gated && has_file(step->manifest, file)
+                        step->manifest && !step->is_gated && renew_has_file(step->manifest, file)
                                 ? renewal_loses_name(&loading, file)
                                 : NULL;
                 if (name)

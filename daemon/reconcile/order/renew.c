@@ -1,7 +1,5 @@
 #include "renew.h"
 
-#include <string.h>
-
 #include "gates.h"
 #include "internal/certificates.h"
 #include "internal/observed.h"
@@ -26,17 +24,21 @@ Loading renew_loading(const PlanInput *input, Plan *plan) {
 
 /* --- files */
 
+bool renew_has_file(const MrManifest *object, const MrFile *file) {
+        return mr_streq(object->node, file->node) &&
+               (mr_streq(mr_below(object->name, file->node), file->name) ||
+                mr_tree_get(mr_tree_get(object->body, "digests"), file->name));
+}
+
 typedef bool (*FileFilter)(const Loading *loading, const MrFile *file);
 
 /* The values of the chosen files in an object that holds several. The caller frees the map. */
 static MrTree *values_in(const Loading *loading, const Change *change, FileFilter is_chosen) {
-        const MrTree *digests = mr_tree_get(change->found->body, "digests");
         MrTree *values = mr_tree_new_map();
         const char *text;
 
         PART_EACH (part, loading->parts, MR_PART_FILE)
-                if (mr_streq(part->file.node, change->node) &&
-                    mr_tree_get(digests, part->file.name) && is_chosen(loading, &part->file) &&
+                if (renew_has_file(change->found, &part->file) && is_chosen(loading, &part->file) &&
                     reference_text(part->file.content, loading->wanted, loading->facts,
                                    loading->arena, &text, NULL) == 0)
                         mr_tree_set_string(values, part->file.name, text);
@@ -74,8 +76,7 @@ static const MrManifest *with_files(Order *order, const Change *change, FileFilt
         if (!change->wanted->is_file)
                 return change->wanted->is_secret ? join_values(order, change, is_chosen) : NULL;
         PART_EACH (part, loading.parts, MR_PART_FILE)
-                if (!change->pending &&
-                    mr_streq(mr_below(change->wanted->name, part->file.node), part->file.name) &&
+                if (!change->pending && renew_has_file(change->wanted, &part->file) &&
                     is_chosen(&loading, &part->file))
                         return plan_manifest(order->plan, change->wanted,
                                              mr_tree_copy(change->wanted->body));
@@ -206,20 +207,29 @@ const char *renew_reason(const Order *order, const MrNodeWanted *wanted) {
                              renewal.file);
 }
 
-static void count_difference(const char *path, const MrTree *a _unused_, const MrTree *b _unused_,
-                             void *userdata) {
-        *(size_t *) userdata += !strstr(path, "fingerprint");
+typedef struct Differences {
+        const char *fingerprint;
+        size_t n;
+} Differences;
+
+/* A new certificate changes the node's fingerprint, wherever a platform keeps that. */
+static void count_difference(const char *path _unused_, const MrTree *found _unused_,
+                             const MrTree *wanted, void *userdata) {
+        Differences *others = userdata;
+
+        others->n += !mr_streq(mr_tree_string(wanted), others->fingerprint);
 }
 
-static bool is_only_renewed(Order *order, const Change *change, const char *note) {
+static bool is_only_renewed(Order *order, const Change *change, const char *note,
+                            const char *fingerprint) {
         _cleanup_(mr_tree_freep) MrTree *body = with_note(order, change, note);
         const MrManifest *object = body ? NULL : with_files(order, change, renewal_takes);
-        size_t n = 0;
+        Differences others = {fingerprint};
 
         if (!body && !object)
                 return false;
-        mr_tree_diff(body ?: object->body, change->wanted->body, count_difference, &n);
-        return n == 0;
+        mr_tree_diff(body ?: object->body, change->wanted->body, count_difference, &others);
+        return others.n == 0;
 }
 
 bool renew_is_all(Order *order, const MrNodeWanted *wanted) {
@@ -228,7 +238,8 @@ bool renew_is_all(Order *order, const MrNodeWanted *wanted) {
 
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
-                if (mr_streq(change->node, wanted->node) && !is_only_renewed(order, change, note))
+                if (mr_streq(change->node, wanted->node) &&
+                    !is_only_renewed(order, change, note, wanted->fingerprint))
                         return false;
         }
         return wanted->fingerprint && !wanted->pending;

@@ -12,6 +12,8 @@
 #include "reconcile/renewal.h"
 
 Loading renew_loading(const PlanInput *input, Plan *plan);
+/* Whether the object is this file, or holds it among several. */
+bool renew_has_file(const MrManifest *object, const MrFile *file);
 /* Why a restart with the present configuration would do harm, or NULL. */
 const char *renew_obstacle(const PlanInput *input, const Loading *loading, const char *node,
                            const Renewal *renewal);

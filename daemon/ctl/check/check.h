@@ -62,7 +62,7 @@ void check_network(Check *check); /* names, ports, firewall */
 void check_clock(Check *check);
 void check_namespaces(Check *check); /* user namespaces */
 void check_isolation(Check *check);  /* of nodes from each other */
-void check_logins(Check *check);     /* the shell of millrace-remote, root's login and sudo */
+void check_logins(Check *check); /* the shell and key of millrace-remote, root's login and sudo */
 
 /* Whether sshd can run a forced command through this login shell. */
 bool check_shell_runs_commands(const char *shell);

@@ -539,6 +539,44 @@ static void the_daemon_must_be_able_to_use_its_own_files(void **state) {
         }
 }
 
+static void sshd_must_accept_the_file_with_the_daemons_key(void **state) {
+        static const struct {
+                const char *path;
+                mode_t bad, good;
+                const char *remedy;
+        } modes[] = {
+                {"/etc/ssh/millrace_authorized_keys", 0600, 0644, "chmod 0644"},
+                {"/etc/ssh/millrace_authorized_keys", 0640, 0444, "chmod 0644"},
+                {"/etc/ssh/millrace_authorized_keys", 0664, 0644, "chmod 0644"},
+                {"/etc/ssh", 0700, 0711, "chmod 0755 /etc/ssh"},
+                {"/etc/ssh", 0775, 0755, "chmod 0755 /etc/ssh"},
+        };
+        Host *host = *state;
+
+        put(host, modes[0].path, "a key\n");
+        for (size_t i = 0; i < MR_ELEMENTS(modes); i++) {
+                _cleanup_free_ char *full = mr_strf("%s%s", host->root, modes[i].path);
+                assert_int_equal(chmod(full, modes[i].bad), 0);
+                expect_advice(host, "sshd refuses the control host", modes[i].remedy);
+                assert_int_equal(level_of(host, "sshd refuses the control host"), CHECK_FAIL);
+                assert_int_equal(chmod(full, modes[i].good), 0);
+                expect_advice(host, "sshd refuses the control host", NULL);
+        }
+}
+
+/* 'sysctl --system' would otherwise lower the limit under running brokers. */
+static void the_advised_map_count_is_the_one_that_a_node_sets(void **state) {
+        _cleanup_free_ char *unit = check_read(&(Check){.root = getenv("MILLRACE_SOURCE")},
+                                               "/units/millrace-sysctl.service");
+        const char *writes = strstr(unit ?: "", "|| echo ");
+
+        assert_non_null(writes);
+        _cleanup_free_ char *setting =
+                mr_strf("vm.max_map_count=%ld ", strtol(writes + strlen("|| echo "), NULL, 10));
+        put(*state, "/proc/sys/vm/max_map_count", "65530\n");
+        expect_advice(*state, "vm.max_map_count is 65530", setting);
+}
+
 static void what_cannot_be_read_is_said(void **state) {
         Host *host = *state;
         Check empty = {.root = "/tmp/there-is-no-such-host", .data = "/data"};
@@ -575,6 +613,8 @@ int main(void) {
                 TEST(an_old_systemd_is_told_the_release_of_rhel),
                 TEST(nodes_must_be_able_to_read_kafka),
                 TEST(the_daemon_must_be_able_to_use_its_own_files),
+                TEST(sshd_must_accept_the_file_with_the_daemons_key),
+                TEST(the_advised_map_count_is_the_one_that_a_node_sets),
                 TEST(what_cannot_be_read_is_said),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);

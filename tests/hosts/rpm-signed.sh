@@ -51,6 +51,11 @@ check "millrace-repack returns the signed RPM, not an unsigned copy" repack_give
 set_up "the unsigned package" h1 rpm --force-debian -U --force --nodeps /srv/millrace-0.rpm
 check "millctl check warns of an unsigned package" contains "WARN  dnf wants signed packages" < <(h1 millctl check)
 
+h1 sh -c 'echo "address: edited" >>/etc/millrace/hostd.yaml; install -D /dev/null /etc/systemd/system/kafka@a.service.d/50-millrace.conf'
+check "dnf removes the package from a host with a node" h1 dnf -y -q remove --noautoremove millrace
+check "the package is installed again" enrol "$signed"
+check "the edited hostd.yaml is in force after a removal and an installation" h1 grep -x "address: edited" /etc/millrace/hostd.yaml
+
 h1 rm /etc/os-release
 printf '%s\n' 'ID="rhel"' 'VERSION_ID="9.6"' >"$root/etc/os-release"
 for name in curl curl-minimal; do

@@ -184,7 +184,7 @@ h1 systemctl start millraced
 check "the RPM is removed" rpm_there -e millrace
 check "removing the RPM stops the daemon" same inactive "$(h1 systemctl is-active millraced || true)"
 check "removing the RPM leaves the nodes running" same "$before" "$(node_pids)"
-check "removing the RPM keeps changed settings as hostd.yaml.rpmsave" there /etc/millrace/hostd.yaml.rpmsave
+check "removing the RPM keeps the settings of a host with nodes" h1 grep -q "^distributions:" /etc/millrace/hostd.yaml
 check "removing the RPM keeps the launcher of the nodes" there /usr/libexec/millrace/millrace-launch
 check "removing the RPM keeps the state database" there /var/lib/millrace/state.db
 check "removing the RPM keeps the data of claims" there /var/lib/millrace-data/data-my-cluster-kafka-0/data

@@ -16,6 +16,7 @@ typedef struct Adding {
         MrTree *zones; /* list: empty, or one for each machine */
         MrTree *hosts; /* those that exist, and those that this command will write */
         char *key;
+        int64_t term;
         HostPackage package;
         Newcomer *all;
         size_t n;
@@ -112,7 +113,8 @@ static int newcomer_check(Adding *adding, size_t i, MrError *err) {
         if (r >= 0)
                 r = login_facts(&one->login, &one->facts, err);
         if (r >= 0 && adding->ctl->options.with_nodes)
-                mr_tree_remove(one->facts, "has_nodes");
+                mr_tree_remove(one->facts, "nodes");
+        one->is_ours = host_is_ours(one->facts, adding->key, adding->term);
         if (r >= 0)
                 r = newcomer_identify(one, adding->hosts, adding->replaces, err);
         if (adding->replaces && one->is_known)
@@ -228,7 +230,7 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
         if (r >= 0 && replaces && host_answers(mr_tree_get(adding.hosts, logins[0])))
                 return spare_assign(ctl, adding.hosts, logins[0], replaces, err);
         if (r >= 0)
-                r = brain_need(&adding.key, err);
+                r = brain_need(&adding.key, &adding.term, err);
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_check(&adding, i, err);
         if (r >= 0 && replaces && adding.all[0].is_known)

@@ -134,7 +134,18 @@ static int files_create(const Folder *folder, const MrBuf *private, const MrBuf 
         return r < 0 ? r : identity_write(folder, 1, err);
 }
 
-int brain_need(char **ret_key, MrError *err) {
+/* 0 if the identity cannot be read. */
+static int64_t term_read(const Folder *folder) {
+        _cleanup_buf_ MrBuf text = {};
+        _cleanup_(mr_tree_freep) MrTree *identity =
+                folder_read(folder, CONTROL_IDENTITY, &text, NULL) < 0
+                        ? NULL
+                        : mr_json_parse(mr_buf_text(&text));
+
+        return mr_tree_get_int(identity, "term", 0);
+}
+
+int brain_need(char **ret_key, int64_t *ret_term, MrError *err) {
         _cleanup_(mr_buf_wipe) MrBuf private = {}, public = {}, kept = {};
         _cleanup_folder_ Folder folder = FOLDER_INIT;
 
@@ -153,6 +164,8 @@ int brain_need(char **ret_key, MrError *err) {
                                "%s/key.pub is damaged; restore it with 'millctl restore'",
                                folder.path);
         *ret_key = mr_strndup(kept.data, kept.size - strlen(" millrace\n"));
+        if (ret_term)
+                *ret_term = term_read(&folder);
         return 0;
 }
 

@@ -7,8 +7,8 @@
 #include "sdk/tree.h"
 
 /* Creates the files that are missing, and gives the public key as "TYPE BASE64". The caller frees
- * it. */
-int brain_need(char **ret_key, MrError *err) _must_check_;
+ * it. `ret_term` may be NULL. */
+int brain_need(char **ret_key, int64_t *ret_term, MrError *err) _must_check_;
 
 /* Whether this file of a backup is one of them. */
 bool brain_has_file(const BackupFile *file);

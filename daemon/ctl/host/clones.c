@@ -6,6 +6,7 @@
 
 #include "ctl/check/check.h"
 #include "ctl/host/hosts.h"
+#include "kafka/trees.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -60,7 +61,7 @@ static bool is_same_machine(const Newcomer *one, const MrTree *host) {
 
 /* Whether it was copied from a machine that millrace had begun to use. */
 static bool was_in_use(const Newcomer *one) {
-        return fact(one, "has_nodes") || fact(one, "brain");
+        return fact(one, "nodes") || fact(one, "brain");
 }
 
 static int id_check(Newcomer *one, const MrTree *hosts, MrError *err) {
@@ -99,7 +100,7 @@ static void name_number(Newcomer *one, const MrTree *hosts) {
 static int name_check(Newcomer *one, const MrTree *hosts, const char *replaces, MrError *err) {
         const char *user = one->login.user, *host = one->login.host;
 
-        if (replaces && !one->is_named && !one->is_known)
+        if ((replaces || one->is_ours) && !one->is_named && !one->is_known)
                 name_number(one, hosts);
         if (one->is_known || !mr_tree_get(hosts, one->name))
                 return 0;
@@ -110,7 +111,7 @@ static int name_check(Newcomer *one, const MrTree *hosts, const char *replaces, 
 }
 
 int host_nodes_check(const MrTree *facts, const char *host, MrError *err) {
-        if (!mr_tree_get(facts, "has_nodes"))
+        if (!mr_tree_get(facts, "nodes"))
                 return 0;
         return mr_fail(
                 err, MR_INVALID, NULL,
@@ -118,6 +119,52 @@ int host_nodes_check(const MrTree *facts, const char *host, MrError *err) {
                 ". Only if it is the original, and its control host is lost, add --with-nodes, and "
                 "adopt them",
                 host);
+}
+
+bool host_is_copy(const MrTree *facts) {
+        const char *then = mr_tree_get_string(facts, "authorized_on");
+
+        return then && !mr_streq(then, mr_tree_get_string(facts, "machine_id"));
+}
+
+/* Up to 0.7, a host did not record its machine id. Such a host counts only if it has not heard of
+ * the last restore. */
+bool host_is_ours(const MrTree *facts, const char *key, int64_t term) {
+        const char *seen = mr_tree_get_string(facts, "term");
+        int64_t seen_term;
+
+        if (!seen || mr_parse_int(seen, &seen_term) < 0 ||
+            !mr_streq(mr_tree_get_string(facts, "authorized"), key))
+                return false;
+        return mr_tree_get(facts, "authorized_on") ? !host_is_copy(facts) : seen_term < term;
+}
+
+/* A host that does not answer may have lost its nodes to this machine since the backup,
+ * unless it is this machine's successor. */
+static int own_nodes_check(const Newcomer *one, const MrTree *hosts, const char *replaces,
+                           MrError *err) {
+        _cleanup_free_ char *nodes = mr_strdup(fact(one, "nodes"));
+        const char *host = one->login.host;
+
+        for (char *rest = nodes; rest;) {
+                const char *node = strsep(&rest, " ");
+                TREE_EACH (other, hosts)
+                        if ((host_answers(other) ||
+                             mr_streq(host_text(other, "spec.replaces"), one->name)) &&
+                            mr_tree_has_string(mr_tree_find(other, "status.nodes", false), node))
+                                return mr_fail(
+                                        err, MR_INVALID, NULL,
+                                        "%s has the node %s, which is on host %s, so it is a "
+                                        "clone or was replaced; " POWER_OFF,
+                                        host, node, mr_tree_key(hosts, other_at));
+        }
+        if (nodes && replaces)
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "%s has nodes of this millraced already, which must keep their data; "
+                        "run 'millctl host add %s@%s'",
+                        host, one->login.user, host);
+        return 0;
 }
 
 int host_brain_check(const MrTree *facts, const char *key, const char *host, MrError *err) {
@@ -161,5 +208,6 @@ int newcomer_identify(Newcomer *one, const MrTree *hosts, const char *replaces, 
         r = name_check(one, hosts, replaces, err);
         if (r < 0 || one->is_known || has_id(one, "machine_id", sd_id128_get_machine))
                 return r;
-        return host_nodes_check(one->facts, one->login.host, err);
+        return one->is_ours ? own_nodes_check(one, hosts, replaces, err)
+                            : host_nodes_check(one->facts, one->login.host, err);
 }

@@ -94,7 +94,14 @@ typedef struct Newcomer {
         int64_t port;
         MrTree *facts;
         bool is_known; /* it has a Host already */
+        bool is_ours;  /* see host_is_ours() */
 } Newcomer;
+
+/* Whether the machine has another id than when it got the daemon's key. */
+bool host_is_copy(const MrTree *facts);
+/* Whether the daemon with this key and term has managed this very machine. An old backup may lack
+ * its Host. */
+bool host_is_ours(const MrTree *facts, const char *key, int64_t term);
 
 /* Decides which Host the machine is, and refuses a clone or a name that is taken. `hosts` also has
  * the earlier machines of the same command. */
@@ -142,6 +149,8 @@ int host_drain(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_maintain(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_undrain(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_ok_to_stop(Ctl *ctl, char **words, size_t n, MrError *err);
+int host_remove(Ctl *ctl, char **words, size_t n, MrError *err);
+int host_leave(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_replace(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_upgrade(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_standby(Ctl *ctl, char **words, size_t n, MrError *err);

@@ -15,7 +15,7 @@ static int add(Ctl *ctl, char **words, size_t n, MrError *err) {
 static int invite(Ctl *ctl, char **words _unused_, size_t n _unused_, MrError *err) {
         _cleanup_free_ char *key = NULL;
 
-        int r = brain_need(&key, err);
+        int r = brain_need(&key, NULL, err);
         if (r < 0)
                 return r;
         fprintf(ctl->errors, "Install the package and sshd on the new host, and run this line "
@@ -52,54 +52,12 @@ static int join(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
         if (r >= 0)
                 r = host_shell_check(facts, here.host, err);
         /* A host that joins again keeps its nodes. */
-        if (r >= 0 && !mr_tree_get(facts, "brain") && !ctl->options.with_nodes)
+        if (r >= 0 && (!mr_tree_get(facts, "brain") || host_is_copy(facts)) &&
+            !ctl->options.with_nodes)
                 r = host_nodes_check(facts, here.host, err);
         if (r >= 0)
                 r = login_enrol(&here, "authorize", key, -1, NULL, err);
         return r < 0 ? r : document_print(ctl, facts);
-}
-
-static int leave(Ctl *ctl, char **words _unused_, size_t n _unused_, MrError *err) {
-        _cleanup_(login_done) Login here = {.is_here = true, .host = mr_strdup("this host")};
-
-        int r = login_enrol(&here, "leave", NULL, -1, NULL, err);
-        if (r >= 0)
-                fprintf(ctl->out, "No other host can manage this one now.\n");
-        return r;
-}
-
-static int empty_check(const MrTree *host, const char *name, MrError *err) {
-        const MrTree *nodes = mr_tree_find(host, "status.nodes", false);
-        _cleanup_buf_ MrBuf list = {};
-
-        for (size_t i = 0; i < mr_tree_size(nodes); i++)
-                mr_buf_printf(&list, "%s%s", i > 0 ? ", " : "",
-                              mr_tree_string(mr_tree_at(nodes, i)));
-        if (list.size == 0)
-                return 0;
-        return mr_fail(err, MR_INVALID, NULL,
-                       "%s has the nodes %s; move them with 'millctl host drain %s', or with "
-                       "'millctl host replace' if the host is lost",
-                       name, list.data, name);
-}
-
-static int remove_host(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *hosts = NULL;
-        const MrTree *host = NULL;
-
-        int r = hosts_list(ctl, &hosts, err);
-        if (r >= 0)
-                r = hosts_find(hosts, words[0], &host, err);
-        if (r >= 0)
-                r = empty_check(host, words[0], err);
-        if (r >= 0)
-                r = host_send(ctl, "DELETE", words[0], NULL, false, err);
-        if (r >= 0)
-                fprintf(ctl->out,
-                        "%s: removed; to revoke this daemon's key, run 'millctl host leave' "
-                        "there\n",
-                        words[0]);
-        return r;
 }
 
 /* Their usage and options are in ctl/subcommands.c. */
@@ -112,8 +70,8 @@ const HostCommand host_commands[] = {
         {"undrain", 1, 1, host_undrain},
         {"ok-to-stop", 1, 1, host_ok_to_stop},
         {"replace", 2, 2, host_replace},
-        {"remove", 1, 1, remove_host},
-        {"leave", 0, 0, leave},
+        {"remove", 1, 1, host_remove},
+        {"leave", 0, 0, host_leave},
         {"standby", 0, SIZE_MAX, host_standby},
         {"unstandby", 1, 1, host_unstandby},
         {"promote", 0, 1, host_promote},

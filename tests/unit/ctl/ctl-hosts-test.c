@@ -14,9 +14,15 @@
 
 #define ID_2 "22222222222222222222222222222222"
 #define ID_9 "99999999999999999999999999999999"
-#define H2                                                                                         \
-        "{\"apiVersion\": \"millrace.io/v1alpha1\", \"kind\": \"Host\", \"spec\": {\"address\": "  \
+#define H2_AND(spec)                                                                               \
+        "{\"apiVersion\": \"millrace.io/v1alpha1\", \"kind\": \"Host\", \"spec\": {" spec          \
+        "\"address\": "                                                                            \
         "\"10.0.0.2\", \"hostKey\": \"ssh-ed25519 two\", \"machineId\": \"" ID_2 "\"}, "
+
+#define H2 H2_AND("")
+#define HOST_AT(name, id)                                                                          \
+        "{apiVersion: millrace.io/v1alpha1, kind: Host, metadata: {name: " name                    \
+        "}, spec: {address: '%s', hostKey: 'ssh-ed25519 " name "', machineId: '" id "'}}\n"
 
 static void expect_login(const char *text, const char *expected) {
         _cleanup_(login_done) Login login = {};
@@ -46,14 +52,22 @@ typedef struct Case {
         const char *replaces;
         const char *result; /* "known NAME", "new NAME" or words of the error */
         const char *fact;   /* that the machine has besides; may be NULL */
+        const char *lines;  /* more facts, as the host prints them; may be NULL */
 } Case;
 
 static void expect_identity(const Case *c) {
         _cleanup_free_ char *json = mr_strf(
-                "{\"h2\": " H2 "\"metadata\": {\"name\": \"h2\", \"resourceVersion\": \"1\"}, "
-                "\"status\": {\"conditions\": [{\"type\": \"Ready\", \"reason\": \"%s\"}]}}}",
+                "{\"h2\": " H2_AND(
+                        "\"replaces\": \"h1\", ") "\"metadata\": {\"name\": \"h2\", "
+                                                  "\"resourceVersion\": \"1\"}, "
+                                                  "\"status\": {\"nodes\": [\"default/a\"], "
+                                                  "\"conditions\": [{\"type\": \"Ready\", "
+                                                  "\"reason\": \"%s\"}]}}}",
                 c->h2_state);
-        _cleanup_(mr_tree_freep) MrTree *hosts = NULL, *facts = mr_tree_new_map();
+        _cleanup_buf_ MrBuf lines = {};
+
+        mr_buf_puts(&lines, c->lines ?: "");
+        _cleanup_(mr_tree_freep) MrTree *hosts = NULL, *facts = login_pairs_read(&lines, '=');
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         Newcomer one = {.facts = facts, .port = 22};
 
@@ -65,6 +79,7 @@ static void expect_identity(const Case *c) {
         mr_tree_set_string(facts, "host_key", c->key);
         if (c->fact)
                 mr_tree_set_string(facts, c->fact, "yes");
+        one.is_ours = host_is_ours(facts, "the key", 5);
         _cleanup_free_ char *found =
                 newcomer_identify(&one, hosts, c->replaces, &err) < 0
                         ? mr_strdup(err.message)
@@ -87,15 +102,59 @@ static void a_machine_is_known_by_its_id_and_key(void **state _unused_) {
                 {"h2", ID_2, "ssh-ed25519 two", "Offline", "h2", "known h2."},
                 /* A reboot would start the nodes or the daemon of a clone again. */
                 {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, run 'rm -f /etc/machine"},
-                {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, power it off", "has_nodes"},
+                {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, power it off", "nodes"},
                 {"h9", ID_2, "ssh-ed25519 two", "Online", NULL, "clone, power it off", "brain"},
-                {"h9", ID_9, "ssh-ed25519 two", "Online", NULL, "clone; power it off", "has_nodes"},
-                {"h9", ID_9, "ssh-ed25519 nine", "Online", NULL, "clone, power it off",
-                 "has_nodes"},
+                {"h9", ID_9, "ssh-ed25519 two", "Online", NULL, "clone; power it off", "nodes"},
+                {"h9", ID_9, "ssh-ed25519 nine", "Online", NULL, "clone, power it off", "nodes"},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++)
                 expect_identity(&cases[i]);
+}
+
+#define OF_0_7(key, term) "nodes=default/b default/a\nauthorized=" key "\nterm=" term "\n"
+#define OURS(id) OF_0_7("the key", "5") "authorized_on=" id "\n"
+#define NINE(login) login, ID_9, "ssh-ed25519 nine"
+
+static void a_host_that_a_backup_lacks_is_told_from_a_clone(void **state _unused_) {
+        static const Case cases[] = {
+                {NINE("h9"), "Offline", NULL, "new h9.", NULL, OURS(ID_9)},
+                {NINE("h2"), "Offline", NULL, "new h2-2.", NULL, OURS(ID_9)},
+                {NINE("h9"), "Offline", "h2", "run 'millctl host add root@h9'", NULL, OURS(ID_9)},
+                {NINE("h9"), "Offline", NULL, "clone, power it off", NULL, OURS(ID_2)},
+                {NINE("h9"), "Online", NULL, "default/a, which is on host h2", NULL, OURS(ID_9)},
+                {NINE("h1"), "Offline", NULL, "or was replaced", NULL, OURS(ID_9)},
+                {NINE("h9"), "Offline", NULL, "new h9.", NULL, OF_0_7("the key", "4")},
+                {NINE("h9"), "Online", NULL, "which is on host h2", NULL, OF_0_7("the key", "4")},
+                {NINE("h9"), "Offline", NULL, "clone, power it off", NULL, OF_0_7("the key", "5")},
+                {NINE("h9"), "Offline", NULL, "--with-nodes", NULL, OF_0_7("another key", "4")},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++)
+                expect_identity(&cases[i]);
+}
+
+static void remove_advises_no_leave_at_the_address_of_another_host(void **state) {
+        static const struct {
+                const char *removed, *other, *words;
+        } cases[] = {
+                {"127.0.0.2", "127.0.0.2", "host new has its address"},
+                {"localhost", "127.0.0.1", "host new has its address"},
+                {"127.0.0.2", "127.0.0.3", "host leave"},
+        };
+        CtlFixture *fixture = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *both =
+                        mr_strf(HOST_AT("old", ID_2) "---\n" HOST_AT("new", ID_9), cases[i].removed,
+                                cases[i].other);
+                put(fixture, "hosts.yaml", both);
+                assert_int_equal(type(fixture, "apply -f @/hosts.yaml"), CTL_OK);
+                assert_int_equal(type(fixture, "host remove old"), CTL_OK);
+                assert_says(fixture->out, cases[i].words);
+                assert_int_equal(strstr(fixture->out, "leave") != NULL,
+                                 strstr(cases[i].words, "leave") != NULL);
+        }
 }
 
 static void commands_edit_the_resource(void **state) {
@@ -201,6 +260,8 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(logins_are_read),
                 cmocka_unit_test(a_machine_is_known_by_its_id_and_key),
+                cmocka_unit_test(a_host_that_a_backup_lacks_is_told_from_a_clone),
+                TEST(remove_advises_no_leave_at_the_address_of_another_host),
                 TEST(commands_edit_the_resource),
                 TEST(maintenance_replaces_a_drain_and_undrain_ends_it),
                 TEST(ok_to_stop_succeeds_only_on_a_fresh_yes),

@@ -10,6 +10,10 @@
 #define MR_ENTITY_SIZE "partitions"
 /* A field of a cluster's status: {NAMESPACE: {usage: {NAME: number}, limits: {NAME: number}}}. */
 #define MR_TEAMS_KEY "teams"
+/* A key in the description of a cluster: {superUsers: {PRINCIPAL: true}, allowsEveryone,
+ * lacksAuthorizer}. Each holds for at least one node. It is absent if no node's options are known.
+ */
+#define MR_PRIVILEGED_KEY "privileged"
 /* For a cluster, mr_facts_stored() has the last result of `survey`. */
 #define MR_SURVEY_FACT "team-survey"
 /* Likewise {NAMESPACE: number}: the tenants that it has had, and that its spec does not accept. */
@@ -46,6 +50,10 @@ typedef struct MrShared {
         int64_t reserved;
         /* Of a cluster with rules: a map with the options that they depend on. */
         const MrTree *options;
+        /* Likewise {NAMESPACE: text}, for team-config.h. NULL: the rules are unreadable. */
+        const MrTree *summaries;
+        /* Of any cluster: who needs no ACL; see MR_PRIVILEGED_KEY. May be NULL. */
+        const MrTree *privileged;
 } MrShared;
 
 MrShared *mr_parts_shared(MrParts *parts);

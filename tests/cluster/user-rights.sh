@@ -44,8 +44,9 @@ for kind in kafkatopic kafkauser kafkaaccess; do
         check "a team's patch of a $kind leaves its status alone" prints_nothing team "${forged[@]}" -o 'jsonpath={.status}'
 done
 rights_of() { k auth can-i --list --no-headers "--as=$1" | awk '/^[^ ]/ {print $1}' | LC_ALL=C sort; } # USER
-check "a team has rights for no other kind" same "kafkaaccesses.access.strimzi.io kafkatopics.kafka.strimzi.io kafkausers.kafka.strimzi.io secrets" \
+check "a team has rights for no other kind" same "configmaps kafkaaccesses.access.strimzi.io kafkatopics.kafka.strimzi.io kafkausers.kafka.strimzi.io secrets" \
         "$(LC_ALL=C comm -13 <(rights_of nobody) <(rights_of team) | xargs)"
+check "a team reads no ConfigMap but its summary" eval 'refuses NotFound team get configmap millrace-team && refuses Forbidden team get configmaps'
 check "a team reads no Secret of another namespace" refuses Forbidden team get secrets -n millrace
 check "a team writes no topic in another namespace" refuses "kafkatopics.kafka.strimzi.io is forbidden" team create -f "$own" -n default
 check "a team deletes its resources" team delete -f "$own"

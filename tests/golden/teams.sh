@@ -42,6 +42,12 @@ review "the eleventh user is refused" 1 'maxUsers of the team shop is 10, and it
 
 edit cluster 's/maxPartitions: 200/maxPartitions: 1/; s/30d/1d/; /reads:/d'
 review "tighter rules only warn" 0 'maxRetention of the team shop is 1d'
+edit cluster 's/^        maxUsers: 10/&\n        groupOptions: true/'
+review "a team may get the options of its groups" 0 '0 warnings' /dev/null
+sed -i 's/version: 4.3.2/version: 4.4.0/' "$new/cluster.yaml"
+review "from Kafka 4.4, the options of groups do not separate teams" 0 'dead letters, and these teams may set them: shop;' /dev/null
+edit cluster 's/version: 4.3.2/version: 4.4.0/'
+review "Kafka 4.4 separates teams without the options of groups" 0 '0 warnings' /dev/null
 edit cluster 's/maxUsers/maxUser/'
 review "unreadable rules are an error" 1 'error.*shop.maxUser'
 edit cluster '/^      billing:/,+2d'

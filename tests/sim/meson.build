@@ -92,6 +92,7 @@ sim_tests += [
   'standalone',
   'stops',
   'team-rights',
+  'team-self-service',
   'teams',
   'tenants-order',
   'tenants-waiting',

@@ -8,7 +8,8 @@
 #define DRAW(list) ((list)[sim_random(sim, MR_ELEMENTS(list))])
 #define RULES                                                                                      \
         "{shop: {prefixes: [shop.], topics: [orders], groups: [old], users: [legacy], reads: "     \
-        "[pay-bills], streams: [shop.app-], maxPartitions: 6}, pay: {prefixes: [pay-]}}"
+        "[pay-bills], streams: [shop.app-], transactionalIds: [till], maxPartitions: 6}, pay: "    \
+        "{prefixes: [pay-], groupOptions: true}}"
 
 static const struct Name {
         const char *name, *topic, *group, *transaction; /* and the team that has it as each */
@@ -23,6 +24,8 @@ static const struct Name {
         {"pay-bills2", "pay", "pay", "pay"},
         {"orders", "shop"},
         {"old", NULL, "shop"},
+        {"till", NULL, NULL, "shop"},
+        {"till2"},
         {"orders2"},
         {"older"},
         {"legacy"},
@@ -69,8 +72,10 @@ static bool is_granted(const char *team, const char *operation, const char *type
         const char *owner = mr_streq(type, "topic")   ? name->topic
                             : mr_streq(type, "group") ? name->group
                                                       : name->transaction;
+        const bool manages_group = mr_matches(request, "(.* Delete|pay AlterConfigs) group .*");
 
-        return (mr_streq(owner, team) && mr_is_among(operation, operations, 4)) ||
+        return (mr_streq(owner, team) &&
+                (mr_is_among(operation, operations, 4) || manages_group)) ||
                mr_matches(
                        request,
                        "shop (Read|Describe|DescribeConfigs) topic pay-bills|shop (Create|Delete) "
@@ -140,7 +145,7 @@ static char *draw_user(Sim *sim) {
                               operations[draw_place(sim, 2, MR_ELEMENTS(operations))]);
                 mr_buf_printf(&spec, "resource: {type: %s, ", DRAW(types));
                 mr_buf_printf(&spec, "name: '%s', ",
-                              names[draw_place(sim, 10, MR_ELEMENTS(names))].name);
+                              names[draw_place(sim, 11, MR_ELEMENTS(names))].name);
                 mr_buf_printf(&spec, "patternType: %s}}, ",
                               sim_chance(sim, 50) ? "prefix" : "literal");
         } while (sim_chance(sim, 20));

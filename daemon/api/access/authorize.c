@@ -1,6 +1,7 @@
 #include <errno.h>
 
 #include "api/access/private.h"
+#include "internal/team-config.h"
 #include "sdk/str.h"
 
 void call_identify(Call *call) {
@@ -44,7 +45,11 @@ static bool is_for_teams(const Call *call) {
 
         if (route->flags & ROUTE_STATIC)
                 return route->role == ROLE_VIEW;
-        return route->flags & ROUTE_TEAM && (!call->kind || role_has_kind(ROLE_TEAM, call->kind));
+        const bool reads_summary = route->role == ROLE_VIEW &&
+                                   mr_streq(call->plural, "configmaps") &&
+                                   mr_streq(call->name, MR_TEAM_CONFIG);
+        return route->flags & ROUTE_TEAM &&
+               (!call->kind || role_has_kind(ROLE_TEAM, call->kind) || reads_summary);
 }
 
 static bool is_within_namespaces(const Call *call) {

@@ -5,7 +5,7 @@
 #include "model/overrides.h"
 #include "private.h"
 
-static MrTree *config_map_of(const char *ns, const char *name, const MrTree *data) {
+MrTree *config_map_of(const char *ns, const char *name, const MrTree *data) {
         MrTree *map = mr_tree_new_map(), *metadata = mr_tree_need_map(map, "metadata");
 
         mr_tree_set_string(map, "apiVersion", "v1");

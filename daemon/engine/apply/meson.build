@@ -6,4 +6,5 @@ core_sources += files(
   'remove.c',
   'sign.c',
   'stuck.c',
+  'summaries.c',
 )

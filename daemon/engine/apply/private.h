@@ -48,6 +48,7 @@ int batch_submit_entities(Batch *batch, MrError *err);
 int batch_write_entities(Batch *batch, MrError *err);
 void applier_note_reloads(Tracked *tracked, const Plan *plan, const MrFacts *facts);
 
+MrTree *config_map_of(const char *ns, const char *name, const MrTree *data);
 int batch_begin_edit(Batch *batch, MrError *err);
 
 /* stuck.c */

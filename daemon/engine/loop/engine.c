@@ -232,6 +232,7 @@ static void make_upper_modules(Engine *engine) {
                                     .tenants = engine->tenants,
                                     .ended = engine_steps_ended,
                                     .userdata = engine};
+        engine->summaries = summaries_new(&engine->applier);
 }
 
 static void make_modules(Engine *engine) {
@@ -331,6 +332,7 @@ Engine *engine_free(Engine *engine) {
         LIST_EACH (WorkJob, job, workqueue_jobs(engine->queue))
                 job->cancel(job);
         observer_close(engine->observer);
+        summaries_free(engine->summaries);
         standbys_free(engine->standbys);
         engine_forget_all(engine);
         status_writer_free(engine->writer);

@@ -103,6 +103,7 @@ static int prepare_cluster(Engine *engine, Pass *pass, MrError *err) {
 }
 
 static int finalize_cluster(Engine *engine, Pass *pass, MrError *err) {
+        summaries_follow(engine->summaries, pass->tracked, NULL);
         int r = records_end_deletion(&engine->records, pass->tracked, pass->desire, err);
 
         engine->are_ports_checked = false;
@@ -124,6 +125,7 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
         if (r != 0)
                 return r < 0 ? r : PASS_WAITS;
         system_follow_cluster(engine->tenants, tracked, pass->desire, pass->facts);
+        summaries_follow(engine->summaries, tracked, pass->desire);
         warn_of_state(engine, pass->desire);
         standby_warn(engine->standbys, pass->desire);
         hosts_check_issuers(&engine->hosts, tracked, pass->desire);
@@ -457,12 +459,16 @@ static int reconcile(Engine *engine, Tracked *tracked) {
 
 void engine_reconcile(Engine *engine, Tracked *tracked) {
         assert(!engine->current);
+        const bool is_tenant = tracked->tenant;
+
         engine->current = tracked;
-        engine->had_passes = engine->had_passes || !tracked->tenant;
+        engine->had_passes = engine->had_passes || !is_tenant;
         /* A user that has just got its password must not wait for all other tenants before the
          * cluster gets it. */
         if (reconcile(engine, tracked) == PASS_GOES_ON && tracked->tenant &&
             workqueue_is_ready(tracked))
                 (void) reconcile(engine, tracked);
         engine->current = NULL;
+        if (!is_tenant)
+                summaries_write(engine->summaries);
 }

@@ -6,6 +6,7 @@
  * One pass runs at a time, and only for a resource that the work queue has handed out. */
 
 #include "engine/apply/apply.h"
+#include "engine/apply/summaries.h"
 #include "engine/engine.h"
 #include "engine/limiter/limiter.h"
 #include "engine/metrics/metrics.h"
@@ -33,6 +34,7 @@ struct Engine {
         Hosts hosts;
         Planner planner;
         Applier applier;
+        Summaries *summaries;
 
         StoreSubscription *subscription;
         sd_event_source *run, *timer;

@@ -16,3 +16,8 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
+# The team's rules and usage.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [millrace-team]
+  verbs: [get]

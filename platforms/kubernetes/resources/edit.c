@@ -3,18 +3,22 @@
 #include <errno.h>
 
 #include "follow.h"
+#include "internal/team-config.h"
 #include "str.h"
 
 #define TIMEOUT_SEC 30
 
 typedef struct Edit {
         ListEntry entry; /* in Follow.edits */
-        Followed *kind;  /* NULL: a ConfigMap */
+        Follow *follow;
+        Followed *kind; /* NULL: a ConfigMap */
         MrVerb verb;
         Request *request;
         MrApplied done;
         void *userdata;
 } Edit;
+
+static void remove_config_map(const Edit *after, const MrTree *map);
 
 /* The core must see the new version before it plans again, and the watch may be slower. */
 static void on_answer(void *userdata, int r, const MrError *err, unsigned status,
@@ -23,6 +27,8 @@ static void on_answer(void *userdata, int r, const MrError *err, unsigned status
         _cleanup_free_ Edit *edit = userdata;
 
         list_remove(&edit->entry);
+        if (r >= 0 && !edit->kind && edit->verb == MR_VERB_UPDATE && team_config_is_empty(answer))
+                return remove_config_map(edit, answer);
         if (r >= 0 && edit->kind &&
             mr_streq(mr_tree_get_string(answer, "kind"), edit->kind->kind->name) &&
             (edit->verb != MR_VERB_REMOVE || mr_tree_find(answer, "metadata.finalizers", false)))
@@ -60,11 +66,30 @@ static void send_edit(Follow *follow, Edit like, RequestArgs args) {
         Edit *edit = mr_new(Edit, 1);
 
         *edit = like;
+        edit->follow = follow;
         args.timeout_sec = TIMEOUT_SEC;
         args.done = on_answer;
         args.userdata = edit;
         list_append(&follow->edits, &edit->entry);
         edit->request = client_request(follow->client, &args);
+}
+
+/* The precondition keeps a key that another daemon has added meanwhile. */
+static void remove_config_map(const Edit *after, const MrTree *map) {
+        const MrTree *metadata = mr_tree_get(map, "metadata");
+        _cleanup_(mr_tree_freep) MrTree *options = mr_tree_new_map();
+        _cleanup_free_ char *path =
+                api_path(api_kind_of_manifest("ConfigMap"),
+                         mr_tree_get_string(metadata, "namespace"), MR_TEAM_CONFIG);
+
+        mr_tree_set_string(mr_tree_need_map(options, "preconditions"), "resourceVersion",
+                           mr_tree_get_string(metadata, "resourceVersion"));
+        send_edit(after->follow,
+                  (Edit){.verb = MR_VERB_REMOVE, .done = after->done, .userdata = after->userdata},
+                  (RequestArgs){.method = "DELETE",
+                                .path = path,
+                                .type = "application/json",
+                                .content = options});
 }
 
 /* An update sets the keys that `map` has. The core learns the result from its reference. */

@@ -104,19 +104,43 @@ static const char *name_fault(const Team *team, const MrTree *entry, MrArena *ar
         const char *resource = mr_tree_get_string(entry, "resource");
         const bool is_topic = mr_streq(resource, "topic"),
                    is_literal = mr_streq(mr_tree_get_string(entry, "pattern"), "literal");
-        const MrStrings *list = is_topic                      ? &team->topics
-                                : mr_streq(resource, "group") ? &team->groups
-                                                              : NULL;
+        const MrStrings *list = is_topic                                ? &team->topics
+                                : mr_streq(resource, "group")           ? &team->groups
+                                : mr_streq(resource, "transactionalId") ? &team->transactional_ids
+                                                                        : NULL;
 
-        if (!list && !mr_streq(resource, "transactionalId"))
+        if (!list)
                 return "a team has only topics, groups and transactional ids, and IdempotentWrite "
                        "on the cluster";
         if (team_has(team, is_literal ? list : NULL, mr_tree_get_string(entry, "name") ?: ""))
                 return NULL;
         return mr_arena_strf(
-                arena, "%s%s", team_names_text(team, is_topic ? "topics" : "groups", list, arena),
+                arena, "%s%s",
+                team_names_text(team, mr_arena_strf(arena, "%ss", resource), list, arena),
                 is_topic ? mr_arena_strf(arena, ", and reads [%s]", list_text(&team->reads, arena))
                          : "");
+}
+
+/* Why the team may not use the operation on a name that it has, or NULL. It is no reading one. */
+static const char *operation_fault(const Team *team, const char *operation, const char *resource,
+                                   const char *name, MrArena *arena) {
+        const bool is_group = mr_streq(resource, "group"), deletes = mr_streq(operation, "Delete");
+
+        if (mr_streq(operation, "Write") || (is_group && deletes))
+                return NULL;
+        if (is_group && mr_streq(operation, "AlterConfigs"))
+                return team->sets_group_options == 1
+                               ? NULL
+                               : "a team sets the options of its groups only if its entry has "
+                                 "groupOptions: true";
+        if (mr_streq(resource, "topic") && (deletes || mr_streq(operation, "Create")) &&
+            has_prefix_in(&team->streams, name))
+                return NULL;
+        return mr_arena_strf(
+                arena,
+                "a team has only Read, Write, Describe and DescribeConfigs, Delete for "
+                "groups, and Create and Delete for topics under its streams [%s]",
+                list_text(&team->streams, arena));
 }
 
 const char *team_acl_fault(const Team *team, bool is_open, const MrTree *entry, MrArena *arena) {
@@ -139,15 +163,8 @@ const char *team_acl_fault(const Team *team, bool is_open, const MrTree *entry, 
             mr_streq(mr_tree_get_string(entry, "pattern"), "literal"))
                 return NULL;
         const char *fault = name_fault(team, entry, arena);
-        if (fault || denies || reads || mr_streq(operation, "Write"))
-                return fault;
-        if (is_topic && (mr_streq(operation, "Create") || mr_streq(operation, "Delete")) &&
-            has_prefix_in(&team->streams, name))
-                return NULL;
-        return mr_arena_strf(arena,
-                             "a team has only Read, Write, Describe and DescribeConfigs, and "
-                             "Create and Delete for topics under its streams [%s]",
-                             list_text(&team->streams, arena));
+        return fault || denies || reads ? fault
+                                        : operation_fault(team, operation, resource, name, arena);
 }
 
 /* --- amounts */

@@ -3,5 +3,6 @@ kafka_sources += files(
   'overlap.c',
   'report.c',
   'rules.c',
+  'summary.c',
   'survey.c',
 )

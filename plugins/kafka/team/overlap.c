@@ -73,6 +73,7 @@ int teams_separate(Teams *teams, MrArena *arena, MrError *err) {
                 add(&names, team, "topics", &team->topics, arena);
                 add(&names, team, "users", &team->users, arena);
                 add(&names, team, "groups", &team->groups, arena);
+                add(&names, team, "transactionalIds", &team->transactional_ids, arena);
         }
         if (names.n > 0)
                 qsort(names.items, names.n, sizeof(Name), compare);

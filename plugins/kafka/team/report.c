@@ -207,6 +207,22 @@ static void warn_of_settings(const KafkaCluster *cluster, const MrTree *options,
                               advisory, cluster->version->name);
 }
 
+/* The broker writes dead letters itself, and checks no ACL of the topic that a group names. */
+static void warn_of_dead_letters(const KafkaCluster *cluster) {
+        _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
+        const Teams *teams = cluster->spec->teams;
+
+        for (size_t i = 0; i < teams->n; i++)
+                if (teams->items[i].sets_group_options == 1)
+                        mr_tree_set(names, teams->items[i].ns, NULL);
+        if (mr_tree_size(names) > 0 && kafka_version_is_at_least(cluster->version, 4, 4))
+                mr_parts_warn(cluster->parts, NOT_SEPARATED,
+                              "from Kafka 4.4, a group's options can name anyone's topic for dead "
+                              "letters, and these teams may set them: %s; remove their "
+                              "groupOptions, and set options with 'millctl kafka groups alter'",
+                              mr_names_text(cluster->arena, names));
+}
+
 static void warn_of_others(const KafkaCluster *cluster) {
         _cleanup_(mr_tree_freep) MrTree *open = policy_accepted(cluster->resource);
 
@@ -302,7 +318,9 @@ int teams_desire(const KafkaCluster *cluster, MrDesired *out, MrError *err) {
         MrTree *options = options_of(cluster);
         mr_parts_shared(out->parts)->options = options;
         report_usage(cluster, old, survey, out);
+        teams_summarize(cluster->resource, out->status, out->parts);
         warn_of_settings(cluster, options, survey);
+        warn_of_dead_letters(cluster);
         warn_of_others(cluster);
         report_foreign_users(cluster, mr_tree_get(old, MR_TEAMS_KEY),
                              mr_tree_get(survey, "usage") && !teams->fault ? survey : NULL, options,

@@ -52,6 +52,8 @@ static const MrField team_fields[] = {
         MR_STRINGS("topics", Team, topics, TOPICS, .doc = "Its further topics."),
         MR_STRINGS("users", Team, users, NAMES, .doc = "Its further users."),
         MR_STRINGS("groups", Team, groups, NAMES, .doc = "Its further groups."),
+        MR_STRINGS("transactionalIds", Team, transactional_ids, NAMES,
+                   .doc = "Its further transactional ids."),
         MR_STRINGS("reads", Team, reads, TOPICS, .doc = "Other topics that it may read."),
         MR_STRINGS("streams", Team, streams, PREFIXES,
                    .doc = "Prefixes under which its clients may create and delete topics."),
@@ -133,6 +135,7 @@ static int decode_team(const MrResource *kafka, const MrTree *tree, MrArena *are
         int r = mr_decode_strict(team_fields, tree, arena, team, err);
         if (r < 0)
                 return r;
+        team->text = team_entry_text(tree, arena);
         team->max_retention_ms = TEAM_FOREVER;
         if (team->max_retention) {
                 if (mr_parse_duration(team->max_retention, MR_DAY_SEC, &sec) < 0 ||

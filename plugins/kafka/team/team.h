@@ -32,7 +32,7 @@ typedef struct TeamOption {
 
 struct Team {
         const char *ns;
-        MrStrings prefixes, topics, users, groups, reads, streams;
+        MrStrings prefixes, topics, users, groups, transactional_ids, reads, streams;
         /* MR_INT_UNSET: no limit */
         int64_t max_partitions, max_users, min_replicas, max_replicas;
         const char *max_retention;
@@ -42,6 +42,7 @@ struct Team {
         TeamOption *options;           /* sorted by key */
         size_t n_options;
         int sets_group_options; /* 1: yes */
+        const char *text;       /* its entry as YAML, under the key "rules" */
         /* Why it may change nothing, or NULL. Such a team has no names. */
         const char *frozen;
 };
@@ -120,3 +121,9 @@ MrTree *teams_survey(const MrResource *kafka, const MrListing *listing);
 
 struct KafkaCluster;
 int teams_desire(const struct KafkaCluster *cluster, MrDesired *out, MrError *err);
+
+/* --- summary.c: what each team reads about itself. */
+
+const char *team_entry_text(const MrTree *entry, MrArena *arena);
+/* `status` is the cluster's new one. */
+void teams_summarize(const MrResource *kafka, const MrTree *status, MrParts *parts);

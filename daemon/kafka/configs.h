@@ -7,6 +7,7 @@
 #define CONFIGS_OF_TOPIC 2
 #define CONFIGS_OF_BROKER 4
 #define CONFIGS_OF_LOGGERS 8
+#define CONFIGS_OF_GROUP 32
 
 static inline MrTree *configs_add_resource(MrTree *request, int64_t type, const char *name) {
         MrTree *resource = tree_add_named(request, "resources", "resource_name", name);

@@ -26,6 +26,7 @@ admit() { # NAMESPACE
 }
 cluster() { # [SED-SCRIPT]
         sed -e "s/^  roles:.*/&\n  $jvm/; s/^    config:/&\n      ${small_options//, /\\n      }\n      transaction.state.log.num.partitions: 1/" \
+                -e "s/^      share.coordinator.state.topic.min.isr.*/&\n      share.coordinator.state.topic.num.partitions: 1/" \
                 -e "${1:-}" "$files/cluster.yaml" | as kafka apply -f -
 }
 write() { resource "${@:2}" | sed s/my-cluster/shared/ | as "$1" apply -f -; } # NAMESPACE KIND NAME SPEC [ANNOTATIONS]
@@ -132,6 +133,65 @@ check "a refused user gets no Secret" same secret/shop.app,secret/shop.app-acces
 check "a team deletes its refused resources" as shop delete --timeout 2m kafkatopic/{shop.big,shop.long,payroll,billing.invoices} kafkauser/shop.{spy,twin,fast}
 check "the refused resources have harmed no topic or client" is_unharmed
 
+# --- what a team does without a ticket
+
+summary() { as "$1" get configmap millrace-team -o 'jsonpath={.data.kafka\.shared}'; } # NAMESPACE
+topic_version() { as shop get kafkatopic shop.orders -o 'jsonpath={.metadata.resourceVersion}'; }
+admin() { millctl kafka -n kafka "$@"; }
+listed() { admin acls list -o json "$@" | jq -r '.[] | select(.operation == "Read" or .operation == "All") | "\(.principal) \(.pattern) \(.name)"'; }
+isolation() { admin groups config "$1" | grep share.isolation.level | xargs; } # GROUP
+tool() { # GROUP-OPERATIONS
+        may tls "{resource: {type: group, name: shop., patternType: prefix}, operations: [$1]}, {resource: {type: transactionalId, name: till}, operations: [Write]},
+                {resource: {type: transactionalId, name: shop., patternType: prefix}, operations: [Write]},
+                {resource: {type: topic, name: shop., patternType: prefix}, operations: [Read, Write, DescribeConfigs]},
+                {resource: {type: topic, name: billing.invoices}, operations: [Read]},
+                {resource: {type: topic, name: shop.app., patternType: prefix}, operations: [Create, Delete]}" | tr -d '\n'
+}
+wider='s/streams: .*/streams: [shop.totals-, shop.app.]\n        transactionalIds: [till]/'
+
+check "a team reads its rules with its own role" wait_for 30 "the summary" says "maxPartitions: 200" summary shop
+check "a team reads its usage" wait_for 60 "the usage" says "partitions: 18" summary shop
+check "a team cannot read another team's summary" refuses Forbidden as shop get -n billing configmap millrace-team
+check "a team cannot change its summary" refuses Forbidden as shop annotate configmap millrace-team a=b
+check "a team reads no other ConfigMap" refuses Forbidden as shop get configmap other
+
+check "an older transactional id needs a rule" is_refused 'Write on transactional' KafkaUser shop.tool "$(tool Read | sed s/shop.app./shop.totals-/)"
+must "the rules get that id, and one prefix for Streams" eval 'cluster "$wider" && write shop KafkaUser shop.tool "$(tool "Read, Delete")" &&
+        ready shop kafkauser/shop.tool && connect shop shop.tool'
+must "the new user has its rights" soon "${topics/ payroll:1/}" shop.tool topics
+before=$(topic_version)
+for name in left right; do
+        check "the application $name of Kafka Streams runs under the one prefix" gets "{invoice=1, paid=1}" shop.tool count billing.invoices "shop.app.$name" 2
+done
+check "the summary follows the usage" wait_for 90 "the usage" says "partitions: 42" summary shop
+check "the new usage has not written to the team's topic" same "$before" "$(topic_version)"
+check "a user has its team's older transactional id" gets "done" shop.tool transact shop.orders plum till
+check "a user deletes its team's group" eval 'gets "done" shop.tool forget shop.readers && refuses "not found" admin groups describe shop.readers'
+check "a user cannot delete another team's group" gets GroupAuthorizationException shop.tool forget billing.readers
+check "a user cannot set a group's options" gets GroupAuthorizationException shop.tool isolate shop.jobs
+check "a team cannot give itself that right" is_refused "groupOptions: true" KafkaUser shop.tool "$(tool "Read, Delete, AlterConfigs")"
+must "the owner allows the options of groups" eval 'cluster "$wider; s/maxUsers: 10/&\n        groupOptions: true/" && ready shop kafkauser/shop.tool'
+check "a user sets its group's options" soon "done" shop.tool isolate shop.jobs
+check "a user cannot set the options of another team's group" gets GroupAuthorizationException shop.tool isolate billing.readers
+check "millctl shows a group's options" wait_for 15 "the option" says "read_committed group" isolation shop.jobs
+check "before Kafka 4.4, the options of groups cause no warning" lacks TeamsNotSeparated -- conditions kafka kafka/shared
+
+check "millctl lets a share group start at the oldest message" admin groups alter shop.jobs --set share.auto.offset.reset=earliest
+check "the share group gets the old messages" gets "invoice paid" shop.app share billing.invoices shop.jobs 2
+check "millctl resets the share group" wait_for 60 "the reset" admin groups reset shop.jobs --to earliest --yes
+check "the share group gets its messages again" gets "invoice paid" shop.app share billing.invoices shop.jobs 2
+
+for row in "shop.app literal billing.invoices" "CN=billing.app prefix billing." "CN=auditor literal *" "CN=cluster-operator,O=io.strimzi super-user *"; do
+        check "the ACLs of a topic include $row" says "User:$row" listed --topic billing.invoices
+done
+check "the ACLs of a group are only those that apply" same "User:CN=billing.app prefix billing." "$(listed --group billing.readers | grep -v super-user)"
+
+for name in shop.app.{left,right}-{counts-changelog,words-repartition}; do
+        must "the team deletes $name" gets "done" shop.tool delete "$name"
+done
+must "the team deletes the user, and the example's rules are back" eval 'as shop delete --timeout 2m kafkaaccess/shop.tool-access kafkauser/shop.tool &&
+        cluster && soon "$topics" auditor topics'
+
 # --- the rules change
 
 password() { fetch shop shop.app && cat "$scratch/shop.app/password"; }
@@ -146,6 +206,7 @@ check "kubectl deletes a generated Secret, which renews the password under unrea
 must "the rules are removed" eval 'cluster "/^  annotations:/,/maxPartitions: 50/d" && reports shop kafkauser/shop.app "no longer accepts"'
 must "the daemon restarts without rules" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared'
 check "the Kafka warns of the namespaces that it no longer accepts" reports kafka kafka/shared "renewed: billing and shop;"
+check "removed rules take the team's summary away" wait_for 30 "the ConfigMap to go" is_absent summary shop
 check "removed rules harm no topic or client" is_unharmed
 check "removed rules leave the teams their Secrets" eval 'fetch shop shop.app && fetch billing billing.app && as billing get secret billing.app'
 

@@ -250,7 +250,55 @@ def test_millctl_shows_the_lag_of_a_share_group(kafka):
     kafka.produce("jobs", "x\n" * 7)
     same(rows(kafka, "groups list queue", "lag topics"), [[7, ["jobs"]]])
     same(rows(kafka, "groups describe queue", "partition lag")[0], [0, 7])
-    refused(kafka, "groups reset queue --to earliest --yes", "is a share group")
+    kafka.wait("the member to leave", lambda: summary() == [["share", 0, 7]])
+    end = rows(kafka, "topics describe jobs", "end")[0][0]
+    same(rows(kafka, "groups reset queue --to latest --topic jobs:0 --dry-run", "from to"), [[end - 7, end]])
+    for position, start in ("+2", end - 5), ("earliest", 0), ("latest", end):
+        rows(kafka, f"groups reset queue --to {position} --topic jobs:0 --yes")
+        same(rows(kafka, "groups describe queue", "committed")[0], [start])
+
+
+def test_millctl_sets_where_a_new_share_group_starts(kafka):
+    if kafka.version < "4.2":
+        return "needs Kafka 4.2"
+    fill(kafka, "tasks")
+    rows(kafka, "groups reset workers --share --to 3 --topic tasks --yes")
+    kafka.wait("the lag", lambda: rows(kafka, "groups list workers", "type lag") == [["share", 8]])
+    rows(kafka, "groups reset plain --to 3 --topic tasks --yes")
+    refused(kafka, "groups reset plain --share --to 0 --yes", "not a share group")
+
+
+def test_millctl_sets_the_options_of_a_group(kafka):
+    key = "consumer.session.timeout.ms"
+    option = lambda: [row[1:] for row in rows(kafka, "groups config tuned", "key value source") if row[0] == key]
+    refused(kafka, "groups alter tuned", "give --set")
+    if kafka.version < "4":
+        refused(kafka, f"groups alter tuned --set {key}=50000", "from Kafka 4.0")
+        return refused(kafka, "groups config tuned", "from Kafka 4.0")
+    refused(kafka, "groups alter tuned --set no.such=1 --dry-run", "no.such")
+    refused(kafka, f"groups alter tuned --set {key}=1", key)
+    same(rows(kafka, f"groups alter tuned --set {key}=55000 --dry-run", "result"), [["would be altered"]])
+    same(option(), [["45000", "default"]])
+    same(rows(kafka, f"groups alter tuned tuned --set {key}=50000", "name result"), [["tuned", "altered"]])
+    kafka.wait("the option", lambda: option() == [["50000", "group"]])
+    rows(kafka, f"groups alter tuned --unset {key}")
+    kafka.wait("the default", lambda: option() == [["45000", "default"]])
+
+
+def test_millctl_lists_what_applies_to_a_resource(kafka):
+    if not kafka.authorizer:
+        return same(rows(kafka, "acls list --topic t", "principal pattern"), [["User:*", "no-authorizer"]])
+    rules = {"a": "--topic asked.x", "b": "--topic asked. --prefix", "c": "--topic * --deny", "*": "--topic asked.x --prefix",
+             "d": "--group asked.x", "e": "--topic asked.", "f": "--topic asked.xy --prefix", "g": "--topic * --prefix"}
+    users = lambda line: [row[0][5:] for row in rows(kafka, f"acls list {line}", "principal") if row[0][5:] in rules]
+    for user, rule in rules.items():
+        rows(kafka, f"acls add User:{user} --operation Read {rule}")
+    kafka.wait("the ACLs", lambda: len(users("")) == len(rules))
+    same(users("--topic asked.x"), ["*", "a", "b", "c"])
+    same(users("--group asked.x --topic other"), ["c", "d"])
+    same(users("User:b --topic asked.x"), ["*", "b"])
+    assert "super users are not shown" in millctl(kafka, "acls list --topic asked.x").stderr
+    rows(kafka, "acls remove --all", "", *(f"User:{user}" for user in rules))
 
 
 def test_millctl_grants_and_revokes(kafka):

@@ -1,6 +1,7 @@
 /* Runs one operation of the admin client to its end. */
 
 #include "ctl/kafka/kafka.h"
+#include "internal/tenant-notes.h"
 #include "kafka/entities/entities.h"
 
 typedef struct Waiter {
@@ -49,13 +50,14 @@ int admin_call(Admin *admin, KafkaRequest request, MrTree **ret, MrError *err) {
         return r;
 }
 
-int admin_describe(Admin *admin, const char *kind, MrTree **ret, MrError *err) {
+int admin_describe_named(Admin *admin, const char *kind, const MrTree *names, MrTree **ret,
+                         MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *query = mr_tree_new_map(), *result = NULL;
         Waiter waiter = {admin, err, &result};
 
         mr_tree_set_bool(query, kind, true);
-        TREE_EACH (word, admin->words)
-                mr_tree_set(mr_tree_need_map(query, kind), mr_tree_string(word), NULL);
+        TREE_EACH (name, names)
+                mr_tree_set(mr_tree_need_map(query, kind), mr_tree_string(name), NULL);
         KafkaEntities *operation =
                 kafka_entities_describe(admin->client, query, on_result, &waiter);
         int r = wait_for(&waiter);
@@ -63,8 +65,13 @@ int admin_describe(Admin *admin, const char *kind, MrTree **ret, MrError *err) {
         const char *why = mr_tree_get_string(result, "error");
         if (why || (why = mr_tree_get_string(mr_tree_get(result, "errors"), kind)))
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s", why);
+        admin->is_disabled = mr_tree_get(mr_tree_get(result, MR_DISABLED), kind);
         *ret = mr_tree_share(mr_tree_get(mr_tree_get(result, "found"), kind));
         return r;
+}
+
+int admin_describe(Admin *admin, const char *kind, MrTree **ret, MrError *err) {
+        return admin_describe_named(admin, kind, admin->words, ret, err);
 }
 
 static int plan_changes(Admin *admin, const char *kind, AdminEdit edit, MrTree *changes,

@@ -2,7 +2,8 @@
 
 #include "ctl/kafka/kafka.h"
 
-#define RULE "operation topic group transactional-id on-cluster prefix deny host"
+#define RESOURCES "topic group transactional-id on-cluster"
+#define RULE "operation " RESOURCES " prefix deny host"
 
 const AdminCommand admin_commands[] = {
         {"topics", "list", "[TOPIC…]", "list topics", admin_topics_list,
@@ -27,8 +28,13 @@ const AdminCommand admin_commands[] = {
         {"groups", "describe", "[GROUP…]", "show offset, lag and consumer of each partition",
          admin_groups_describe, "group topic partition committed end lag client | host member",
          "watch", "billing"},
-        {"groups", "reset", "GROUP", "set the offsets of a stopped group", admin_groups_reset,
-         "topic partition from to result", "to topic dry-run yes",
+        {"groups", "config", "GROUP", "show a group's options and where each value comes from",
+         admin_groups_config, "key value source", "watch", "jobs"},
+        {"groups", "alter", "GROUP…", "set options of groups, also before they exist",
+         admin_groups_alter, "name result", "set unset dry-run",
+         "jobs --set share.isolation.level=read_committed"},
+        {"groups", "reset", "GROUP", "set the offsets of a stopped consumer or share group",
+         admin_groups_reset, "topic partition from to result", "to topic share dry-run yes",
          "billing --to earliest --topic orders --dry-run"},
         {"groups", "delete", "GROUP…", "delete stopped groups and their offsets",
          admin_groups_delete, "name result", "dry-run yes", "billing --dry-run"},
@@ -37,8 +43,9 @@ const AdminCommand admin_commands[] = {
         {"transactions", "abort", "TOPIC", "abort a transaction that its coordinator has forgotten",
          admin_transactions_abort, "topic partition offset producer result",
          "partition offset dry-run yes", "orders --partition 3 --offset 1200 --dry-run"},
-        {"acls", "list", "[PRINCIPAL…]", "list access rules", admin_acls_list,
-         "principal type operation resource pattern name host", "watch", "User:ann"},
+        {"acls", "list", "[PRINCIPAL…]", "list ACLs, or all that applies to a topic or group",
+         admin_acls_show, "principal type operation resource pattern name host", "watch " RESOURCES,
+         "--topic orders"},
         {"acls", "add", "PRINCIPAL…", "add a rule for each operation and resource", admin_acls_add,
          "name result", RULE, "User:ann --operation Read --topic orders --group billing"},
         {"acls", "remove", "PRINCIPAL…", "remove exactly these rules, or all with --all",
@@ -81,6 +88,7 @@ const Option admin_options[] = {
         {"unhealthy", NULL, "only partitions that are offline or have a replica out of sync"},
         {"unclean", NULL, "give partitions without a leader to a replica that may lack messages"},
         {"to", "POSITION", "earliest, latest, an offset, +N, -N, or 2026-01-31T12:00:00Z"},
+        {"share", NULL, "a group that does not exist yet becomes a share group"},
         {"operation", "NAME", "Read, Write, Describe, All and so on; may be repeated"},
         {"topic", "TOPIC", "a topic, for a reset also TOPIC:PARTITION; may be repeated"},
         {"group", "GROUP", "a consumer group; may be repeated"},

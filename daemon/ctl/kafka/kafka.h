@@ -37,6 +37,8 @@ struct Admin {
         MrTree *described; /* the daemon's description of the cluster; NULL likewise */
         MrTree *rows;
         MrTree *problems; /* failures that did not stop the command */
+        bool is_disabled; /* Kafka has turned off the kind that was last described */
+        bool is_repeated; /* --watch runs the command again */
 };
 
 void admin_done(Admin *admin);
@@ -74,6 +76,9 @@ int admin_read_password(const char *path, MrBuf *out, MrError *err) _must_check_
 int admin_call(Admin *admin, KafkaRequest request, MrTree **ret, MrError *err) _must_check_;
 /* {NAME: body} for the arguments, or for all without arguments. */
 int admin_describe(Admin *admin, const char *kind, MrTree **ret, MrError *err) _must_check_;
+/* The same for a list of names, which may be NULL. */
+int admin_describe_named(Admin *admin, const char *kind, const MrTree *names, MrTree **ret,
+                         MrError *err) _must_check_;
 /* Makes the wanted body from the one that was found. NULL stands for no entity on both sides. */
 typedef int (*AdminEdit)(Admin *admin, const MrTree *found, MrTree **ret, MrError *err);
 /* Changes the entity of each argument. Sends nothing if an edit fails. */
@@ -84,6 +89,12 @@ int admin_survey(Admin *admin, AdminWants group, AdminWants topic, int64_t time_
                  MrError *err) _must_check_;
 int admin_survey_transactions(Admin *admin, AdminWants topic, MrTree **ret,
                               MrError *err) _must_check_;
+
+/* users.c: appends the ACLs of a list of principals to `rows`, or with NULL all ACLs. */
+int admin_read_acls(Admin *admin, const MrTree *principals, MrTree *rows,
+                    MrError *err) _must_check_;
+/* A new list of {resource, name}, for --topic, --group, --transactional-id and --on-cluster. */
+MrTree *admin_named_resources(const Admin *admin);
 
 /* losses.c: prints what changes of topics lose, and nothing for others. Each is {name, found,
  * wanted}. */
@@ -119,11 +130,14 @@ int admin_topics_delete(Admin *admin, MrError *err);
 int admin_topics_elect(Admin *admin, MrError *err);
 int admin_groups_list(Admin *admin, MrError *err);
 int admin_groups_describe(Admin *admin, MrError *err);
+int admin_groups_config(Admin *admin, MrError *err);
+int admin_groups_alter(Admin *admin, MrError *err);
 int admin_groups_reset(Admin *admin, MrError *err);
 int admin_groups_delete(Admin *admin, MrError *err);
 int admin_transactions_list(Admin *admin, MrError *err);
 int admin_transactions_abort(Admin *admin, MrError *err);
 int admin_acls_list(Admin *admin, MrError *err);
+int admin_acls_show(Admin *admin, MrError *err);
 int admin_acls_add(Admin *admin, MrError *err);
 int admin_acls_remove(Admin *admin, MrError *err);
 int admin_users_list(Admin *admin, MrError *err);

@@ -1,8 +1,10 @@
 ctl_sources += files(
+  'access.c',
   'calls.c',
   'cluster.c',
   'commands.c',
   'complete.c',
+  'configs.c',
   'connect.c',
   'consume.c',
   'groups.c',

@@ -12,8 +12,19 @@
 #define COMMIT_TRIES 60U
 #define COMMIT_PAUSE_USEC 250000U
 
+/* A share group has its own request, with other names for the same things. */
+typedef struct Dialect {
+        KafkaApi api;
+        const char *topic, *offset, *results;
+} Dialect;
+
+static const Dialect of_consumers = {KAFKA_OFFSET_COMMIT, "name", "committed_offset", "topics"},
+                     of_shares = {KAFKA_ALTER_SHARE_GROUP_OFFSETS, "topic_name", "start_offset",
+                                  "responses"};
+
 typedef struct Reset {
         Admin *admin;
+        const Dialect *dialect;
         int64_t number, time_ms;
         bool is_shift;
         MrTree *survey, *request, *rows;
@@ -92,7 +103,7 @@ static int plan_partition(Reset *reset, const char *topic, int64_t index, MrTree
                 to = newest;
         to = to < oldest ? oldest : to > newest ? newest : to;
         mr_tree_set_int(entry, "partition_index", index);
-        mr_tree_set_int(entry, "committed_offset", to);
+        mr_tree_set_int(entry, reset->dialect->offset, to);
 
         MrTree *row = mr_tree_append(reset->rows, mr_tree_new_map());
         mr_tree_set_string(row, "topic", topic);
@@ -105,7 +116,7 @@ static int plan_partition(Reset *reset, const char *topic, int64_t index, MrTree
 static int plan_topic(Reset *reset, const MrTree *topic, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
         const char *name = mr_tree_get_string(topic, "name");
-        MrTree *entry = tree_add_named(reset->request, "topics", "name", name);
+        MrTree *entry = tree_add_named(reset->request, "topics", reset->dialect->topic, name);
         int r = 0;
 
         TREE_EACH (partition, partitions) {
@@ -122,10 +133,11 @@ static int plan(Reset *reset, const char *id, MrError *err) {
         if (mr_tree_size(reset->admin->problems) > 0)
                 return mr_fail(err, MR_TRANSIENT, id,
                                "not all offsets could be read, so none was changed");
-        if (mr_tree_get(reset->group, "lags"))
-                return mr_fail(
-                        err, MR_INVALID, id,
-                        "this is a share group; reset it with Kafka's kafka-share-groups.sh");
+        const bool is_share = mr_tree_get(reset->group, "lags"),
+                   wants_share = admin_option(reset->admin, "share");
+        if (wants_share && reset->group && !is_share)
+                return mr_fail(err, MR_INVALID, id, "this is not a share group; leave out --share");
+        reset->dialect = is_share || wants_share ? &of_shares : &of_consumers;
         if (tree_count(reset->group, "members") > 0)
                 return mr_fail(err, MR_CONFLICT, id,
                                "the group has members; stop its consumers first");
@@ -147,12 +159,17 @@ static int check_coordinator(const MrTree *response, KafkaFailure *failure) {
 }
 
 static int check_commits(const MrTree *response, KafkaFailure *failure) {
-        TREE_EACH_IN (topic, response, "topics")
+        const Dialect *dialect =
+                mr_tree_get(response, of_shares.results) ? &of_shares : &of_consumers;
+
+        if (kafka_error_code(response) != KAFKA_OK)
+                return kafka_failure_check(response, failure);
+        TREE_EACH_IN (topic, response, dialect->results)
                 TREE_EACH_IN (partition, topic, "partitions")
                         if (kafka_error_code(partition) != KAFKA_OK)
-                                return mr_error_within(&failure->err,
-                                                       kafka_failure_check(partition, failure),
-                                                       "%s", mr_tree_get_string(topic, "name"));
+                                return mr_error_within(
+                                        &failure->err, kafka_failure_check(partition, failure),
+                                        "%s", mr_tree_get_string(topic, dialect->topic));
         return 0;
 }
 
@@ -170,7 +187,7 @@ static int commit_once(Reset *reset, MrError *err) {
         int32_t node =
                 (int32_t) mr_tree_int(mr_tree_find(found, "coordinators[0].node_id", false), 0);
         return admin_call(reset->admin,
-                          (KafkaRequest){KAFKA_OFFSET_COMMIT, node, mr_tree_share(reset->request),
+                          (KafkaRequest){reset->dialect->api, node, mr_tree_share(reset->request),
                                          .check = check_commits},
                           &response, err);
 }

@@ -2,7 +2,6 @@
 
 #include "ctl/kafka/kafka.h"
 #include "ctl/kafka/own-topics.h"
-#include "kafka/configs.h"
 #include "kafka/view/layout.h"
 
 #define PAGES_MAX 10000U
@@ -85,30 +84,6 @@ int admin_topics_describe(Admin *admin, MrError *err) {
         TREE_EACH_IN (topic, survey, "topics")
                 add_partitions(admin, survey, topic, eligible);
         return r;
-}
-
-int admin_topics_config(Admin *admin, MrError *err) {
-        static const char *const sources[] = {"unknown", "topic", "broker",
-                                              "cluster", "file",  "default"};
-        _cleanup_(mr_tree_freep) MrTree *response = NULL, *sorted = mr_tree_new_map();
-        MrTree *body = mr_tree_new_map();
-
-        configs_add_resource(body, CONFIGS_OF_TOPIC, admin_word(admin, 0));
-        int r = admin_call(admin, (KafkaRequest){KAFKA_DESCRIBE_CONFIGS, KAFKA_ANY, body},
-                           &response, err);
-        const MrTree *result = mr_tree_at(mr_tree_get(response, "results"), 0);
-        if (r < 0 || admin_refused(admin, admin_word(admin, 0), result))
-                return r;
-        TREE_EACH_IN (entry, result, "configs")
-                mr_tree_set(sorted, mr_tree_get_string(entry, "name"), mr_tree_share(entry));
-        TREE_EACH (entry, sorted) {
-                MrTree *row = admin_row(admin, "key", mr_tree_key(sorted, entry_at));
-                size_t source = (size_t) mr_tree_get_int(entry, "config_source", 0);
-                tree_carry(row, "value", entry, "value");
-                mr_tree_set_string(row, "source",
-                                   sources[source < MR_ELEMENTS(sources) ? source : 0]);
-        }
-        return 0;
 }
 
 static int edit_number(const Admin *admin, const char *name, MrTree *patch, MrError *err) {

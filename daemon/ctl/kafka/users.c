@@ -60,45 +60,63 @@ static MrTree *rules_by_key(const MrTree *body) {
         return rules;
 }
 
-int admin_acls_list(Admin *admin, MrError *err) {
+int admin_read_acls(Admin *admin, const MrTree *principals, MrTree *rows, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *found = NULL;
 
-        int r = admin_describe(admin, "ACL", &found, err);
+        int r = admin_describe_named(admin, "ACL", principals, &found, err);
         TREE_EACH (body, found) {
                 _cleanup_(mr_tree_freep) MrTree *rules = rules_by_key(body);
                 TREE_EACH (rule, rules)
-                        mr_tree_set_string(mr_tree_append(admin->rows, mr_tree_copy(rule)),
-                                           "principal", mr_tree_key(found, body_at));
+                        mr_tree_set_string(mr_tree_append(rows, mr_tree_copy(rule)), "principal",
+                                           mr_tree_key(found, body_at));
         }
         return r;
 }
 
-static void add_rules(const Admin *admin, const char *resource, const char *name, MrTree *body) {
+int admin_acls_list(Admin *admin, MrError *err) {
+        return admin_read_acls(admin, admin->words, admin->rows, err);
+}
+
+MrTree *admin_named_resources(const Admin *admin) {
+        static const char *const options[][2] = {{"topic", "topic"},
+                                                 {"group", "group"},
+                                                 {"transactional-id", "transactionalId"},
+                                                 {"on-cluster", "cluster"}};
+        MrTree *resources = mr_tree_new_list();
+
+        for (size_t i = 0; i < MR_ELEMENTS(options); i++)
+                TREE_EACH_IN (name, admin->options, options[i][0]) {
+                        MrTree *resource = mr_tree_append(resources, mr_tree_new_map());
+                        mr_tree_set_string(resource, "resource", options[i][1]);
+                        mr_tree_set_string(resource, "name",
+                                           mr_streq(options[i][1], "cluster")
+                                                   ? "kafka-cluster"
+                                                   : mr_tree_string(name));
+                }
+        return resources;
+}
+
+static void add_rules(const Admin *admin, const MrTree *resource, MrTree *body) {
         const char *host = admin_option(admin, "host");
-        bool is_prefix = admin_option(admin, "prefix") && !mr_streq(resource, "cluster");
+        bool is_prefix = admin_option(admin, "prefix") &&
+                         !mr_streq(mr_tree_get_string(resource, "resource"), "cluster");
 
         TREE_EACH_IN (operation, admin->options, "operation") {
                 MrTree *rule =
-                        tree_add_named(body, "rules", "operation", mr_tree_string(operation));
+                        mr_tree_append(mr_tree_need_list(body, "rules"), mr_tree_copy(resource));
+                mr_tree_set_string(rule, "operation", mr_tree_string(operation));
                 mr_tree_set_string(rule, "type", admin_option(admin, "deny") ? "deny" : "allow");
-                mr_tree_set_string(rule, "resource", resource);
                 mr_tree_set_string(rule, "pattern", is_prefix ? "prefix" : "literal");
-                mr_tree_set_string(rule, "name", name);
                 mr_tree_set_string(rule, "host", host ? host : "*");
         }
 }
 
 static int add_named_rules(const Admin *admin, MrTree *body, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *resources = admin_named_resources(admin);
         size_t before = tree_count(body, "rules");
 
-        TREE_EACH_IN (name, admin->options, "topic")
-                add_rules(admin, "topic", mr_tree_string(name), body);
-        TREE_EACH_IN (name, admin->options, "group")
-                add_rules(admin, "group", mr_tree_string(name), body);
-        TREE_EACH_IN (name, admin->options, "transactional-id")
-                add_rules(admin, "transactionalId", mr_tree_string(name), body);
-        if (admin_option(admin, "on-cluster"))
-                add_rules(admin, "cluster", "kafka-cluster", body);
+        TREE_EACH (resource, resources)
+                add_rules(admin, resource, body);
         if (tree_count(body, "rules") == before)
                 return mr_fail(err, MR_INVALID, NULL,
                                "a rule needs --operation and one of --topic, --group, "

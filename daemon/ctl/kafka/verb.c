@@ -25,7 +25,7 @@ void admin_done(Admin *admin) {
 }
 
 /* Prints the result unless it is the same as last time. */
-static int run_once(Admin *admin, bool is_first) {
+static int run_once(Admin *admin) {
         _cleanup_(mr_tree_freep) MrTree *rows = admin->rows, *problems = admin->problems;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -33,7 +33,7 @@ static int run_once(Admin *admin, bool is_first) {
         admin->problems = mr_tree_new_list();
         if (admin->command->run(admin, &err) < 0)
                 admin_problem(admin, err.path, err.message);
-        if (is_first || !mr_tree_equal(rows, admin->rows) ||
+        if (!admin->is_repeated || !mr_tree_equal(rows, admin->rows) ||
             !mr_tree_equal(problems, admin->problems))
                 admin_print(admin);
         return mr_tree_size(admin->problems) > 0 ? CTL_FAILED : CTL_OK;
@@ -44,10 +44,11 @@ static int run(Admin *admin) {
 
         if (admin_connect(admin, &err) < 0)
                 return ctl_fail(admin->ctl, &err);
-        int code = run_once(admin, true);
+        int code = run_once(admin);
+        admin->is_repeated = true;
         while (admin_option(admin, "watch") && !ferror(admin->ctl->out)) {
                 sleep(WATCH_SEC);
-                code = run_once(admin, false);
+                code = run_once(admin);
         }
         return code == CTL_OK && admin->ctl->options.dry_run ? ctl_end_preview(admin->ctl) : code;
 }

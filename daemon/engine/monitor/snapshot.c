@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "environment.h"
 #include "internal/effects.h"
+#include "internal/sharing.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/adoption.h"
@@ -192,6 +193,9 @@ void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
         add_duties(nodes, desire);
         add_unspecified(tree, desire, facts);
         add_placement(tree, desire, facts);
+        if (mr_parts_shared(desire->parts)->privileged)
+                mr_tree_set(tree, MR_PRIVILEGED_KEY,
+                            mr_tree_copy(mr_parts_shared(desire->parts)->privileged));
         note_nodes(monitor, tracked, node_states_new(desire, facts));
         mr_tree_free(tracked->snapshot);
         tracked->snapshot = tree;

@@ -173,3 +173,43 @@ const CodecField describe_share_group_offsets_response[] = {
         {STRUCTS("groups", share_response_group)},
         {},
 };
+
+static const CodecField share_start[] = {
+        {INT32("partition_index")},
+        {INT64("start_offset")},
+        {},
+};
+
+static const CodecField share_starts[] = {
+        {STRING("topic_name")},
+        {STRUCTS("partitions", share_start)},
+        {},
+};
+
+const CodecField alter_share_group_offsets_request[] = {
+        {STRING("group_id"), LENIENT},
+        {STRUCTS("topics", share_starts)},
+        {},
+};
+
+static const CodecField share_altered_partition[] = {
+        {INT32("partition_index")},
+        {INT16("error_code")},
+        {STRING("error_message"), NULLABLE(0)},
+        {},
+};
+
+static const CodecField share_altered_topic[] = {
+        {STRING("topic_name")},
+        {UUID("topic_id")},
+        {STRUCTS("partitions", share_altered_partition)},
+        {},
+};
+
+const CodecField alter_share_group_offsets_response[] = {
+        {INT32("throttle_time_ms")},
+        {INT16("error_code")},
+        {STRING("error_message"), NULLABLE(0)},
+        {STRUCTS("responses", share_altered_topic)},
+        {},
+};

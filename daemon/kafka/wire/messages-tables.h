@@ -77,3 +77,4 @@ extern const CodecField write_txn_markers_request[], write_txn_markers_response[
 extern const CodecField describe_share_group_offsets_request[],
         describe_share_group_offsets_response[];
 extern const CodecField share_group_describe_response[];
+extern const CodecField alter_share_group_offsets_request[], alter_share_group_offsets_response[];

@@ -65,6 +65,8 @@ static const KafkaMessage messages[] = {
          TABLES(describe_share_group_offsets)},
         {KAFKA_SHARE_GROUP_DESCRIBE, "ShareGroupDescribe", 1, 1, 0, consumer_group_describe_request,
          share_group_describe_response},
+        {KAFKA_ALTER_SHARE_GROUP_OFFSETS, "AlterShareGroupOffsets", 0, 0, 0,
+         TABLES(alter_share_group_offsets)},
 };
 
 const KafkaMessage *kafka_message_at(size_t i) {

@@ -228,6 +228,7 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         MrNotes *notes = mr_parts_notes(cluster->parts);
         MrTree *notice = mr_parts_own(cluster->parts, mr_tree_new_map());
 
+        privileged_state(cluster->facts, cluster->resource, cluster->parts);
         notes->notice = notice;
         mr_tree_set_bool(notice, NOTICE_NO_ACLS, !rollout->can_store);
         mr_tree_set_string(notice, "nodes", digest_of_nodes(cluster));

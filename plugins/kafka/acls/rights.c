@@ -7,8 +7,6 @@
 #include "sdk/spelling.h"
 #include "str.h"
 
-#define BLANKS " \t\r\n"
-
 const char *const acl_states[_ACLS_MAX] = {"absent",   "waiting", "deferred", "stored",
                                            "clearing", "cleared", "refused",  "leaving"};
 
@@ -43,9 +41,10 @@ Rights rights_in_spec(const MrResource *kafka, const char *principal, MrArena *a
 static bool lists(const char *list, const char *principal) {
         for (const char *at = list; at && (at = strstr(at, principal)); at++) {
                 const char *start = at, *end = at + strlen(principal);
-                while (start > list && strchr(BLANKS, start[-1]))
+                while (start > list && strchr(SUPER_USERS_BLANKS, start[-1]))
                         start--;
-                if ((start == list || start[-1] == ';') && strchr(";", end[strspn(end, BLANKS)]))
+                if ((start == list || start[-1] == ';') &&
+                    strchr(";", end[strspn(end, SUPER_USERS_BLANKS)]))
                         return true;
         }
         return false;

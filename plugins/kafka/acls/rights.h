@@ -14,6 +14,9 @@
 /* Likewise: EVERYONE_OPTION is true only until Kafka has the users' ACLs. */
 #define TEMPORARY_EVERYONE_OPTION "millrace.temporary.allow.everyone"
 
+/* Kafka trims these from each entry of super.users. */
+#define SUPER_USERS_BLANKS " \t\r\n"
+
 typedef enum Rights {
         RIGHTS_OF_ACLS,
         RIGHTS_UNLESS_ACL, /* also each resource that has no ACL */
@@ -51,6 +54,9 @@ SuperUsers super_users_split(MrArena *arena, const char *list, const char *count
 SuperUsers super_users_of(MrArena *arena, const MrTree *settings);
 /* A new set of the principals in such a value. */
 MrTree *super_users_set(const char *list);
+
+/* privileged.c: sets `privileged` in MrShared. */
+void privileged_state(const MrFacts *facts, const MrResource *kafka, MrParts *parts);
 
 /* The note of a user is one of these words, a blank and a principal; see internal/tenant-notes.h.
  */

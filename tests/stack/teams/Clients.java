@@ -90,6 +90,20 @@ public class Clients {
         }
     }
 
+    /** Joins the share group, and acknowledges so many messages. */
+    static String share(String topic, String group, int total) throws Exception {
+        try (var consumer = new KafkaShareConsumer<>(options("group.id", group), new StringDeserializer(), new StringDeserializer())) {
+            var texts = new ArrayList<String>();
+            consumer.subscribe(List.of(topic));
+            await(() -> {
+                consumer.poll(POLL).forEach(record -> texts.add(record.value()));
+                return texts.size() >= total;
+            });
+            consumer.commitSync();
+            return sorted(texts.stream());
+        }
+    }
+
     /** Counts the texts of a topic exactly once, through a repartition topic and a changelog. Ends after `total` texts and a purge. */
     static String count(String topic, String id, int total) throws Exception {
         var counts = new ConcurrentSkipListMap<String, Long>();
@@ -136,6 +150,11 @@ public class Clients {
             var forever = new AlterConfigOp(new ConfigEntry("retention.ms", "-1"), AlterConfigOp.OpType.SET);
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), List.of(forever))).all().get();
             break;
+        case "forget": admin.deleteConsumerGroups(List.of(name)).all().get(); break;
+        case "isolate":
+            var committed = new AlterConfigOp(new ConfigEntry("share.isolation.level", "read_committed"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), List.of(committed))).all().get();
+            break;
         case "grant":
             admin.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "*", PatternType.LITERAL),
                     new AccessControlEntry("User:" + name, "*", AclOperation.ALL, AclPermissionType.ALLOW)))).all().get();
@@ -152,6 +171,7 @@ public class Clients {
         case "transact": return transact(words[2], words[3], words[4]);
         case "flood": return flood(words[2]);
         case "read": return read(words[2], words[3]);
+        case "share": return share(words[2], words[3], Integer.parseInt(words[4]));
         case "count": return count(words[2], words[3], Integer.parseInt(words[4]));
         default:
             try (var admin = Admin.create(options())) {

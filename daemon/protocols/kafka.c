@@ -90,6 +90,9 @@ static int look(const MrProtocolArgs *args, const MrProbe *probe, MrProtocolDone
                 return r;
         Session *session = *ret;
         session->view = kafka_view_new(session->client, questions_of(probe), done, userdata);
+        for (size_t i = 0; i < probe->also.n; i++)
+                if (mr_below(probe->also.items[i], "quota"))
+                        kafka_view_add_user(session->view, mr_below(probe->also.items[i], "quota"));
         return 0;
 }
 

@@ -33,7 +33,7 @@
  *      {scope, key, value}. A wanted body without a value unsets the key. The scopes:
  *      "broker/ID", "broker/"  a dynamic option of one broker, or the default of all
  *      "logger/ID"             the level of a logger
- *      "quota/"                a default quota of all users
+ *      "quota/USER", "quota/"  a quota of one user, or the default of all
  *      "feature/"              the level of a feature, which is only ever raised
  *      "voter/"                key "ID/DIRECTORY", value "LISTENER://HOST:PORT"
  *      "registration/"         any write removes the key: "3" (a broker) or "controller-3"

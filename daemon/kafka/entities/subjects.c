@@ -6,6 +6,7 @@
 #include "kafka/configs.h"
 #include "kafka/wire/errors.h"
 
+#define MATCH_NAME 0
 #define MATCH_DEFAULT 1
 #define UPGRADE 1
 #define ELECTION_UNCLEAN 1
@@ -81,25 +82,27 @@ static KafkaRequest alter_loggers(const char *broker, const MrTree *changes) {
         return alter_configs(CONFIGS_OF_LOGGERS, broker, changes);
 }
 
-/* --- quotas of the default user */
+/* --- quotas of one user. "" is the default user. */
 
-static KafkaRequest describe_quotas(const char *broker _unused_) {
-        MrTree *body = mr_tree_new_map();
+static KafkaRequest describe_quotas(const char *user) {
+        MrTree *body = mr_tree_new_map(),
+               *component = tree_add_named(body, "components", "entity_type", "user");
 
-        mr_tree_set_int(tree_add_named(body, "components", "entity_type", "user"), "match_type",
-                        MATCH_DEFAULT);
+        mr_tree_set_int(component, "match_type", *user ? MATCH_NAME : MATCH_DEFAULT);
+        mr_tree_set_string(component, "match", *user ? user : NULL);
         mr_tree_set_bool(body, "strict", true);
         return (KafkaRequest){KAFKA_DESCRIBE_CLIENT_QUOTAS, KAFKA_ANY, body, .is_optional = true};
 }
 
-static void keep_quotas(const MrTree *response, const char *broker _unused_, MrTree *view) {
-        mr_tree_set(view, "quotas", kafka_view_quotas(response));
+static void keep_quotas(const MrTree *response, const char *user, MrTree *view) {
+        mr_tree_set(mr_tree_need_map(view, "quotas"), user, kafka_view_quotas(response));
 }
 
-static KafkaRequest alter_quotas(const char *broker _unused_, const MrTree *changes) {
+static KafkaRequest alter_quotas(const char *user, const MrTree *changes) {
         MrTree *body = mr_tree_new_map(), *entry = tree_add(body, "entries");
 
-        mr_tree_set(tree_add_named(entry, "entity", "entity_type", "user"), "entity_name", NULL);
+        mr_tree_set(tree_add_named(entry, "entity", "entity_type", "user"), "entity_name",
+                    *user ? mr_tree_new_string(user) : NULL);
         TREE_EACH (value, changes) {
                 const char *text = mr_tree_string(value);
                 double number = text ? strtod(text, NULL) : 0;

@@ -1,4 +1,4 @@
-/* The quotas of the default user. */
+/* The quotas of one user, or the default ones. */
 
 #include "kafka/view/view.h"
 #include "sdk/alloc.h"
@@ -20,11 +20,11 @@ MrTree *kafka_view_quotas(const MrTree *describe_client_quotas) {
         static const char *const keys[] = {"producer_byte_rate", "consumer_byte_rate",
                                            "request_percentage", "controller_mutation_rate"};
         const MrTree *entries = mr_tree_get(describe_client_quotas, "entries");
-        MrTree *quotas = mr_tree_new_map(), *kept = mr_tree_need_map(quotas, "");
+        MrTree *kept = mr_tree_new_map();
 
         for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
                 mr_tree_set(kept, keys[i], mr_tree_new_null());
         for (size_t i = 0; i < mr_tree_size(entries); i++)
                 keep(kept, mr_tree_get(mr_tree_at(entries, i), "values"));
-        return quotas;
+        return kept;
 }

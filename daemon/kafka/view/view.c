@@ -24,7 +24,7 @@ struct KafkaView {
         unsigned also;
         KafkaSeen seen;
         void *userdata;
-        MrTree *metadata, *minimums, *lagging, *tree;
+        MrTree *metadata, *minimums, *lagging, *users, *tree;
         KafkaSurvey *survey;
         KafkaWindow window;
         char *error;
@@ -172,6 +172,14 @@ static void ask_subject(KafkaJob *job, const KafkaSubjectRow *row, const char *b
         kafka_job_ask_with(job, request, on_subject, row);
 }
 
+static void on_user(KafkaJob *job, const KafkaAnswer *answer) {
+        KafkaView *view = job->owner;
+
+        if (!has_failed(view, answer->err) && answer->response)
+                kafka_subject_of_scope("quota/")->keep(answer->response, answer->context,
+                                                       view->tree);
+}
+
 /* Requests with a short timeout go first, so that they do not queue behind forwarded ones. */
 static void ask_subjects(KafkaJob *job) {
         const KafkaView *view = job->owner;
@@ -186,6 +194,11 @@ static void ask_subjects(KafkaJob *job) {
         for (size_t i = 0; (row = kafka_subject_at(i)); i++)
                 if (row->describe && !row->is_of_broker && (view->also & row->flag) == row->flag)
                         ask_subject(job, row, "");
+        for (size_t i = 0; i < mr_tree_size(view->users); i++)
+                kafka_job_ask_with(
+                        job,
+                        kafka_subject_of_scope("quota/")->describe(mr_tree_key(view->users, i)),
+                        on_user, mr_tree_key(view->users, i));
 }
 
 static void on_ends(KafkaJob *job, const KafkaAnswer *answer) {
@@ -387,9 +400,14 @@ KafkaView *kafka_view_new(KafkaClient *client, unsigned also, KafkaSeen seen, vo
                 .userdata = userdata,
                 .tree = mr_tree_new_map(),
                 .minimums = mr_tree_new_map(),
+                .users = mr_tree_new_map(),
         };
         kafka_job_start(&view->job, also == KAFKA_ASK_CONTROLLERS ? of_controllers : of_brokers);
         return view;
+}
+
+void kafka_view_add_user(KafkaView *view, const char *user) {
+        mr_tree_set(view->users, user, NULL);
 }
 
 KafkaView *kafka_view_free(KafkaView *view) {
@@ -400,6 +418,7 @@ KafkaView *kafka_view_free(KafkaView *view) {
         mr_tree_free(view->metadata);
         mr_tree_free(view->minimums);
         mr_tree_free(view->lagging);
+        mr_tree_free(view->users);
         mr_tree_free(view->tree);
         free(view->error);
         free(view);

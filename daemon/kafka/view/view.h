@@ -40,7 +40,7 @@
  *
  *      loggers: {ID: {LOGGER: LEVEL}} a logger without a level reports its parent's, in older
  *                                     releases that of "root"
- *      quotas: {"": {KEY: VALUE}}     of the default user; null: not set
+ *      quotas: {USER: {KEY: VALUE}}   "" is the default user; null: not set
  *      log_dirs: {ID: {PATH: n}}      replicas in each directory; -1: offline
  *                                     A view without topics always has it.
  *      space: {ID: {PATH: {size, free}}}        bytes of its file system, from Kafka 3.3 on
@@ -101,6 +101,8 @@ KafkaRequest kafka_controllers_request(void);
 
 /* `client` is borrowed. `also` is a set of KafkaAsk flags. */
 KafkaView *kafka_view_new(KafkaClient *client, unsigned also, KafkaSeen seen, void *userdata);
+/* Adds a user to `quotas`. Call it before the loop runs again. */
+void kafka_view_add_user(KafkaView *view, const char *user);
 KafkaView *kafka_view_free(KafkaView *view); /* no callback any more; takes and returns NULL */
 
 /* Pure: responses in, tree out. `minimums` maps a topic to its min.insync.replicas. `reassignments`

@@ -85,7 +85,7 @@ void inherited_keep_overrides(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < mr_parts_size(out->parts); i++) {
                 MrPart *part = mr_parts_edit(out->parts, i);
                 if (part->kind == MR_PART_ENTITY && !part->entity.reloads &&
-                    mr_matches(part->entity.name, "(broker|quota)/.*") &&
+                    mr_matches(part->entity.name, "(broker|quota/)/.*") &&
                     inherited_keeps(cluster, mr_tree_get_string(part->entity.wanted, "key")))
                         part->entity.is_unknown = true;
         }

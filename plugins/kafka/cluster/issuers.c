@@ -173,6 +173,19 @@ MrStrings issuers_principals(const KafkaCluster *cluster) {
         return principals;
 }
 
+MrStrings issuers_own_principals(const KafkaCluster *cluster) {
+        const MrPairs lines = mr_subjects_read(cluster->arena, subjects_of(cluster));
+        MrStrings principals = {};
+
+        for (size_t i = 0; i < lines.n; i++)
+                if (mr_ends_with(lines.items[i].key, "-cluster-operator-certs") &&
+                    !mr_strings_has(&principals, lines.items[i].value))
+                        mr_strings_add(cluster->arena, &principals, lines.items[i].value);
+        if (principals.n == 0)
+                mr_strings_add(cluster->arena, &principals, COMMON_SUBJECT);
+        return principals;
+}
+
 static bool refuses(const KafkaCluster *cluster, const KafkaNode *node, const char *principal) {
         const char *all = super_users_of(cluster, node);
 

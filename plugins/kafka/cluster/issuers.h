@@ -13,5 +13,7 @@ void issuers_add(const KafkaCluster *cluster, const CertificateAuthority *spec, 
                  const char *authority, MrParts *parts);
 /* The principals of the nodes and of millrace, sorted. Empty if it never had an issuer. */
 MrStrings issuers_principals(const KafkaCluster *cluster);
+/* Those of millrace alone, also without an issuer. */
+MrStrings issuers_own_principals(const KafkaCluster *cluster);
 /* Tells the core which of them a running node does not take for a super user yet. */
 void issuers_await_principals(const KafkaCluster *cluster, MrParts *parts);

@@ -12,6 +12,8 @@
 #include "plugins/kafka/config/entity.h"
 
 #define PLUGIN_JAR "kafka-quotas-plugin"
+#define MUTATION_RATE "controller_mutation_rate"
+#define OWN_MUTATION_RATE "1000000"
 #define PREFIX "client.quota.callback.static."
 #define ADMIN PREFIX "kafka.admin."
 #define VOLUME PREFIX "storage.per.volume.limit.min.available."
@@ -90,8 +92,7 @@ static void limits_of(const Quotas *quotas, Limit ret[LIMITS]) {
                          whole(quotas->consumer_byte_rate)};
         ret[2] = (Limit){"requestPercentage", "request_percentage",
                          whole(quotas->request_percentage)};
-        ret[3] = (Limit){"controllerMutationRate", "controller_mutation_rate",
-                         quotas->controller_mutation_rate};
+        ret[3] = (Limit){"controllerMutationRate", MUTATION_RATE, quotas->controller_mutation_rate};
 }
 
 int quotas_admit(const MrResource *resource, const Quotas *quotas, MrError *err) {
@@ -247,6 +248,34 @@ const char *quotas_wanted(const KafkaCluster *cluster, const char *key) {
         return NULL;
 }
 
+/* millrace creates the topics of all users. Under the default rate, one large topic would delay all
+ * others. An adopted cluster may have a default that its spec lacks. */
+MrStrings quotas_own_scopes(const KafkaCluster *cluster) {
+        if (!quotas_wanted(cluster, MUTATION_RATE) &&
+            !(cluster->spec->inherited &&
+              mr_tree_get_string(view_tree(cluster->raw_view->quotas, ""), MUTATION_RATE)))
+                return (MrStrings){};
+        const MrStrings scopes = issuers_own_principals(cluster);
+        for (size_t i = 0; i < scopes.n; i++)
+                scopes.items[i] = mr_arena_strf(cluster->arena, "quota/%s", scopes.items[i]);
+        return scopes;
+}
+
+/* A rate that an administrator has set stays. */
+static void add_own_settings(const KafkaCluster *cluster, MrParts *parts) {
+        const MrStrings scopes = quotas_own_scopes(cluster);
+
+        for (size_t i = 0; i < scopes.n; i++) {
+                const MrTree *seen =
+                        view_tree(cluster->raw_view->quotas, mr_below(scopes.items[i], "quota"));
+                KafkaSetting setting = {.scope = scopes.items[i],
+                                        .key = MUTATION_RATE,
+                                        .value = mr_tree_get_string(seen, MUTATION_RATE)
+                                                         ?: OWN_MUTATION_RATE};
+                kafka_add_setting(cluster->raw_view, setting, parts);
+        }
+}
+
 void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
         static const Quotas none = {
                 .producer_byte_rate = MR_INT_UNSET,
@@ -271,4 +300,5 @@ void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
                 KafkaSetting setting = {.scope = "quota/", .key = key, .value = value};
                 kafka_add_setting(cluster->raw_view, setting, parts);
         }
+        add_own_settings(cluster, parts);
 }

@@ -14,6 +14,8 @@ int quotas_admit(const MrResource *resource, const Quotas *quotas, MrError *err)
 /* Options of the plugin, for one node. */
 void quotas_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *properties,
                         MrParts *parts);
+/* The scopes of millrace's own quotas. Each is also a question of the probe. */
+MrStrings quotas_own_scopes(const KafkaCluster *cluster);
 /* Adds settings for Kafka's built-in quotas. Quotas absent from the spec are removed. */
 void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts);
 void quotas_warn(const KafkaCluster *cluster, MrParts *parts);

@@ -9,6 +9,7 @@
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/cluster/removed-controllers.h"
 #include "plugins/kafka/config/logging.h"
+#include "plugins/kafka/config/quotas.h"
 #include "plugins/kafka/relocation/outer.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "probe.h"
@@ -358,6 +359,9 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
         inherited_redirect(cluster, &probe, parts);
         relocation_redirect(cluster, &probe);
         mr_strings_add(arena, &probe.also, "quotas");
+        const MrStrings own = quotas_own_scopes(cluster);
+        for (size_t i = 0; i < own.n; i++)
+                mr_strings_add(arena, &probe.also, own.items[i]);
         mr_strings_add(arena, &probe.also, "space");
         probe.exporter = mr_tree_find(resource->tree, "spec.kafkaExporter", false);
         probe.is_waited_for = cluster->needs_log_dirs;

@@ -433,6 +433,10 @@ MrStrayFate user_stray(const MrStray *stray, const KafkaPolicy *policy) {
                         return MR_STRAY_IGNORE;
                 name += strlen(PRINCIPAL_PREFIX);
         }
+        /* See quotas_own_scopes(). An issuer may leave out the organization. */
+        if (mr_streq(stray->kind, QUOTA_ENTITY) &&
+            mr_matches(name, "(.*,)?CN=cluster-operator(-[0-9a-f]{8})?(,.*)?"))
+                return MR_STRAY_IGNORE;
         if (user_is_reserved(name) || is_super_user(policy, name) ||
             policy_list_has(policy->ignored_users, name) ||
             (stray->is_ignored && stray->is_ignored(stray->pattern, name)) ||

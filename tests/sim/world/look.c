@@ -177,8 +177,9 @@ static bool alter(Sim *sim, const Setting *setting) {
                 return false;
         if (mr_streq(setting->scope, "feature/") && mr_streq(setting->key, "kraft.version"))
                 sim->is_static = false;
-        if (mr_streq(setting->scope, "quota/"))
-                mr_tree_set_string(mr_tree_need_map(sim->quotas, ""), setting->key, setting->value);
+        if (mr_below(setting->scope, "quota"))
+                mr_tree_set_string(mr_tree_need_map(sim->quotas, mr_below(setting->scope, "quota")),
+                                   setting->key, setting->value);
         if (mr_streq(setting->scope, "broker/") && setting->value)
                 mr_tree_set_string(sim->shared, setting->key, setting->value);
         else if (mr_streq(setting->scope, "broker/"))

@@ -72,7 +72,9 @@ Sim *sim_new(uint64_t seed) {
         sim->verdicts = mr_tree_new_map();
         sim->directories = mr_tree_new_map();
         sim->disks = mr_tree_new_map();
-        sim->quotas = kafka_view_quotas(NULL);
+        sim->quotas = mr_tree_new_map();
+        mr_tree_set(sim->quotas, "", kafka_view_quotas(NULL));
+        mr_tree_set(sim->quotas, "CN=cluster-operator,O=io.strimzi", kafka_view_quotas(NULL));
         sim->shared = mr_tree_new_map();
         sim->entities = mr_tree_new_map();
         sim->away = mr_tree_new_map();

@@ -163,6 +163,8 @@ static void more_replicas_than_brokers_wait_for_more_brokers(void **state) {
         run(sim, 15);
         assert_unready(sim, TOPIC, "t", "t cannot get 4 replicas: the cluster has too few brokers");
         assert_ready(sim, "Kafka", "c");
+        assert_string_equal(phase(sim), "");
+        assert_null(strstr(stored(sim, "Kafka", "c", "status.verdict"), "WaitingForYou"));
         sim_patch(sim, "Kafka", "c", "spec: {kafka: {replicas: 4}}");
         assert_ends_with(sim, "t", 4);
         sim_patch(sim, "Kafka", "c", "spec: {kafka: {replicas: 3}}");

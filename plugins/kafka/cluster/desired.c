@@ -44,6 +44,7 @@
 #include "plugins/kafka/listeners/own-names.h"
 #include "plugins/kafka/listeners/reach.h"
 #include "plugins/kafka/migration/migration.h"
+#include "plugins/kafka/rebalance/factor.h"
 #include "plugins/kafka/team/team.h"
 #include "refusals.h"
 #include "removed-controllers.h"
@@ -430,6 +431,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         if (resource->is_deleted)
                 return 0;
         rollout_report(&cluster, ret);
+        factor_tell_tenants(&cluster);
         kafka_assume(&cluster);
         mirrors_state_defaults(&cluster, ret->parts);
         own_names_check(&cluster, ret);

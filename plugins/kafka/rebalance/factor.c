@@ -5,6 +5,7 @@
 
 #include "cordon.h"
 #include "internal/kafka-rules.h"
+#include "internal/tenant-notes.h"
 #include "plugins/kafka/health/starts.h"
 #include "sdk/request.h"
 #include "sdk/stored.h"
@@ -16,6 +17,7 @@
 #define INTERNAL_DEFAULT 3
 /* The record names so many topics that cannot change. */
 #define LACKS_MAX 100
+#define NOTICE_BROKERS "brokers"
 
 /* --- requests */
 
@@ -59,6 +61,28 @@ static int64_t count_targets(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 n += moves_is_target(cluster, cluster->nodes[i].id);
         return n;
+}
+
+void factor_tell_tenants(const KafkaCluster *cluster) {
+        MrNotes *notes = mr_parts_notes(cluster->parts);
+        MrTree *notice = mr_parts_own(cluster->parts, mr_tree_copy(notes->notice));
+
+        mr_tree_set_int(notice, NOTICE_BROKERS, count_targets(cluster));
+        notes->notice = notice;
+}
+
+const char *factor_lacks_brokers(const MrFacts *facts, const char *topic, int64_t replicas,
+                                 MrArena *arena) {
+        const MrTree *notice = mr_tree_get(mr_facts_view(facts, MR_SYSTEM_VIEW), MR_NOTICE);
+        const int64_t brokers = mr_tree_get_int(notice, NOTICE_BROKERS, replicas);
+
+        return replicas <= brokers
+                       ? NULL
+                       : mr_arena_strf(arena,
+                                       "%s cannot get %" PRId64
+                                       " replicas: the cluster has too few brokers; set "
+                                       "spec.replicas to %" PRId64 " or less, or add brokers",
+                                       topic, replicas, brokers);
 }
 
 /* --- Kafka's own topics */
@@ -135,12 +159,14 @@ static bool wants(Job *job) {
         const KafkaCluster *cluster = job->cluster;
         const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const MrTree *requests = mr_facts_stored(cluster->facts, MR_TENANT_REQUESTS);
+        const int64_t brokers = count_targets(cluster);
 
         job->own = mr_parts_own(job->out->parts, mr_tree_new_map());
         for (size_t i = 0; i < mr_tree_size(requests); i++) {
-                const char *topic = request_read(mr_tree_at(requests, i)).topic;
-                if (topic)
-                        mr_tree_set(job->own, topic, mr_tree_copy(mr_tree_at(requests, i)));
+                const FactorRequest request = request_read(mr_tree_at(requests, i));
+                /* Only that topic's author can end such a wait, so it is not the cluster's. */
+                if (request.topic && mr_number_or(request.replicas, 0) <= brokers)
+                        mr_tree_set(job->own, request.topic, mr_tree_copy(mr_tree_at(requests, i)));
         }
         for (size_t i = 0; own_topic_at(i); i++) {
                 const char *topic = own_topic_at(i)->name,

@@ -19,4 +19,10 @@ typedef struct FactorRequest {
 /* The caller frees it. */
 MrTree *factor_request_tree(FactorRequest request);
 
+/* Adds the number of brokers to the cluster's notice, which must exist. */
+void factor_tell_tenants(const KafkaCluster *cluster);
+/* For a topic's pass: why the cluster ignores its request, or NULL. */
+const char *factor_lacks_brokers(const MrFacts *facts, const char *topic, int64_t replicas,
+                                 MrArena *arena);
+
 extern const Purpose factor_purpose;

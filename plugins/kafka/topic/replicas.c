@@ -103,7 +103,9 @@ static const char *follow_procedure(const ReplicasChange *change, bool differs,
                 target = mr_tree_int(mr_tree_find(change->resource->tree, "spec.replicas", false),
                                      last);
         const char *lack =
-                mr_tree_get_string(MR_GET(record->notes, FACTOR_PURPOSE).lacks, change->name);
+                factor_lacks_brokers(change->facts, change->name, target, arena)
+                        ?: mr_tree_get_string(MR_GET(record->notes, FACTOR_PURPOSE).lacks,
+                                              change->name);
         bool is_in_batch =
                 mr_streq(record->purpose, FACTOR_PURPOSE) && has_move(record, change->name);
 

@@ -91,6 +91,7 @@ sim_tests += [
   'stalls',
   'standalone',
   'stops',
+  'team-options',
   'team-rights',
   'team-self-service',
   'teams',

@@ -102,6 +102,20 @@ static void each_option_has_an_effect(void **state _unused_) {
                 }
 }
 
+/* golden/options.sh shows that the table has every option of the supported releases. */
+static void each_option_of_topics_has_a_decision_for_teams(void **state _unused_) {
+        const Option *option;
+
+        for (size_t i = 0; (option = topic_option_at(i)); i++) {
+                const TeamBounds first = topic_option_find(option->key, NULL)->team;
+                if (option->team.use == TEAM_UNDECIDED)
+                        fail_msg("%s has no decision for teams; set its .team", option->key);
+                if (option->team.use != first.use || option->team.min != first.min ||
+                    option->team.max != first.max)
+                        fail_msg("the rows of %s differ in .team; make them equal", option->key);
+        }
+}
+
 /* A change in the direction that the row calls harmful. */
 static Case case_of(MrArena *arena, const Option *option, bool is_topic) {
         const Effect *effect = &option->effect;
@@ -253,6 +267,7 @@ static void no_node_restarts_into_a_stored_invalid_value(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_option_has_an_effect),
+                cmocka_unit_test(each_option_of_topics_has_a_decision_for_teams),
                 EMPTY_TEST(each_effect_of_kafka_3_shows),
                 EMPTY_TEST(each_effect_of_kafka_4_shows),
                 EMPTY_TEST(known_changes_have_their_effect),

@@ -1,26 +1,13 @@
 /* Teams: namespaces that use a cluster within the rules of its owner. */
 
 #include "approvals.h"
-#include "teams.h"
+#include "team-shop.h"
 
-#define KAFKA "Kafka/default/c"
-#define T(name) "KafkaTopic/shop/" name
-#define U(name) "KafkaUser/shop/" name
-#define SHOP(limits) "{shop: {prefixes: [shop.], " limits "}}"
 #define MAY(operations, topic)                                                                     \
         "{resource: {type: topic, name: '" topic "'}, operations: [" operations "]},"
 #define MAY_NOT(topic) "{type: deny, resource: {type: topic, name: " topic "}, operations: [All]},"
 #define NAMED(name) "millrace.io/username: '" name "'"
 #define RATE "producer_byte_rate"
-
-#define assert_accepted(key) assert_has(part_of(sim, key, "status.conditions[Ready]"), "\"True\"")
-#define assert_says(key, words) assert_has(part_of(sim, key, "status.conditions"), words)
-#define assert_refused(key, words)                                                                 \
-        do {                                                                                       \
-                assert_has(part_of(sim, key, "status.conditions[Ready]"),                          \
-                           "\"reason\":\"TeamRule\",\"status\":\"False\"");                        \
-                assert_has(part_of(sim, key, "status.conditions[Ready]"), words);                  \
-        } while (0)
 
 static int rate_of(Sim *sim, const char *user) {
         return (int) mr_tree_real(mr_tree_get(sim_entity(sim, "Quota", user), RATE), 0);
@@ -125,24 +112,6 @@ static void a_team_neither_takes_nor_deletes_a_foreign_topic(void **state) {
         assert_string_equal(part_of(sim, T("taken"), "kind"), "");
         assert_string_equal(in_kafka(sim, "Topic", "pay", "partitions"), "1");
         assert_string_equal(in_kafka(sim, "Topic", "taken", "partitions"), "1");
-}
-
-static void a_team_gets_no_tiny_segments_but_keeps_those_it_has(void **state) {
-        static const char *const specs[] = {
-                "config: {segment.ms: 1}", "config: {segment.bytes: 1048576}",
-                "config: {segment.index.bytes: 4}", "config: {max.compaction.lag.ms: 1}"};
-        Sim *sim = *state;
-
-        annotate_cluster(sim, "millrace.io/namespaces", "shop");
-        apply(sim, T("shop.old"), specs[0]);
-        set_rules(sim, SHOP(""));
-        for (size_t i = 0; i < MR_ELEMENTS(specs); i++) {
-                apply(sim, T("shop.a"), specs[i]);
-                assert_refused(T("shop.a"), "run out of files");
-        }
-        apply(sim, T("shop.a"), "config: {segment.ms: 600000}");
-        assert_accepted(T("shop.a"));
-        assert_accepted(T("shop.old"));
 }
 
 static void unreadable_rules_give_no_topic_back_to_a_team(void **state) {
@@ -309,6 +278,14 @@ static void a_team_cannot_lift_the_default_quota_of_the_cluster(void **state) {
         sweep(sim);
         assert_accepted(U("shop.old"));
         assert_int_equal(rate_of(sim, "shop.old"), 2000);
+        assert_string_equal(text_at(mr_tree_get(sim->quotas, ""), RATE), "1000");
+        assert_says(U("shop.old"), "BeyondTeamRule");
+        assert_true(mr_ends_with(sim_approval(sim, "Kafka", "c", "TeamRule", "loss"),
+                                 "rules, producerByteRate of shop.old becomes 1000"));
+        assert_true(sim_approve(sim, "Kafka", "c", "TeamRule"));
+        sweep(sim);
+        assert_int_equal(rate_of(sim, "shop.old"), 1000);
+        assert_refused(U("shop.old"), "the Kafka gives each user 1000");
 }
 
 static void label(Sim *sim, const char *name, const char *cluster) {
@@ -658,7 +635,6 @@ int main(void) {
                 TENANT_TEST(topics_without_a_resource_count_and_are_not_imported),
                 TENANT_TEST(omitted_fields_count_with_the_defaults_of_the_brokers),
                 TENANT_TEST(a_team_neither_takes_nor_deletes_a_foreign_topic),
-                TENANT_TEST(a_team_gets_no_tiny_segments_but_keeps_those_it_has),
                 TENANT_TEST(unreadable_rules_give_no_topic_back_to_a_team),
                 TENANT_TEST(the_owner_hands_a_topic_to_a_team),
                 TENANT_TEST(the_cluster_warns_of_a_namespace_that_it_has_dropped),

@@ -5,9 +5,10 @@
 
 Of each line of releases (4.3) the newest distribution in $MILLRACE_TEST_CACHE/dist says which options its brokers and topics have, and
 what they take. Differences are printed, a line each. With --write the table gets what the releases say; what it says
-of others stays. Three things are ours: `.dynamic`, which a new option has from Kafka and which is then a person's to correct,
+of others stays. These are ours: `.dynamic`, which a new option has from Kafka and which is then a person's to correct,
 which pools of threads may only double or halve (KIND_THREADS), and the effect of a change. A new option is UNDECLARED, which fails
 a test. Read in Kafka's source what it does, name an effect of option-effects.h, and write again, which adds Kafka's default.
+A new option of topics is also UNDECIDED for teams, until its `.team` says what they may set.
 
 --starts records in tests/golden/kafka/starts.tsv which single values the releases from 3.8 on refuse at their start."""
 import glob
@@ -120,9 +121,10 @@ def read(array):
         text = file.read().split(begin.format(array))[1].split(end)[0]
     text = re.sub(r'"\s+"', "", re.sub(r"\s+", " ", text))
     options, dynamic = {}, {}
-    pattern = r'\{"([^"]+)", (\w+), (\w+)(?:\( ?("[^"]*"|NULL)\))?((?:, \.\w+ = (?:"[^"]*"|[^,}]+))*)\}'
+    value = r'"[^"]*"|\w+\([^)]*\)|[^,}]+'
+    pattern = r'\{"([^"]+)", (\w+), (\w+)(?:\( ?("[^"]*"|NULL)\))?((?:, \.\w+ = (?:' + value + r'))*)\}'
     for name, kind, effect, usual, rest in re.findall(pattern, text):
-        fields = dict(re.findall(r'\.(\w+) = ("[^"]*"|[^,}]+)', rest))
+        fields = dict(re.findall(rf"\.(\w+) = ({value})", rest))
         since, until = int(fields.pop("since", 0)), int(fields.pop("until", 9999))
         dynamic[name] = int(fields.pop("dynamic", 0))
         fields.update(kind=kind, effect=f"{effect}({usual})" if usual else effect)
@@ -149,7 +151,7 @@ def rows(name, by_line, dynamic):
         said += [f".since = {since}"] if since != known[0] else []
         said += [f".until = {until}"] if until != known[-1] else []
         said += [f".dynamic = {dynamic}"] if dynamic else []
-        said += [f".{key} = {fields[key]}" for key in ("min", "max", "values", "any_case") if key in fields]
+        said += [f".{key} = {fields[key]}" for key in ("min", "max", "values", "any_case", "team") if key in fields]
         yield "        {" + ", ".join(said) + "},\n"
 
 
@@ -198,6 +200,8 @@ def compare(array, releases):
                 theirs["kind"] = "KIND_THREADS"
             if theirs:
                 theirs["effect"] = effect_of(options.get(name, {}), line, usual)
+            if theirs and array == "topic_options":
+                theirs["team"] = next(iter(options.get(name, {}).values()), {}).get("team", "UNDECIDED")
             if ours != theirs:
                 differences.append(f"{line // 100}.{line % 100} {name}: the table has {ours}, Kafka {theirs}")
             options.setdefault(name, {}).pop(line, None)

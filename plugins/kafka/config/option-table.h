@@ -18,6 +18,20 @@ typedef enum OptionKind {
         KIND_VERSION, /* an inter-broker protocol version */
 } OptionKind;
 
+typedef enum TeamUse {
+        TEAM_UNDECIDED,
+        TEAM_NEVER,
+        TEAM_WITHIN,
+        TEAM_WITHIN_RETENTION, /* it keeps messages, so maxRetention bounds it too */
+        TEAM_UP_TO_DEFAULT,    /* that of the brokers; for a boolean without one, false */
+} TeamUse;
+
+/* What every team may set in an option of topics. */
+typedef struct TeamBounds {
+        TeamUse use;
+        int64_t min, max; /* inclusive; 0: none */
+} TeamBounds;
+
 /* Releases are written as 309 for 3.9. */
 typedef struct Option {
         const char *key;
@@ -29,6 +43,7 @@ typedef struct Option {
                 max; /* inclusive; no maximum when it is below the minimum; both 0: no bounds */
         const char *values; /* allowed values or LIST elements: "a,b" */
         bool any_case;
+        TeamBounds team;
 } Option;
 
 /* The row of an option in a release, or in any for NULL. NULL when there is none, as for the

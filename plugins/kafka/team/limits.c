@@ -182,6 +182,26 @@ bool team_quota_exceeds(const Team *team, size_t i, const MrTree *body) {
                team_ceiling(team, i);
 }
 
+double team_default_quota(const MrResource *kafka, const Team *team, size_t i) {
+        const MrTree *all = mr_tree_find(kafka->tree, "spec.kafka.quotas", false);
+        const double usual = mr_tree_real(mr_tree_get(all, quota_names[i].key), 0);
+
+        return isnan(team_ceiling(team, i)) && usual > 0 &&
+                               mr_streq(mr_tree_get_string(all, "type"), "kafka")
+                       ? usual
+                       : NAN;
+}
+
+/* A user without a quota has the default. */
+double team_exceeded_quota(const MrResource *kafka, const Team *team, size_t i,
+                           const MrTree *body) {
+        const double usual = team_default_quota(kafka, team, i);
+
+        if (team_quota_exceeds(team, i, body))
+                return team_ceiling(team, i);
+        return mr_tree_real(mr_tree_get(body, quota_names[i].value), 0) > usual ? usual : NAN;
+}
+
 /* An empty policy deletes nothing. */
 int64_t team_retention_ms(const MrPairs *brokers, const char *policy, const char *retention,
                           MrArena *arena) {

@@ -1,5 +1,6 @@
 kafka_sources += files(
   'limits.c',
+  'options.c',
   'overlap.c',
   'report.c',
   'rules.c',

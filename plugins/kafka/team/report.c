@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "internal/assumed.h"
+#include "options.h"
 #include "paper-time.h"
 #include "plugins/common/advisories.h"
 #include "plugins/kafka/adoption/inherited.h"
@@ -24,12 +25,6 @@
 #define SIZED_KEY "teamsSizedAt"
 /* Sizes come from every partition of every broker, and each change rewrites the status. */
 #define SIZE_EVERY_SEC 600
-#define WARNED_MAX 10U
-
-static bool is_needed(const char *key) {
-        return mr_starts_with(key, "log.retention.") || mr_streq(key, "log.cleanup.policy") ||
-               mr_streq(key, "num.partitions") || mr_streq(key, TEAM_OPEN_OPTION);
-}
 
 /* A tenant sees neither the inherited options nor the subjects that an issuer chose. */
 static MrTree *options_of(const KafkaCluster *cluster) {
@@ -42,7 +37,7 @@ static MrTree *options_of(const KafkaCluster *cluster) {
 
         for (size_t k = 0; k < MR_ELEMENTS(all); k++)
                 for (size_t i = 0; i < all[k].n; i++)
-                        if (is_needed(all[k].items[i].key))
+                        if (team_needs_default(all[k].items[i].key))
                                 mr_tree_set_string(options, all[k].items[i].key,
                                                    all[k].items[i].value);
         for (size_t i = 0; i < issued.n; i++)
@@ -144,7 +139,7 @@ static void report_usage(const KafkaCluster *cluster, const MrTree *old, const M
                                         has_sizes ? bytes_of(cluster->view, team)
                                                   : mr_tree_get_int(last, "bytes", 0));
                 const char *excess = set_limits(cluster->arena, team, survey, entry);
-                if (excess && n_warned++ < WARNED_MAX)
+                if (excess && n_warned++ < TEAM_WARNED_MAX)
                         mr_parts_warn(cluster->parts, MR_REASON_BEYOND_RULE,
                                       "the team %s %s; that stays, so raise the limit or ask the "
                                       "team to use less",
@@ -322,6 +317,7 @@ int teams_desire(const KafkaCluster *cluster, MrDesired *out, MrError *err) {
         warn_of_settings(cluster, options, survey);
         warn_of_dead_letters(cluster);
         warn_of_others(cluster);
+        teams_report_options(cluster, options, out);
         report_foreign_users(cluster, mr_tree_get(old, MR_TEAMS_KEY),
                              mr_tree_get(survey, "usage") && !teams->fault ? survey : NULL, options,
                              out);

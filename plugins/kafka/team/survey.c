@@ -3,8 +3,10 @@
 
 #include "team.h"
 
+#include <math.h>
 #include <string.h>
 
+#include "options.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
 
@@ -178,13 +180,13 @@ static void cut_quotas(const Survey *survey, const Team *team, const char *user,
 
         if (!wanted || mr_tree_get(found, "error") || (!found && quotas.size > 0))
                 return;
-        for (size_t i = 0; i < TEAM_QUOTAS; i++)
-                if (team_quota_exceeds(team, i, found) &&
-                    add_loss(survey, team,
-                             mr_arena_strf(survey->arena, "%s of %s becomes %.10g",
-                                           quota_names[i].key, user, team_ceiling(team, i))))
-                        mr_tree_set(wanted, quota_names[i].value,
-                                    mr_tree_new_real(team_ceiling(team, i)));
+        for (size_t i = 0; i < TEAM_QUOTAS; i++) {
+                const double most = team_exceeded_quota(survey->kafka, team, i, found);
+                if (!isnan(most) && add_loss(survey, team,
+                                             mr_arena_strf(survey->arena, "%s of %s becomes %.10g",
+                                                           quota_names[i].key, user, most)))
+                        mr_tree_set(wanted, quota_names[i].value, mr_tree_new_real(most));
+        }
         if (mr_tree_size(wanted) > 0)
                 add_change(survey, team, (MrEntityName){QUOTA_ENTITY, user}, found, wanted);
 }
@@ -247,6 +249,8 @@ MrTree *teams_survey(const MrResource *kafka, const MrListing *listing) {
                 MrTree *usage = part_of(&survey, "usage", team);
                 mr_tree_set_int(usage, "users", (int64_t) mr_tree_size(own));
                 count_topics(&survey, team, usage);
+                team_survey_options(&(TeamOptions){team, survey.brokers, arena}, listing,
+                                    survey.result);
                 for (size_t k = 0; k < mr_tree_size(foreign_users(&survey, team)); k++)
                         mr_tree_set(own, mr_tree_key(foreign_users(&survey, team), k), NULL);
         }

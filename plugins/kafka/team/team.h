@@ -24,7 +24,8 @@ typedef struct TeamQuotas {
         double ceilings[TEAM_QUOTAS];
 } TeamQuotas;
 
-/* An option of topics that the owner allows. NaN: the bound that all teams have. */
+/* An option of topics that the owner allows. A bound of NaN is that of all teams, and two of them
+ * allow any value. */
 typedef struct TeamOption {
         const char *key;
         double min, max;
@@ -94,6 +95,10 @@ bool team_has_quotas(const Team *team); /* takes NULL */
 double team_ceiling(const Team *team, size_t quota);
 /* Whether the body of a quota, which may be NULL, allows more than the i-th ceiling. */
 bool team_quota_exceeds(const Team *team, size_t i, const MrTree *body);
+/* The Kafka's default for each user, if it bounds the team in place of a ceiling. Otherwise NaN. */
+double team_default_quota(const MrResource *kafka, const Team *team, size_t i);
+/* The ceiling or that default, if the body allows more. Otherwise NaN. */
+double team_exceeded_quota(const MrResource *kafka, const Team *team, size_t i, const MrTree *body);
 /* For a topic's own options, which may be NULL. An unknown value is TEAM_FOREVER. A topic that is
  * only compacted has -1. */
 int64_t team_retention_ms(const MrPairs *brokers, const char *policy, const char *retention,

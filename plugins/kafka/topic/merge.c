@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool is_count(const char *field) {
+bool topic_is_count(const char *field) {
         return mr_streq(field, TOPIC_PARTITIONS) || mr_streq(field, TOPIC_REPLICAS);
 }
 
@@ -49,7 +49,7 @@ static int64_t count_of(const char *text) {
 }
 
 void topic_set_field(MrTree *topic, const char *field, const char *value) {
-        if (is_count(field))
+        if (topic_is_count(field))
                 mr_tree_set_int(topic, field, count_of(value));
         else if (value)
                 mr_tree_set_string(mr_tree_need_map(topic, "config"), field, value);
@@ -82,7 +82,7 @@ static MrTree *scalar_of(const char *text) {
 void topic_take_field(MrTree *spec, const char *field, const char *value) {
         MrTreeType type = mr_tree_type(mr_tree_get(mr_tree_get(spec, "config"), field));
 
-        if (!value || is_count(field) || type == MR_TREE_STRING)
+        if (!value || topic_is_count(field) || type == MR_TREE_STRING)
                 topic_set_field(spec, field, value);
         else
                 mr_tree_set(mr_tree_need_map(spec, "config"), field,
@@ -135,7 +135,7 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
         const char *spec = mr_pairs_get(&merge->spec, field),
                    *kafka = mr_pairs_get(&merge->kafka, field);
 
-        if (is_same(spec, kafka) || (!spec && is_count(field))) {
+        if (is_same(spec, kafka) || (!spec && topic_is_count(field))) {
                 set(arena, &merge->agreed, field, kafka);
                 return;
         }

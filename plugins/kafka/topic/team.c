@@ -1,12 +1,11 @@
-/* Checks a team's topic against its names and its limits of partitions, retention and segments. */
+/* Checks a team's topic against its names and its limits of options, replicas and partitions. */
 
 #include "topic.h"
 
 #include <inttypes.h>
 
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/team/options.h"
 
-#define WEEK_MS INT64_C(604800000)
 #define RETENTION "retention.ms"
 
 static bool has_managed(const MrResource *resource) {
@@ -71,67 +70,95 @@ static bool keeps_retention(const TopicChange *change, const MrPairs *brokers, M
         return true;
 }
 
-/* These keep messages beyond their retention. A week is Kafka's default for a segment. */
-static bool keeps_delays(const TopicChange *change, MrDesired *out) {
-        static const char *const keys[] = {"file.delete.delay.ms", "segment.ms",
-                                           "message.timestamp.after.max.ms",
-                                           "message.timestamp.difference.max.ms"};
-        const Team *team = change->policy->team;
-        const int64_t most = team->max_retention_ms > WEEK_MS ? team->max_retention_ms : WEEK_MS;
+/* The status counts only for the topic and the cluster that it was made for. A team could bring one
+ * from a cluster without rules. */
+static const MrTree *record_of(const TopicChange *change, const MrResource *resource) {
+        const MrTree *status = mr_tree_get(resource->tree, "status");
+        const char *id = mr_tree_get_string(mr_facts_view(change->facts, MR_SYSTEM_VIEW), "id");
 
-        for (size_t i = 0; team->max_retention && i < MR_ELEMENTS(keys); i++) {
-                const char *text = mr_pairs_get(&change->merge->target, keys[i]);
-                int64_t msec;
-                if (!text || !mr_strings_has(&change->merge->sending, keys[i]) ||
-                    (mr_parse_int(text, &msec) == 0 && msec <= most))
+        return id && mr_streq(mr_tree_get_string(status, "clusterId"), id) &&
+                               mr_streq(mr_tree_get_string(status, "topicName"), change->name)
+                       ? mr_tree_get(status, "sync")
+                       : NULL;
+}
+
+/* Whether the topic has such a value, or had it until it was deleted. */
+static bool has_had(const TopicChange *change, const MrTree *record, const TeamOptions *options,
+                    MrPair option) {
+        const char *values[] = {mr_pairs_get(&change->merge->kafka, option.key),
+                                mr_tree_get_string(mr_tree_get(record, "agreed"), option.key),
+                                mr_tree_get_string(mr_tree_get(record, "target"), option.key),
+                                team_kept_option(options->team, mr_facts_listing(change->facts),
+                                                 change->name, option.key)};
+
+        for (size_t i = 0; i < MR_ELEMENTS(values); i++)
+                if (team_allows_option(options, option, values[i]))
+                        return true;
+        return false;
+}
+
+static bool keeps_options(const TopicChange *change, const MrResource *resource,
+                          const MrPairs *brokers, MrDesired *out) {
+        const TeamOptions options = {change->policy->team, *brokers, mr_parts_arena(out->parts)};
+        const TopicMerge *merge = change->merge;
+
+        for (size_t i = 0; i < merge->spec.n; i++) {
+                const char *key = merge->spec.items[i].key;
+                const MrPair option = {key, topic_value_after(merge, key)};
+                if (!option.value || topic_is_count(key) ||
+                    team_allows_option(&options, option, NULL))
                         continue;
-                team_refuse(
-                        out,
-                        mr_arena_strf(mr_parts_arena(out->parts),
-                                      "spec.config[\"%s\"] would keep messages beyond maxRetention "
-                                      "of the team %s, which is %s; set it to %" PRId64 " or less",
-                                      keys[i], team->ns, team->max_retention, most));
-                return false;
+                const bool stays = has_had(change, record_of(change, resource), &options, option);
+                const char *text = mr_arena_strf(
+                        options.arena,
+                        "spec.config[\"%.100s\"] is %.100s, and %s; %schange or remove it, or ask "
+                        "the owner of the Kafka for %s",
+                        key, option.value, team_option_limit(&options, key),
+                        stays ? "it stays, but a new cluster would refuse it, so " : "",
+                        team_option_rule(&options, option));
+                if (!stays) {
+                        team_refuse_for_now(out, text);
+                        return false;
+                }
+                mr_parts_warn(out->parts, MR_REASON_BEYOND_RULE, "%s", text);
         }
         return true;
 }
 
-/* Each segment takes open files and memory maps of the brokers, which all teams share. */
-static bool keeps_segments(const TopicChange *change, MrDesired *out) {
-        static const struct {
-                const char *key;
-                int64_t least;
-        } floors[] = {{"segment.ms", 600000},
-                      {"max.compaction.lag.ms", 600000},
-                      {"segment.bytes", 10 << 20},
-                      {"internal.segment.bytes", 10 << 20},
-                      {"segment.index.bytes", 1 << 20}};
-
-        for (size_t i = 0; i < MR_ELEMENTS(floors); i++) {
-                const char *text = mr_pairs_get(&change->merge->target, floors[i].key);
-                int64_t value;
-                if (!text || !mr_strings_has(&change->merge->sending, floors[i].key) ||
-                    (mr_parse_int(text, &value) == 0 && value >= floors[i].least))
-                        continue;
-                team_refuse(out, mr_arena_strf(mr_parts_arena(out->parts),
-                                               "spec.config[\"%s\"] would make so many segments "
-                                               "that the brokers of all "
-                                               "teams could run out of files; set it to %" PRId64
-                                               " or more",
-                                               floors[i].key, floors[i].least));
-                return false;
-        }
-        return true;
-}
-
-/* A default that only the brokers can resolve may be anything. */
-static int64_t partitions_of(const char *text, const MrPairs *brokers) {
+/* Partitions or replicas. A default that only the brokers can resolve may be anything. */
+static int64_t count_of(const char *text, const MrPairs *brokers, const char *option) {
         int64_t n;
 
-        return mr_parse_int(text ?: mr_pairs_get(brokers, "num.partitions") ?: "1", &n) == 0 &&
-                               n > 0 && n < INT32_MAX
+        return mr_parse_int(text ?: mr_pairs_get(brokers, option) ?: "1", &n) == 0 && n > 0 &&
+                               n < INT32_MAX
                        ? n
                        : INT32_MAX;
+}
+
+static bool keeps_replicas(const TopicChange *change, const MrPairs *brokers, MrDesired *out) {
+        const Team *team = change->policy->team;
+        const char *own = topic_value_after(change->merge, TOPIC_REPLICAS);
+        const int64_t after = count_of(own, brokers, TEAM_FACTOR_OPTION),
+                      before = count_of(mr_pairs_get(&change->merge->kafka, TOPIC_REPLICAS),
+                                        brokers, TEAM_FACTOR_OPTION);
+        const bool is_low = after < team->min_replicas;
+
+        if (!is_low && (team->max_replicas == MR_INT_UNSET || after <= team->max_replicas))
+                return true;
+        const int64_t bound = is_low ? team->min_replicas : team->max_replicas;
+        const char *text = mr_arena_strf(
+                mr_parts_arena(out->parts),
+                "the replication factor is %" PRId64 "%s, and %s of the team %s is %" PRId64
+                "; set spec.replicas to that, or ask the owner of the Kafka",
+                after, own ? "" : " by the brokers' default",
+                is_low ? "minReplicas" : "maxReplicas", team->ns, bound);
+        if (!mr_facts_entity(change->facts, TOPIC_ENTITY, change->name).found ||
+            (is_low ? after < before : after > before)) {
+                team_refuse_for_now(out, text);
+                return false;
+        }
+        mr_parts_warn(out->parts, MR_REASON_BEYOND_RULE, "%s", text);
+        return true;
 }
 
 static bool has_room(const TopicChange *change, int64_t before, int64_t after, MrDesired *out) {
@@ -161,15 +188,16 @@ bool topic_fits_budget(const TopicChange *change, const MrResource *resource, Mr
         const TopicMerge *merge = change->merge;
         const MrPairs brokers = team_brokers(change->policy->kafka, mr_facts_listing(change->facts),
                                              mr_parts_arena(out->parts));
-        const int64_t after = partitions_of(topic_value_after(merge, TOPIC_PARTITIONS), &brokers),
-                      before =
-                              mr_facts_entity(change->facts, TOPIC_ENTITY, change->name).found
-                                      ? partitions_of(mr_pairs_get(&merge->kafka, TOPIC_PARTITIONS),
-                                                      &brokers)
-                                      : 0;
+        const int64_t after = count_of(topic_value_after(merge, TOPIC_PARTITIONS), &brokers,
+                                       TEAM_PARTITIONS_OPTION),
+                      before = mr_facts_entity(change->facts, TOPIC_ENTITY, change->name).found
+                                       ? count_of(mr_pairs_get(&merge->kafka, TOPIC_PARTITIONS),
+                                                  &brokers, TEAM_PARTITIONS_OPTION)
+                                       : 0;
 
-        if (!keeps_retention(change, &brokers, out) || !keeps_delays(change, out) ||
-            !keeps_segments(change, out) || !has_room(change, before, after, out))
+        if (!keeps_retention(change, &brokers, out) ||
+            !keeps_options(change, resource, &brokers, out) ||
+            !keeps_replicas(change, &brokers, out) || !has_room(change, before, after, out))
                 return false;
         mr_parts_shared(out->parts)->reserved = after;
         if (policy_has_throttle(resource))

@@ -58,8 +58,7 @@ static MrPairs merged_fields(const Topic *topic, MrPairs fields, bool is_new) {
                 const char *field = fields.items[i].key;
                 if (topic_option_is_removed(&topic->policy, field))
                         continue;
-                if (is_new || mr_streq(field, TOPIC_PARTITIONS) ||
-                    mr_streq(field, TOPIC_REPLICAS) || policy_may_alter(&topic->policy, field))
+                if (is_new || topic_is_count(field) || policy_may_alter(&topic->policy, field))
                         mr_pairs_set(topic->arena, &kept, field, fields.items[i].value);
         }
         return kept;

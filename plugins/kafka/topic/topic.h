@@ -62,6 +62,8 @@ MrPairs topic_fields(const MrTree *topic, MrArena *arena);
 void topic_set_field(MrTree *topic, const char *field, const char *value);
 /* The same for a spec, where an option keeps the type that its author gave it. */
 void topic_take_field(MrTree *spec, const char *field, const char *value);
+/* Whether it is the partitions or the replicas. */
+bool topic_is_count(const char *field);
 /* Whether a key of the config lists throttled replicas. Reassignments own those keys. */
 bool topic_is_throttle(const char *field);
 

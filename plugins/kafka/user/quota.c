@@ -40,13 +40,11 @@ static double most_of(const User *user, size_t i) {
 
 /* Without a ceiling of its team, a user's own quota must not lift the default of the cluster. */
 static const char *why_above_default(const User *user, size_t i) {
-        const MrTree *all = mr_tree_find(user->policy.kafka->tree, "spec.kafka.quotas", false);
-        const double usual = mr_tree_real(mr_tree_get(all, quota_names[i].key), 0),
+        const double usual = team_default_quota(user->policy.kafka, user->policy.team, i),
                      found = mr_tree_real(mr_tree_get(found_of(user), quota_names[i].value), 0),
                      asked = asked_of(user, i);
 
-        if (!mr_streq(mr_tree_get_string(all, "type"), "kafka") || usual <= 0 || isinf(asked) ||
-            asked <= usual || asked <= found)
+        if (isnan(usual) || isinf(asked) || asked <= usual || asked <= found)
                 return NULL;
         return mr_arena_strf(user->arena,
                              "spec.quotas.%s is %.10g, and the Kafka gives each user %.10g; lower "
@@ -60,7 +58,7 @@ const char *user_why_quotas_refused(const User *user) {
 
         for (size_t i = 0; i < TEAM_QUOTAS; i++) {
                 const double most = most_of(user, i);
-                const char *why = isnan(most) ? why_above_default(user, i) : NULL;
+                const char *why = why_above_default(user, i);
                 if (why)
                         return why;
                 if (asked_of(user, i) > (isinf(most) ? team_ceiling(team, i) : most))
@@ -83,11 +81,14 @@ void user_want_quotas(const User *user, MrEntity *entity) {
                 const double value = asked_of(user, i) > 0 ? asked_of(user, i) : most_of(user, i);
                 if (isfinite(value))
                         mr_tree_set(wanted, quota_names[i].value, mr_tree_new_real(value));
-                if (team && !team->frozen && team_quota_exceeds(team, i, wanted))
+                const double most = team && !team->frozen ? team_exceeded_quota(user->policy.kafka,
+                                                                                team, i, wanted)
+                                                          : NAN;
+                if (!isnan(most))
                         mr_parts_warn(user->out->parts, MR_REASON_BEYOND_RULE,
-                                      "the quotas of the team %s allow a %s of %.10g, and this "
-                                      "user has more; the owner of the Kafka can lower it",
-                                      team->ns, quota_names[i].key, team_ceiling(team, i));
+                                      "the team %s may have a %s of %.10g, and this user has more; "
+                                      "the owner of the Kafka can lower it",
+                                      team->ns, quota_names[i].key, most);
         }
         entity->wanted = mr_tree_size(wanted) > 0 ? wanted : NULL;
 }

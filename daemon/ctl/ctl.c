@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "ctl/hints.h"
+#include "ctl/names.h"
 #include "ctl/relay.h"
 #include "ctl/remote.h"
 #include "io/command-name.h"
@@ -46,6 +47,18 @@ int ctl_registry(Ctl *ctl, const Registry **ret, MrError *err) {
         return 0;
 }
 
+const MrKind *ctl_find_kind(Ctl *ctl, const char *name) {
+        const char *dot = strchr(name, '.');
+        const Registry *registry;
+
+        if (ctl_registry(ctl, &registry, NULL) < 0)
+                return NULL;
+        /* kubectl also takes "kafka.kafka.strimzi.io". */
+        _cleanup_free_ char *first = mr_strndup(name, strcspn(name, "."));
+        const MrKind *kind = registry_find(registry, first);
+        return kind && (!dot || mr_streq(dot + 1, kind->group)) ? kind : NULL;
+}
+
 int ctl_kind(Ctl *ctl, const char *name, const MrKind **ret, MrError *err) {
         const Registry *registry;
         _cleanup_buf_ MrBuf known = {};
@@ -53,11 +66,11 @@ int ctl_kind(Ctl *ctl, const char *name, const MrKind **ret, MrError *err) {
         int r = ctl_registry(ctl, &registry, err);
         if (r < 0)
                 return r;
-        /* kubectl also takes "kafka.kafka.strimzi.io". */
-        _cleanup_free_ char *first = mr_strndup(name, strcspn(name, "."));
-        *ret = registry_find(registry, first);
-        if (*ret && (!strchr(name, '.') || mr_streq(strchr(name, '.') + 1, (*ret)->group)))
+        *ret = ctl_find_kind(ctl, name);
+        if (*ret)
                 return 0;
+        free(ctl->unknown_kind);
+        ctl->unknown_kind = mr_strdup(name);
         for (size_t i = 0; registry_kinds(registry)[i]; i++)
                 mr_buf_printf(&known, "%s%s", i > 0 ? ", " : "",
                               registry_kinds(registry)[i]->plural);
@@ -83,6 +96,8 @@ int ctl_fail(Ctl *ctl, const MrError *err) {
         if (err->n_omitted > 0)
                 fprintf(ctl->errors, "millctl: %zu more errors; correct these first\n",
                         err->n_omitted);
+        if (ctl->unknown_kind)
+                hint_print_kind(ctl, ctl->unknown_kind);
         return CTL_FAILED;
 }
 
@@ -206,6 +221,7 @@ void ctl_done(Ctl *ctl) {
         if (ctl->remote)
                 ctl_remote_done(ctl->remote);
         free(ctl->remote);
+        free(ctl->unknown_kind);
         registry_free(ctl->registry);
         plugins_done(&ctl->plugins);
         options_done(&ctl->options);
@@ -320,7 +336,9 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]) {
         else if (options_read(verb->options, argc - first, argv + first, &ctl->options, &err) < 0)
                 return ctl_misused(ctl, "%s", err.message);
         if (!ctl->options.help)
-                return run_verb(ctl, verb);
+                return names_shorten(ctl, verb->name, &err) < 0
+                               ? ctl_misused(ctl, "%s", err.message)
+                               : run_verb(ctl, verb);
         verb_print_help(ctl, verb, ctl->options.arguments, ctl->options.n_arguments);
         return CTL_OK;
 }

@@ -38,6 +38,7 @@ typedef struct Ctl {
         const char *verb; /* whose help a wrong use names; may be NULL */
         Options options;  /* of the verb */
         Relay relay;
+        char *unknown_kind; /* what ctl_kind() has refused; ctl_fail() gives a hint for it */
 } Ctl;
 
 void ctl_done(Ctl *ctl);
@@ -48,6 +49,8 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]);
 int ctl_registry(Ctl *ctl, const Registry **ret, MrError *err) _must_check_;
 /* By name, plural or short name ("kafka", "Kafka", "k"); secrets count as a kind here. */
 int ctl_kind(Ctl *ctl, const char *name, const MrKind **ret, MrError *err) _must_check_;
+/* The same for a word that may be something else. NULL: it is not a kind. */
+const MrKind *ctl_find_kind(Ctl *ctl, const char *name);
 bool kind_is_secret(const MrKind *kind);
 /* "kafka.kafka.strimzi.io/my-cluster", as kubectl names a resource. The caller frees it. */
 char *kind_title(const MrKind *kind, const char *name);

@@ -16,6 +16,10 @@ const Habit habits[] = {
          "the details."},
         {"ls|ps|list-units|is-active|is-failed", "Did you mean 'millctl get kafka'?"},
         {"diff", "Did you mean 'millctl plan -f FILE'?"},
+        {"validate|lint|verify",
+         "'millctl plan --platform hosts -f FILE' checks files without a daemon, and 'millctl plan "
+         "-f FILE' against the running clusters.",
+         "'millctl plan -f FILE' checks files, and shows what applying them would do."},
         {"patch|set|label|replace|update",
          "Did you mean 'millctl edit kafka NAME', or 'millctl apply -f FILE'?"},
         {"rm|remove", "Did you mean 'millctl delete kafkatopic NAME'? It takes any kind."},
@@ -132,4 +136,50 @@ void hint_print(Ctl *ctl, const char *typed) {
         /* A former name of a verb is no error, although it is not among the commands. */
         if ((mr_tree_get(all, first) || !verb_find(first)) && correct(all, words, &meant))
                 fprintf(ctl->errors, "Did you mean 'millctl%s'?\n", mr_buf_text(&meant));
+}
+
+/* "topics" and "pools" lack the beginning of their kind's name. */
+static const char *meant_kind(Ctl *ctl, const char *word) {
+        static const char *const beginnings[] = {"kafka", "kafkanode"};
+        const char *best = NULL;
+
+        for (size_t i = 0; i < MR_ELEMENTS(beginnings); i++) {
+                _cleanup_free_ char *whole = mr_strf("%s%s", beginnings[i], word);
+                const MrKind *kind = ctl_find_kind(ctl, whole);
+                if (kind)
+                        return kind->plural;
+        }
+        for (const MrKind *const *kind = registry_kinds(ctl->registry); *kind; kind++)
+                best = mr_nearer_option(word, best, (*kind)->plural);
+        return mr_matches(word, "clusters?") ? "kafkas" : best;
+}
+
+static const char *meant_noun(const char *word) {
+        _cleanup_free_ char *plural = mr_strf("%ss", word);
+
+        for (const AdminCommand *command = admin_commands; command->noun; command++)
+                if (mr_streq(command->action, "list") &&
+                    (mr_streq(word, command->noun) || mr_streq(plural, command->noun)))
+                        return command->noun;
+        return NULL;
+}
+
+/* These hints are no whole commands, because a pasted one would lack -n or --dry-run. */
+void hint_print_kind(Ctl *ctl, const char *word) {
+        const Verb *verb = ctl->verb ? verb_find(ctl->verb) : NULL;
+
+        if (!verb || !strstr(verb->arguments, "KIND"))
+                return;
+        const char *kind = meant_kind(ctl, word),
+                   *noun = verb->run == verb_scale ? NULL : meant_noun(word),
+                   *name = verb->run == verb_review ? "review accept" : verb->name;
+        if (kind)
+                fprintf(ctl->errors, "Did you mean '%s %s'?\n", name, kind);
+        if (noun)
+                fprintf(ctl->errors, "'millctl kafka %s' shows what Kafka itself has.\n", noun);
+        else if (mr_matches(word, "nodes?|pods?"))
+                fputs("'millctl describe kafka NAME' shows the nodes of a cluster.\n", ctl->errors);
+        else if (!kind && strstr(verb->arguments, "NAME") && mr_is_object_name(word))
+                fprintf(ctl->errors, "Put the kind before the name, as in '%s %s %s'.\n", name,
+                        verb->run == verb_scale ? "kafkanodepool" : "kafka", word);
 }

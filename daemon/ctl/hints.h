@@ -15,3 +15,5 @@ extern const Habit habits[]; /* NULL pattern at the end */
 /* Prints one line about `typed`, the words after "millctl". Prints nothing if they begin with a
  * command, or resemble none. */
 void hint_print(Ctl *ctl, const char *typed);
+/* Prints what may have been meant by a word in the place of a kind, or nothing. */
+void hint_print_kind(Ctl *ctl, const char *word);

@@ -139,10 +139,18 @@ static void list_fields(const MrField *fields, bool recursive, int indent, MrBuf
         }
 }
 
+/* The first version is the stored one. New files should use the stable one. */
+static const char *shown_version(const MrKind *kind) {
+        for (size_t i = 0; kind->versions[i]; i++)
+                if (mr_streq(kind->versions[i], "v1"))
+                        return kind->versions[i];
+        return kind->versions[0];
+}
+
 static void write_head(const MrKind *kind, MrBuf *out) {
         if (*kind->group)
                 mr_buf_printf(out, "GROUP:      %s\n", kind->group);
-        mr_buf_printf(out, "KIND:       %s\nVERSION:    %s\n\n", kind->name, kind->versions[0]);
+        mr_buf_printf(out, "KIND:       %s\nVERSION:    %s\n\n", kind->name, shown_version(kind));
 }
 
 static void write_field(const MrField *field, bool recursive, MrBuf *out) {

@@ -32,16 +32,24 @@ ANSWERS = {
                  "nodes": [{"name": "c-a-0", "role": "kafka", "host": "h1", "storage": [{"claim": "data-c-a-0", "deleteClaim": True}]}],
                  "unspecified": [{"name": "c-gone-4", "group": "not in the spec", "state": "running"}]},
 }
-writes = []
+# Each verb that takes a cluster. The first ones also take its bare name.
+BARE = """rebalance {}; rebalance {} approve; rebalance {} add-brokers 3; top {}; top groups {}; undelete {}; recover-quorum {} --dry-run;
+recover {} --dry-run; adopt start {}; adopt undo {}; adopt finish {}; relocate export {} --network hosts;""" + ";".join(
+    f"relocate {command} {{}} --target-namespace b" for command in ("check", "start", "hand-over", "clean-up", "delete-data"))
+WITH_KIND = """get {}; describe {}; plan {}; wait {} --timeout 0; restart {}; scale {} --replicas 1; approve {} TOKEN; delete {} --no-wait;
+edit {}; annotate {} a=b; withdraw {}; withdraw {} TOKEN; migrate {} --dry-run; stop {}; start {}; pause {}; resume {}; review accept {};
+procedure {};""" + ";".join(f"procedure {command} {{}}" for command in ("status", "pause", "resume", "finish", "undo"))
+writes, requests = [], []
 
 
 class Daemon(BaseHTTPRequestHandler):
     def answer(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        requests.append(f"{self.command} {self.path} {body.decode()}")
         if self.command != "GET" and not self.path.endswith(("?dryRun=All", "/previews")):
             writes.append([self.command, self.path, json.loads(body or "null")])
         words = self.path.split("?")[0].split("/")
-        text = json.dumps(ANSWERS.get("/".join(words[-2:]), ANSWERS.get(words[-1], RESOURCE))).encode()
+        text = json.dumps(ANSWERS.get("/".join(words[-2:]), ANSWERS.get(words[-1], ANSWERS.get("*", RESOURCE)))).encode()
         self.wfile.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\n\r\n%s" % (json.loads(text).get("code", 200), len(text), text))
 
     do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = answer
@@ -50,6 +58,7 @@ class Daemon(BaseHTTPRequestHandler):
 def millctl(line):
     """Nobody types into the terminal, so a prompt runs into the timeout."""
     writes.clear()
+    requests.clear()
     return subprocess.run([f"{build}/millctl", "--socket", socket, *line.split()], stdin=terminal, text=True, timeout=60,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False, env=os.environ | {"MILLRACE_PLUGINS": build},
                           start_new_session=True, preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
@@ -238,6 +247,55 @@ def absent():
         text = subprocess.check_output([f"{build}/millctl", "--socket", socket, "relocation-step"],
                                        input=b'{"step": "describe", "name": "c"}', env=os.environ | {"MILLRACE_PLUGINS": build})
         assert json.loads(text) == ({} if is_absent else {"error": answer["message"]}), text
+
+
+def lacking_daemon():
+    """Each verb then ends after it has asked for its cluster, and finds no program to run."""
+    ANSWERS.clear()
+    ANSWERS["*"] = {"code": 404, "message": "it is absent"}
+    os.environ["PATH"] = folder
+
+
+def outcome(line):
+    done = millctl(line)
+    return done.returncode, done.stdout, list(requests)
+
+
+def cluster_names():
+    lacking_daemon()
+    for lines, more in (BARE, ["NAME"]), (WITH_KIND, []):
+        for line in lines.split(";"):
+            for name in "my-c", "kafka":
+                first, *others = (outcome(line.format(form.replace("NAME", name)) + " -n a") for form in
+                                  [*more, "kafka/NAME", "kafka NAME", "Kafka/NAME", "k NAME", "kafkas.kafka.strimzi.io/NAME"])
+                assert all(other == first for other in others), (line, first, others)
+                assert first[0] != 2 and (name == "kafka" or name in str(first[2])), (line, first)
+    assert outcome("kafka topics -c kafka/my-c") == outcome("kafka topics -c my-c") and "/kafkas/my-c/" in requests[0], requests
+    for line in [*BARE.split(";"), "kafka topics -c {}"]:
+        for wrong in "kafkatopic/t", "kafka/", "kafka/a/b", "shop/c":
+            code, text, asked = outcome(line.format(wrong))
+            assert code != 0 and "does not name a Kafka" in text and not asked, (line, text, asked)
+    tested = {line.split()[0] for line in f"{BARE};{WITH_KIND}".split(";")}
+    for verb in millctl("completion verbs").stdout.split():
+        usage = millctl(f"help {verb}").stdout.splitlines()[0]
+        assert verb in tested or not re.search(r"CLUSTER|(KIND|kafka)\S* ?\[?NAME|COMMAND NAME", usage), usage
+
+
+def habits():
+    lacking_daemon()
+    for line, text in [("describe my-cluster", "'describe kafka my-cluster'"), ("wait my-cluster", "'wait kafka my-cluster'"),
+                       ("delete my-cluster", "'delete kafka my-cluster'"), ("scale brokers --replicas 1", "'scale kafkanodepool brokers'"),
+                       ("get topics", "'get kafkatopics'"), ("get topics", "'millctl kafka topics'"), ("get pools", "'get kafkanodepools'"),
+                       ("describe user ann", "'describe kafkausers'"), ("get groups", "'millctl kafka groups'"), ("get clusters", "'get kafkas'"),
+                       ("get kafkatopcis", "'get kafkatopics'"), ("get pods", "'millctl describe kafka NAME'"),
+                       ("validate -f a.yaml", "'millctl plan --platform"), ("lint", "'millctl plan --platform")]:
+        code, said, asked = outcome(line)
+        assert code != 0 and text in said and not asked, (line, said, asked)
+    assert "Put the kind" not in millctl("explain nosuchreason").stdout
+    for kind, version in ("kafka", "v1"), ("kafkatopic.spec", "v1"), ("kafkamirrormaker", "v1beta2"):
+        assert f"VERSION:    {version}\n" in millctl(f"explain {kind}").stdout, kind
+    millctl("get kafka/a kafkatopic/b")
+    assert "/kafkas/a" in str(requests) and "/kafkatopics/b" in str(requests), requests
 
 
 def logs():

@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "ctl/ctl-api.h"
 #include "ctl/kafka/kafka.h"
+#include "ctl/names.h"
 #include "internal/effects.h"
 #include "kafka/client/contact.h"
 
@@ -153,12 +154,13 @@ static int connect_managed(Admin *admin, MrError *err) {
                                         *described = NULL;
         const char *name = admin_option(admin, "cluster");
 
-        int r = name ? 0 : find_only_cluster(admin, names, err);
+        int r = name ? names_skip_kafka(admin->ctl, name, err)
+                     : find_only_cluster(admin, names, err);
         if (r < 0)
                 return r;
         _cleanup_free_ char *target =
                 api_own_target(api_namespace(admin->ctl), "kafkas",
-                               name ? name : mr_tree_key(names, 0), "describe");
+                               name ? name + r : mr_tree_key(names, 0), "describe");
         r = api_get(admin->ctl, target, &described, err);
         if (r < 0)
                 return r;

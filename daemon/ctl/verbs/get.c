@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "ctl/ctl-api.h"
 #include "ctl/file-errors.h"
+#include "ctl/names.h"
 #include "ctl/table.h"
 #include "ctl/verdicts.h"
 #include "model/annotations.h"
@@ -355,6 +356,28 @@ static int get_all(Ctl *ctl, const Kinds *kinds, char **names, size_t n_names) {
         return code;
 }
 
+/* "KIND/NAME KIND/NAME…" */
+static int get_each(Ctl *ctl) {
+        _cleanup_(mr_tree_freep) MrTree *objects = wants_objects(ctl) ? mr_tree_new_list() : NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_names_ Names names = {};
+        int code = CTL_OK;
+
+        if (names_read(ctl, 0, &names, &err) < 0)
+                return ctl_fail(ctl, &err);
+        for (size_t i = 0; i < names.n; i++) {
+                Query query = {.kind = names.items[i].kind,
+                               .name = names.items[i].name,
+                               .ns = api_namespace(ctl),
+                               .is_wide = mr_streq(ctl->options.output, "wide"),
+                               .has_title = true};
+                code = get_one(ctl, &query, objects, &(size_t){0}) ?: code;
+        }
+        if (mr_tree_size(objects) > 0)
+                print_objects(ctl, TAKE(objects), false);
+        return code;
+}
+
 int verb_get(Ctl *ctl) {
         static const char *const formats[] = {"wide", "yaml", "json", "name"};
         Options *options = &ctl->options;
@@ -376,7 +399,7 @@ int verb_get(Ctl *ctl) {
         if (slash) {
                 slash++;
                 names = &slash;
-                n_names = 1;
+                n_names = options->n_arguments;
         }
         if (options->watch && n_names > 1)
                 return ctl_misused(ctl, "watch one name, or all of a kind");
@@ -388,5 +411,5 @@ int verb_get(Ctl *ctl) {
                 return ctl_misused(ctl, "watch one kind at a time");
         _cleanup_(mr_tree_freep) MrTree *file_errors = file_errors_fetch(ctl);
         file_errors_warn(ctl, file_errors, NULL);
-        return get_all(ctl, &kinds, names, n_names);
+        return slash && n_names > 1 ? get_each(ctl) : get_all(ctl, &kinds, names, n_names);
 }

@@ -224,8 +224,6 @@ int verb_top(Ctl *ctl) {
             (options->n_arguments == first && find_cluster(ctl, top.kind, &only, &err) < 0))
                 return ctl_fail(ctl, &err);
         top.cluster = only ? only : options->arguments[first];
-        if (mr_starts_with(top.cluster, "kafka/"))
-                top.cluster += strlen("kafka/");
         _cleanup_free_ char *target =
                 api_own_target(api_namespace(ctl), top.kind->plural, top.cluster, "traffic");
         return follow(ctl, &top, target);

@@ -8,6 +8,8 @@
 
 #include "internal/tenant-notes.h"
 #include "plugins/common/in-force.h"
+#include "plugins/common/java/sasl.h"
+#include "plugins/common/version.h"
 #include "spelling.h"
 
 /* What a client does, by its options. */
@@ -152,10 +154,34 @@ static void check_listener(Workers *workers, const char *where, const NamedKafka
                 await_listener(workers, named, offer);
 }
 
+static void check_login(const Workers *workers, const Login *own, const char *where,
+                        const MrPairs *options) {
+        static const char url[] = "sasl.oauthbearer.token.endpoint.url";
+        const Sasl sasl = {workers->parts,
+                           mr_arena_strf(workers->arena, "%s.authentication", where),
+                           {workers->resource},
+                           .has_fields = own->type == LOGIN_OAUTH};
+        const SaslLogin login = {mr_pairs_get(options, "sasl.mechanism") ?: "GSSAPI",
+                                 mr_pairs_get(options, "sasl.jaas.config"), "sasl.jaas.config",
+                                 mr_pairs_get(options, "sasl.login.callback.handler.class")};
+
+        if (!sasl.has_fields && (own->type != LOGIN_CUSTOM || own->sasl <= 0))
+                return;
+        sasl_check_login(&sasl, &login);
+        if (workers->version && kafka_version_compare(workers->version, "4.0.0") >= 0 &&
+            mr_starts_with(login.login_handler ?: "", "org.apache.kafka."))
+                sasl_check_allowed_url(&sasl, url, mr_pairs_get(options, url));
+}
+
 void client_check_listeners(Workers *workers, const Client *client, const char *where,
                             const MrPairs *security) {
         Offer offer = offer_of(workers, client, security);
 
+        client_check_servers(workers->parts,
+                             mr_arena_strf(workers->arena, "%s.bootstrapServers", where),
+                             client->servers);
+        if (client->login)
+                check_login(workers, client->login, where, security);
         for (const char *list = client->servers;
              *list && mr_parts_warnings(workers->parts) < MR_ERRORS_MAX;) {
                 NamedKafka named = client_next_kafka(workers, &list);

@@ -108,6 +108,20 @@ int client_servers(const Workers *workers, const Client *client, const char **re
         return 0;
 }
 
+void client_check_servers(MrParts *parts, const char *where, const char *list) {
+        while (list && *list) {
+                Server server = server_next(mr_parts_arena(parts), "", &list);
+                int64_t port;
+                if (!strstr(server.text, "${") &&
+                    (!*server.host || strchr(server.host, '/') ||
+                     mr_parse_int(server.port, &port) < 0 || port < 1 || port > 65535))
+                        java_warn(parts, "InvalidOption",
+                                  "%s: %.300s does not end with a port, so clients refuse the "
+                                  "whole list; write HOST:PORT",
+                                  where, server.text);
+        }
+}
+
 /* Where a server leads, whatever its spelling. */
 typedef struct Destination {
         const char *host; /* "NAME.NAMESPACE" for a service, "NAMESPACE/NAME" for a Kafka */

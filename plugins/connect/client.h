@@ -117,3 +117,5 @@ void client_check_factor(const Workers *workers, const Client *client, const cha
 NamedKafka client_next_kafka(const Workers *workers, const char **list);
 /* Calls mr_parts_rely_on() if the first server is the service of a Kafka. */
 void client_rely_on_kafka(const Workers *workers, const Client *client);
+/* Warns of each address that Kafka's clients cannot read. `list` may be NULL. */
+void client_check_servers(MrParts *parts, const char *where, const char *list);

@@ -15,6 +15,7 @@ connect_sources += files(
   'legacy-mirror.c',
   'loops.c',
   'mirror-change.c',
+  'mirror-check.c',
   'mirror-spec.c',
   'mirror.c',
   'plugin.c',

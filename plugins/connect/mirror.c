@@ -6,7 +6,6 @@
 #include "loops.h"
 
 #define BYTES "org.apache.kafka.connect.converters.ByteArrayConverter"
-#define POLICY "replication.policy.class"
 
 static const struct {
         const char *field, *class;
@@ -100,36 +99,7 @@ static void set_rack(Workers *workers, MrPairs *config) {
                      workers_value(workers, "rack"));
 }
 
-/* With different policies, checkpoints name topics that do not exist. */
-static void warn_of_policies(const Workers *workers, const Mirror *mirror, size_t i) {
-        const ConnectorSpec *source = mirror->connectors[MIRROR_SOURCE],
-                            *checkpoint = mirror->connectors[MIRROR_CHECKPOINT];
-
-        if (source && checkpoint &&
-            !mr_streq(class_current(mr_pairs_get(&source->config, POLICY)),
-                      class_current(mr_pairs_get(&checkpoint->config, POLICY))))
-                java_warn(workers->parts, "ReplicationPolicy",
-                          "spec.mirrors[%zu]: the connectors differ in " POLICY
-                          ", so offsets of groups are not translated; give both the same",
-                          i);
-}
-
-/* Finds a shell's wildcard in a list of regular expressions. Java refuses "*", and "orders-*"
- * silently matches no "orders-eu". Only the workers can check the rest of Java's syntax. */
-static void warn_of_wildcards(const Workers *workers, const MrTree *mirror, size_t i) {
-        for (size_t k = 0; k < mr_tree_size(mirror); k++) {
-                const char *field = mr_tree_key(mirror, k),
-                           *text = mr_tree_string(mr_tree_at(mirror, k));
-                if (text && mr_ends_with(field, "Pattern") &&
-                    mr_matches(text, "^([^[\\]*[-_,|(])? *\\*.*"))
-                        java_warn(workers->parts, "InvalidOption",
-                                  "spec.mirrors[%zu].%s: this is a regular expression, where * "
-                                  "only repeats the character before it; write .* for any text",
-                                  i, field);
-        }
-}
-
-static void check_factors(const Workers *workers, const MirrorSpec *spec, size_t i, size_t role) {
+static void check_connector(const Workers *workers, const MirrorSpec *spec, size_t i, size_t role) {
         const Mirror *mirror = (const Mirror *) spec->mirrors.items + i;
         const Client *source = &mirror_source(spec, mirror)->home.client,
                      *target = &mirror_target(spec, mirror)->home.client;
@@ -139,6 +109,7 @@ static void check_factors(const Workers *workers, const MirrorSpec *spec, size_t
         bool syncs_in_target =
                 mr_streq(mr_pairs_get(config, "offset-syncs.topic.location"), "target");
 
+        mirror_check_connector(workers->parts, where, roles[role].class, config);
         client_check_factor(workers, target, where, config, roles[role].factor,
                             roles[role].usual_factor);
         if (role == MIRROR_SOURCE)
@@ -195,12 +166,11 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
         if (r >= 0)
                 r = add_cluster(workers, spec, target, "target.cluster.", &shared, err);
         set_rack(workers, &shared);
-        warn_of_policies(workers, mirror, i);
-        warn_of_wildcards(workers, tree, i);
+        mirror_check(workers, spec, i, path_of(arena, spec, source));
         for (size_t role = 0; r >= 0 && role < _MIRROR_ROLE_MAX; role++) {
                 if (!mirror->connectors[role])
                         continue;
-                check_factors(workers, spec, i, role);
+                check_connector(workers, spec, i, role);
                 MirrorConnector *connector = &ret->items[ret->n++];
                 *connector = (MirrorConnector){
                         .name = name_of(arena, spec, mirror, role),

@@ -61,5 +61,11 @@ extern const EffectRow mirror_effects[];
 /* Takes back the changes that wait for an approval. */
 void mirror_guard_state(const Workers *workers, MirrorConnectors *connectors);
 
+/* mirror-check.c. `of_source` is the path of the mirror's source cluster. */
+void mirror_check(const Workers *workers, const MirrorSpec *spec, size_t i, const char *of_source);
+/* Does nothing for a class that is not MirrorMaker's. */
+void mirror_check_connector(MrParts *parts, const char *where, const char *class,
+                            const MrPairs *config);
+
 /* mirror.c */
 int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);

@@ -8,6 +8,7 @@ fuzzers = [
   'host-batch',
   'http',
   'install',
+  'java-syntax',
   'json',
   'kafka-wire',
   'key-store',

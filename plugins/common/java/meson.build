@@ -7,9 +7,13 @@ operand_common_sources += files(
   'jmx.c',
   'logging.c',
   'metrics.c',
+  'metrics-rules.c',
+  'oauth-check.c',
   'properties.c',
   'providers.c',
+  'sasl.c',
   'software.c',
+  'syntax.c',
   'variables.c',
   'workspace.c',
 )

@@ -73,16 +73,37 @@ int metrics_exporter_rule(const void *object, MrError *err) {
         return metrics_rule(object, err);
 }
 
+#define ONLY_JVM "includeObjectNames: [\"java.lang:type=Runtime\"]\n"
+
+/* Earlier releases accepted such rules, so they are no error. A running agent would keep its former
+ * rules, but no node could start again. */
+static void replace_faulty(MrParts *parts, const MetricsRequest *request, const MrTree *rules,
+                           const char **text) {
+        const ConfigMapKey *key = request->metrics->source->config_map;
+        const char *scrape, *fault = metrics_rules_fault(mr_parts_arena(parts), rules, &scrape);
+
+        if (fault || scrape)
+                mr_parts_warn(parts, "MetricsUnavailable", "%s %s: in %s of the ConfigMap %s, %s",
+                              request->where,
+                              fault ? "gives only the metrics of the JVM" : "may fail each scrape",
+                              key->key, key->name, fault ?: scrape);
+        if (fault)
+                *text = ONLY_JVM;
+}
+
 /* The agent exits the JVM if it cannot parse its rules. */
-static int check_rules(const MetricsRequest *request, const char *text, MrError *err) {
+static int check_rules(MrParts *parts, const MetricsRequest *request, const char **text,
+                       MrError *err) {
         const ConfigMapKey *key = request->metrics->source->config_map;
         _cleanup_(mr_tree_freep) MrTree *documents = NULL;
         _cleanup_error_ MrError local = {};
 
-        int r = mr_yaml_read(text, strlen(text), NULL, &documents, NULL, &local);
+        int r = mr_yaml_read(*text, strlen(*text), NULL, &documents, NULL, &local);
         const MrTree *rules = mr_tree_at(documents, 0);
-        if (r >= 0 && (!rules || mr_tree_type(rules) == MR_TREE_MAP))
+        if (r >= 0 && (!rules || mr_tree_type(rules) == MR_TREE_MAP)) {
+                replace_faulty(parts, request, rules, text);
                 return 0;
+        }
         _cleanup_free_ char *path = mr_strf("%s.valueFrom.configMapKeyRef", request->where);
         if (r >= 0)
                 return mr_fail(err, MR_INVALID, path,
@@ -100,7 +121,7 @@ static int read_rules(MrParts *parts, const MetricsRequest *request, const char 
         int r = config_source_text(request->metrics->source, request->where, request->facts, &text,
                                    err);
         if (r >= 0 && text && !mr_facts_renews_only(request->facts))
-                r = check_rules(request, text, err);
+                r = check_rules(parts, request, &text, err);
         if (r >= 0)
                 *ret = mr_parts_literal(parts, text ? text : "{}\n");
         return r;
@@ -122,9 +143,17 @@ int metrics_agent_rules(MrParts *parts, const MetricsRequest *request, const cha
                 mr_parts_warn(parts, "MetricsUnavailable",
                               "%s gives only the metrics of the JVM: %s", request->where,
                               fault.message);
-                *ret = "includeObjectNames: [\"java.lang:type=Runtime\"]\n";
+                *ret = ONLY_JVM;
         }
         return 0;
+}
+
+const char *metrics_reporters(MrArena *arena, const Metrics *metrics, const char *list) {
+        static const char reporter[] = "org.apache.kafka.common.metrics.JmxReporter";
+
+        if (!metrics || metrics->type != METRICS_JMX_EXPORTER || strstr(list ?: "", reporter))
+                return list;
+        return mr_is_empty(list) ? reporter : mr_arena_strf(arena, "%s,%s", list, reporter);
 }
 
 void metrics_add_endpoint(MrParts *parts, const char *node, const char *group) {

@@ -48,3 +48,12 @@ int metrics_agent_rules(MrParts *parts, const MetricsRequest *request, const cha
 void metrics_add_agent(MrParts *parts, const char *rules, const char *group, MrWorkload *workload);
 /* Only the port, for metrics that the node serves itself. */
 void metrics_add_endpoint(MrParts *parts, const char *node, const char *group);
+
+#define REPORTERS_OPTION "metric.reporters"
+/* The list with JmxReporter, if the agent needs it. Kafka 4 drops it when other reporters are
+ * named, and in older releases an option can do the same. `metrics` and `list` may be NULL. */
+const char *metrics_reporters(MrArena *arena, const Metrics *metrics, const char *list);
+
+/* metrics-rules.c: why the agent ends the JVM with this map of rules, or NULL. `ret_scrape` gets
+ * why each scrape would fail, or NULL. */
+const char *metrics_rules_fault(MrArena *arena, const MrTree *rules, const char **ret_scrape);

@@ -5,7 +5,7 @@
 #include "connector.h"
 #include "desired.h"
 #include "plugins/common/nodes/pools.h"
-#include "plugins/connect/connect.h"
+#include "plugins/connect/mirror.h"
 #include "sdk/take-over.h"
 
 #define USE_ANNOTATION "strimzi.io/use-connector-resources"
@@ -122,6 +122,7 @@ static void synchronize(const MrResource *resource, const MrResource *cluster, c
         connector_plan(&connector);
         connector_state_changes(&connector);
         check_heartbeat(&connector);
+        mirror_check_connector(ret->parts, "spec", spec->class, &spec->config);
         report(&connector);
 }
 

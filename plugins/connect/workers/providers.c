@@ -34,6 +34,11 @@ void workers_provide(Workers *workers, MrPairs *options, const MrTree *others) {
         }
 }
 
+/* Each client of a worker has its own list. */
+static bool is_reporters(const char *key) {
+        return mr_streq(key, REPORTERS_OPTION) || mr_ends_with(key, "." REPORTERS_OPTION);
+}
+
 MrPairs workers_complete(const Workers *workers, const MrPairs *options) {
         MrArena *arena = workers->arena;
         const char *aliases = mr_pairs_get(options, PROVIDERS);
@@ -42,9 +47,13 @@ MrPairs workers_complete(const Workers *workers, const MrPairs *options) {
         if (workers->kind->has_file_provider)
                 mr_pairs_set(arena, &ret, PROVIDERS ".file.class",
                              KAFKA_PROVIDERS "FileConfigProvider");
-        for (size_t i = 0; i < options->n; i++)
-                mr_pairs_set(arena, &ret, options->items[i].key,
-                             class_current(options->items[i].value));
+        for (size_t i = 0; i < options->n; i++) {
+                const MrPair *pair = &options->items[i];
+                mr_pairs_set(arena, &ret, pair->key,
+                             is_reporters(pair->key)
+                                     ? metrics_reporters(arena, workers->spec->metrics, pair->value)
+                                     : class_current(pair->value));
+        }
         /* It goes first, because the launcher may cut off the end of the list. */
         if (workers->kind->has_file_provider && aliases &&
             !mr_matches(aliases, "(.*,)? *file *(,.*)?"))

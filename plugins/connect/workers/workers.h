@@ -158,8 +158,8 @@ void workers_add_files(const Workers *workers, const char *node);
 /* Adds our configuration providers to those in `options`, and provides the Secrets and ConfigMaps
  * that `options` and `others` (a list of maps, may be NULL) refer to. */
 void workers_provide(Workers *workers, MrPairs *options, const MrTree *others);
-/* The options as a worker's file has them: with Kafka's names for classes, and a mirror's provider
- * "file". Neither is a reason to restart a worker that runs without them. */
+/* The options as a worker's file has them: with Kafka's names for classes, JmxReporter, and a
+ * mirror's provider "file". None is a reason to restart a worker that runs without them. */
 MrPairs workers_complete(const Workers *workers, const MrPairs *options);
 
 /* objects.c */

@@ -5,14 +5,13 @@
 #include "objects.h"
 #include "owner.h"
 #include "plugins/common/java/classes.h"
+#include "plugins/common/java/sasl.h"
 #include "plugins/common/java/software.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/config/properties.h"
 #include "plugins/kafka/listeners/exposure.h"
 #include "strays.h"
-
-#define ALLOWED_URLS "org.apache.kafka.sasl.oauthbearer.allowed.urls"
 
 /* --- what a release refuses */
 
@@ -49,24 +48,15 @@ static const char *lost_jar(const KafkaCluster *cluster, const MrPairs *options,
         return NULL;
 }
 
-/* A property can be set in jvmOptions, or in a variable such as KAFKA_OPTS. */
-static bool allows_urls(const MrResource *resource) {
-        _cleanup_buf_ MrBuf text = {};
-
-        if (resource)
-                mr_json_write(mr_tree_get(resource->tree, "spec"), 0, &text);
-        return strstr(mr_buf_text(&text), ALLOWED_URLS);
-}
-
 static const char *refused_listener(const KafkaCluster *cluster, const KafkaNode *node,
                                     const MrPairs *options, const KafkaVersion *from) {
+        const Sasl sasl = {.resources = {cluster->resource, kafka_node_pool(cluster, node)}};
         ClusterExposure exposure = {};
 
         exposure_add_node(cluster, options, &exposure);
         /* A node that runs Kafka 4 has the property from somewhere. */
         if (!exposure.refusal && exposure.reads_keys && from->major < 4 &&
-            cluster->version->major >= 4 && !allows_urls(cluster->resource) &&
-            !allows_urls(kafka_node_pool(cluster, node)))
+            cluster->version->major >= 4 && !sasl_setting(&sasl, ALLOWED_URLS))
                 return "Kafka 4 reads OAuth keys only from allowed URLs; list them as " ALLOWED_URLS
                        " in jvmOptions.javaSystemProperties";
         return exposure.refusal;

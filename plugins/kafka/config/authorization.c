@@ -15,8 +15,6 @@
 #define TRUST_FILE "authorizer.crt"
 #define KEYCLOAK "strimzi.authorization."
 #define OPA "opa.authorizer."
-#define OF_ZOOKEEPER "kafka.security.authorizer.AclAuthorizer"
-#define OF_KRAFT "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 
 int authorization_rule(const void *object, MrError *err) {
         const Authorization *authorization = object;

@@ -4,6 +4,9 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
+#define OF_ZOOKEEPER "kafka.security.authorizer.AclAuthorizer"
+#define OF_KRAFT "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+
 int authorization_rule(const void *object, MrError *err);
 /* Refuses a distribution without the plugin, because no node would start. */
 int authorization_check(const KafkaCluster *cluster, MrError *err);
@@ -20,3 +23,7 @@ void authorization_state_changes(const KafkaCluster *cluster, const MrTree *old,
                                  const MrPairs *wanted);
 /* Whether that function covers the option. */
 bool authorization_has_option(const char *key);
+
+/* authorization-check.c. `properties` are the node's final options. */
+void authorization_warn(const KafkaCluster *cluster, const KafkaNode *node,
+                        const MrPairs *properties);

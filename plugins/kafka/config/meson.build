@@ -1,5 +1,6 @@
 kafka_sources += files(
   'authorization-change.c',
+  'authorization-check.c',
   'authorization.c',
   'ciphers.c',
   'defaults-wait.c',

@@ -49,22 +49,12 @@ static void append(const KafkaCluster *cluster, MrPairs *properties, const char 
                              : mr_arena_strf(cluster->arena, "%s%s,%s", before, condition, value));
 }
 
-/* The Prometheus agent needs JmxReporter. Kafka 4 drops it when other reporters are named, and in
- * older releases an option can do the same. */
 static void keep_jmx(const KafkaCluster *cluster, MrPairs *properties) {
-        static const char key[] = "metric.reporters",
-                          reporter[] = "org.apache.kafka.common.metrics.JmxReporter";
-        const Metrics *metrics = cluster->spec->kafka->metrics;
-        const char *before = mr_pairs_get(properties, key);
+        const char *before = mr_pairs_get(properties, REPORTERS_OPTION),
+                   *list = metrics_reporters(cluster->arena, cluster->spec->kafka->metrics, before);
 
-        if (!metrics || metrics->type != METRICS_JMX_EXPORTER ||
-            (cluster->version->major < 4 && mr_is_empty(before)) ||
-            (before && strstr(before, reporter)))
-                return;
-        mr_pairs_set(cluster->arena, properties, key,
-                     mr_is_empty(before)
-                             ? reporter
-                             : mr_arena_strf(cluster->arena, "%s,%s", before, reporter));
+        if (list && (cluster->version->major >= 4 || !mr_is_empty(before)))
+                mr_pairs_set(cluster->arena, properties, REPORTERS_OPTION, list);
 }
 
 static const char *allowed(const KafkaCluster *cluster, MrParts *parts) {

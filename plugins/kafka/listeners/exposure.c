@@ -1,14 +1,21 @@
 #include "exposure.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "listener.h"
 #include "plugins/common/advisories.h"
+#include "plugins/common/java/sasl.h"
+#include "plugins/common/java/syntax.h"
+#include "plugins/common/java/variables.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/cluster/objects.h"
+#include "spelling.h"
 
 #define PACKAGE "org\\.apache\\.kafka\\.common\\.security\\.oauthbearer\\."
 #define HANDLER_OPTION "oauthbearer.sasl.server.callback.handler.class"
 #define VALIDATOR_OPTION "sasl.oauthbearer.jwt.validator.class"
+#define MECHANISMS_OPTION "sasl.enabled.mechanisms"
 #define KEYS_OPTION "sasl.oauthbearer.jwks.endpoint.url"
 #define EXPECTED "sasl.oauthbearer.expected."
 #define WAIVER "sasl.oauthbearer.allow.unverified."
@@ -36,14 +43,14 @@ static const char *bearer_option(const Port *port, const char *key) {
         return value && value[strspn(value, " ")] ? value : NULL;
 }
 
-static bool takes_tokens(const Port *port) {
+/* Empty for a listener without SASL. */
+static MrStrings mechanisms_of(const Port *port) {
         MrArena *arena = port->cluster->arena;
-        const char *key = "sasl.enabled.mechanisms";
-        MrStrings mechanisms = inherited_split(
-                arena, own_option(port, key) ?: mr_pairs_get(port->properties, key));
 
-        return mr_starts_with(inherited_protocol(arena, port->properties, port->name), "SASL_") &&
-               mr_strings_has(&mechanisms, "OAUTHBEARER");
+        if (!mr_starts_with(inherited_protocol(arena, port->properties, port->name), "SASL_"))
+                return (MrStrings){};
+        return inherited_split(arena, own_option(port, MECHANISMS_OPTION)
+                                              ?: mr_pairs_get(port->properties, MECHANISMS_OPTION));
 }
 
 static bool is_class(const char *value, const char *pattern) {
@@ -158,6 +165,73 @@ static unsigned exposure_of_tokens(const Port *port) {
         return exposure_of_validator(port);
 }
 
+/* --- SASL options that cannot work */
+
+static void check_mechanism(const Port *port, const Sasl *sasl, const char *mechanism) {
+        MrArena *arena = port->cluster->arena;
+        char *prefix = mr_arena_strdup(arena, mechanism);
+
+        for (char *c = prefix; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
+        SaslLogin login = {mechanism,
+                           .jaas_key = mr_arena_strf(arena, "%s.sasl.jaas.config", prefix)};
+
+        login.jaas = own_option(port, login.jaas_key);
+        login.login_handler = own_option(
+                port, mr_arena_strf(arena, "%s.sasl.login.callback.handler.class", prefix));
+        login.server_handler = own_option(
+                port, mr_arena_strf(arena, "%s.sasl.server.callback.handler.class", prefix));
+        sasl_check_login(sasl, &login);
+        if (port->cluster->version->major >= 4 && mr_streq(mechanism, "OAUTHBEARER") &&
+            is_class(login.server_handler ?: "", "OAuthBearerValidatorCallbackHandler"))
+                sasl_check_allowed_url(sasl, KEYS_OPTION, bearer_option(port, KEYS_OPTION));
+}
+
+/* Kafka ignores an option that the listener's protocol does not use, and lets everyone in. */
+static void check_protocol(const Port *port, const Listener *listener, const char *where) {
+        const char *asks = own_option(port, "ssl.client.auth"), *problem = NULL;
+
+        if (listener->authentication->sasl <= 0 && own_option(port, MECHANISMS_OPTION))
+                problem = "its SASL options have no effect; set sasl to true";
+        else if (listener->authentication->sasl > 0 && mechanisms_of(port).n == 0)
+                problem = "it has no mechanism, so each login fails; set " MECHANISMS_OPTION
+                          " in listenerConfig";
+        else if (asks && listener->tls <= 0 && !mr_is_word(asks, "none"))
+                problem = "ssl.client.auth has no effect without TLS; set tls to true";
+        else if (asks && !syntax_has_reference(asks) && !mr_is_word(asks, "none") &&
+                 !mr_is_word(asks, "required") && !mr_is_word(asks, "requested"))
+                problem = "Kafka takes this ssl.client.auth for none; write required or requested";
+        if (problem)
+                java_warn(port->cluster->parts, "IgnoredOption", "%s: %s", where, problem);
+}
+
+void exposure_check_logins(const KafkaCluster *cluster, const KafkaNode *node,
+                           const MrPairs *properties) {
+        const MrList *listeners = &cluster->spec->kafka->listeners;
+        MrArena *arena = cluster->arena;
+
+        for (size_t i = 0; i < listeners->n; i++) {
+                const Listener *listener = (const Listener *) listeners->items + i;
+                const bool is_oauth = listener_has(listener, AUTHENTICATION_OAUTH);
+                if (!is_oauth && !listener_has(listener, AUTHENTICATION_CUSTOM))
+                        continue;
+                const Port port = {cluster, properties, listener_id(arena, listener)};
+                const Sasl sasl = {
+                        cluster->parts,
+                        mr_arena_strf(arena, "spec.kafka.listeners[%zu].authentication", i),
+                        {cluster->resource, kafka_node_pool(cluster, node)},
+                        .is_broker = true,
+                        .has_fields = is_oauth};
+                if (!is_oauth)
+                        check_protocol(&port, listener, sasl.where);
+                MrStrings mechanisms = mechanisms_of(&port);
+                for (size_t k = 0; k < mechanisms.n; k++)
+                        check_mechanism(&port, &sasl, mechanisms.items[k]);
+        }
+}
+
+/* --- all listeners */
+
 void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
                        ClusterExposure *exposure) {
         MrStrings bound = inherited_words(cluster->arena, properties, OPTION_BOUND);
@@ -170,7 +244,8 @@ void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
                              mr_arena_strndup(cluster->arena, bound.items[i],
                                               strcspn(bound.items[i], ":")),
                              exposure};
-                if (takes_tokens(&port))
+                MrStrings mechanisms = mechanisms_of(&port);
+                if (mr_strings_has(&mechanisms, "OAUTHBEARER"))
                         exposure->bits |= exposure_of_tokens(&port);
         }
 }

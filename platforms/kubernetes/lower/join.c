@@ -75,11 +75,12 @@ static MrTree *join_policies(const MrManifest *wanted, const MrManifest *found) 
         return body;
 }
 
-/* A Service targets ports by name. Old pods may lack a new name, so target the number then. */
+/* A Service targets ports by name. Old pods lack a new name, or have it on another port, so target
+ * the number then. */
 static MrTree *still_there(const MrTree *port, const MrTree *found) {
         MrTree *both = mr_tree_copy(port);
 
-        if (!find_like(found, port, "targetPort"))
+        if (!mr_tree_equal(mr_tree_get(found, "targetPort"), mr_tree_get(port, "targetPort")))
                 mr_tree_set_int(both, "targetPort", mr_tree_get_int(port, "port", 0));
         return both;
 }
@@ -102,7 +103,7 @@ static MrTree *join_ports(const MrTree *wanted, const MrTree *found) {
 
         for (size_t i = 0; i < mr_tree_size(found); i++) {
                 const MrTree *port = mr_tree_at(found, i), *same = find_like(wanted, port, "port");
-                mr_tree_append(both, same ? still_there(same, found) : not_wanted(port, wanted));
+                mr_tree_append(both, same ? still_there(same, port) : not_wanted(port, wanted));
         }
         for (size_t i = 0; i < mr_tree_size(wanted); i++)
                 if (!find_like(found, mr_tree_at(wanted, i), "port"))

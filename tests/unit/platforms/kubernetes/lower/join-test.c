@@ -127,10 +127,11 @@ static void a_port_gets_another_name(void **state _unused_) {
                      "[" PORT("b", "1", "1") "]");
 }
 
+/* Clients stay at their port, and old pods have its new name on the other one. */
 static void two_names_change_places(void **state _unused_) {
         assert_ports("[" PORT("a", "2", "\"a\"") "," PORT("b", "1", "\"b\"") "]",
                      "[" PORT("a", "1", "\"a\"") "," PORT("b", "2", "\"b\"") "]",
-                     "[" PORT("b", "1", "\"b\"") "," PORT("a", "2", "\"a\"") "]");
+                     "[" PORT("b", "1", "1") "," PORT("a", "2", "2") "]");
 }
 
 #define SERVICE(type, port)                                                                        \

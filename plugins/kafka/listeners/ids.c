@@ -50,7 +50,7 @@ static const char *new_id(const KafkaCluster *cluster, Listener listener) {
 }
 
 /* Clients know a port, so that counts before the name. */
-typedef enum Likeness { SAME_ID, SAME_NAME_AND_PORT, SAME_PORT, SAME_NAME, N_LIKENESSES } Likeness;
+typedef enum Likeness { SAME_NAME_AND_PORT, SAME_PORT, SAME_ID, SAME_NAME, N_LIKENESSES } Likeness;
 
 static bool is_like(const KafkaCluster *cluster, const RunningListener *running,
                     const Listener *listener, Likeness likeness) {
@@ -82,44 +82,59 @@ static const char *take_id(const KafkaCluster *cluster, const Listener *listener
         return NULL;
 }
 
-/* Returns whether the listener keeps a name that differs from NAME-PORT. */
-static bool settle(const KafkaCluster *cluster, Listener *listener) {
-        if (mr_streq(listener->kept, new_id(cluster, *listener)))
+/* Returns whether the listener has a name that differs from NAME-PORT. A new listener needs one if
+ * another listener has kept that name. */
+static bool settle(const KafkaCluster *cluster, Listener *listener, const MrStrings *taken) {
+        const char *id = new_id(cluster, *listener);
+
+        if (mr_streq(listener->kept, id))
                 listener->kept = NULL;
+        else if (!listener->kept)
+                for (int n = 2; mr_strings_has(taken, listener->kept ?: id); n++)
+                        listener->kept = mr_arena_strf(cluster->arena, "%s-%d", id, n);
         return listener->kept;
 }
 
-/* Returns `names` itself if it lacks the listener, because another text would restart the nodes. */
-static const char *with_kept_id(const KafkaCluster *cluster, const Listener *listener,
-                                const char *names) {
-        MrStrings items = inherited_split(cluster->arena, names);
-        const char *id = new_id(cluster, *listener), *list = NULL;
+/* Returns `names` itself if no listener in it has a kept name, because another text would restart
+ * the nodes. `kept` maps NAME-PORT to that name. */
+static const char *with_kept_ids(MrArena *arena, const MrPairs *kept, const char *names) {
+        MrStrings items = inherited_split(arena, names);
+        const char *list = NULL;
         bool has_id = false;
 
         for (size_t i = 0; i < items.n; i++) {
-                bool is_id = strcasecmp(items.items[i], id) == 0;
-                list = list_append(cluster->arena, list, is_id ? listener->kept : items.items[i]);
-                has_id |= is_id;
+                const char *id = NULL;
+                for (size_t k = 0; k < kept->n; k++)
+                        if (strcasecmp(items.items[i], kept->items[k].key) == 0)
+                                id = kept->items[k].value;
+                list = list_append(arena, list, id ?: items.items[i]);
+                has_id = has_id || id;
         }
         return has_id ? list : names;
 }
 
-/* Options may call the listener NAME-PORT, which Kafka would ignore in a key and refuse in a value.
+/* NULL if the key does not call such a listener NAME-PORT. */
+static const char *with_kept_prefix(MrArena *arena, const MrPairs *kept, const char *key) {
+        for (size_t i = 0; i < kept->n; i++) {
+                const char *prefix = listener_key(arena, kept->items[i].key, "");
+                if (mr_starts_with(key, prefix))
+                        return listener_key(arena, kept->items[i].value, key + strlen(prefix));
+        }
+        return NULL;
+}
+
+/* Options may call a listener NAME-PORT, which Kafka would ignore in a key and refuse in a value.
  * Such a key wins over the same key with the kept name. */
-static MrPairs translated(const KafkaCluster *cluster, const Listener *listener, MrPairs config) {
-        MrArena *arena = cluster->arena;
-        const char *prefix = listener_key(arena, new_id(cluster, *listener), "");
+static MrPairs translated(MrArena *arena, const MrPairs *kept, MrPairs config) {
         MrPairs result = {};
 
         for (size_t i = 0; i < config.n; i++) {
-                const char *key = config.items[i].key, *value = config.items[i].value;
+                const char *key = config.items[i].key, *value = config.items[i].value,
+                           *other = with_kept_prefix(arena, kept, key);
                 if (mr_matches(key, NAMING_OPTIONS))
-                        value = with_kept_id(cluster, listener, value);
-                if (mr_starts_with(key, prefix))
-                        key = listener_key(arena, listener->kept, key + strlen(prefix));
-                else if (mr_pairs_get(&result, key))
-                        continue;
-                mr_pairs_set(arena, &result, key, value);
+                        value = with_kept_ids(arena, kept, value);
+                if (other || !mr_pairs_get(&result, key))
+                        mr_pairs_set(arena, &result, other ?: key, value);
         }
         return result;
 }
@@ -128,28 +143,27 @@ void listeners_keep_ids(KafkaCluster *cluster) {
         const MrList *list = &cluster->spec->kafka->listeners;
         Listener *listeners = mr_arena_new_array(cluster->arena, Listener, list->n + 1);
         MrStrings taken = {};
-        bool keeps = false;
+        MrPairs kept = {};
 
         for (size_t i = 0; i < list->n; i++)
                 listeners[i] = ((const Listener *) list->items)[i];
-        for (Likeness likeness = SAME_ID; likeness < N_LIKENESSES; likeness++)
+        for (Likeness likeness = 0; likeness < N_LIKENESSES; likeness++)
                 for (size_t i = 0; i < list->n; i++)
                         if (!listeners[i].kept && !listeners[i].inherited)
                                 listeners[i].kept =
                                         take_id(cluster, &listeners[i], likeness, &taken);
         for (size_t i = 0; i < list->n; i++)
-                keeps |= settle(cluster, &listeners[i]);
-        if (!keeps)
+                if (settle(cluster, &listeners[i], &taken))
+                        mr_pairs_set(cluster->arena, &kept, new_id(cluster, listeners[i]),
+                                     listeners[i].kept);
+        if (kept.n == 0)
                 return;
         KafkaSpec *copy = mr_arena_new_array(cluster->arena, KafkaSpec, 1);
         *copy = *cluster->spec;
         copy->kafka = mr_arena_new_array(cluster->arena, KafkaServer, 1);
         *copy->kafka = *cluster->spec->kafka;
         copy->kafka->listeners.items = listeners;
-        for (size_t i = 0; i < list->n; i++)
-                if (listeners[i].kept)
-                        copy->kafka->config =
-                                translated(cluster, &listeners[i], copy->kafka->config);
+        copy->kafka->config = translated(cluster->arena, &kept, copy->kafka->config);
         cluster->spec = copy;
 }
 

@@ -137,8 +137,8 @@ static void no_two_listeners_have_one_name(void **state _unused_) {
              PLAIN("b", "9301") PLAIN("a", "9300")
                      LISTENER("replication", "9302", "type: internal, tls: true"),
              BROKERS);
-        assert_binds(&cluster, "A-9300", "a");
-        assert_binds(&cluster, "B-9301", "b");
+        assert_binds(&cluster, "A-9300", "b");
+        assert_binds(&cluster, "A-9300-2", "a");
         assert_binds(&cluster, "REPLICATION-9302", "replication");
 }
 

@@ -81,12 +81,17 @@ static MrTree *reduce_resource(const MrTree *resource) {
         return reduced;
 }
 
-static void keep_rules(KafkaEntities *operation, const char *principal, const MrTree *rules) {
-        if (!entities_is_asked(operation, principal))
-                return;
-        MrTree *kept = mr_tree_need_list(mr_tree_need_map(operation->found, principal), "rules");
-        TREE_EACH (rule, rules)
-                mr_tree_append(kept, mr_tree_share(rule));
+/* Adds the ACLs of an answer to `all`: {PRINCIPAL: {rules}}. `asker` may be NULL. */
+static void keep_rules(const KafkaAnswer *answer, const KafkaEntities *asker, MrTree *all) {
+        TREE_EACH_IN (resource, answer->response, "resources")
+                TREE_EACH (rules, resource) {
+                        const char *principal = mr_tree_key(resource, rules_at);
+                        if (asker && !entities_is_asked(asker, principal))
+                                continue;
+                        MrTree *kept = mr_tree_need_list(mr_tree_need_map(all, principal), "rules");
+                        TREE_EACH (rule, rules)
+                                mr_tree_append(kept, mr_tree_share(rule));
+                }
 }
 
 /* During a roll only some brokers have an authorizer. With ZooKeeper, only those can also write. */
@@ -100,11 +105,8 @@ static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
         if (!mr_tree_get(operation->notes, TRIED) && (answer->code == KAFKA_SECURITY_DISABLED ||
                                                       (answer->err && answer->target != KAFKA_ANY)))
                 return (void) mr_tree_set(operation->notes, MISSED, NULL);
-        if (entities_kind_failed(job, answer->err))
-                return;
-        TREE_EACH_IN (resource, answer->response, "resources")
-                TREE_EACH (rules, resource)
-                        keep_rules(operation, mr_tree_key(resource, rules_at), rules);
+        if (!entities_kind_failed(job, answer->err))
+                keep_rules(answer, operation, operation->found);
 }
 
 static KafkaRequest request_for(int32_t target, const char *principal) {
@@ -233,6 +235,23 @@ static int prepare(EntityChange *change, MrError *err) {
         return r < 0 ? r : check_beyond(change->found, change->wanted, err);
 }
 
+static void on_listed(KafkaJob *job, const KafkaAnswer *answer) {
+        _cleanup_(mr_tree_freep) MrTree *all = mr_tree_new_map();
+
+        if (answer->err)
+                return;
+        keep_rules(answer, NULL, all);
+        acl_find_lone_denials(job->owner, all);
+}
+
+static void list_for_denials(KafkaJob *job) {
+        const KafkaEntities *operation = job->owner;
+
+        for (size_t i = 0; i < operation->n_current; i++)
+                if (acl_has_denial_together(operation->current[i]))
+                        return kafka_job_ask(job, request_for(target_of(job), NULL), on_listed);
+}
+
 static void fill_entry(MrTree *entry, const MrTree *rule, bool is_filter) {
         for (const RuleField *field = fields; field < fields + MR_ELEMENTS(fields); field++) {
                 const char *text = mr_tree_get_string(rule, field->key);
@@ -242,8 +261,15 @@ static void fill_entry(MrTree *entry, const MrTree *rule, bool is_filter) {
         }
 }
 
-static size_t add_rules(const EntityChange *change, const char *type, bool is_deletion,
-                        MrTree *request) {
+typedef enum Sort { GRANT, DENIAL, LONE_DENIAL } Sort;
+
+static Sort sort_of(const EntityChange *change, const MrTree *rule) {
+        if (mr_streq(mr_tree_get_string(rule, "type"), "allow"))
+                return GRANT;
+        return acl_is_lone_denial(change, rule) ? LONE_DENIAL : DENIAL;
+}
+
+static size_t add_rules(const EntityChange *change, Sort sort, bool is_deletion, MrTree *request) {
         _cleanup_(mr_tree_freep) MrTree *rules =
                 is_deletion ? rules_beyond(change->found, change->wanted)
                             : rules_beyond(change->wanted, change->found);
@@ -252,26 +278,34 @@ static size_t add_rules(const EntityChange *change, const char *type, bool is_de
         size_t before = tree_count(request, list);
 
         TREE_EACH (rule, rules)
-                if (mr_streq(mr_tree_get_string(rule, "type"), type))
+                if (sort_of(change, rule) == sort)
                         fill_entry(tree_add_named(request, list, key, change->name), rule,
                                    is_deletion);
         return tree_count(request, list) - before;
 }
 
 static size_t add_new_denials(EntityChange *change, MrTree *request) {
-        return add_rules(change, "deny", false, request);
+        return add_rules(change, DENIAL, false, request);
 }
 
 static size_t add_new_grants(EntityChange *change, MrTree *request) {
-        return add_rules(change, "allow", false, request);
+        return add_rules(change, GRANT, false, request);
+}
+
+static size_t add_new_lone(EntityChange *change, MrTree *request) {
+        return add_rules(change, LONE_DENIAL, false, request);
+}
+
+static size_t add_old_lone(EntityChange *change, MrTree *request) {
+        return add_rules(change, LONE_DENIAL, true, request);
 }
 
 static size_t add_old_grants(EntityChange *change, MrTree *request) {
-        return add_rules(change, "allow", true, request);
+        return add_rules(change, GRANT, true, request);
 }
 
 static size_t add_old_denials(EntityChange *change, MrTree *request) {
-        return add_rules(change, "deny", true, request);
+        return add_rules(change, DENIAL, true, request);
 }
 
 static int take_result(EntityChange *change _unused_, const MrTree *result, MrError *err) {
@@ -303,6 +337,8 @@ static bool is_visible(const EntityChange *change, const MrTree *seen) {
 
 static const EntityWrite new_denials = {CREATIONS, .add = add_new_denials};
 static const EntityWrite new_grants = {CREATIONS, .add = add_new_grants};
+static const EntityWrite new_lone = {CREATIONS, .add = add_new_lone, .despite_failure = true};
+static const EntityWrite old_lone = {DELETIONS, .add = add_old_lone};
 static const EntityWrite old_grants = {DELETIONS, .add = add_old_grants, .despite_failure = true};
 static const EntityWrite old_denials = {DELETIONS, .add = add_old_denials};
 
@@ -311,8 +347,11 @@ static const KafkaStage reading[] = {{describe}, {try_brokers}, {describe_again}
  * come first and go last, so that no state in between allows what both the old and the new rules
  * forbid. After a failure only the old grants still go: that takes rights away and gives none. */
 static const KafkaStage writing[] = {
+        {list_for_denials},
         {entities_write, &new_denials},
         {entities_write, &new_grants},
+        {entities_write, &new_lone}, /* see acl-denials.c */
+        {entities_write, &old_lone},
         {entities_write, &old_grants},
         {entities_write, &old_denials},
         {},

@@ -94,8 +94,7 @@ static bool is_in_phase(const KafkaEntities *operation, const EntityChange *chan
                 return phase == PHASE_READ && change->may_be_done;
         if (phase == PHASE_READ)
                 return change->needs_reading || change == operation->last_written;
-        if (mr_tree_get(mr_tree_at(operation->input, (size_t) (change - operation->changes)),
-                        MR_TOGETHER))
+        if (change->is_together)
                 return phase == PHASE_ALTER;
         if (!change->wanted)
                 return phase == PHASE_REMOVE;
@@ -158,6 +157,7 @@ static int read_body(const MrTree *input, const char *key, const MrTree **ret, M
 static int change_prepare(EntityChange *change, const MrTree *input, MrError *err) {
         change->kind = mr_tree_get_string(input, "kind");
         change->name = mr_tree_get_string(input, "name");
+        change->is_together = mr_tree_get(input, MR_TOGETHER);
         const EntityKind *kind = entity_kind_find(change->kind);
 
         int r = read_body(input, "wanted", &change->wanted, err);

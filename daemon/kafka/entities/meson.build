@@ -1,4 +1,5 @@
 core_sources += files(
+  'acl-denials.c',
   'acl.c',
   'change.c',
   'entities.c',

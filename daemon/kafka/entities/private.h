@@ -19,6 +19,7 @@ typedef struct EntityChange {
         MrTree *now;
         MrTree *prepared; /* what one stage leaves for the next */
         MrError error;
+        bool is_together;   /* see MR_TOGETHER */
         bool needs_reading; /* `now` is an estimate */
         bool may_be_done;   /* the error is void if the entity turns out to be like `now` */
         bool is_kept;       /* the error says that the cluster removes no such entity */
@@ -109,6 +110,11 @@ void entities_write(KafkaJob *job);
 void entity_change_fail(EntityChange *change, const MrError *err);
 /* Overwrites a string node before it is freed. */
 void entity_wipe(const MrTree *text);
+
+/* acl-denials.c. `before` has all ACLs: {PRINCIPAL: {rules}}. */
+bool acl_has_denial_together(const EntityChange *change);
+void acl_find_lone_denials(KafkaEntities *operation, const MrTree *before);
+bool acl_is_lone_denial(const EntityChange *change, const MrTree *rule);
 
 /* lag.c: the body of an entity that a broker does not show as it was written. */
 MrTree *entities_behind(void);

@@ -142,17 +142,6 @@ static bool applies(const MrTree *acl, const char *principal, bool reads) {
                (operation == ALL || operation == (reads ? READ : WRITE));
 }
 
-bool acls_only_deny(const SimCluster *cluster, const char *topic) {
-        bool has_acls = false;
-
-        TREE_EACH (acl, cluster->acls) {
-                if (is_about(acl, topic) && mr_tree_get_int(acl, "permission_type", 0) != DENY)
-                        return false;
-                has_acls |= is_about(acl, topic);
-        }
-        return has_acls;
-}
-
 bool acls_allow(const SimProcess *process, const char *principal, const char *topic, bool reads) {
         bool has_acls = false, is_allowed = false;
 

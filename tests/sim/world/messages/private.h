@@ -180,7 +180,6 @@ bool users_accept(const SimProcess *process, const char *name, const char *passw
 void acls_describe(const SimRequest *r);
 void acls_create(const SimRequest *r);
 void acls_delete(const SimRequest *r);
-bool acls_only_deny(const SimCluster *cluster, const char *topic); /* false if it has none */
 bool acls_allow(const SimProcess *process, const char *principal, const char *topic, bool reads);
 MrTree *ids_tree(const SimIds *ids);
 

@@ -64,6 +64,22 @@ static const char *listener_option(MrArena *arena, const InForce *broker, const 
         return value && !strstr(value, "${") ? value : NULL;
 }
 
+static bool wants_certificate(MrArena *arena, const InForce *broker, const char *id) {
+        return mr_streq(listener_option(arena, broker, id, "ssl.client.auth"), "required");
+}
+
+bool in_force_admits_anonymous(MrArena *arena, const InForce *one) {
+        char *rest = mr_arena_strdup(arena, in_force_get(one, "listener.security.protocol.map"));
+
+        for (char *protocol; one->is_broker && (protocol = strsep(&rest, ","));) {
+                const char *id = strsep(&protocol, ":");
+                if (mr_streq(protocol, "PLAINTEXT") ||
+                    (mr_streq(protocol, "SSL") && !wants_certificate(arena, one, id)))
+                        return true;
+        }
+        return false;
+}
+
 static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *client) {
         const char *map = mr_arena_strf(arena, ",%s,",
                                         in_force_get(broker, "listener.security.protocol.map")
@@ -75,8 +91,7 @@ static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *
         const char *mechanisms = listener_option(arena, broker, id, "sasl.enabled.mechanisms");
         if (mechanisms && client->mechanism && !strcasestr(mechanisms, client->mechanism))
                 return false;
-        return client->has_certificate ||
-               !mr_streq(listener_option(arena, broker, id, "ssl.client.auth"), "required");
+        return client->has_certificate || !wants_certificate(arena, broker, id);
 }
 
 /* A broker that is down serves neither listener. It must not keep a client on an old listener that

@@ -39,6 +39,9 @@ const char *in_force_listener_origin(const MrTree *settings, const char *id);
 /* What Kafka calls the listener with this port in the spec. NULL if the broker has none. */
 const char *in_force_listener_id(MrArena *arena, const MrTree *settings, int64_t port);
 
+/* Whether a listener of the node asks for no login. */
+bool in_force_admits_anonymous(MrArena *arena, const InForce *one);
+
 /* How a client connects to a listener. */
 typedef struct InForceClient {
         int64_t port;          /* of the listener in the spec */

@@ -78,6 +78,46 @@ static const struct {
         {"rules that are removed while ACLs are off do not return with them",
          "pods-zookeeper" LISTENERS "acls=on ann=scram/orders bob=tls/all+deny; commit acls=-; "
          "commit bob=tls; commit acls=on"},
+        {"a user's new name gets its rules before the old name loses a topic's last one",
+         "machines-dual" LISTENERS
+         "acls=on ann=scram/read+pairs bob=scram/prefix cat=scram/pairs everyone=true; commit "
+         "ann=scram bob=scram/all; forget c-dual-0 & starts 1 & wait 4 & commit bob=external/all"},
+        {"a rule that was removed while ACLs were off closes no topic when they return",
+         "hosts-static" LISTENERS
+         "acls=on ann=tls bob=tls/orders everyone=true minimum=2 orders.minimum=2 pairs.minimum=1; "
+         "commit acls=-; commit minimum=- bob=tls/pairs super=ann; commit acls=on"},
+        {"a deleted user's last rule stays closed until another user's first rule is written",
+         "machines-dual" LISTENERS
+         "acls=on ann=scram/pairs bob=tls/pairs everyone=true; commit ann=scram; commit bob=- "
+         "bob.resource=robert cat=external/all super=ANONYMOUS & starts 3 & commit acls=-"},
+        {"two listeners swap their names",
+         "pods-dual 9092=main/scram 9094=login/scram access=ann ann=scram/all heap=640m; commit "
+         "heap=- window=closed; commit window=-; commit 9092=login/scram 9093=main/tls "
+         "9094=plain/sasl heap=640m & starts 4 & trickle 9093=- heap=- 9092=main/scram "
+         "9094=login/scram"},
+        {"a listener's name moves to a port that another listener had",
+         "pods-jbod 9092=plain/ssl 9093=secure/tls access=ann/main ann=tls/all; trickle "
+         "9092=secure/tls 9093=main/plain pause=2m"},
+        {"a listener takes the name of one that is removed",
+         "pods-zookeeper 9092=plain/tls 9093=main/tls 9094=alpha/tls access=ann ann=tls; trickle "
+         "9093=- 9092=main/tls"},
+        {"a topic's last denial goes before the grants",
+         "pods-zookeeper" LISTENERS "acls=on everyone=true ann=scram/all+deny; commit ann=scram"},
+        {"a new listener does not take the name that another one has kept",
+         "hosts-dual 9093=main/ssl; commit 9093=- 9092=main/ssl; commit 9092=plain/ssl "
+         "9093=main/tls"},
+        {"a new user gets no credentials while brokers would give it all rights",
+         "hosts-dual 9094=login/scram 9093=secure/tls ann=scram/orders; commit acls=on "
+         "bob=scram/read cat=tls/read window=closed; commit window=-"},
+        {"a topic's last rule stays until the anonymous listener is gone",
+         "hosts-dual 9092=main/plain 9094=login/scram acls=on everyone=true ann=scram/orders; "
+         "commit 9092=- ann=scram pause=2m"},
+        {"a topic's first denial comes after the grants",
+         "hosts-zookeeper 9094=login/scram acls=on everyone=true ann=scram; commit "
+         "ann=scram/all+deny"},
+        {"last rules go only after the first ones that wait for a new super user",
+         "hosts-dual 9093=secure/tls 9094=login/scram acls=on everyone=true ann=scram/orders "
+         "bob=tls/read+pairs cat=scram; commit super=cat ann=scram bob=- cat=scram/pairs"},
 };
 
 static void passes(void **state) {

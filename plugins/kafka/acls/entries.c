@@ -65,22 +65,32 @@ static void lack(const User *user, const char *why) {
 
 /* --- the spec gives the user more than a node does */
 
-/* A right that gives way to one without an ACL stays until every node gives that. For a user that
- * gets all rights, a new denial waits too. */
-static bool keep_rights(const User *user, const MrTree *found, MrTree *wanted) {
-        const bool has_all = user_gets_all_rights(user);
-
-        if (!(has_more(found, wanted, false) || (has_all && has_more(wanted, found, true))) ||
-            !user_await_node(user))
-                return false;
-        for (size_t i = mr_tree_size(wanted); has_all && i-- > 0;)
+/* A user that gets all rights keeps its ACLs until every node gives those. A new denial waits. */
+static void keep_all(const User *user, const MrTree *found, MrTree *wanted) {
+        for (size_t i = mr_tree_size(wanted); i-- > 0;)
                 if (denies(mr_tree_at(wanted, i)))
                         mr_tree_remove_at(wanted, i);
         for (size_t i = 0; i < mr_tree_size(found); i++)
                 add(wanted, mr_tree_copy(mr_tree_at(found, i)));
         if (mr_tree_size(wanted) == 0)
                 lack(user, "its denials wait until all nodes have restarted");
-        return true;
+}
+
+/* A lenient spec may give a removed right again, unless another rule of the user keeps the resource
+ * closed. The other users' rules prove nothing, because they may go in the same commit. */
+static void keep_rights(const User *user, const MrTree *found, MrTree *wanted) {
+        if ((has_more(found, wanted, false) || has_more(wanted, found, true)) &&
+            user_gets_all_rights(user) && user_await_node(user))
+                return keep_all(user, found, wanted);
+        _cleanup_(mr_tree_freep) MrTree *kept = mr_tree_new_map();
+
+        for (size_t i = 0; i < mr_tree_size(found); i++)
+                if (denies(mr_tree_at(found, i)) || !(mr_tree_get(wanted, mr_tree_key(found, i)) ||
+                                                      any_covers(wanted, mr_tree_at(found, i))))
+                        add(kept, mr_tree_copy(mr_tree_at(found, i)));
+        if (has_more(kept, NULL, false) && user_await_opening(user))
+                for (size_t i = 0; i < mr_tree_size(kept); i++)
+                        add(wanted, mr_tree_copy(mr_tree_at(kept, i)));
 }
 
 /* --- a new super user relies on lenient nodes */
@@ -136,7 +146,7 @@ static void defer_first_acls(const User *user, const MrTree *found, MrTree *want
         lack(user, "some of its ACLs wait until all nodes have restarted");
 }
 
-/* --- a node is lenient, and the spec is not */
+/* --- a lenient node must not open a resource yet */
 
 static MrTree *placeholder_for(const MrTree *entry) {
         MrTree *placeholder = mr_tree_copy(entry);
@@ -164,7 +174,7 @@ static Leniency leniency(const User *user) {
 
 /* The right goes at once, so a plan of files shows a plain removal. */
 static bool needs_placeholders(const User *user) {
-        return !mr_assumed(user->facts) && leniency(user).ends;
+        return !mr_assumed(user->facts) && (leniency(user).ends || user_why_closed(user));
 }
 
 const MrTree *user_close_acls(const User *user, const MrTree *body) {
@@ -185,8 +195,7 @@ const MrTree *user_close_acls(const User *user, const MrTree *body) {
 void user_order_acls(const User *user, const MrTree *found, MrTree *wanted) {
         if (has_more(wanted, found, false))
                 user_precede_cluster(user);
-        if (keep_rights(user, found, wanted))
-                return;
+        keep_rights(user, found, wanted);
         if ((has_more(wanted, found, false) || has_more(wanted, found, true)) &&
             leniency(user).is_everywhere &&
             leniency_lacks_super_user(user->facts, user->policy.kafka, user->arena))
@@ -197,7 +206,9 @@ void user_order_acls(const User *user, const MrTree *found, MrTree *wanted) {
                         user,
                         mr_arena_strf(user->arena,
                                       "%s has lost its former rights, but keeps "
-                                      "denials for the host " PLACEHOLDER_HOST
-                                      " until all nodes have restarted without " EVERYONE_OPTION,
-                                      user->name));
+                                      "denials for the host " PLACEHOLDER_HOST " until %s",
+                                      user->name,
+                                      leniency(user).ends
+                                              ? "all nodes have restarted without " EVERYONE_OPTION
+                                              : user_why_closed(user)));
 }

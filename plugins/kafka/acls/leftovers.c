@@ -90,7 +90,7 @@ static bool remove_one(const KafkaCluster *cluster, const MrTree *listed, const 
         if (listed && (!mr_tree_get(listed, principal) ||
                        has_state(rollout, principal, ACLS_STORED, ACLS_CLEARED)))
                 return mr_tree_get(rollout->users[ACLS_LEAVING], principal);
-        if (rollout->leniency.ends && (!found || has_only_placeholders(found)))
+        if (rollout->keeps_closed && (!found || has_only_placeholders(found)))
                 return true;
         if (rollout->uses_acls && !is_ignored(cluster, principal))
                 mr_tree_set(pending, principal, NULL);

@@ -209,7 +209,7 @@ static void warn_of_list(const KafkaCluster *cluster) {
 
 /* --- the users */
 
-/* A user whose ACLs stay for a roll is queued when this changes. */
+/* A user that waits for a roll is queued when this changes. */
 static const char *digest_of_nodes(const KafkaCluster *cluster) {
         _cleanup_buf_ MrBuf text = {};
         char digest[MR_DIGEST_MAX];
@@ -217,10 +217,20 @@ static const char *digest_of_nodes(const KafkaCluster *cluster) {
         IN_FORCE_EACH (one, cluster->facts, cluster->resource) {
                 mr_buf_netstring(&text, in_force_get(&one, AUTHORIZER_OPTION));
                 mr_buf_netstring(&text, in_force_get(&one, EVERYONE_OPTION));
-                mr_buf_netstring(&text, super_users_of(cluster->arena, one.settings).lasting);
+                mr_buf_netstring(&text, in_force_get(&one, SUPER_USERS_OPTION));
         }
         mr_digest(mr_buf_text(&text), text.size, digest);
         return mr_arena_strdup(cluster->arena, digest);
+}
+
+/* The deferred ACLs come first, then the placeholders of deleted users go, and then the last ACLs
+ * of the other users. */
+static bool is_about_to_close(const KafkaCluster *cluster) {
+        const AclRollout *rollout = cluster->acls;
+
+        return rollout->leniency.is_everywhere && !rollout->has_open &&
+               (mr_tree_size(rollout->users[ACLS_DEFERRED]) > 0 || leftovers_are_awaited(cluster) ||
+                leniency_awaits(cluster->facts, cluster->resource, cluster->arena));
 }
 
 void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
@@ -233,7 +243,7 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         mr_tree_set_bool(notice, NOTICE_NO_ACLS, !rollout->can_store);
         mr_tree_set_string(notice, "nodes", digest_of_nodes(cluster));
         /* On lenient nodes, one user's ACL closes its resource to all other users. */
-        if (rollout->leniency.is_everywhere && !rollout->leniency.is_temporary)
+        if (rollout->leniency.is_everywhere)
                 mr_tree_set_string(notice, MR_TOGETHER, ACL_ENTITY);
         if (rollout->uses_acls && rollout->has_open_broker) {
                 warn_of_lockout(cluster);
@@ -241,13 +251,15 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         }
         warn_of_list(cluster);
         const MrTree *left = leftovers_desire(cluster, out, notice);
+        const bool is_closing = is_about_to_close(cluster);
+        mr_tree_set_bool(notice, NOTICE_CLOSING, is_closing);
         const Demotion demotion = hold_demotions(cluster, &out->health);
         warn_of_demotion(cluster, demotion);
         notes->needs_all =
                 rollout->is_starting || (rollout->leniency.ends && rollout->leniency.is_everywhere);
         notes->follows = !rollout->can_store || rollout->has_open || rollout->in_files ||
                          notes->watched_kind || demotion.users || rollout->leniency.ends ||
-                         mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
+                         is_closing || mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
         if (!rollout->uses_acls)
                 return;
         const char *waits = wait_text(cluster, rollout->awaited, left);

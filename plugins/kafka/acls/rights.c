@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "plugins/kafka/adoption/spec.h"
+#include "plugins/kafka/listeners/listener.h"
 #include "sdk/properties.h"
 #include "sdk/spelling.h"
 #include "str.h"
@@ -92,6 +93,29 @@ bool leniency_lacks_super_user(const MrFacts *facts, const MrResource *kafka, Mr
                                 return true;
         }
         return false;
+}
+
+static bool loses_anonymous(const MrFacts *facts, const MrResource *kafka, MrArena *arena) {
+        const KafkaSpec *spec = kafka->spec;
+        const MrList *listeners = &spec->kafka->listeners;
+
+        for (size_t i = 0; i < listeners->n; i++)
+                if (listener_is_anonymous((const Listener *) listeners->items + i))
+                        return false;
+        /* An adopted node has listeners that the spec does not show. */
+        IN_FORCE_EACH (one, facts, spec->inherited ? NULL : kafka)
+                if (in_force_admits_anonymous(arena, &one))
+                        return true;
+        return false;
+}
+
+/* First ACLs wait for new super users, and one of them may be about to close that resource. */
+const char *leniency_awaits(const MrFacts *facts, const MrResource *kafka, MrArena *arena) {
+        if (!leniency_of(facts, kafka).is_everywhere)
+                return NULL;
+        if (leniency_lacks_super_user(facts, kafka, arena))
+                return "with the new super users";
+        return loses_anonymous(facts, kafka, arena) ? "without anonymous listeners" : NULL;
 }
 
 bool has_only_placeholders(const MrTree *body) {

@@ -38,6 +38,8 @@ typedef struct Leniency {
 Leniency leniency_of(const MrFacts *facts, const MrResource *kafka);
 /* Whether a lenient node lacks a super user of the spec. */
 bool leniency_lacks_super_user(const MrFacts *facts, const MrResource *kafka, MrArena *arena);
+/* What lenient nodes must restart with before a resource may lose its last ACL, or NULL. */
+const char *leniency_awaits(const MrFacts *facts, const MrResource *kafka, MrArena *arena);
 
 /* A placeholder is a denial for this address, which no client has. It only keeps its resource
  * closed on a lenient node. */
@@ -77,3 +79,4 @@ extern const char *const acl_states[_ACLS_MAX];
 /* Keys of the cluster's notice. */
 #define NOTICE_NO_ACLS "noAcls"    /* true: Kafka cannot write ACLs now */
 #define NOTICE_RECORDED "recorded" /* the set of leaving principals that its status has */
+#define NOTICE_CLOSING "closing"   /* true: a resource must not lose its last ACL yet */

@@ -122,22 +122,48 @@ static bool may_be_listed(const char *principal) {
                (unsigned char) principal[strlen(principal) - 1] > ' ';
 }
 
-/* Returns NULL if no user needs the list. */
-static const char *make_list(const KafkaCluster *cluster, const AclRollout *rollout) {
-        const MrTree *users = rollout_either(cluster, rollout->users[ACLS_WAITING], rollout->stuck);
+/* Returns whether a user of the list needs it. */
+static bool add_to_list(const KafkaCluster *cluster, const MrTree *users, MrBuf *list) {
         const size_t share = ALL_LISTS_MAX / (cluster->n_nodes ?: 1),
                      most = share < LIST_MAX ? share : LIST_MAX;
-        _cleanup_buf_ MrBuf list = {};
         bool is_needed = false;
 
         for (size_t i = 0; i < mr_tree_size(users); i++) {
                 const char *principal = mr_tree_key(users, i);
-                if (!may_be_listed(principal) || list.size + strlen(principal) >= most)
+                if (!may_be_listed(principal) || list->size + strlen(principal) >= most)
                         continue;
-                mr_buf_printf(&list, "%s%s", list.size > 0 ? ";" : "", principal);
+                mr_buf_printf(list, "%s%s", list->size > 0 ? ";" : "", principal);
                 is_needed = is_needed || rights_in_spec(cluster->resource, principal,
                                                         cluster->arena) != RIGHTS_ALL;
         }
+        return is_needed;
+}
+
+/* Under a lenient spec, users without rules have rights too. Former ACLs may close their resources
+ * until the users' ACLs are written. */
+static const MrTree *others_to_list(const KafkaCluster *cluster, const AclRollout *rollout,
+                                    const MrTree *waiting) {
+        if (rights_in_spec(cluster->resource, "", NULL) != RIGHTS_UNLESS_ACL ||
+            (mr_tree_size(waiting) + mr_tree_size(rollout->users[ACLS_CLEARING]) == 0 &&
+             !leftovers_are_awaited(cluster)))
+                return NULL;
+        MrTree *users =
+                rollout_either(cluster, rollout->users[ACLS_ABSENT], rollout->users[ACLS_CLEARING]);
+
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource)
+                if (in_force_admits_anonymous(cluster->arena, &one))
+                        mr_tree_set(users, "User:ANONYMOUS", NULL);
+        return users;
+}
+
+/* Returns NULL if no user needs the list. */
+static const char *make_list(const KafkaCluster *cluster, const AclRollout *rollout) {
+        const MrTree *waiting =
+                rollout_either(cluster, rollout->users[ACLS_WAITING], rollout->stuck);
+        _cleanup_buf_ MrBuf list = {};
+        bool is_needed = add_to_list(cluster, waiting, &list);
+
+        is_needed |= add_to_list(cluster, others_to_list(cluster, rollout, waiting), &list);
         return is_needed ? mr_arena_strdup(cluster->arena, mr_buf_text(&list)) : NULL;
 }
 
@@ -161,7 +187,13 @@ static bool is_starting(const KafkaCluster *cluster, const AclRollout *rollout) 
 /* Users whose first ACLs wait for new super users rely on lenient nodes until then. */
 static void settle_leniency(const KafkaCluster *cluster, AclRollout *rollout) {
         const Leniency leniency = rollout->leniency;
+        const size_t n_unwritten = mr_tree_size(rollout->users[ACLS_WAITING]) +
+                                   mr_tree_size(rollout->users[ACLS_DEFERRED]);
 
+        rollout->keeps_closed =
+                leniency.ends ||
+                leniency_awaits(cluster->facts, cluster->resource, cluster->arena) ||
+                (leniency.is_everywhere && (n_unwritten > 0 || rollout->lags));
         if (!rollout->uses_acls || !leniency.ends || !leniency.is_everywhere)
                 return;
         MrTree *users = rollout_either(cluster, rollout->users[ACLS_DEFERRED],

@@ -14,6 +14,7 @@ typedef struct AclRollout {
         bool is_starting;               /* no node has an authorizer or the list yet */
         Leniency leniency;
         bool stays_lenient;            /* for now, although the spec is not */
+        bool keeps_closed;             /* placeholders must stay */
         bool lags;                     /* the notes may be incomplete */
         MrTree *users[_ACLS_MAX];      /* by their notes */
         MrTree *stuck;                 /* they wait, but are paused, or Kafka refuses a write */

@@ -72,6 +72,68 @@ bool user_await_node(const User *user) {
         return false;
 }
 
+const char *user_why_closed(const User *user) {
+        if (!user->policy.has_acls)
+                return NULL;
+        const char *awaited = leniency_awaits(user->facts, user->policy.kafka, user->arena);
+
+        if (awaited)
+                return mr_arena_strf(user->arena, "all nodes have restarted %s", awaited);
+        return mr_tree_get_bool(notice_of(user), NOTICE_CLOSING, false)
+                       ? "Kafka has the new ACLs of the other users"
+                       : NULL;
+}
+
+/* Under a strict spec, placeholders do the same. */
+bool user_await_opening(const User *user) {
+        if (user_await_node(user))
+                return true;
+        const char *why = user->resource->is_deleted || rights_of(user) == RIGHTS_OF_ACLS ||
+                                          leniency_of(user->facts, user->policy.kafka).ends
+                                  ? NULL
+                                  : user_why_closed(user);
+
+        if (why)
+                user_await_roll(user, mr_arena_strf(user->arena,
+                                                    "the former ACLs of %s stay until %s, because "
+                                                    "a resource without ACLs is open to everyone",
+                                                    user->name, why));
+        return why;
+}
+
+/* A broker that is down must not hold new users for good. An adopted one may have super users that
+ * the spec does not show. */
+static const char *broker_giving_more(const User *user) {
+        const MrResource *kafka = user->policy.kafka;
+
+        if (!kafka || ((const KafkaSpec *) kafka->spec)->inherited)
+                return NULL;
+        IN_FORCE_EACH (one, user->facts, kafka)
+                if (one.is_broker &&
+                    (one.node->state == MR_NODE_RUNNING || one.node->state == MR_NODE_STARTING) &&
+                    rights_on_node(&one, user_principal(user)) > rights_of(user))
+                        return one.node->node;
+        return NULL;
+}
+
+bool user_await_limits(const User *user) {
+        const char *broker = broker_giving_more(user);
+
+        if (!broker)
+                return false;
+        const char *why = mr_arena_strf(user->arena,
+                                        "the new user %s gets its credentials after the roll, "
+                                        "because %s would give it more rights than its rules",
+                                        user->name, broker);
+
+        mr_remark(user->facts, MR_LATER, "%s", why);
+        if (mr_assumed(user->facts))
+                return false;
+        desired_lacks(user->out, NULL, why);
+        recheck(user);
+        return true;
+}
+
 /* A new user has no clients yet, and an unchanged one has arrived. */
 void user_precede_cluster(const User *user) {
         if (!mr_tree_get(user->old, "username") ||
@@ -81,6 +143,20 @@ void user_precede_cluster(const User *user) {
                 if (rights_on_node(&one, user_principal(user)) > rights_of(user))
                         return mr_arrives_first(user->out->parts, user->facts, user->resource,
                                                 user->policy.kafka, REFUSED);
+}
+
+void user_await_authorizer(const User *user) {
+        user_precede_cluster(user);
+        desired_lacks(user->out, NULL,
+                      "Kafka stores its ACLs once the nodes have restarted with an authorizer");
+        IN_FORCE_EACH (one, user->facts, user_allows_anything(user) ? user->policy.kafka : NULL)
+                if (rights_on_node(&one, user_principal(user)) != RIGHTS_ALL)
+                        return mr_parts_warn(
+                                user->out->parts, "AuthorizationBegins",
+                                "restarted brokers may refuse %s until Kafka can store its rules, "
+                                "at the latest after the first roll, because it is not one of "
+                                "the temporary super users",
+                                user->name);
 }
 
 bool user_leave_acls(User *user, const char *principal) {

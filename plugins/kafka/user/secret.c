@@ -436,6 +436,13 @@ void user_keep_secret(const User *user) {
                 keep_parts(user);
 }
 
+/* Whether it has never had credentials. A Secret that was deleted after a leak returns at once. */
+static bool is_new(const User *user) {
+        return !user->resource->is_deleted && !mr_tree_get(user->old, "secret") &&
+               (is_written(user) ||
+                mr_facts_secret_keys(user->facts, user->secret, user->arena).n == 0);
+}
+
 int user_add_secret(User *user, MrError *err) {
         bool is_tls = user_has_type(user->spec, USER_TLS), is_deleted = user->resource->is_deleted;
 
@@ -449,6 +456,8 @@ int user_add_secret(User *user, MrError *err) {
                 /* A user that could never get its Secret can still be deleted. */
                 if (r < 0)
                         return is_deleted ? 0 : r;
+                if (is_new(user) && user_await_limits(user))
+                        return 0;
                 if (is_tls)
                         add_certificate(user);
                 else

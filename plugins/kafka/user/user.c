@@ -10,6 +10,7 @@
 
 #include "internal/assumed.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/kafka/acls/rights.h"
 #include "plugins/kafka/team/team.h"
 #include "sdk/adoption.h"
 
@@ -93,6 +94,10 @@ static bool asks_for_acls(const UserSpec *spec) {
         return spec->authorization;
 }
 
+static bool asks_for_nothing(const UserSpec *spec _unused_) {
+        return false;
+}
+
 static bool asks_for_password(const UserSpec *spec) {
         return user_has_type(spec, USER_SCRAM_SHA_512);
 }
@@ -114,11 +119,14 @@ typedef struct Section {
 static const Section sections[] = {
         {ACL_ENTITY, "acls", PRINCIPAL_PREFIX, asks_for_acls, user_want_acls, user_why_no_acls,
          user_why_acls_refused},
+        {ACL_ENTITY, "formerAcls", PRINCIPAL_PREFIX, asks_for_nothing}, /* see move_acls() */
         {PASSWORD_ENTITY, "scram", "", asks_for_password, want_password},
         {QUOTA_ENTITY, "quotas", "", asks_for_quotas, user_want_quotas, NULL,
          user_why_quotas_refused},
         {},
 };
+
+static const Section *const acls = &sections[0], *const former_acls = &sections[1];
 
 static bool gives_access(const Section *section) {
         return !mr_streq(section->kind, QUOTA_ENTITY);
@@ -225,7 +233,7 @@ static bool withdraw(User *user, const Section *section, const char *name) {
         if (mr_streq(section->kind, PASSWORD_ENTITY) && !fact.unknown)
                 fact.found = user_password_to_delete(user, name, fact.found);
         if (is_acls(section) && !fact.owner && mr_streq(name, user_principal(user)) &&
-            (fact.found || user_acls_are_off(user, name)) && user_await_node(user))
+            (fact.found || user_acls_are_off(user, name)) && user_await_opening(user))
                 return true;
         if (is_acls(section) && user_acls_are_off(user, name))
                 return user_leave_acls(user, name);
@@ -282,16 +290,40 @@ static void grant(const User *user, const Section *section, const char *name) {
         } else if (refusal) {
                 desired_lacks(user->out, REASON_NOT_SUPPORTED, refusal);
         } else if (is_acls(section) && user_acls_are_off(user, name)) {
-                user_precede_cluster(user);
-                desired_lacks(user->out, NULL,
-                              "Kafka stores its ACLs once the nodes have restarted with an "
-                              "authorizer");
+                user_await_authorizer(user);
         } else if (fact.unknown) {
                 desired_lacks(user->out, NULL, fact.unknown);
         } else if (!is_refused(user, section, &entity)) {
                 section->want(user, &entity);
                 add(user, section, entity);
         }
+}
+
+/* On lenient nodes, the ACLs of the old name may be all that closes a resource. So they go in the
+ * write that brings those of the new name. The rules of a team know only one name. */
+static bool move_acls(User *user, const char *from, const char *to) {
+        const char *former = managed_entity(former_acls, user->resource);
+        MrTree *record = mr_tree_get(user->out->status, "manages");
+
+        if (user->resource->is_deleted || user->policy.team || (former && !mr_streq(former, to)) ||
+            !leniency_of(user->facts, user->policy.kafka).is_everywhere)
+                return false;
+        mr_tree_set_string(record, acls->key, to);
+        user_note_seen(user, acls->key, false);
+        grant(user, acls, to);
+        mr_tree_remove(record, former_acls->key);
+        if (withdraw(user, former_acls, from))
+                mr_tree_set_string(record, former_acls->key, from);
+        return true;
+}
+
+/* After a revert, the former name belongs to the other section again. */
+static bool is_current_again(const User *user, const char *former) {
+        const bool is_recorded = mr_streq(former, managed_entity(acls, user->resource));
+
+        if (is_recorded)
+                mr_tree_remove(mr_tree_get(user->out->status, "manages"), former_acls->key);
+        return is_recorded || mr_streq(former, asked_entity(acls, user->resource, user->arena));
 }
 
 /* A user whose name changes loses the entity of its old name first. */
@@ -302,6 +334,11 @@ static void desire_section(User *user, const Section *section) {
 
         if (!gives_access(section) && user_gets_default_quotas(user, managed))
                 asked = user->name;
+        if (section == acls && managed && asked && !mr_streq(managed, asked) &&
+            move_acls(user, managed, asked))
+                return;
+        if (section == former_acls && managed && is_current_again(user, managed))
+                return;
         if (managed && (is_deleted || !mr_streq(managed, asked))) {
                 if (withdraw(user, section, managed))
                         return;
@@ -327,7 +364,7 @@ static void grant_meanwhile(const User *user) {
             mr_facts_entity(user->facts, ACL_ENTITY, entity.name).unknown)
                 return;
         user_want_acls(user, &entity);
-        add(user, &sections[0], entity);
+        add(user, acls, entity);
 }
 
 /* Whether the user has managed this section before, and would create its entity again. */

@@ -186,6 +186,14 @@ bool user_acls_are_off(const User *user, const char *principal);
 bool user_gets_all_rights(const User *user); /* by the cluster's spec */
 /* Whether a node needs the user's removed ACLs until it restarts. It then says so. */
 bool user_await_node(const User *user);
+/* Likewise, or its removed ACLs must still keep their resources closed on lenient nodes. */
+bool user_await_opening(const User *user);
+/* What must happen before a resource may lose its last ACL, or NULL. */
+const char *user_why_closed(const User *user);
+/* Whether a broker would give a new user more rights than the spec does. It then says so. */
+bool user_await_limits(const User *user);
+/* Says that Kafka cannot store its ACLs yet, and warns if a broker may refuse it meanwhile. */
+void user_await_authorizer(const User *user);
 /* Whether it is deleted, and the second roll would lock it out if that deletion waits. */
 bool user_needs_rules_meanwhile(const User *user);
 /* Says that its ACLs differ from the spec until the nodes have restarted. */

@@ -11,13 +11,14 @@
  *   - A topic that needs all its replicas takes no writes during a restart.
  *   - Documents that arrive one by one form mixed sets, and those count too. So an order that
  *     removes before it adds is excused. It excuses a deletion only by a topic's new retention.ms.
- *   - A broker that has lost its passwords may refuse them for REPAIR_USEC.
- *   - With allow.everyone.if.no.acl.found, a denial closes its topic until the next request
- *     brings the user's rights. Denials go first, so that a failure opens nothing.
- *   - A KafkaAccess needs a listener that the change keeps: the one that it uses, or each that it
- *     may use afterwards.
- *   - The listener, the password and the right may come from different sets. So a new password
- *     works at once, also on brokers that still have an old listener or no authorizer. */
+ *   - A broker that has lost its passwords may refuse them for REPAIR_USEC. Kafka loses them during
+ *     the start, and only the running broker shows that.
+ *   - A KafkaAccess needs one listener that all sets have. Otherwise no address leads to all
+ *     brokers in the middle of a roll.
+ *   - For REPAIR_USEC after a commit, a user that comes or goes may have the rights of the other
+ *     set. Its deletion is a request of its own, and its password cannot share a write with ACLs.
+ *   - A user may log in at the listener of any set. Its credentials and its right must come from
+ *     one set. Otherwise no user could get a right while a removed listener waits for its roll. */
 
 #include "commits.h"
 #include "sim/world/messages/objects.h"
@@ -33,7 +34,8 @@ typedef struct Address {
 
 typedef struct Credentials {
         Login login;
-        const char *password; /* NULL: its Secret has had none yet */
+        const char *password; /* or certificate. NULL: its Secret has had none yet */
+        bool has_copy;        /* of a certificate that is older than the change, or external */
 } Credentials;
 
 typedef struct Trial {
@@ -41,6 +43,7 @@ typedef struct Trial {
         const Address *address; /* NULL: the Secret of the KafkaAccess has it */
         const Credentials *credentials;
         bool is_served;    /* by all sets; otherwise by none */
+        bool is_mixed;     /* one set has its credentials, and another its right */
         bool is_too_large; /* only its message keeps it out */
 } Trial;
 
@@ -55,6 +58,7 @@ struct Oracle {
         SIM_ARRAY(Credentials) logins;
         SIM_ARRAY(Trial) trials;
         const Address *accessed; /* by the KafkaAccess when the last change ended; may be NULL */
+        uint64_t added_usec;     /* when the last set arrived */
         uint64_t checked;        /* the state of the world at the last check; 0: there was none */
 };
 
@@ -85,25 +89,49 @@ static bool any_has_credentials(const Oracle *o, Login login) {
         return !login.is_scram;
 }
 
-static bool any_serves(const Oracle *o, Endpoint endpoint, Login login, const SimApplication *a) {
-        if (!any_has_credentials(o, login))
-                return false;
+static bool admits_anonymous(const MrTree *set) {
+        TREE_EACH (listener, set_listeners(set))
+                if (!mr_tree_get(listener, "authentication"))
+                        return true;
+        return false;
+}
+
+/* With `in_one`, the set that gives the right must also know the client. */
+static bool any_authorizes(const Oracle *o, const Credentials *credentials, const char *name,
+                           const SimApplication *a, bool in_one) {
+        _cleanup_free_ char *key = mr_strf("KafkaUser/%s", credentials->login.resource ?: "");
+        bool has_copy = credentials->has_copy;
+
         TREE_EACH (set, o->sets) {
-                const char *name = set_authenticates(set, endpoint, login);
-                TREE_EACH (other, o->sets)
-                        if (name && set_authorizes(other, name, a->topic, a->reads))
-                                return true;
+                const bool has_user = mr_tree_get(set, key);
+                has_copy |= has_user && !credentials->login.is_scram;
+                if (set_authorizes(set, name, a->topic, a->reads) &&
+                    (mr_streq(name, "ANONYMOUS") ? admits_anonymous(set)
+                                                 : !in_one || has_user || has_copy))
+                        return true;
         }
         return false;
 }
 
-/* Whether all sets serve the application at each listener that this one offers. */
-static bool keeps_offers(const Oracle *o, const MrTree *set, Login login, const SimApplication *a) {
+static bool any_serves(const Oracle *o, Endpoint endpoint, const Credentials *credentials,
+                       const SimApplication *a, bool in_one) {
+        if (!any_has_credentials(o, credentials->login))
+                return false;
+        TREE_EACH (set, o->sets) {
+                const char *name = set_authenticates(set, endpoint, credentials->login);
+                if (name && any_authorizes(o, credentials, name, a, in_one))
+                        return true;
+        }
+        return false;
+}
+
+/* Whether all sets serve the application at a listener that this one offers. */
+static bool keeps_offer(const Oracle *o, const MrTree *set, Login login, const SimApplication *a) {
         TREE_EACH (listener, set_listeners(set))
                 if (set_offers_access(set, login, listener) &&
-                    !all_serve(o, endpoint_of(listener), login, a))
-                        return false;
-        return true;
+                    all_serve(o, endpoint_of(listener), login, a))
+                        return true;
+        return false;
 }
 
 static bool serves_by_access(const MrTree *set, Login login, const SimApplication *a) {
@@ -118,7 +146,7 @@ static bool all_serve_by_access(const Oracle *o, Login login, const SimApplicati
 
         TREE_EACH (set, o->sets)
                 if (!serves_by_access(set, login, a) ||
-                    (set_at > 0 && !keeps_listener && !keeps_offers(o, set, login, a)))
+                    (set_at > 0 && !keeps_listener && !keeps_offer(o, set, login, a)))
                         return false;
         return true;
 }
@@ -139,7 +167,8 @@ static void add_trials(Oracle *o, const Credentials *credentials, size_t topic, 
                         continue;
                 trial.application.protocol = address->endpoint.protocol;
                 trial.is_served = all_serve(o, address->endpoint, login, &a);
-                if (trial.is_served || !any_serves(o, address->endpoint, login, &a))
+                trial.is_mixed = any_serves(o, address->endpoint, credentials, &a, false);
+                if (trial.is_served || !any_serves(o, address->endpoint, credentials, &a, true))
                         *SIM_APPEND(o->trials, Trial) = trial;
                 trial.application.bytes = o->most_bytes[topic] + 1;
                 if (trial.is_served && !reads)
@@ -175,7 +204,8 @@ static MrTree *secret_of(const Oracle *o, const char *name) {
 
 static void read_password(Oracle *o, Credentials *credentials) {
         _cleanup_(mr_tree_freep) MrTree *secret = secret_of(o, credentials->login.resource);
-        const char *password = mr_tree_get_string(secret, "password");
+        const char *password =
+                mr_tree_get_string(secret, credentials->login.is_scram ? "password" : "user.crt");
 
         if (password)
                 credentials->password = mr_arena_strdup(o->arena, password);
@@ -186,10 +216,6 @@ static bool is_excused(const Oracle *o, const Trial *trial, const char *why) {
                 if (topics[i] == trial->application.topic && !o->least[i].survives_restart &&
                     strstr(why, "too few replicas"))
                         return true;
-        if (strstr(why, "does not authorize") &&
-            set_authorizes(mr_tree_at(o->sets, 0), "", trial->application.topic, true) &&
-            acls_only_deny(o->sim->kafka->clusters.items[0], trial->application.topic))
-                return true;
         RUNNING_EACH (process, o->sim->kafka)
                 if (process->passwords_lost_before > 0 && mr_starts_with(why, process->name) &&
                     strstr(why, "refuses the password") &&
@@ -225,7 +251,7 @@ static void report(const Oracle *o, const Trial *trial, const char *what, const 
                      mr_tree_size(o->sets) == 1 ? " after the change" : "", detail);
 }
 
-/* Returns whether a refusal is excused for now. */
+/* Returns whether a fault is excused for now. */
 static bool run_trial(const Oracle *o, const Trial *trial) {
         if (trial->is_served) {
                 _cleanup_free_ char *why = refusal_of(o, trial);
@@ -235,8 +261,12 @@ static bool run_trial(const Oracle *o, const Trial *trial) {
         }
         SimApplication a = trial->application;
         a.password = trial->credentials->password;
+        if (!a.password && !trial->credentials->has_copy)
+                return false;
         const SimProcess *broker = sim_application_entry(o->sim, &a, trial->address->endpoint.port);
 
+        if (broker && trial->is_mixed && o->sim->now < o->added_usec + REPAIR_USEC)
+                return true;
         if (broker)
                 report(o, trial, trial->is_too_large ? "Too large, but let in" : "Let in",
                        broker->name);
@@ -271,7 +301,7 @@ static void observe(Sim *sim, void *data) {
                 return;
         o->checked = state;
         SIM_EACH (credentials, o->logins)
-                if (credentials->login.is_scram && !credentials->password)
+                if (!credentials->password && !credentials->has_copy)
                         read_password(o, credentials);
         SIM_EACH (trial, o->trials)
                 if (run_trial(o, trial)) {
@@ -296,12 +326,15 @@ static Address *need_address(Oracle *o, const MrTree *listener) {
         return address;
 }
 
-static void need_login(Oracle *o, Login login) {
+static Credentials *need_login(Oracle *o, Login login) {
         SIM_EACH (known, o->logins)
                 if (mr_streq(known->login.name, login.name) &&
                     mr_streq(known->login.resource, login.resource))
-                        return;
-        SIM_APPEND(o->logins, Credentials)->login = login;
+                        return known;
+        Credentials *credentials = SIM_APPEND(o->logins, Credentials);
+
+        credentials->login = login;
+        return credentials;
 }
 
 static void add_limits(Oracle *o, const MrTree *set, size_t topic, const MrTree *before) {
@@ -332,7 +365,11 @@ void oracle_add_mix(Oracle *o, const MrTree *set, const MrTree *before) {
                 need_address(o, listener);
         TREE_EACH (document, set)
                 if (mr_streq(mr_tree_get_string(document, "kind"), "KafkaUser"))
-                        need_login(o, login_of(o->arena, document));
+                        need_login(o, login_of(o->arena, document))->has_copy |=
+                                mr_streq(mr_tree_string(mr_tree_find(
+                                                 document, "spec.authentication.type", false)),
+                                         "tls-external");
+        o->added_usec = o->sim->now;
         plan_trials(o);
 }
 
@@ -363,8 +400,12 @@ void oracle_settle(Oracle *oracle, const MrTree *set) {
         oracle_add(oracle, set);
         read_addresses(oracle, set);
         SIM_EACH (credentials, oracle->logins)
-                if (credentials->login.is_scram && set_has_user(set, credentials->login))
+                if (!credentials->login.is_scram)
+                        credentials->has_copy |=
+                                credentials->password || set_has_user(set, credentials->login);
+                else if (set_has_user(set, credentials->login))
                         read_password(oracle, credentials);
+        plan_trials(oracle);
         observe(oracle->sim, oracle);
 }
 
@@ -372,7 +413,7 @@ Oracle *oracle_new(Sim *sim) {
         Oracle *oracle = mr_new(Oracle, 1);
 
         *oracle = (Oracle){sim, mr_arena_new(), mr_tree_new_list()};
-        need_login(oracle, (Login){});
+        need_login(oracle, (Login){})->has_copy = true;
         sim->kafka->observe = observe;
         sim->kafka->observer = oracle;
         return oracle;

@@ -45,6 +45,7 @@ typedef struct Step {
         int64_t n_stops;   /* of a stop that a second check follows: how many that makes */
         bool stops_node;   /* an update that stops a running node, in an adoption */
         bool is_lasting;   /* a stop of the whole cluster; see MR_LASTING_STOP */
+        bool is_kill;      /* a stop on a disk that does not answer; see MR_KILLING_STOP */
         bool is_of_drain;  /* it lets drains go on, or keeps them waiting */
         bool is_memory;    /* bookkeeping only: no event */
         bool is_gated;     /* decided by what was seen of the running system, so not carried out on

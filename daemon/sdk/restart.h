@@ -43,3 +43,6 @@ void mr_parts_rely_on(MrParts *parts, const char *key);
 /* A platform with MR_FINAL_STOP gets those stops with a manifest of this kind. They should begin
  * together, and last over a reboot. */
 #define MR_LASTING_STOP "lasting_stop"
+/* Or of this kind, for a node with MR_SILENT_DISK_KEY that moves or is drained. The platform kills
+ * the process, and then reports the node as stopped although the kernel may keep that process. */
+#define MR_KILLING_STOP "killing_stop"

@@ -5,6 +5,7 @@
 #include "claim.h"
 #include "former.h"
 #include "internal/clocks.h"
+#include "internal/observed.h"
 #include "plugins/common/nodes/cluster.h"
 #include "sdk/adoption.h"
 
@@ -67,7 +68,8 @@ static int64_t serving_others(const Ensemble *ensemble, const char *node, bool n
                 const MrNodeFact *fact = mr_facts_node(ensemble->facts, other);
                 if (!mr_streq(other, node) && fact && fact->state == MR_NODE_RUNNING &&
                     member_serves(ensemble_state(ensemble, other)) &&
-                    !(needs_log && ensemble_has_lost_log(ensemble, other)))
+                    !(needs_log && (ensemble_has_lost_log(ensemble, other) ||
+                                    mr_observed_node(ensemble->facts, other)->silent_disk)))
                         n++;
         }
         return n;

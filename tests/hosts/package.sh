@@ -18,8 +18,8 @@ previous_package() {
         local tree=$scratch/elsewhere/millrace
         sed -i 's/^#define STORE_SCHEMA 2$/#define STORE_SCHEMA 1/' "$tree/daemon/store/private.h"
         sed -i '/r = store_note_program(/s/store_note_program(store, err)/0/' "$tree/daemon/store/store.c"
-        sed -i 's/^#define HOST_PROTOCOL 5 /#define HOST_PROTOCOL 1 /' "$tree/daemon/host/common/batch.h"
-        sed -i 's/^#define PROTOCOL 5$/#define PROTOCOL 1/' "$tree/platforms/rhel-baremetal/fleet/batch.h"
+        sed -i 's/^#define HOST_PROTOCOL 6 /#define HOST_PROTOCOL 1 /' "$tree/daemon/host/common/batch.h"
+        sed -i 's/^#define PROTOCOL 6$/#define PROTOCOL 1/' "$tree/platforms/rhel-baremetal/fleet/batch.h"
         sed -i "s/^  version: '.*',/  version: '0.0.9',/" "$tree/meson.build"
         sed -i '1s/(.*)/(0.0.9)/' "$tree/packaging/debian/changelog"
         "$tree/packaging/build" "$scratch/previous"

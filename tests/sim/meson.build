@@ -87,6 +87,7 @@ sim_tests += [
   'settings',
   'shapes',
   'silent',
+  'silent-disks',
   'slips',
   'stalls',
   'standalone',

@@ -17,6 +17,10 @@ static int empty_check(const MrTree *host, const char *name, MrError *err) {
                               mr_tree_string(mr_tree_at(nodes, i)));
         if (list.size == 0)
                 return 0;
+        if (host_answers(host) && mr_tree_bool(mr_tree_find(host, "spec.drain", false), false))
+                return mr_fail(err, MR_INVALID, NULL, "%s is drained, but has the nodes %s: %s",
+                               name, list.data,
+                               host_text(host, "status.conditions[Ready].message") ?: "");
         return mr_fail(err, MR_INVALID, NULL,
                        "%s has the nodes %s; move them with 'millctl host drain %s', or with "
                        "'millctl host replace' if the host is lost",

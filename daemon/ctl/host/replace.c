@@ -176,9 +176,9 @@ int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                                words[0]);
         if (r >= 0 && host_answers(lost))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s is not lost; add the new host, and move the nodes with 'millctl "
-                               "host drain %s'",
-                               words[0], words[0]);
+                               "%s is not lost; run 'millctl host add %s', and then 'millctl host "
+                               "drain %s', which also takes nodes off a disk that does not answer",
+                               words[0], words[1], words[0]);
         if (r >= 0)
                 r = successor_check(hosts, words[0], err);
         if (r >= 0)

@@ -199,12 +199,15 @@ static const char *machine_of(const Batch *batch, const Step *step) {
 
 static const MrManifest *manifest_of(const Batch *batch, const Step *step) {
         static const MrManifest final_stop = {.kind = MR_FINAL_STOP, .name = ""},
-                                lasting_stop = {.kind = MR_LASTING_STOP, .name = ""};
+                                lasting_stop = {.kind = MR_LASTING_STOP, .name = ""},
+                                killing_stop = {.kind = MR_KILLING_STOP, .name = ""};
 
         if (step->verb != MR_VERB_STOP || !mr_facts_has_final_stop(batch->facts))
                 return step->manifest;
         if (step->is_lasting)
                 return &lasting_stop;
+        if (step->is_kill)
+                return &killing_stop;
         return mr_manifests_find_node(batch->desire->wanted, step->node) ? step->manifest
                                                                          : &final_stop;
 }

@@ -147,10 +147,32 @@ typedef struct State {
         const char *message; /* why it takes no nodes; NULL: it is ready */
 } State;
 
+static State state_of_drain(const Hosts *hosts, MrMachine machine, const MrTree *status,
+                            MrArena *arena) {
+        const char *running = first_running(hosts, machine),
+                   *leaving = mr_tree_string(mr_tree_at(mr_tree_get(status, HOST_LEAVING), 0)),
+                   *staying = mr_tree_key(machine.nodes, 0);
+
+        if (running || leaving)
+                return (State){
+                        HOST_DRAINING,
+                        mr_arena_strf(arena, "%s %s; 'millctl plan' shows what it waits for",
+                                      running ?: leaving,
+                                      running ? "still runs" : "does not run elsewhere yet")};
+        if (staying && !machine.is_in_maintenance)
+                return (State){HOST_DRAINED,
+                               mr_arena_strf(arena,
+                                             "%s is stopped, and no other host fits; add one with "
+                                             "'millctl host add', or name one with 'millctl move'",
+                                             staying)};
+        return (State){machine.is_in_maintenance ? HOST_MAINTENANCE : HOST_DRAINED,
+                       "no node runs on it; 'millctl host undrain' ends that"};
+}
+
 static State state_of(const Hosts *hosts, const MrResource *host, MrMachine machine,
-                      MrArena *arena) {
+                      const MrTree *status, MrArena *arena) {
         const MrTree *problem = mr_tree_at(machine.problems, 0);
-        const char *successor = machine.replaced_by, *running = first_running(hosts, machine);
+        const char *successor = machine.replaced_by;
 
         if (host->is_deleted)
                 return (State){HOST_DELETING,
@@ -163,15 +185,8 @@ static State state_of(const Hosts *hosts, const MrResource *host, MrMachine mach
                                              successor, host->name)};
         if (machine.offline)
                 return (State){HOST_OFFLINE, machine.offline};
-        const bool is_maintained = machine.is_in_maintenance;
-        if (is_maintained || machine.is_drained)
-                return running ? (State){HOST_DRAINING,
-                                         mr_arena_strf(arena,
-                                                       "%s still runs; 'millctl plan' "
-                                                       "shows what it waits for",
-                                                       running)}
-                               : (State){is_maintained ? HOST_MAINTENANCE : HOST_DRAINED,
-                                         "no node runs on it; 'millctl host undrain' ends that"};
+        if (machine.is_in_maintenance || machine.is_drained)
+                return state_of_drain(hosts, machine, status, arena);
         if (problem)
                 return (State){HOST_MISCONFIGURED, mr_problem_read(problem).message};
         return (State){HOST_ONLINE, NULL};
@@ -212,8 +227,10 @@ void hosts_reconcile(Hosts *hosts, Tracked *tracked) {
         }
         _cleanup_(mr_tree_freep) MrTree *status =
                 machine.is_seen ? status_of(machine) : mr_tree_new_map();
+        if (machine.is_drained && !machine.is_in_maintenance)
+                hosts_report_leaving(hosts, tracked, status);
         State state = machine.is_seen
-                              ? state_of(hosts, host, machine, arena)
+                              ? state_of(hosts, host, machine, status, arena)
                               : (State){"Unsupported", "this platform chooses its machines itself"};
         report_outage(hosts, tracked, &state);
         standby_report(hosts->standbys, tracked, status);

@@ -1,4 +1,5 @@
 core_sources += files(
+  'drain.c',
   'hosts.c',
   'issuers.c',
   'shutdown.c',

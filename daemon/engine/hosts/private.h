@@ -11,6 +11,10 @@ typedef struct HostState {
 /* Blocks or allows the shutdown of a machine. */
 void hosts_inhibit(Hosts *hosts, const char *machine);
 
+#define HOST_LEAVING "leaving"
+/* Adds that list to the new status of a drained Host, unless the drain is done. */
+void hosts_report_leaving(const Hosts *hosts, const Tracked *tracked, MrTree *status);
+
 /* Adds the issuers that it lacks to the status of the control host or a standby. */
 void hosts_report_issuers(const Hosts *hosts, const char *name, MrTree *status);
 

@@ -72,6 +72,8 @@ static const MrField claim_remove_fields[] = {
         MR_STRING("cluster_id", HostStep, cluster_id, .flags = MR_REQUIRED,
                   .doc = "Must equal the identity's."),
         MR_BOOL("purge", HostStep, purges, .fallback = "false", .doc = "Set nothing aside."),
+        MR_BOOL("abandon", HostStep, abandons, .fallback = "false",
+                .doc = "If its disk does not answer, hide the claim, and remove it later."),
         MR_STRING("group", HostStep, group, .pattern = "^c[0-9a-f]{7}$",
                   .doc = "Id of a deleted cluster, whose metadata is set aside too."),
         {},
@@ -115,6 +117,8 @@ static const MrField stop_fields[] = {
                 .doc = "The node is about to be removed."),
         MR_BOOL("lasting", HostStep, is_lasting, .fallback = "false",
                 .doc = "The unit is also disabled, and the step does not wait for its end."),
+        MR_BOOL("kill", HostStep, is_kill, .fallback = "false",
+                .doc = "The node gets SIGKILL, and counts as stopped although it may not end."),
         {},
 };
 

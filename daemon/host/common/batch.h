@@ -16,7 +16,7 @@
 #define HOST_FILE_MAX (1024U * 1024)   /* bytes of one file */
 #define HOST_STEPS_MAX 2000
 #define HOST_OBJECT_NAME_MAX 200U /* bytes of the name of an instance or a claim */
-#define HOST_PROTOCOL 5           /* the current version */
+#define HOST_PROTOCOL 6           /* the current version */
 #define HOST_PROTOCOL_OLDEST 1    /* still accepted from an older millraced */
 #define HOST_PROTOCOL_BRIEF 5     /* the first version in which a slow stop ends its batch */
 /* What millraced gives a node with data to stop, unless its spec has a time. */
@@ -130,6 +130,7 @@ typedef struct HostStep {
         const char *artifacts; /* id of a set */
         int is_final;          /* a stop precedes a removal */
         int is_lasting;        /* a stop also disables the unit */
+        int is_kill;           /* a stop also sends SIGKILL */
         int is_ephemeral;
         int64_t size; /* of a claim, bytes, 0 unlimited */
         int is_deleted_with_node;
@@ -138,6 +139,7 @@ typedef struct HostStep {
         const char *handed_over; /* the relocation that has frozen the claim; may be NULL */
         int begins_anew;         /* the claim may start empty after losing its data */
         int purges;              /* a removal sets nothing aside */
+        int abandons;            /* a removal does not wait for a silent disk */
         const char *group;     /* the id that the claims of a deleted cluster share; may be NULL */
         const char *aside;     /* the name of data that is set aside */
         const char *directory; /* of an adopted claim */

@@ -15,6 +15,7 @@
 #include "disk.h"
 #include "launch/content.h"
 #include "markers.h"
+#include "records.h"
 #include "reserve.h"
 #include "sdk/str.h"
 
@@ -205,30 +206,6 @@ static int markers_forget(const char *root, const HostConfig *config, const Host
         return r;
 }
 
-/* A claim's name must be unique across storage classes. */
-static int elsewhere_check(const char *root, const HostConfig *config, const HostStep *step,
-                           MrError *err) {
-        const HostStorageClass *classes = config->storage_classes.items;
-
-        for (size_t i = 0; i < config->storage_classes.n; i++) {
-                _cleanup_dir_ HostDir base = HOST_DIR_INIT, claim = HOST_DIR_INIT;
-
-                if (mr_streq(classes[i].path, step->base))
-                        continue;
-                int r = host_dir_open(root, classes[i].path, false, &base, err);
-                if (r >= 0 && base.fd >= 0)
-                        r = host_dir_open_beneath(&base, step->claim, &claim, err);
-                if (r < 0)
-                        return r;
-                if (claim.fd >= 0)
-                        return mr_fail(err, MR_INVALID, NULL,
-                                       "claim %s exists at %s, in storage class %s; data is not "
-                                       "moved between classes",
-                                       step->claim, claim.path, classes[i].name);
-        }
-        return 0;
-}
-
 bool host_claim_is_mounted(const HostDir *base, const HostDir *claim) {
         struct stat outer, inner;
 
@@ -281,12 +258,25 @@ static void label_inherit(const HostDir *base, const HostDir *claim) {
                 (void) fsetxattr(claim->fd, name, label, (size_t) size, 0);
 }
 
+/* A new claim may take the name of an abandoned one, but never its data. */
+static int successor_check(const char *root, const HostDir *claim, const HostStep *step,
+                           MrError *err) {
+        if (!host_claim_is_abandoned(root, step->claim, NULL))
+                return 0;
+        if (faccessat(claim->fd, "identity.json", F_OK, AT_SYMLINK_NOFOLLOW) == 0)
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "%s has the outdated data that its node has left, which is set "
+                               "aside first; see the journal of millrace-hostd",
+                               claim->path);
+        return host_records_forget(root, step->claim, err);
+}
+
 int host_claim_create(const char *root, const HostConfig *config, const HostStep *step,
                       MrError *err) {
         _cleanup_dir_ HostDir base = HOST_DIR_INIT, claim = HOST_DIR_INIT;
         int changed = 0;
 
-        int r = elsewhere_check(root, config, step, err);
+        int r = host_claim_check_unique(root, config, step, err);
         if (r >= 0 && step->begins_anew != 1 && !(step->storage && step->storage->devices.n > 0))
                 r = host_markers_check_base(root, step->base, step->claim, err);
         if (r >= 0)
@@ -295,6 +285,8 @@ int host_claim_create(const char *root, const HostConfig *config, const HostStep
                 r = host_dir_make(&base, step->claim, getegid(), 0755, &claim, err);
         if (r >= 0)
                 r = mount_check(step, &base, &claim, err);
+        if (r >= 0)
+                r = successor_check(root, &claim, step, err);
         if (r >= 0)
                 r = host_claim_adopt(&claim, step->directory, err);
         if (r < 0)
@@ -322,31 +314,6 @@ bool host_claim_held_data(const char *root, const HostVolume *volume) {
         return host_dir_open(root, volume->base, false, &base, NULL) >= 0 && base.fd >= 0 &&
                host_dir_open_beneath(&base, volume->claim, &claim, NULL) >= 0 && claim.fd >= 0 &&
                is_marked(&claim);
-}
-
-/* Finds the claim in the named class of storage, or in any. */
-static int claim_find(const char *root, const HostConfig *config, const HostStep *step,
-                      HostDir *ret_base, HostDir *ret_claim, MrError *err) {
-        const HostStorageClass *classes = config->storage_classes.items;
-
-        for (size_t i = 0; i < config->storage_classes.n; i++) {
-                _cleanup_dir_ HostDir base = HOST_DIR_INIT, claim = HOST_DIR_INIT;
-
-                if (step->base && !mr_streq(step->base, classes[i].path))
-                        continue;
-                int r = host_dir_open(root, classes[i].path, false, &base, err);
-                if (r >= 0 && base.fd >= 0)
-                        r = host_dir_open_beneath(&base, step->claim, &claim, err);
-                if (r < 0)
-                        return r;
-                if (claim.fd < 0)
-                        continue;
-                *ret_base = base;
-                *ret_claim = claim;
-                base = claim = HOST_DIR_INIT;
-                return 1;
-        }
-        return 0;
 }
 
 static int removal_check(const HostDir *claim, const char *cluster_id, MrError *err) {
@@ -386,7 +353,9 @@ int host_claim_forget(const char *root, const char *path, MrError *err) {
         int r = host_dir_open(root, path + strlen(root), false, &claim, err);
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(files); i++)
                 r = host_file_remove(&claim, files[i], err);
-        return r < 0 ? r : host_dir_sync(&claim, err);
+        if (r >= 0)
+                r = host_dir_sync(&claim, err);
+        return r < 0 ? r : host_records_forget(root, strrchr(path, '/') + 1, err);
 }
 
 /* A deleted cluster comes back only with all its claims, also those that have only metadata. */
@@ -402,14 +371,26 @@ static bool is_set_aside(const HostConfig *config, const HostStep *step, const H
         return step->group ? !directory_is_empty(data) : !volume_is_empty(claim->fd, "data", found);
 }
 
+static int abandon(const char *root, const HostStep *step, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *record = mr_tree_new_map();
+
+        mr_tree_set_string(record, "cluster_id", step->cluster_id);
+        return host_record_write(root, HOST_RECORDS_ABANDONED, step->claim, record, err);
+}
+
 int host_claim_remove(const char *root, const HostConfig *config, const HostStep *step,
                       HostDir *ret_base, MrError *err) {
         _cleanup_dir_ HostDir base = HOST_DIR_INIT, claim = HOST_DIR_INIT;
         struct timespec now = {};
 
-        int found = claim_find(root, config, step, &base, &claim, err);
+        int found = host_claim_find(root, config, step, &base, &claim, err);
         if (found < 0)
                 return found;
+        _cleanup_free_ char *silent =
+                found == 0 ? host_claim_silent_place(root, config, step) : NULL;
+        if (silent)
+                return step->abandons == 1 ? abandon(root, step, err)
+                                           : host_silence_fail(err, silent);
         int r = found > 0 ? removal_check(&claim, step->cluster_id, err) : 0;
         if (r >= 0)
                 r = markers_forget(root, config, step, err);
@@ -428,6 +409,9 @@ int host_claim_remove(const char *root, const HostConfig *config, const HostStep
                 return r;
         if (is_mounted)
                 return empty_disk(&claim, hidden, ret_base, err);
+        r = host_records_forget(root, step->claim, err);
+        if (r < 0)
+                return r;
         *ret_base = base;
         base = HOST_DIR_INIT;
         return 1;

@@ -18,8 +18,9 @@ int host_class_ids(const HostClass *class, uid_t *ret_uid, gid_t *ret_gid,
 int host_claim_create(const char *root, const HostConfig *config, const HostStep *step,
                       MrError *err) _must_check_;
 /* The first half of claim.remove: sets the claim aside, or hides it for deletion. Returns 0 if
- * there is no such claim, or 1 and the base directory to pass to host_claims_sweep(). For a claim
- * on its own disk, it renames the data instead and returns 2 and the claim's directory. */
+ * there is no such claim or it was abandoned, or 1 and the base directory to pass to
+ * host_claims_sweep(). For a claim on its own disk, it renames the data instead and returns 2 and
+ * the claim's directory. */
 int host_claim_remove(const char *root, const HostConfig *config, const HostStep *step,
                       HostDir *ret_base, MrError *err) _must_check_;
 /* Ends a claim on its own disk, after the sweep. Until then its removal can be repeated. `path` is
@@ -42,6 +43,16 @@ int host_claim_check(const char *root, const HostVolume *volume, const HostClass
 bool host_claim_held_data(const char *root, const HostVolume *volume);
 /* Records that the claim has held data. `asked` is the current content of claim.json. */
 int host_claim_mark(const HostDir *claim, const MrTree *asked, MrError *err) _must_check_;
+
+/* claims-find.c. Returns 1 and opens the claim if it is in the step's storage class, or without one
+ * in any. Disks that do not answer are left out. */
+int host_claim_find(const char *root, const HostConfig *config, const HostStep *step,
+                    HostDir *ret_base, HostDir *ret_claim, MrError *err) _must_check_;
+/* The first path that this search leaves out, or NULL. The caller frees it. */
+char *host_claim_silent_place(const char *root, const HostConfig *config, const HostStep *step);
+/* Fails if another storage class has a claim of this name, or may have one and the claim is new. */
+int host_claim_check_unique(const char *root, const HostConfig *config, const HostStep *step,
+                            MrError *err) _must_check_;
 
 /* claims-adopted.c. The directory of an adopted claim, or NULL. The caller frees it. */
 char *host_claim_adopted(const HostDir *claim);

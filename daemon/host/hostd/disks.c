@@ -145,14 +145,35 @@ void host_disks_postpone(HostDisks *disks) {
         disks->round_usec = now_usec() + ROUND_USEC;
 }
 
+/* Without the root. */
+static const char *place_of(const Probe *probe) {
+        return probe->place + strlen(probe->disks->args->root);
+}
+
 bool host_disks_is_silent(const HostDisks *disks, const char *path, bool is_mount) {
         for (const Probe *probe = disks->probes; probe; probe = probe->next) {
-                const char *place = probe->place + strlen(disks->args->root);
+                const char *place = place_of(probe);
                 if (probe->ticks >= SILENT_TICKS &&
                     (mr_streq(path, place) || (!is_mount && mr_below(path, place))))
                         return true;
         }
         return false;
+}
+
+bool host_disks_has_answered(const HostDisks *disks, const char *path) {
+        for (const Probe *probe = disks->probes; probe; probe = probe->next)
+                if (mr_streq(path, place_of(probe)) || mr_below(path, place_of(probe)))
+                        return false;
+        return disks->round_usec > 0;
+}
+
+MrTree *host_disks_list_silent(const HostDisks *disks) {
+        MrTree *list = mr_tree_new_list();
+
+        for (const Probe *probe = disks->probes; probe; probe = probe->next)
+                if (probe->ticks >= SILENT_TICKS)
+                        mr_tree_append(list, mr_tree_new_string(place_of(probe)));
+        return list;
 }
 
 /* --- work */

@@ -37,6 +37,10 @@ int host_disks_spawn(const HostDisks *disks, HostWork work, HostChild **ret,
 /* Whether the path's disk has not answered for HOST_SILENT_SEC. The path is without the root.
  * With `is_mount`, the disks of the directories above it do not count. */
 bool host_disks_is_silent(const HostDisks *disks, const char *path, bool is_mount);
+/* Whether each probe of the path's disk has come back. A frozen disk can still be read. */
+bool host_disks_has_answered(const HostDisks *disks, const char *path);
+/* The list of the directories on silent disks. The caller frees it. */
+MrTree *host_disks_list_silent(const HostDisks *disks);
 /* Whether no step has run since the last observation. */
 bool host_disks_is_observed(const HostDisks *disks);
 /* Call it before a disk is unmounted, because a probe would keep it busy. */

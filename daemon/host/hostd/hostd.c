@@ -164,6 +164,7 @@ static void observed(void *userdata, int r, const MrError *err, const char *text
                 (void) sd_bus_reply_method_return(request->message, "s", text);
         sd_bus_message_unref(request->message);
         free(request);
+        hostd_queue_removals(hostd);
         hostd_idle_arm(hostd);
         (void) malloc_trim(0);
 }

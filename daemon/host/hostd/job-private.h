@@ -74,7 +74,8 @@ int job_run_claim_create(HostJob *job, const HostStep *step, MrError *err);
 int job_run_claim_remove(HostJob *job, const HostStep *step, MrError *err);
 int job_run_claim_restore(HostJob *job, const HostStep *step, MrError *err);
 int job_run_claim_purge(HostJob *job, const HostStep *step, MrError *err);
-/* job-remove.c: returns as those do. */
+/* job-remove.c: these return as those do. */
+int job_run_kill(HostJob *job, MrError *err);
 int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err);
 /* Stops the unit, and kills it when the time of a removal is over. Reports no failure. */
 void job_begin_removal(const HostJob *job, const HostStep *step);

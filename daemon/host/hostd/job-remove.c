@@ -1,10 +1,11 @@
-/* Removes units. A node needs its peers for a clean shutdown, so consecutive removals stop
- * together. The slowest node can still lose its quorum, and would then wait for minutes. Such a
- * node still listens, while one that writes its data to disk does not. Only the first kind is
+/* Kills and removes units. A node needs its peers for a clean shutdown, so consecutive removals
+ * stop together. The slowest node can still lose its quorum, and would then wait for minutes. Such
+ * a node still listens, while one that writes its data to disk does not. Only the first kind is
  * killed early. */
 
 #include "base/log.h"
 #include "host/common/node.h"
+#include "host/common/records.h"
 #include "job-private.h"
 #include "launch/port-table.h"
 
@@ -34,7 +35,7 @@ static uint16_t first_port(const HostJob *job, const HostStep *step) {
 }
 
 static void removal_kill(const Removal *removal, const char *does, int sec) {
-        if (host_units_kill(removal->units, removal->unit, told, NULL, NULL) >= 0)
+        if (host_units_kill(removal->units, removal->unit, "main", told, NULL, NULL) >= 0)
                 log_notice(&(LogScope){.node = removal->instance}, NULL,
                            "%s is killed: it is being removed, and still %s after %d s",
                            removal->unit, does, sec);
@@ -81,6 +82,34 @@ void job_begin_removal(const HostJob *job, const HostStep *step) {
                 removal_end(removal, 0, NULL);
 }
 
+/* The stop comes first, or systemd would start the node again. The process may stay in the kernel
+ * for good, but it never runs its own code again. */
+int job_run_kill(HostJob *job, MrError *err) {
+        HostUnits *units = job->args.units;
+        uint64_t started;
+        int r;
+
+        if (job->phase == 0) {
+                r = host_units_stop(units, job->unit, told, NULL, err);
+                if (r >= 0)
+                        r = host_units_kill(units, job->unit, "all", job_part_done, job, err);
+                return r < 0 ? r : 1;
+        }
+        r = host_units_started(units, job->unit, &started, err);
+        if (r < 0)
+                return r;
+        _cleanup_(mr_tree_freep) MrTree *record = mr_tree_new_map();
+        mr_tree_set_int(record, "started_usec", (int64_t) started);
+        return host_record_write(job->args.root, HOST_RECORDS_KILLED, job->unit, record, err);
+}
+
+static bool was_killed(const HostJob *job) {
+        uint64_t started;
+
+        return host_units_started(job->args.units, job->unit, &started, NULL) >= 0 &&
+               host_unit_was_killed(job->args.root, job->unit, started);
+}
+
 static void stop_together(HostJob *job) {
         const HostStep *steps = job->batch->steps;
         size_t end = job->at;
@@ -109,12 +138,14 @@ int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err) {
         bool dropin = false;
         int r;
 
-        if (job->phase == 0) {
-                if (job->at >= job->n_told)
-                        stop_together(job);
+        if (job->phase == 0 && job->at >= job->n_told)
+                stop_together(job);
+        if (job->phase == 0 && was_killed(job))
+                job->phase++;
+        if (job->phase == 0)
                 r = job_await_node(job,
                                    host_units_stop(job->args.units, job->unit, stopped, job, err));
-        } else if (job->phase == 1)
+        else if (job->phase == 1)
                 r = host_units_disable(job->args.units, job->unit, job_part_done, job, err);
         else if (job->phase == 2)
                 r = host_units_forget(job->args.units, job->unit, job_part_done, job, err);

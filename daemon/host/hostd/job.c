@@ -234,6 +234,8 @@ static int run_lasting_stop(HostJob *job, MrError *err) {
 static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         int r;
 
+        if (step->is_kill)
+                return job_run_kill(job, err);
         if (job->phase > 0)
                 return 0;
         if (step->is_lasting)

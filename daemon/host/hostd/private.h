@@ -44,8 +44,9 @@ struct Hostd {
         size_t n_queued;
         HostJob *job;
         sd_event_source
-                *next;    /* starts the next job, and frees the last one, outside of its callback */
-        uint64_t last_id; /* seeded with the time, so job paths differ across restarts */
+                *next; /* starts the next job, and frees the last one, outside of its callback */
+        uint64_t removal_usec; /* when the next removal of abandoned claims may begin */
+        uint64_t last_id;      /* seeded with the time, so job paths differ across restarts */
 };
 
 /* hostd.c */
@@ -58,3 +59,5 @@ int hostd_method_apply(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
 /* The handler of `next`. */
 int hostd_job_next(sd_event_source *source, void *userdata);
 void hostd_queue_drop_first(Hostd *hostd);
+/* Removes the abandoned claims that the last observation has found on disks that answer. */
+void hostd_queue_removals(Hostd *hostd);

@@ -3,11 +3,15 @@
 #include <malloc.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "call.h"
 #include "private.h"
 #include "sdk/str.h"
+
+/* A removal that fails must not run again with each observation. */
+#define REMOVAL_PAUSE_USEC UINT64_C(30000000)
 
 static char *outcome_text(size_t n_done, bool is_stopping, const MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *outcome = mr_tree_new_map();
@@ -81,6 +85,19 @@ int hostd_job_next(sd_event_source *source, void *userdata) {
         return 0;
 }
 
+/* Returns the job's path. It starts in a later turn, so JobDone never arrives before the reply. */
+static const char *queue_add(Hostd *hostd, HostBatch *take_batch) {
+        Queued *queued = &hostd->queue[hostd->n_queued++];
+
+        *queued = (Queued){
+                .path = mr_strf(HOSTD_PATH "/job/%llu", (unsigned long long) ++hostd->last_id),
+                .batch = take_batch};
+        hostd_idle_arm(hostd);
+        if (!hostd->job)
+                (void) sd_event_source_set_enabled(hostd->next, SD_EVENT_ONESHOT);
+        return queued->path;
+}
+
 static int apply_check(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrError *err) {
         int r = hostd_call_read(hostd, m, ret_text, err);
         if (r >= 0)
@@ -107,14 +124,22 @@ int hostd_method_apply(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
                 r = hostd_brain_admit(hostd, batch->brain, &err);
         if (r < 0)
                 return reply_error(m, r, &err);
-        Queued *queued = &hostd->queue[hostd->n_queued++];
-        *queued = (Queued){
-                .path = mr_strf(HOSTD_PATH "/job/%llu", (unsigned long long) ++hostd->last_id),
-                .batch = TAKE(batch)};
-        hostd_idle_arm(hostd);
-        /* Reply before starting the job, so that JobDone never arrives first. */
-        r = sd_bus_reply_method_return(m, "o", queued->path);
-        if (!hostd->job)
-                (void) sd_event_source_set_enabled(hostd->next, SD_EVENT_ONESHOT);
-        return r;
+        return sd_bus_reply_method_return(m, "o", queue_add(hostd, TAKE(batch)));
+}
+
+/* With another batch in the queue, the observation may be old when these steps run. */
+void hostd_queue_removals(Hostd *hostd) {
+        _cleanup_(mr_tree_freep) MrTree *document = mr_tree_new_map(),
+                                        *steps = host_observer_take_removals(hostd->observer);
+        _cleanup_buf_ MrBuf text = {};
+        HostBatch *batch;
+
+        if (mr_tree_size(steps) == 0 || hostd->n_queued > 0 || now_usec() < hostd->removal_usec)
+                return;
+        hostd->removal_usec = now_usec() + REMOVAL_PAUSE_USEC;
+        mr_tree_set_int(document, "version", HOST_PROTOCOL);
+        mr_tree_set(document, "steps", TAKE(steps));
+        mr_json_write(document, 0, &text);
+        if (host_batch_parse(text.data, text.size, hostd->config, &batch, NULL) >= 0)
+                (void) queue_add(hostd, batch);
 }

@@ -298,16 +298,27 @@ bool host_unit_is_stopping(sd_bus *bus, const char *unit) {
                mr_streq(state, "deactivating");
 }
 
-int host_units_stop_timeout(HostUnits *units, const char *unit, uint64_t *ret_sec, MrError *err) {
+static int service_usec(HostUnits *units, const char *unit, const char *property, uint64_t *ret,
+                        MrError *err) {
         _cleanup_free_ char *path = NULL;
-        uint64_t usec = 0;
 
         int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
         if (r >= 0)
                 r = sd_bus_get_property_trivial(units->bus, SYSTEMD_NAME, path, SYSTEMD_SERVICE,
-                                                "TimeoutStopUSec", NULL, 't', &usec);
-        *ret_sec = usec / 1000000;
+                                                property, NULL, 't', ret);
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot ask systemd about %s", unit) : 0;
+}
+
+int host_units_stop_timeout(HostUnits *units, const char *unit, uint64_t *ret_sec, MrError *err) {
+        uint64_t usec = 0;
+
+        int r = service_usec(units, unit, "TimeoutStopUSec", &usec, err);
+        *ret_sec = usec / 1000000;
+        return r;
+}
+
+int host_units_started(HostUnits *units, const char *unit, uint64_t *ret_usec, MrError *err) {
+        return service_usec(units, unit, "ExecMainStartTimestamp", ret_usec, err);
 }
 
 int host_units_start(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
@@ -335,14 +346,15 @@ int host_units_stop(HostUnits *units, const char *unit, HostUnitsDone done, void
         return job_call(units, "StopUnit", unit, WAIT_DOWN, done, userdata, err);
 }
 
-int host_units_kill(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
-                    MrError *err) {
+int host_units_kill(HostUnits *units, const char *unit, const char *whom, HostUnitsDone done,
+                    void *userdata, MrError *err) {
         UnitsCall *call = call_new(units, unit, done, userdata);
         _cleanup_message_ sd_bus_message *m = NULL;
 
+        call->absent_is_done = true;
         int r = message_new(units, "KillUnit", &m);
         if (r >= 0)
-                r = sd_bus_message_append(m, "ssi", unit, "main", SIGKILL);
+                r = sd_bus_message_append(m, "ssi", unit, whom, SIGKILL);
         return call_send(call, r, m, err);
 }
 

@@ -41,16 +41,19 @@ int host_units_stop_alone(HostUnits *units, const char *unit, bool restarts, Hos
                           void *userdata, MrError *err) _must_check_;
 /* Returns 1 if another unit needs it to stay active. Unlike the other calls, it waits. */
 int host_units_is_bound(HostUnits *units, const char *unit, MrError *err) _must_check_;
-/* These wait too. Without an answer, the first returns false and the second an error. */
+/* These wait too. Without an answer, the first returns false and the others an error. */
 bool host_unit_is_stopping(sd_bus *bus, const char *unit);
 int host_units_stop_timeout(HostUnits *units, const char *unit, uint64_t *ret_sec,
                             MrError *err) _must_check_;
+/* When its main process started, in microseconds since the epoch. */
+int host_units_started(HostUnits *units, const char *unit, uint64_t *ret_usec,
+                       MrError *err) _must_check_;
 /* The pending calls with this `userdata` answer 1 if their unit still stops or starts after two
  * seconds. systemd's job goes on. */
 void host_units_limit_wait(HostUnits *units, const void *userdata);
-/* Sends SIGKILL to the main process. */
-int host_units_kill(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
-                    MrError *err) _must_check_;
+/* Sends SIGKILL to the "main" process, or to "all". */
+int host_units_kill(HostUnits *units, const char *unit, const char *whom, HostUnitsDone done,
+                    void *userdata, MrError *err) _must_check_;
 /* A masked unit counts as enabled, because the administrator's mask wins. */
 int host_units_enable(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                       MrError *err) _must_check_;

@@ -103,8 +103,10 @@ static bool awaits_check(const Order *order, const MrNodeWanted *wanted) {
 const Wait *empty_add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         Stops stops = stops_of(order->input->facts, wanted->ns, wanted->node);
 
-        if (can_be_stopped(order, wanted->node)) {
-                step.wait = step.wait ?: pause_waits(order, stops, true);
+        /* A kill also ends a stop that hangs. It is never in vain, because no start follows. */
+        if (step.is_kill ? !has_ended(order, wanted->node) : can_be_stopped(order, wanted->node)) {
+                if (!step.wait && !step.is_kill)
+                        step.wait = pause_waits(order, stops, true);
                 step.n_stops = stops.n + 1;
                 add_stop(order, wanted, step);
         } else if (!order->leaving && awaits_check(order, wanted)) {

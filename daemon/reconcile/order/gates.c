@@ -58,6 +58,10 @@ const char *gates_unseen(const PlanInput *input, const char *node) {
         return fact->message ? fact->message : "its machine cannot be observed";
 }
 
+const char *gates_silent_disk(const PlanInput *input, const char *node) {
+        return node ? mr_observed_node(input->facts, node)->silent_disk : NULL;
+}
+
 const char *gates_hold(const PlanInput *input, const char *node) {
         const char *reason = input->holds ? mr_pairs_get(input->holds, node) : NULL;
         MrNodeState state = gates_state(input, node);
@@ -172,10 +176,11 @@ static const char *why_not_ready(const PlanInput *input, const char *node) {
 }
 
 /* Whether no step on `waiter` waits for this node to be ready. Both may have the same broken
- * sidecar, which only a restart replaces. */
+ * sidecar, which only a restart replaces, or the same silent disk. */
 static bool is_excused(const PlanInput *input, const char *node, const char *waiter) {
         return mr_streq(node, waiter) || gates_hold(input, node) || is_postponed(input, node) ||
                naming_excuses(input, node) || gates_has_reason(input, node, MR_HEALTH_IMPAIRED) ||
+               (gates_silent_disk(input, node) && gates_silent_disk(input, waiter)) ||
                (works_unready(input, node) && facts_node_unready(input->facts, waiter));
 }
 
@@ -323,6 +328,9 @@ const Wait *gates_discard(const PlanInput *input, Plan *plan, const char *node) 
                 return plan_objection(plan, "it is not known whether other nodes have its data");
         if (!health->may_lose_data)
                 return plan_objection(plan, health->only_here ?: "its data is nowhere else");
+        /* It holds up its clients and the other nodes until it is killed. */
+        if (gates_silent_disk(input, node) && gates_is_up(gates_state(input, node)))
+                return NULL;
         const Wait *waits =
                 who_is_not_ready(input, plan, node, SKIP_HELD) ?: lock_waits(input, plan, health);
         return waits || gates_state(input, node) != MR_NODE_RUNNING ? waits

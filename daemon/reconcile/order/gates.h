@@ -16,6 +16,8 @@ MrNodeState gates_state(const PlanInput *input, const char *node);
 bool gates_is_up(MrNodeState state);
 /* Why the node cannot be observed. */
 const char *gates_unseen(const PlanInput *input, const char *node);
+/* Which disk of the node does not answer, or NULL. */
+const char *gates_silent_disk(const PlanInput *input, const char *node);
 /* The reason why the node is held. A node that rests is held once it is down. */
 const char *gates_hold(const PlanInput *input, const char *node);
 /* The wait of a held node, or NULL. */

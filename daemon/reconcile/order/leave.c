@@ -2,10 +2,14 @@
  *
  * - A discard stops the node and removes its claims, once no data is lost by that; see empty.h.
  * - A move is a discard that also removes the node's other objects. The node is then new.
- * - A rest only stops the node. */
+ * - A rest only stops the node.
+ *
+ * A node cannot stop on a disk that does not answer. So a move or a drain kills it. */
 
+#include "aside.h"
 #include "claim.h"
 #include "empty.h"
+#include "environment.h"
 #include "gates.h"
 #include "incomplete.h"
 #include "internal/observed.h"
@@ -88,6 +92,13 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         plan_add(order->plan, step);
 }
 
+static const MrManifest *abandoned(Order *order, const MrManifest *claim) {
+        MrTree *body = mr_body_unpack(claim->body);
+
+        mr_tree_set_bool(body, MR_REMOVAL_ABANDON, true);
+        return plan_manifest(order->plan, claim, body);
+}
+
 static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bool of_claims) {
         step.verb = MR_VERB_REMOVE;
         for (size_t i = mr_manifests_size(order->input->found); i-- > 0;) {
@@ -98,7 +109,7 @@ static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bo
                                            : holds_data(order, found, wanted->node);
                 if (!goes || is_claim != of_claims)
                         continue;
-                step.manifest = found;
+                step.manifest = is_claim && wanted->leaves ? abandoned(order, found) : found;
                 step.subject =
                         is_claim ? mr_arena_strf(plan_arena(order->plan), "volume %s", found->name)
                                  : diff_subject(plan_arena(order->plan), found);
@@ -106,17 +117,35 @@ static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bo
         }
 }
 
+/* Maintenance does not give a disk up. */
+static bool is_killed(const Order *order, const MrNodeWanted *wanted) {
+        const MrTree *machines = mr_environment(order->input->facts)->machines;
+
+        return gates_silent_disk(order->input, wanted->node) &&
+               (wanted->leaves ||
+                (wanted->rests &&
+                 !mr_machine_read(mr_tree_get(machines, wanted->machine ?: "")).is_in_maintenance));
+}
+
+/* A node whose stop hangs has had its turn. */
+static const Wait *turn_waits(Order *order, const MrNodeWanted *wanted) {
+        return is_killed(order, wanted) &&
+                               gates_state(order->input, wanted->node) != MR_NODE_RUNNING
+                       ? gates_held(order->input, order->plan, wanted->node)
+                       : gates_turn(order->input, order->plan, wanted);
+}
+
 /* The other nodes must know the address of the last node that moved, before the next one does. */
 static const Wait *move_waits(Order *order, const MrNodeWanted *wanted) {
         const PlanInput *input = order->input;
         bool is_up = gates_is_up(gates_state(input, wanted->node));
-        const char *first = is_up ? order_runs_as_before(order) : NULL;
+        const char *first = is_up && !is_killed(order, wanted) ? order_runs_as_before(order) : NULL;
 
         if (first)
                 return gates_after(order->plan, first, "restarts");
         if (order_has_data(order, wanted->node))
                 return gates_discard(input, order->plan, wanted->node);
-        return is_up ? gates_turn(input, order->plan, wanted) : NULL;
+        return is_up ? turn_waits(order, wanted) : NULL;
 }
 
 /* A running node stays if its machine could not start it again. With a fingerprint and no object of
@@ -154,9 +183,10 @@ static const Wait *waits_of(Order *order, const MrNodeWanted *wanted, bool disca
         if (wanted->leaves)
                 return move_waits(order, wanted);
         if (!discards)
-                return gates_turn(order->input, order->plan, wanted)
-                               ?: return_waits(order, wanted->node);
-        return gates_discard(order->input, order->plan, wanted->node)
+                return turn_waits(order, wanted) ?: return_waits(order, wanted->node);
+        /* Its new storage would be on the same disk. */
+        return order_object_wait(order, gates_silent_disk(order->input, wanted->node))
+                       ?: gates_discard(order->input, order->plan, wanted->node)
                        ?: machine_waits(order, wanted);
 }
 
@@ -177,6 +207,7 @@ static void plan_one(Order *order, const MrNodeWanted *wanted) {
                                          : wanted->rests,
                 .wait = waits_of(order, wanted, discards),
                 .is_gated = true,
+                .is_kill = is_killed(order, wanted),
                 .is_move = wanted->leaves && has_run(order, wanted->node),
         };
         if ((wanted->leaves || discards) && order_has_data(order, wanted->node))

@@ -65,7 +65,10 @@ void order_add_start(Order *order, const MrNodeWanted *wanted) {
         if (health && health->start_waits)
                 waits = plan_objection(order->plan, health->start_waits);
         waits = waits ?: empty_return_waits(order, wanted);
-        waits = waits ? waits : order_object_wait(order, wanted->pending);
+        waits = waits
+                        ?: order_object_wait(
+                                   order, wanted->pending
+                                                  ?: gates_silent_disk(order->input, wanted->node));
         /* gates_keep_held() adds the hold. */
         if (!hold && !waits && left > 0) {
                 waits = plan_waitf(order->plan, (Wait){WAIT_TIME, "StoppedByHand"},

@@ -54,6 +54,9 @@ static void add_volume(Batch *batch, MrVerb verb, const MrManifest *manifest) {
                                    mr_tree_get_string(manifest->body, MR_REMOVAL_GROUP));
                 if (mr_tree_get_bool(manifest->body, MR_REMOVAL_PURGE, false))
                         mr_tree_set_bool(step, "purge", true);
+                if (batch->protocol >= PROTOCOL_ABANDON &&
+                    mr_tree_get_bool(manifest->body, MR_REMOVAL_ABANDON, false))
+                        mr_tree_set_bool(step, "abandon", true);
                 return;
         }
         if (mr_json_read(manifest->payload, strlen(manifest->payload), NULL, &making, NULL) < 0)
@@ -131,15 +134,20 @@ static void add_origin(Batch *batch, const MrManifest *manifest) {
 }
 
 static void add_node_verb(Batch *batch, const MrAction *action) {
+        static const struct {
+                const char *kind, *member;
+                int64_t protocol;
+        } stops[] = {{MR_FINAL_STOP, "final", PROTOCOL_FINAL_STOP},
+                     {MR_LASTING_STOP, "lasting", PROTOCOL_FINAL_STOP},
+                     {MR_KILLING_STOP, "kill", PROTOCOL_ABANDON}};
         MrTree *step = add_step(batch, mr_verb_name(action->verb));
 
         mr_tree_set_string(step, "instance", instance_name(batch->arena, action->ns, action->node));
         mr_tree_set_string(step, "class", action->role);
-        if (action->manifest && batch->protocol >= PROTOCOL_FINAL_STOP)
-                mr_tree_set_bool(step,
-                                 mr_streq(action->manifest->kind, MR_LASTING_STOP) ? "lasting"
-                                                                                   : "final",
-                                 true);
+        for (size_t i = 0; action->manifest && i < MR_ELEMENTS(stops); i++)
+                if (mr_streq(action->manifest->kind, stops[i].kind) &&
+                    batch->protocol >= stops[i].protocol)
+                        mr_tree_set_bool(step, stops[i].member, true);
 }
 
 static void add_action(Batch *batch, const MrAction *action) {

@@ -8,11 +8,13 @@
 
 /* The newest and oldest supported protocol versions. During a package upgrade, one of the two
  * programs may still be the old version. */
-#define PROTOCOL 5
+#define PROTOCOL 6
 #define PROTOCOL_OLDEST 1
 /* The first one in which a removal sets data aside. */
 #define PROTOCOL_ASIDE 4
 #define PROTOCOL_FINAL_STOP 5
+/* The first one in which a node can leave a disk that does not answer. */
+#define PROTOCOL_ABANDON 6
 
 /* `protocol` is the negotiated version. */
 MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);

@@ -180,16 +180,22 @@ static void set_unknown(MrNodeFact *node, int64_t since, const char *why) {
         node->message = why;
 }
 
+/* The option of millctl for the namespace of "NS/NODE", or "". */
+static const char *namespace_option(const Merge *merge, const char *key) {
+        return mr_starts_with(key, "default/")
+                       ? ""
+                       : mr_arena_strf(merge->arena, " -n %.*s", (int) strcspn(key, "/"), key);
+}
+
 /* hostd advises commands for its own machine, and the user is on the daemon's. */
 static void redirect_advice(const Merge *merge, const char *key, MrNodeFact *node) {
         const char *message = node->message, *name = strchr(key, '/') + 1,
                    *journal = message ? strstr(message, FROZEN_SEE_JOURNAL) : NULL;
-        const int n_ns = mr_starts_with(key, "default/") ? 0 : (int) (name - key - 1);
 
         if (journal)
-                node->message = mr_arena_strf(merge->arena, "%.*s; see: millctl logs %s%s%.*s",
+                node->message = mr_arena_strf(merge->arena, "%.*s; see: millctl logs %s%s",
                                               (int) (journal - message), message, name,
-                                              n_ns > 0 ? " -n " : "", n_ns, key);
+                                              namespace_option(merge, key));
         else if (message && strstr(message, FROZEN_SEE))
                 node->message = mr_arena_strf(merge->arena, "%s, on host %s", message,
                                               merge->machine->name);
@@ -214,6 +220,24 @@ static MrTree *merge_node(const Merge *merge, const char *key, MrNodeFact node,
         add_resident(merge, key, node.role);
         return mr_tree_set(merge->out->nodes, key,
                            mr_node_write(&(MrObservedNode){.fact = node, .foreign = foreign}));
+}
+
+/* hostd does not know that there are other hosts. */
+static void advise_leaving(const Merge *merge, const char *key, MrTree *node) {
+        const char *fault = mr_tree_get_string(node, MR_SILENT_DISK_KEY);
+
+        if (!fault)
+                return;
+        const char *advice =
+                merge->known.is_drained
+                        ? "If no other host fits the node, add one with 'millctl host add'"
+                        : mr_arena_strf(merge->arena,
+                                        "To give the disk up, run 'millctl host drain %s', or "
+                                        "'millctl move %s HOST%s'",
+                                        merge->machine->name, strchr(key, '/') + 1,
+                                        namespace_option(merge, key));
+        mr_tree_set_string(node, MR_SILENT_DISK_KEY,
+                           mr_arena_strf(merge->arena, "%s. %s", fault, advice));
 }
 
 /* Neither copy is touched until an administrator has removed one. */
@@ -255,8 +279,10 @@ static void add_nodes(const Merge *merge) {
                 if (mr_tree_get(merge->out->nodes, key))
                         note_twin(merge, key);
                 if (!mr_tree_get(merge->twins, key))
-                        answer_node_extras(answer, i,
-                                           merge_node(merge, key, node.fact, node.foreign));
+                        advise_leaving(merge, key,
+                                       answer_node_extras(
+                                               answer, i,
+                                               merge_node(merge, key, node.fact, node.foreign)));
         }
         for (size_t i = 0; !answer && i < mr_tree_size(listed); i++) {
                 key = mr_tree_string(mr_tree_at(listed, i));

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "internal/observed.h"
 #include "lower.h"
 #include "records.h"
 #include "rhel-baremetal/names.h"
@@ -21,6 +22,12 @@ static bool concerns(MrProblem problem, const MrPart *part) {
                        : is_called(problem, "storage_classes", storage_class_of(&part->volume));
 }
 
+/* hostd reports a claim on a silent disk as it last saw it, and its node must be able to leave. */
+static bool is_recalled(const Lowering *lowering, const MrTree *problem, const MrPart *part) {
+        return mr_tree_get_bool(problem, "silent", false) &&
+               mr_claim_fact(lowering->facts, part->volume.claim).is_seen;
+}
+
 /* Fails the pass, because objects that hostd could not observe would look deleted. */
 int lower_check_host(const Lowering *lowering, MrError *err) {
         for (size_t k = 0; k < mr_parts_size(lowering->parts); k++) {
@@ -33,7 +40,8 @@ int lower_check_host(const Lowering *lowering, MrError *err) {
                 const MrTree *problems = home.waits ? NULL : home.facts->problems;
                 for (size_t i = 0; i < mr_tree_size(problems); i++) {
                         MrProblem problem = mr_problem_read(mr_tree_at(problems, i));
-                        if (concerns(problem, part))
+                        if (concerns(problem, part) &&
+                            !is_recalled(lowering, mr_tree_at(problems, i), part))
                                 return mr_fail(err, MR_TRANSIENT, NULL, "%s%s%s",
                                                home.machine ? home.machine : "",
                                                home.machine ? ": " : "", problem.message);
@@ -146,16 +154,14 @@ const char *lower_start_fault(const Lowering *lowering, const MrWorkload *worklo
 
 static void warn_of_faults(Lowering *lowering, const char *node) {
         const MrTree *faults = faults_of(lowering, node);
+        const char *silent = mr_observed_node(lowering->facts, node)->silent_disk;
 
-        for (size_t i = 0; i < mr_tree_size(faults); i++) {
-                const MrTree *fault = mr_tree_at(faults, i);
-                if (mr_tree_get_bool(fault, "silent", false))
-                        mr_manifests_warn(lowering->out, "DiskUnresponsive", "%s: %s", node,
-                                          mr_tree_get_string(fault, "message") ?: "");
-                else
+        if (silent)
+                mr_manifests_warn(lowering->out, "DiskUnresponsive", "%s: %s", node, silent);
+        for (size_t i = 0; i < mr_tree_size(faults); i++)
+                if (!mr_tree_get_bool(mr_tree_at(faults, i), "silent", false))
                         mr_manifests_warn(lowering->out, "CannotStart", "%s",
-                                          fault_text(lowering, node, fault));
-        }
+                                          fault_text(lowering, node, mr_tree_at(faults, i)));
 }
 
 static const char *time_text(int64_t seconds) {

@@ -6,6 +6,7 @@
 #include "adoption.h"
 #include "homes-private.h"
 #include "internal/names.h"
+#include "internal/observed.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 #include "verdict.h"
@@ -40,6 +41,25 @@ const char *homes_why_incomplete(const Housing *housing) {
                              names.data);
 }
 
+/* The list of its directories on disks that do not answer. A hostd before 0.8 lacks it. */
+static const MrTree *silent_places(const Housing *housing, const MrMachine *machine) {
+        return mr_tree_get(mr_tree_at(housing->machines, (size_t) (machine - housing->decoded)),
+                           "silent");
+}
+
+bool homes_is_stuck(const Housing *housing, const Home *home, MrManifests *out) {
+        const char *node = home->workload->node;
+
+        if (!mr_observed_node(housing->facts, node)->silent_disk ||
+            silent_places(housing, home->facts))
+                return false;
+        mr_manifests_block(out, "MoveWaits",
+                           "%s cannot leave its disk, because %s has an older millrace; run "
+                           "'millctl host upgrade %s'",
+                           node, home->machine, home->machine);
+        return true;
+}
+
 static const char *why_unavailable(const Housing *housing, const MrMachine *machine) {
         const char *left = homes_why_left(housing->arena, machine);
         int64_t minutes =
@@ -57,6 +77,10 @@ static const char *why_unavailable(const Housing *housing, const MrMachine *mach
                 return minutes > 0 ? mr_arena_strf(housing->arena, "is offline for %" PRId64 " min",
                                                    minutes)
                                    : "is offline";
+        const char *silent = mr_tree_string(mr_tree_at(silent_places(housing, machine), 0));
+        if (silent)
+                return mr_arena_strf(housing->arena, "has a disk that does not answer at %s",
+                                     silent);
         /* A bad entry may hide the claims that a node already has there. */
         const MrTree *problems = machine->problems;
         for (size_t i = 0; i < mr_tree_size(problems); i++)

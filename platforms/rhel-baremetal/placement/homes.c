@@ -345,7 +345,8 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
                                            home->workload->node, target, home->rests);
                 return;
         }
-        if (home->waits || (!target && !why) || !observed_machine(housing, home))
+        if (home->waits || (!target && !why) || !observed_machine(housing, home) ||
+            homes_is_stuck(housing, home, out))
                 return;
         traits_read(housing, board);
         PlaceNode moved = try_move(housing, board, at, target);
@@ -404,10 +405,11 @@ static void remember(const Housing *housing, Home *home, const PlaceNode *node, 
         if (rested && !home->rests)
                 home->placed = mr_arena_strf(housing->arena, "host %s is no longer drained",
                                              home->machine);
-        MrHomeRecord record = {home->machine, home->replaces_lost     ? MR_HOME_REPLACES
-                                              : home->is_emptied      ? MR_HOME_EMPTIED
-                                              : home->rests || rested ? MR_HOME_RESTS
-                                                                      : MR_HOME_NORMAL};
+        MrHomeRecord record = {home->machine, home->replaces_lost ? MR_HOME_REPLACES
+                                              : home->is_emptied  ? MR_HOME_EMPTIED
+                                              : home->rests || (rested && !home->leaves)
+                                                      ? MR_HOME_RESTS
+                                                      : MR_HOME_NORMAL};
         mr_record_set(out, MR_RECORD_HOME, housing->ns, home->workload->node,
                       mr_home_record_text(housing->arena, record));
         mr_record_set(out, MR_RECORD_TRAITS, housing->ns, home->workload->node,

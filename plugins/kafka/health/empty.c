@@ -9,6 +9,7 @@
 #include "approval.h"
 #include "claim.h"
 #include "consent.h"
+#include "internal/observed.h"
 #include "plugins/kafka/cluster/set-aside.h"
 #include "probe.h"
 #include "records.h"
@@ -118,6 +119,12 @@ static const char *ask_user(const Gate *gate, const char *identity, const char *
                                 (MrApproval){CONSENT_REASON, gate->node->name, identity, loss});
 }
 
+static const char *offer_to_give_up(const Gate *gate, const char *why) {
+        return mr_arena_strf(gate->cluster->arena,
+                             "%s; 'millctl delete-data %s' offers to give its data up", why,
+                             gate->node->name);
+}
+
 static const char *without_view(Gate *gate, const char *why) {
         MrArena *arena = gate->cluster->arena;
         const char *others = name_others(gate, false);
@@ -126,9 +133,7 @@ static const char *without_view(Gate *gate, const char *why) {
         if (gate->is_renewed && !*others)
                 return NULL;
         if (!gate->is_asked)
-                return mr_arena_strf(arena,
-                                     "%s; 'millctl delete-data %s' offers to give its data up", why,
-                                     gate->node->name);
+                return offer_to_give_up(gate, why);
         return ask_user(gate, mr_arena_strf(arena, "all, %s", others),
                         mr_arena_strf(arena,
                                       "%s; if %s starts empty, every message of its partitions can "
@@ -199,10 +204,12 @@ static const char *gate_waits(Gate *gate) {
         if (unknown || !partitions)
                 return unknown;
         gate->is_refused = !gate->is_asked;
-        return gate->is_asked ? with_loss(gate, partitions)
-                              : mr_arena_strf(cluster->arena,
-                                              "%s; wait for their other replicas, or move them",
-                                              partitions);
+        if (gate->is_asked)
+                return with_loss(gate, partitions);
+        if (mr_observed_node(cluster->facts, gate->node->name)->silent_disk)
+                return offer_to_give_up(gate, partitions);
+        return mr_arena_strf(cluster->arena, "%s; wait for their other replicas, or move them",
+                             partitions);
 }
 
 /* --- the two questions */

@@ -130,6 +130,7 @@ static bool is_seen_down(const KafkaCluster *cluster, const char *voter, const K
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 if (mr_streq(kafka_id_text(cluster, node.id), voter))
                         return !look_node_runs(cluster, &node) ||
+                               mr_observed_node(cluster->facts, node.name)->silent_disk ||
                                look_may_lack_log(cluster, &node, judged);
         return false;
 }

@@ -5,8 +5,10 @@
 #include <stdio.h>
 
 #include "clocks.h"
+#include "hung.h"
 #include "messages/origins.h"
 #include "ports.h"
+#include "rhel-baremetal/fleet/batch.h"
 #include "sdk/str.h"
 #include "serial.h"
 
@@ -18,6 +20,7 @@ SimMachine *sim_machine_add(Sim *sim) {
                 sim->homes = mr_tree_new_map();
         }
         machine->index = sim->n_machines;
+        machine->protocol = PROTOCOL;
         MR_GROW(sim->machines, sim->n_machines, sim->allocated_machines);
         sim->machines[sim->n_machines++] = machine;
         (void) snprintf(machine->name, sizeof(machine->name), "h%u", (unsigned) sim->n_machines);
@@ -175,5 +178,7 @@ MrTree *sim_machine_observe(Sim *sim, SimMachine *machine) {
         }
         if (sim->kafka && machine->index == 0)
                 sim_origins_observe(sim, answer);
+        mr_tree_set_int(answer, "version", machine->protocol);
+        sim_hung_observe(sim, machine, answer);
         return answer;
 }

@@ -20,6 +20,7 @@ struct SimMachine {
         const SimMachine *replaces;
         bool is_maintained;
         bool is_inhibited, needs_daemon; /* as the daemon last told it */
+        int64_t protocol;                /* of its hostd */
         unsigned boots;
         size_t n_observed; /* answers to Observe */
         MrTree *distributions;

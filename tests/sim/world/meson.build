@@ -7,6 +7,7 @@ sim_sources += files(
   'fault.c',
   'fleet.c',
   'host.c',
+  'hung.c',
   'issuer.c',
   'large.c',
   'link.c',

@@ -5,6 +5,7 @@
 
 #include "clocks.h"
 #include "ensemble.h"
+#include "hung.h"
 #include "kafka/view/view.h"
 #include "large.h"
 #include "messages/kafka.h"
@@ -249,6 +250,8 @@ static void prepare_claims(Sim *sim, const SimNode *node) {
 }
 
 static bool may_run(Sim *sim, SimNode *node) {
+        if (sim_disk_hangs(sim, node->instance))
+                return false;
         if (sim_ports_refusal(sim, node->running)) {
                 sim_node_down(sim, node, SIM_FAILED);
                 return false;

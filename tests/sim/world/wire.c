@@ -5,6 +5,7 @@
 #include <errno.h>
 
 #include "hold.h"
+#include "hung.h"
 #include "large.h"
 #include "machines.h"
 
@@ -206,6 +207,12 @@ static void next_step(Sim *sim, void *data) {
                 post(sim, message, result_arrives);
         } else {
                 sim->batch_seen_usec = message->seen_usec;
+                const SimHungStep hung = sim_hung_step(sim, machine, step);
+                if (hung != SIM_HUNG_UNTOUCHED) {
+                        message->is_stopping = hung == SIM_HUNG_STOPS;
+                        message->n_done += message->is_stopping && sim_large_leave(sim, step);
+                        return post(sim, message, result_arrives);
+                }
                 const uint64_t usec =
                         sim_home_of(sim, mr_tree_get_string(step, "instance") ?: "") == machine
                                 ? sim_large_wait(sim, step)
@@ -234,7 +241,7 @@ int wire_apply(Wire *wire, const MrAction *actions, size_t n, MrApplied done, vo
                 return mr_fail(err, MR_TRANSIENT, NULL, "the host is not connected");
 
         Message *message = message_new(wire);
-        message->tree = batch_of_actions(actions, n, HOST_PROTOCOL);
+        message->tree = batch_of_actions(actions, n, wire->machine->protocol);
         message->seen_usec = sim_now->batch_seen_usec;
         wire->applied = done;
         wire->applied_userdata = userdata;
@@ -260,7 +267,7 @@ void wire_send_ahead(Wire *wire, const MrAction *actions, size_t n) {
         if (!wire->is_up)
                 return;
         Message *message = message_new(wire);
-        message->tree = batch_of_actions(actions, n, HOST_PROTOCOL);
+        message->tree = batch_of_actions(actions, n, wire->machine->protocol);
         message->seen_usec = sim_now->batch_seen_usec;
         post(sim_now, message, early_batch_arrives);
 }

@@ -34,6 +34,7 @@ void host_look_at_storage(const HostLook *look, MrTree *out) {
         mr_tree_set(host, "problems", problems);
         host_javas_observe(look->root, mr_tree_get(look->last, "javas"),
                            mr_tree_need_map(out, "javas"));
+        host_silence_remember(look->root, claims);
         host_silence_recall(look->root, look->config, look->last, out);
         _cleanup_(mr_tree_freep) MrTree *paths = host_storage_paths(look->config, claims);
         host_growth_measure(look->root, paths, mr_tree_need_map(out, "samples"));

@@ -1,4 +1,6 @@
 host_sources += files(
+  'abandoned.c',
+  'answer.c',
   'cause.c',
   'causes.c',
   'changes.c',

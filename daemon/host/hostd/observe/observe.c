@@ -3,60 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "causes.h"
-#include "changes.h"
-#include "host/common/artifacts.h"
-#include "host/hostd/adopt/adopt.h"
-#include "host/hostd/brain.h"
-#include "host/hostd/serial.h"
 #include "host/hostd/units.h"
-#include "known.h"
 #include "look-file.h"
-#include "look.h"
+#include "private.h"
 #include "sdk/str.h"
-#include "silence.h"
-#include "storage.h"
 
 #define CALL_TIMEOUT_USEC UINT64_C(25000000)
-
-typedef struct Observation Observation;
-
-/* One instance whose files have been read and whose unit is being queried. */
-typedef struct Instance {
-        Observation *observation; /* weak */
-        char *name;
-        char *unit; /* NULL: its class is unknown, so nothing runs */
-        HostNode node;
-        HostUnitState state;
-        size_t n_waiting; /* pending replies about its unit */
-} Instance;
-
-struct Observation {
-        HostObserver *observer; /* weak */
-        Observation *next;
-        const HostConfig *config; /* borrowed */
-        Instance **instances;
-        size_t n, allocated;
-        MrTree *fetching; /* list of the units of fetchers that run */
-        sd_bus_slot **slots;
-        size_t n_slots, slots_allocated;
-        size_t n_waiting;
-        HostObserved done;
-        void *userdata;
-};
-
-struct HostObserver {
-        sd_bus *bus;
-        const char *root;
-        HostDigests *digests;
-        HostDisks *disks;       /* borrowed */
-        const HostWatch *watch; /* borrowed */
-        MrTree *look;           /* the last one; see look.h */
-        HostKnown *known;
-        HostCauses *causes;
-        HostGrowth *growth;   /* borrowed */
-        Observation *running; /* owned */
-};
 
 static void instance_free(Instance *instance) {
         host_node_done(&instance->node);
@@ -111,64 +63,7 @@ static Instance *instance_add(Observation *o, const char *name) {
         return instance;
 }
 
-/* --- the answer */
-
-static void set_unit(const HostObserver *observer, MrTree *tree, const Instance *instance) {
-        const HostUnitState *state = &instance->state;
-        const HostNode *node = &instance->node;
-        const char *cause = instance->unit ? host_causes_get(observer->causes, instance->name,
-                                                             instance->unit, state)
-                                           : NULL;
-        _cleanup_free_ char *message = host_unit_state_message(state, instance->unit, cause);
-        const char *name = host_unit_state_name(state, node->is_masked, node->properties != NULL);
-
-        mr_tree_set_string(tree, "class", node->class_name);
-        mr_tree_set_string(tree, "state", name);
-        mr_tree_set_int(tree, "since", (int64_t) (state->since_usec / 1000000));
-        mr_tree_set_int(tree, "started_usec", (int64_t) state->started_usec);
-        mr_tree_set_string(tree, "message", node->message ? node->message : message);
-        mr_tree_set_int(tree, "restarts", state->restarts);
-        mr_tree_set_int(tree, "pid", state->pid);
-        if (instance->unit)
-                mr_tree_set_int(tree, "killed",
-                                host_causes_killed(observer->causes, instance->unit, state));
-}
-
-static void set_instance(const HostObserver *observer, MrTree *instances, Instance *instance) {
-        const MrTree *faults = mr_tree_get(mr_tree_get(observer->look, "faults"), instance->name);
-        MrTree *tree = mr_tree_need_map(instances, instance->name);
-        HostNode *node = &instance->node;
-        MrTree *running = NULL;
-
-        set_unit(observer, tree, instance);
-        if (faults)
-                mr_tree_set(tree, "start_faults", mr_tree_copy(faults));
-        /* systemd neither reads nor enables a masked unit. */
-        bool is_unread = instance->state.is_outdated && !node->is_masked &&
-                         !host_known_is_all_outdated(observer->known);
-        mr_tree_set_bool(tree, "enabled", node->is_enabled || node->is_masked);
-        mr_tree_set_string(tree, "dropin",
-                           node->dropin == HOST_DROPIN_INTACT && is_unread
-                                   ? "unread"
-                                   : host_dropin_name(node->dropin));
-        mr_tree_set(tree, "files", node->files ? TAKE(node->files) : mr_tree_new_map());
-        mr_tree_set(tree, "unit", TAKE(node->properties));
-        /* The runtime copy is stale once the process has exited. */
-        if (instance->state.pid > 0)
-                running = host_node_running(observer->root, observer->digests, node->class_name,
-                                            instance->name);
-        mr_tree_set(tree, "running", running);
-}
-
-/* Includes masked units that still run, because they must not be changed either. */
-static MrTree *masked_list(const Observation *o) {
-        MrTree *list = mr_tree_new_list();
-
-        for (size_t i = 0; i < o->n; i++)
-                if (o->instances[i]->node.is_masked)
-                        mr_tree_append(list, mr_tree_new_string(o->instances[i]->name));
-        return list;
-}
+/* --- the disks */
 
 static int look_run(void *userdata, MrTree *out, MrError *err _unused_) {
         const Observation *o = userdata;
@@ -184,33 +79,13 @@ static int look_run(void *userdata, MrTree *out, MrError *err _unused_) {
 
 static void look_done(void *userdata, int r, const MrError *err, MrTree *out) {
         Observation *o = userdata;
-        const char *root = o->observer->root;
         _cleanup_buf_ MrBuf text = {};
 
         if (r < 0)
                 return observation_finish(o, r, err, NULL);
         mr_tree_free(o->observer->look);
         o->observer->look = mr_tree_copy(out);
-        _cleanup_(mr_tree_freep) MrTree *answer = mr_tree_new_map();
-        MrTree *host = mr_tree_set(answer, "host", mr_tree_copy(mr_tree_get(out, "host"))),
-               *claims = mr_tree_set(answer, "claims", mr_tree_copy(mr_tree_get(out, "claims")));
-        mr_tree_set_int(answer, "version", HOST_PROTOCOL);
-        mr_tree_set_int(answer, "accepts", HOST_PROTOCOL_OLDEST);
-        host_brain_observe(root, answer);
-        for (size_t i = 0; i < o->n; i++)
-                host_storage_remember(root, o->instances[i]->name, o->instances[i]->node.markers,
-                                      claims, mr_tree_size(mr_tree_get(host, "problems")) == 0);
-        MrTree *instances = mr_tree_need_map(answer, "instances");
-        for (size_t i = 0; i < o->n; i++)
-                set_instance(o->observer, instances, o->instances[i]);
-        host_silence_report(o->observer->disks, answer);
-        host_serial_observe(root, mr_tree_get(answer, "brain"), host);
-        host_changes_observe(root, o->config, instances, mr_tree_get(out, "javas"), host);
-        mr_tree_set(host, "artifacts", host_artifacts_observe(root, o->fetching));
-        mr_tree_set(host, "masked", masked_list(o));
-        host_growth_follow(o->observer->growth, mr_tree_get(out, "samples"));
-        mr_tree_set(host, "filling", host_growth_tree(o->observer->growth));
-        host_origins_observe(o->observer->bus, root, mr_tree_get(out, "javas"), answer);
+        _cleanup_(mr_tree_freep) MrTree *answer = host_answer_make(o);
         mr_json_write(answer, 0, &text);
         observation_finish(o, 0, NULL, mr_buf_text(&text));
 }
@@ -464,6 +339,10 @@ bool host_observer_is_busy(const HostObserver *observer) {
         return observer->running != NULL;
 }
 
+MrTree *host_observer_take_removals(HostObserver *observer) {
+        return TAKE(observer->removals);
+}
+
 HostObserver *host_observer_new(sd_bus *bus, const char *root, HostGrowth *growth, HostDisks *disks,
                                 const HostWatch *watch) {
         HostObserver *observer = mr_new(HostObserver, 1);
@@ -493,6 +372,7 @@ HostObserver *host_observer_free(HostObserver *observer) {
         if (host_disks_is_observed(observer->disks))
                 host_look_save(observer->root, observer->look);
         mr_tree_free(observer->look);
+        mr_tree_free(observer->removals);
         host_known_free(observer->known);
         host_causes_free(observer->causes);
         free(observer);

@@ -29,3 +29,5 @@ void host_observer_reconfigured(HostObserver *observer);
 int host_observer_run(HostObserver *observer, const HostConfig *config, HostObserved done,
                       void *userdata, MrError *err) _must_check_;
 bool host_observer_is_busy(const HostObserver *observer);
+/* The steps of host_abandoned_hide_claims() from the last observation, or NULL. Free them. */
+MrTree *host_observer_take_removals(HostObserver *observer);

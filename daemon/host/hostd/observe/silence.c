@@ -1,6 +1,9 @@
 #include "silence.h"
 
+#include "base/log.h"
+#include "host/common/markers.h"
 #include "host/common/permissions.h"
+#include "host/common/records.h"
 #include "host/common/render.h"
 #include "sdk/str.h"
 
@@ -27,6 +30,43 @@ static void recall_claims(const char *root, const MrTree *last, MrTree *claims) 
                 if (is_avoided(root, mr_tree_at(last, i)))
                         mr_tree_set(claims, mr_tree_key(last, i),
                                     mr_tree_copy(mr_tree_at(last, i)));
+}
+
+void host_silence_remember(const char *root, const MrTree *claims) {
+        static const char *const passing[] = {"used", "space", "reserve", "outgrown", "restored"};
+
+        for (size_t i = 0; i < mr_tree_size(claims); i++) {
+                _cleanup_(mr_tree_freep) MrTree *claim = mr_tree_copy(mr_tree_at(claims, i));
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
+                for (size_t k = 0; k < MR_ELEMENTS(passing); k++)
+                        mr_tree_remove(claim, passing[k]);
+                if (host_record_write(root, HOST_RECORDS_SEEN, mr_tree_key(claims, i), claim,
+                                      &err) < 0)
+                        log_debug(NULL, NULL, "%s", err.message);
+        }
+}
+
+/* After a crash or a reboot. A record may be old, so it counts only if it says that the claim has
+ * data, and a node's list of markers agrees. */
+static void recall_records(const char *root, MrTree *claims) {
+        _cleanup_(mr_tree_freep) MrTree *markers = mr_tree_new_map();
+        _cleanup_dir_ HostDir dir = HOST_DIR_INIT;
+        _cleanup_names_ HostNames names = {};
+
+        if (host_dir_open(root, HOST_RECORDS_SEEN, false, &dir, NULL) >= 0 && dir.fd >= 0)
+                (void) !host_dir_list(&dir, false, &names, NULL);
+        for (size_t i = 0; i < names.n; i++) {
+                if (mr_tree_get(claims, names.items[i]))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *claim = host_json_read(&dir, names.items[i]);
+                if (!is_avoided(root, claim) || !mr_tree_get_bool(claim, "prepared", false) ||
+                    mr_tree_get_bool(claim, "lost", false))
+                        continue;
+                host_markers_read_all(root, markers);
+                if (mr_tree_get(claim, "directory") ||
+                    host_markers_find(markers, mr_tree_get_string(claim, "path")))
+                        mr_tree_set(claims, names.items[i], TAKE(claim));
+        }
 }
 
 static bool is_of_class(const MrTree *problem, const char *name) {
@@ -70,7 +110,8 @@ static void problem_set(MrTree *answer, const char *class_name, const char *path
         _cleanup_error_ MrError err = {MR_TRANSIENT, .message = message_of(answer, path, unit)};
 
         problem_remove(problems, class_name);
-        (void) host_problem_add(problems, "storage_classes", class_name, &err);
+        mr_tree_set_bool(host_problem_add(problems, "storage_classes", class_name, &err), "silent",
+                         true);
 }
 
 /* A claim that no unit uses may be unknown too. */
@@ -78,11 +119,15 @@ static void check_unused(const char *root, const HostStorageClass *class, MrTree
         _cleanup_dir_ HostDir base = HOST_DIR_INIT;
         _cleanup_names_ HostNames names = {};
 
+        if (host_path_is_avoided(root, class->path))
+                return problem_set(answer, class->name, class->path, NULL);
         if (host_dir_open(root, class->path, false, &base, NULL) >= 0 && base.fd >= 0)
                 (void) !host_dir_list(&base, false, &names, NULL);
         for (size_t i = 0; i < names.n; i++) {
                 _cleanup_free_ char *path = mr_strf("%s/%s", class->path, names.items[i]);
-                if (host_path_is_avoided(root, path))
+                if (host_path_is_avoided(root, path) &&
+                    !mr_tree_get(mr_tree_get(answer, "claims"), names.items[i]) &&
+                    !host_claim_is_abandoned(root, names.items[i], NULL))
                         problem_set(answer, class->name, path, NULL);
         }
 }
@@ -93,6 +138,7 @@ void host_silence_recall(const char *root, const HostConfig *config, const MrTre
         const MrTree *host = mr_tree_get(last, "host");
 
         recall_claims(root, mr_tree_get(last, "claims"), mr_tree_get(answer, "claims"));
+        recall_records(root, mr_tree_get(answer, "claims"));
         for (size_t i = 0; i < config->storage_classes.n; i++)
                 if (!was_read(host, &classes[i]))
                         check_unused(root, &classes[i], answer);
@@ -156,6 +202,7 @@ static void report_instance(const HostDisks *disks, const MrTree *answer, const 
 void host_silence_report(const HostDisks *disks, MrTree *answer) {
         const MrTree *instances = mr_tree_get(answer, "instances");
 
+        mr_tree_set(mr_tree_get(answer, "host"), "silent", host_disks_list_silent(disks));
         for (size_t i = 0; i < mr_tree_size(instances); i++)
                 report_instance(disks, answer, mr_tree_key(instances, i), mr_tree_at(instances, i));
 }

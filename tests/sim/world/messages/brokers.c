@@ -1,6 +1,7 @@
 /* What the controller does when brokers come and go, after ReplicationControlManager. */
 
 #include "private.h"
+#include "sim/world/hung.h"
 
 #define SESSION_USEC (9 * SIM_SEC)
 #define ZOOKEEPER_SESSION_USEC (18 * SIM_SEC)
@@ -162,6 +163,12 @@ static void elect(SimKafka *kafka, SimPartition *partition) {
                 partition_change(kafka, partition, partition_unchanged(partition));
 }
 
+/* The thread that sends heartbeats needs no disk. A voter loses its quorum. */
+static bool only_hangs(const SimKafka *kafka, const SimProcess *process) {
+        return process && !process->has_ended && !process->is_voter &&
+               sim_disk_hangs(kafka->sim, process->name);
+}
+
 void brokers_review(SimKafka *kafka, SimCluster *cluster) {
         const uint64_t now = kafka->sim->now,
                        session = cluster->is_zookeeper ? ZOOKEEPER_SESSION_USEC : SESSION_USEC;
@@ -173,7 +180,7 @@ void brokers_review(SimKafka *kafka, SimCluster *cluster) {
                         broker->is_fenced = false;
                         model_changed(kafka, "broker %d is back", broker->id);
                 }
-                if (broker_process(cluster, broker->id) && !broker->is_fenced)
+                if (broker_process(cluster, broker->id) || only_hangs(kafka, broker->process))
                         broker->heard_usec = now;
                 else if (now - broker->heard_usec >= session)
                         broker_fence(kafka, cluster, broker);

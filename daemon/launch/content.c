@@ -122,3 +122,43 @@ bool directory_lacks_metadata_log(int dirfd, const char *name) {
         (void) closedir(stream);
         return lacks;
 }
+
+/* The first match counts. Kafka takes each folder for a partition, and refuses one that has any
+ * unreadable file. What a node replaces by renaming needs no W_OK. */
+static const struct {
+        const char *class_name;
+        bool is_top;
+        const char *pattern; /* a folder's name ends with a slash */
+        unsigned access;
+} accesses[] = {
+        {"kafka", true, "*/", R_OK | W_OK | X_OK},
+        {"kafka", true, "meta.properties", R_OK},
+        {"kafka", true, "*[-.]checkpoint", R_OK},
+        {"kafka", true, "*[-.]checkpoint.tmp", R_OK | W_OK},
+        {"kafka", true, ".lock", R_OK | W_OK},
+        {"kafka", true, ".kafka_cleanshutdown", R_OK},
+        {"kafka", true, "*", 0},
+        {"kafka", false, "*/", 0},
+        {"kafka", false, "[0-9]*[0-9].log", R_OK | W_OK},
+        {"kafka", false, "[0-9]*index", R_OK | W_OK},
+        {"kafka", false, "*", R_OK},
+        {"zookeeper", true, "version-2/", R_OK | W_OK | X_OK},
+        {"zookeeper", true, "myid", R_OK},
+        {"zookeeper", true, "*", 0},
+        {"zookeeper", false, "*.*.*", 0},
+        {"zookeeper", false, "log.*[0-9a-f]", R_OK | W_OK},
+        {"zookeeper", false, "snapshot.*[0-9a-f]", R_OK},
+        {"zookeeper", false, "*Epoch", R_OK},
+        {"zookeeper", false, "*", 0},
+};
+
+unsigned entry_access(const char *class_name, const char *name, bool is_top, bool is_folder) {
+        char text[NAME_MAX + 2];
+
+        (void) snprintf(text, sizeof(text), "%s%s", name, is_folder ? "/" : "");
+        for (size_t i = 0; i < sizeof(accesses) / sizeof(*accesses); i++)
+                if (strcmp(accesses[i].class_name, class_name) == 0 &&
+                    accesses[i].is_top == is_top && fnmatch(accesses[i].pattern, text, 0) == 0)
+                        return accesses[i].access;
+        return R_OK | W_OK | X_OK;
+}

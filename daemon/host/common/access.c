@@ -12,6 +12,7 @@
 
 #include "claims.h"
 #include "groups.h"
+#include "launch/content.h"
 #include "sdk/part.h"
 #include "sdk/str.h"
 
@@ -122,6 +123,16 @@ static unsigned wanted_of(const Walk *walk, const struct stat *st, const char *n
         return R_OK | (walk->writes && is_written ? W_OK : 0);
 }
 
+/* Data may have other entries than those that the node opens. */
+static unsigned needed_of(const Walk *walk, const struct stat *st, const char *name,
+                          unsigned depth) {
+        const unsigned wanted = wanted_of(walk, st, name, depth);
+
+        return walk->writes ? wanted & entry_access(walk->user->class->name, name, depth == 0,
+                                                    S_ISDIR(st->st_mode))
+                            : wanted;
+}
+
 static const char *walk_directory(Walk *walk, int parent, const char *name, const char *path,
                                   unsigned depth) {
         MrArena *arena = walk->user->arena;
@@ -141,9 +152,10 @@ static const char *walk_directory(Walk *walk, int parent, const char *name, cons
                         continue;
                 walk->left--;
                 const char *full = mr_arena_strf(arena, "%s/%s", path, entry->d_name);
-                if (is_obstacle(walk->user, full, &st, wanted_of(walk, &st, entry->d_name, depth)))
+                const unsigned needed = needed_of(walk, &st, entry->d_name, depth);
+                if (is_obstacle(walk->user, full, &st, needed))
                         return full;
-                if (S_ISDIR(st.st_mode) && depth < DEPTH_MAX)
+                if (S_ISDIR(st.st_mode) && needed > 0 && depth < DEPTH_MAX)
                         mr_strings_add(arena, &below, full);
         }
         for (size_t i = 0; !denied && walk->left > 0 && i < below.n; i++)

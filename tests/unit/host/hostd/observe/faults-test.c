@@ -56,7 +56,7 @@ static HostFixture *with_node(void **state) {
               "/p/0/a.jar && chmod +x jvm/bin/java && ln -s ../../jvm/bin/java usr/bin/java && "
               "echo 'JAVA_VERSION=\"17\"' >jvm/release && chown nobody run/kafka/a-0");
         shell(f, "umask 077 && " AS_NODE "sh -c 'cd " DATA " && mkdir -p log/t-0 && touch "
-                 "log/.lock log/meta log/t-0/0.log'");
+                 "log/.lock log/meta log/t-0/00.log'");
         return f;
 }
 
@@ -126,10 +126,20 @@ static void a_harmless_mode_stays(void **state) {
               "chmod -R go-rwx data && chmod 0440 " NODE "/launch && touch " DATA "/log/notes && "
               "mkdir -m 0700 " DATA "/backup " DATA "/log/lost+found && chmod 0644 " DATA
               "/log/notes");
-        shell(f, "chmod 0400 " DATA "/log/t-0/0.log");
+        shell(f, "chmod 0400 " DATA "/log/t-0/00.log");
         expect(f, "");
         repair(f);
         shell(f, "test $(stat -c %%a " DATA ")$(stat -c %%a " NODE "/launch) = 700440");
+}
+
+static void a_file_that_the_node_never_opens_is_no_fault(void **state) {
+        HostFixture *f = with_node(state);
+
+        shell(f, "cd " DATA "/log && umask 022 && touch t-0/00.log.bak && umask 077 && touch "
+                 "meta.properties.bak .meta.properties.swp heap.hprof");
+        expect(f, "");
+        shell(f, "cd " DATA "/log && mv meta.properties.bak meta.properties");
+        expect(f, "/log/meta.properties; run: chown");
 }
 
 static void a_repair_reaches_nothing_through_a_link(void **state) {
@@ -145,7 +155,7 @@ static void a_repair_reaches_nothing_through_a_link(void **state) {
 static void what_is_inside_a_claim_is_only_reported(void **state) {
         HostFixture *f = with_node(state);
 
-        shell(f, "chown root " DATA "/log/t-0/0.log");
+        shell(f, "chown root " DATA "/log/t-0/00.log");
         expect(f, "0.log; run: chown -R nobody: ");
         _cleanup_free_ char *bounded = faults_since(f, 0, 2);
         assert_string_equal(bounded, "");
@@ -155,8 +165,8 @@ static void what_is_inside_a_claim_is_only_reported(void **state) {
         expect(f, "\"claim\":\"data-a-0\"");
         shell(f, "chown -R nobody: " DATA);
         expect(f, "");
-        shell(f, "umask 077 && touch " DATA "/log/$(printf 'a\\033\\377')");
-        expect(f, "/log/a??;");
+        shell(f, "umask 077 && touch " DATA "/log/t-0/$(printf 'a\\033\\377')");
+        expect(f, "/log/t-0/a??;");
 }
 
 static void a_closed_folder_above_a_storage_class_is_reported(void **state) {
@@ -219,6 +229,7 @@ int main(void) {
                 T(generated_files_get_their_owners_and_modes_back),
                 T(a_password_file_that_others_can_read_is_narrowed),
                 T(a_harmless_mode_stays),
+                T(a_file_that_the_node_never_opens_is_no_fault),
                 T(a_repair_reaches_nothing_through_a_link),
                 T(what_is_inside_a_claim_is_only_reported),
                 T(a_closed_folder_above_a_storage_class_is_reported),

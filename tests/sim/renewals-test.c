@@ -589,6 +589,17 @@ static void a_node_on_a_silent_disk_does_not_restart_for_its_certificate(void **
         assert_warns(sim, "its restart is overdue");
 }
 
+static void a_node_that_seems_unable_to_start_restarts_last(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(KRAFT_12);
+
+        mr_tree_set(mr_tree_get(sim->instances, "c-p-1"), "start_faults",
+                    mr_json_parse("[{\"message\": \"run chown\"}]"));
+        sim_host_changed(sim);
+        assert_int_equal(wait_hours(sim, 10 * 24 + 2), 2);
+        assert_warns(sim, "it cannot restart for that: run chown");
+        assert_int_equal(wait_hours(sim, 24), 1);
+}
+
 static void a_spec_without_a_plan_warns_of_the_date(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim =
                 begin(WITHOUT_ZOOKEEPER("  clusterCa: {validityDays: 40}\n"));
@@ -740,6 +751,7 @@ int main(void) {
                 cmocka_unit_test(a_node_keeps_the_name_that_it_still_advertises),
                 cmocka_unit_test(a_hold_still_holds_and_the_status_warns),
                 cmocka_unit_test(so_does_a_pause),
+                cmocka_unit_test(a_node_that_seems_unable_to_start_restarts_last),
                 cmocka_unit_test(a_node_on_a_silent_disk_does_not_restart_for_its_certificate),
                 cmocka_unit_test(a_spec_without_a_plan_warns_of_the_date),
                 cmocka_unit_test(that_date_is_of_the_certificate_that_a_node_still_has),

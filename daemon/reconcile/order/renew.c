@@ -177,11 +177,16 @@ const char *renew_obstacle(const PlanInput *input, const Loading *loading, const
                            const Renewal *renewal) {
         if (naming_strands(input, node))
                 return "its certificate lacks its address";
-        if (!renewal_has_passed(input->facts, renewal->deadline + renewal->reserve_sec / 2) &&
-            renewal_lacks_name(loading, node))
+        const bool has_time =
+                !renewal_has_passed(input->facts, renewal->deadline + renewal->reserve_sec / 2);
+        if (has_time && renewal_lacks_name(loading, node))
                 return "its new certificate lacks a name that it still advertises";
         const NodeFact *seen = mr_observed_node(input->facts, node);
-        const char *fault = seen->cannot_start ?: seen->wrong_permissions ?: seen->silent_disk;
+        /* The platform may be wrong about that, and the expiry is certain. So the node goes last.
+         */
+        if (has_time && seen->cannot_start)
+                return seen->cannot_start;
+        const char *fault = seen->wrong_permissions ?: seen->silent_disk;
         return fault ?: mr_manifests_restart_obstacle(input->wanted, node);
 }
 

@@ -21,6 +21,7 @@ typedef struct NodeFact {
         bool is_unprobed, is_unplaced;
         const char *replacement;
         const char *cannot_start, *wrong_permissions, *silent_disk;
+        bool sets_boot;
 } NodeFact;
 
 typedef struct ClaimFact {

@@ -82,6 +82,7 @@ const MrFactField facts_node_fields[] = {
         MR_FACT(MR_CANNOT_START_KEY, NodeFact, cannot_start),
         MR_FACT(MR_WRONG_PERMISSIONS_KEY, NodeFact, wrong_permissions),
         MR_FACT(MR_SILENT_DISK_KEY, NodeFact, silent_disk),
+        MR_FACT(MR_SETS_BOOT_KEY, NodeFact, sets_boot),
         {},
 };
 

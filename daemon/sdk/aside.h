@@ -44,6 +44,6 @@ MrSetAside mr_aside_read(const MrTree *map);
  * the id for the claims of a deleted cluster, which is "c" and seven hexadecimal digits. */
 #define MR_REMOVAL_PURGE "purge"
 #define MR_REMOVAL_GROUP "group"
-/* True for the claims of a node that leaves its machine. If their disk does not answer, the
- * platform must still stop reporting them, and never let a node use them again. */
+/* True for the objects of a node that leaves its machine, if its data may be lost. The platform
+ * must not report its claims again, also if their disk is silent or missing now. */
 #define MR_REMOVAL_ABANDON "abandon"

@@ -56,6 +56,10 @@
 #define MR_PERMISSIONS_KIND "Permissions"
 /* A text: which disk does not answer. Its machine may stop, because a reboot may help. */
 #define MR_SILENT_DISK_KEY "silent_disk"
+/* A flag: while it is held, the platform takes an update of a manifest of MR_BOOT_KIND, whose body
+ * has MR_ENABLED_KEY. That changes only whether the node starts at boot. */
+#define MR_SETS_BOOT_KEY "sets_boot"
+#define MR_BOOT_KIND "Boot"
 
 /* --- In an entry of MrObservation.claims. mr_claim_carry_mark() copies both. */
 

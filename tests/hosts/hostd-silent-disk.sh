@@ -1,5 +1,6 @@
 #!/bin/bash
-# hostd names a frozen file system, a hung device, and a file server on which even stat() hangs. It goes on serving the other disks.
+# hostd names a frozen file system, a hung device, and a file server on which even stat() hangs. It goes on serving the other disks,
+# and lets a node leave such a disk.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/loop-disks.sh"
 . "$(dirname "$0")/hostd-lib.sh"
@@ -92,6 +93,45 @@ check "hostd signals their return" wait_for 20 "the signal" changed ""
 check "no disk is silent any more" comes_to "$silent" '[]'
 check "the failed step can be repeated" apply "$(claim frozen directory 2000000)"
 check "no child of hostd is left" wait_for 20 "the children" eval 'same 0 "$(children)"'
+
+# A node whose process is stuck in the kernel leaves the frozen disk.
+step() { jq -cn --arg op "$1" "{\$op, instance: \"frozen\", class: \"kafka\"} + {${2:-}}"; } # OP [MEMBERS]
+abandon() { protocol=6 apply "{\"op\":\"claim.remove\",\"claim\":\"data-$1\",\"cluster_id\":\"$id\",\"abandon\":true}"; } # NODE
+crash() { h1 systemctl kill -s KILL millrace-hostd && h1 systemctl restart millrace-hostd; }
+is_stuck() { same deactivating "$(h1 systemctl show -P ActiveState kafka@frozen)"; }
+sed -i "s|signal.pause()|open('$data/data-frozen/data/log', 'w').close(); __import__('time').sleep(.1)|" "$root/opt/fake/bin/java"
+must "a node writes to its disk" eval 'apply "$(unit frozen directory | jq -c ".properties.arguments = [\"9000\"]")" "$(step start)" &&
+        comes_to .instances.frozen.state running'
+must "its disk is frozen" eval 'disk_freeze frozen && comes_to "$silent" "[\"frozen\"]" 60'
+check "the host names the silent disk" observes '.host.silent | tojson' "[\"$data/data-frozen\"]"
+check "a stop that hangs is no kill" eval 'ends_early 1 "$(step stop)" && observes .instances.frozen.state stopping'
+check "a killed node counts as stopped" eval 'protocol=6 apply "$(step stop "kill: true")" && is_stuck && observes .instances.frozen.state stopped'
+check "its claim is abandoned, and no longer listed" eval 'abandon frozen && observes "[.claims | has(\"data-frozen\")] | tojson" "[false]"'
+check "its unit is removed while the kernel keeps the process" eval 'protocol=6 apply "$(step unit.remove)" && is_stuck'
+must "hostd crashes beside the frozen disk" eval 'crash && comes_to ".host.silent | length" 1 60'
+check "the next hostd shows nothing of that node" observes '[.instances.frozen, .claims["data-frozen"], .host.problems] | tojson' '[null,null,[]]'
+check "a claim on a disk that answers is removed at once" eval 'apply "$(claim spare directory)" && abandon spare && h1 test ! -e $data/data-spare'
+must "the frozen disk answers again" disk_thaw frozen
+check "the abandoned data is then set aside" comes_to '[.host.aside[].claim] | tojson' '["data-frozen"]' 60
+
+must "the disk of a node is missing" eval 'disk_new missing 16M && disk_mount missing h1 $data/data-missing && node missing directory &&
+        observe .version && h1 umount $data/data-missing'
+must "the node leaves without it" eval 'protocol=6 apply "$(step unit.remove "instance: \"missing\", abandon: true")" &&
+        h1 sh -c "mount /dev/test-missing $data/data-missing"'
+check "its claim is not listed when the disk is mounted again" observes '[.claims | has("data-missing")] | tojson' '[false]'
+
+# The file server hangs for good, and no hostd remembers it.
+must "a claim on the file server has data" eval 'h1 chmod 0750 $remote/data-remote/data && h1 touch $remote/data-remote/data/marker &&
+        apply "$(claim remote remote | jq -c ".marker = \"marker\"")" \
+                "$(unit remote remote | jq -c ".properties.markers = [{volume: \"data\", path: \"marker\"}]")" &&
+        comes_to ".claims[\"data-remote\"].prepared" true'
+must "hostd crashes beside the hung file server" eval 'h1 systemctl kill -s STOP server && crash && remote_is_unknown'
+check "a claim with data is known after the crash" observes '.claims["data-remote"].identity.cluster_id' "$id"
+check "its node is named after the crash" comes_to '.instances.remote.start_faults | any(.silent)' true 60
+check "a claim of another class can be changed" apply "$(claim sound directory 2000000)"
+check "a claim on the hung file server is abandoned" eval 'abandon remote && observes "[.claims | has(\"data-remote\")] | tojson" "[false]"'
+h1 systemctl kill -s CONT server
+check "it is set aside when the file server returns" comes_to 'any(.host.aside[]; .claim == "data-remote")' true 90
 
 # Like an adopted directory, this one is read-only in hostd's sandbox.
 sed -i 's|^storage_classes: \[|&{name: other, path: /srv/other}, |' "$root/etc/millrace/hostd.yaml"

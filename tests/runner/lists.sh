@@ -40,7 +40,7 @@ release=(
         # Firewalls and name servers between clients and brokers
         journeys/reach-{on-hosts,in-pods}
         # Disks that do not answer
-        journeys/frozen-disk hosts/hostd-silent-disk
+        journeys/{frozen,dead}-disk hosts/hostd-silent-disk
         # The clients that Kafka 4 drops
         journeys/old-clients-{on-a-host,in-pods}
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM

@@ -61,6 +61,17 @@ static void outlive_certificates(Sim *sim) {
         sim_run(sim, SIM_SEC);
 }
 
+static void work_on_a_node(Sim *sim) {
+        SimNode *node = sim_node(sim, "c-kafka-0");
+
+        sim_hold(sim, node->instance, "a test");
+        sim_node_down(sim, node, SIM_DOWN);
+        sim_run(sim, 5 * SIM_SEC);
+        sim_node_start(sim, node);
+        sim_run(sim, 5 * SIM_SEC);
+        sim_release(sim, node->instance);
+}
+
 static void give_up_data(Sim *sim) {
         sim->discarded = "c-kafka-1";
         if (sim_discard(sim, sim->discarded) < 0)
@@ -87,6 +98,8 @@ static void live(Sim *sim) {
         settle(sim, "a changed cluster");
         outlive_certificates(sim);
         settle(sim, "a cluster with a damaged certificate");
+        work_on_a_node(sim);
+        settle(sim, "a cluster with a node that was held");
         give_up_data(sim);
         settle(sim, "a cluster with a node that gives its data up");
         if (!sim->violation)

@@ -237,6 +237,32 @@ static void maintenance_waits_for_a_ready_node_that_could_not_start(void **state
         AWAIT(sim, node->state != SIM_RUNNING);
 }
 
+static void reboot(Sim *sim, SimMachine *machine) {
+        sim_run(sim, 5 * SIM_SEC);
+        sim_machine_power(sim, machine, false);
+        sim_machine_power(sim, machine, true);
+        sim_run(sim, 60 * SIM_SEC);
+}
+
+static void a_held_node_comes_back_from_a_reboot_as_it_was(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        SimNode *node = sim_node(sim, "c-dual-1");
+
+        step(&slip, "hold c-dual-1");
+        step(&slip, "stop c-dual-1");
+        reboot(sim, node->machine);
+        CHECK(sim, node->state == SIM_DOWN);
+        sim_node_start(sim, node);
+        sim_run(sim, 30 * SIM_SEC);
+        reboot(sim, node->machine);
+        CHECK(sim, node->state == SIM_RUNNING);
+        step(&slip, "stop c-dual-1");
+        sim_run(sim, 5 * SIM_SEC);
+        step(&slip, "release c-dual-1");
+        check_whole(sim);
+}
+
 static void a_silent_disk_is_named_and_holds_all_restarts(void **state _unused_) {
         _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
         Sim *sim = slip.sim;
@@ -325,6 +351,7 @@ int main(void) {
                 cmocka_unit_test(a_killed_stop_names_the_setting_for_a_day),
                 cmocka_unit_test(a_restart_waits_for_a_usable_java),
                 cmocka_unit_test(a_discard_waits_for_a_usable_java),
+                cmocka_unit_test(a_held_node_comes_back_from_a_reboot_as_it_was),
                 cmocka_unit_test(a_silent_disk_is_named_and_holds_all_restarts),
                 cmocka_unit_test(a_silent_disk_does_not_excuse_a_stop_beside_another),
                 cmocka_unit_test(a_silent_disk_is_named_without_a_plan),

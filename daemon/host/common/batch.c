@@ -104,6 +104,14 @@ static const MrField file_write_fields[] = {
 static const MrField file_remove_fields[] = {INSTANCE_FIELD, FILE_FIELD, {}};
 static const MrField unit_fields[] = {INSTANCE_FIELD, CLASS_FIELD, {}};
 
+static const MrField unit_remove_fields[] = {
+        INSTANCE_FIELD,
+        CLASS_FIELD,
+        MR_BOOL("abandon", HostStep, abandons, .fallback = "false",
+                .doc = "Hide its claims that are missing, and remove them if they come back."),
+        {},
+};
+
 static const MrField repair_fields[] = {
         INSTANCE_FIELD,
         MR_STRINGS("private_files", HostStep, files, .doc = "Files that only its user may read."),
@@ -192,7 +200,7 @@ static const struct {
         [HOST_FILE_WRITE] = {"file.write", file_write_fields},
         [HOST_FILE_REMOVE] = {"file.remove", file_remove_fields},
         [HOST_UNIT_WRITE] = {"unit.write", unit_write_fields},
-        [HOST_UNIT_REMOVE] = {"unit.remove", unit_fields},
+        [HOST_UNIT_REMOVE] = {"unit.remove", unit_remove_fields},
         [HOST_START] = {"start", unit_fields},
         [HOST_STOP] = {"stop", stop_fields},
         [HOST_RESTART] = {"restart", unit_fields},
@@ -208,6 +216,8 @@ static const struct {
         [HOST_ORIGIN_RELEASE] = {"origin.release", origin_fields},
         [HOST_ORIGIN_FINISH] = {"origin.finish", origin_fields},
         [HOST_PERMISSIONS_REPAIR] = {"permissions.repair", repair_fields},
+        [HOST_UNIT_ENABLE] = {"unit.enable", unit_fields},
+        [HOST_UNIT_DISABLE] = {"unit.disable", unit_fields},
 };
 
 typedef struct Document {

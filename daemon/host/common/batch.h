@@ -45,6 +45,8 @@ typedef enum HostOp {
         HOST_ORIGIN_RELEASE,
         HOST_ORIGIN_FINISH,
         HOST_PERMISSIONS_REPAIR,
+        HOST_UNIT_ENABLE,
+        HOST_UNIT_DISABLE,
         _HOST_OP_MAX,
 } HostOp;
 
@@ -139,7 +141,7 @@ typedef struct HostStep {
         const char *handed_over; /* the relocation that has frozen the claim; may be NULL */
         int begins_anew;         /* the claim may start empty after losing its data */
         int purges;              /* a removal sets nothing aside */
-        int abandons;            /* a removal does not wait for a silent disk */
+        int abandons;            /* a removal gives up claims that it cannot reach */
         const char *group;     /* the id that the claims of a deleted cluster share; may be NULL */
         const char *aside;     /* the name of data that is set aside */
         const char *directory; /* of an adopted claim */

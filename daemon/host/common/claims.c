@@ -371,13 +371,6 @@ static bool is_set_aside(const HostConfig *config, const HostStep *step, const H
         return step->group ? !directory_is_empty(data) : !volume_is_empty(claim->fd, "data", found);
 }
 
-static int abandon(const char *root, const HostStep *step, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *record = mr_tree_new_map();
-
-        mr_tree_set_string(record, "cluster_id", step->cluster_id);
-        return host_record_write(root, HOST_RECORDS_ABANDONED, step->claim, record, err);
-}
-
 int host_claim_remove(const char *root, const HostConfig *config, const HostStep *step,
                       HostDir *ret_base, MrError *err) {
         _cleanup_dir_ HostDir base = HOST_DIR_INIT, claim = HOST_DIR_INIT;
@@ -389,8 +382,9 @@ int host_claim_remove(const char *root, const HostConfig *config, const HostStep
         _cleanup_free_ char *silent =
                 found == 0 ? host_claim_silent_place(root, config, step) : NULL;
         if (silent)
-                return step->abandons == 1 ? abandon(root, step, err)
-                                           : host_silence_fail(err, silent);
+                return step->abandons == 1
+                               ? host_claim_abandon(root, step->claim, step->cluster_id, err)
+                               : host_silence_fail(err, silent);
         int r = found > 0 ? removal_check(&claim, step->cluster_id, err) : 0;
         if (r >= 0)
                 r = markers_forget(root, config, step, err);

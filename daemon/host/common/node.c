@@ -11,6 +11,7 @@
 #include "consent.h"
 #include "markers.h"
 #include "origin.h"
+#include "records.h"
 #include "sdk/str.h"
 
 int host_node_open(const char *root, const char *instance, HostDir *ret, MrError *err) {
@@ -216,12 +217,34 @@ int host_dropin_remove(const char *root, const char *unit, const char *file, MrE
         return r < 0 ? r : 1;
 }
 
+/* A removed claim has no record. So these are on disks that are missing, as after a reboot. */
+static int abandon_claims(const char *root, const char *instance, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *manifest = NULL;
+        _cleanup_dir_ HostDir node = HOST_DIR_INIT;
+
+        int r = host_node_open(root, instance, &node, err);
+        if (r < 0 || node.fd < 0 || host_node_manifest_read(&node, &manifest, NULL) < 0)
+                return r;
+        const MrTree *volumes = mr_tree_find(manifest, "properties.volumes", false);
+        for (size_t i = 0; r >= 0 && i < mr_tree_size(volumes); i++) {
+                const char *claim = mr_tree_get_string(mr_tree_at(volumes, i), "claim") ?: "";
+                _cleanup_(mr_tree_freep) MrTree *seen =
+                        host_record_read(root, HOST_RECORDS_SEEN, claim);
+                const char *id = mr_tree_get_string(mr_tree_get(seen, "identity"), "cluster_id");
+                if (id)
+                        r = host_claim_abandon(root, claim, id, err);
+        }
+        return r;
+}
+
 /* Removes the drop-in first. After a crash, the next pass finds and removes the node directory. */
 int host_node_unit_remove(const char *root, const HostStep *step, bool *ret_dropin, MrError *err) {
         _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
         _cleanup_free_ char *unit = host_unit_name(step->class_name, step->instance);
 
-        int changed = host_dropin_remove(root, unit, HOST_DROPIN_NAME, err);
+        int changed = step->abandons == 1 ? abandon_claims(root, step->instance, err) : 0;
+        if (changed >= 0)
+                changed = host_dropin_remove(root, unit, HOST_DROPIN_NAME, err);
         if (changed < 0)
                 return changed;
         *ret_dropin = changed > 0;

@@ -21,6 +21,13 @@ int host_record_write(const char *root, const char *folder, const char *name, co
         return r <= 0 ? r : host_dir_sync(&dir, err);
 }
 
+int host_claim_abandon(const char *root, const char *claim, const char *cluster_id, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *record = mr_tree_new_map();
+
+        mr_tree_set_string(record, "cluster_id", cluster_id);
+        return host_record_write(root, HOST_RECORDS_ABANDONED, claim, record, err);
+}
+
 bool host_claim_is_abandoned(const char *root, const char *claim, const char *cluster_id) {
         _cleanup_(mr_tree_freep) MrTree *record =
                 host_record_read(root, HOST_RECORDS_ABANDONED, claim);

@@ -8,7 +8,7 @@
 
 /* By claim: what an observation last saw of it. */
 #define HOST_RECORDS_SEEN HOST_STATE_DIRECTORY "/claims"
-/* By claim: {cluster_id} of one that was removed while its disk did not answer. */
+/* By claim: {cluster_id} of one that was removed while its disk was silent or missing. */
 #define HOST_RECORDS_ABANDONED HOST_STATE_DIRECTORY "/abandoned"
 /* By unit: {started_usec} of the process that got SIGKILL. A reboot ends that process. */
 #define HOST_RECORDS_KILLED "/run/millrace-host/killed"
@@ -19,6 +19,8 @@ MrTree *host_record_read(const char *root, const char *folder, const char *name)
 int host_record_write(const char *root, const char *folder, const char *name, const MrTree *record,
                       MrError *err) _must_check_;
 
+int host_claim_abandon(const char *root, const char *claim, const char *cluster_id,
+                       MrError *err) _must_check_;
 /* Whether the claim was abandoned with this cluster's data. A NULL id matches any cluster. */
 bool host_claim_is_abandoned(const char *root, const char *claim, const char *cluster_id);
 /* Removes the records of a claim that is gone. */

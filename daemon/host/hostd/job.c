@@ -257,6 +257,14 @@ static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         return r < 0 ? r : 1;
 }
 
+static int run_boot(HostJob *job, const HostStep *step, MrError *err) {
+        if (job->phase > 0)
+                return 0;
+        int r = (step->op == HOST_UNIT_ENABLE ? host_units_enable : host_units_disable)(
+                job->args.units, job->unit, job_part_done, job, err);
+        return r < 0 ? r : 1;
+}
+
 static int run_distribution(HostJob *job, const HostStep *step, MrError *err) {
         if (job->phase > 0 || host_distribution_is_complete(job->args.root, step->distribution))
                 return 0;
@@ -330,6 +338,9 @@ static int step_run(HostJob *job, MrError *err) {
                 return run_unit_write(job, step, err);
         case HOST_UNIT_REMOVE:
                 return job_run_unit_remove(job, step, err);
+        case HOST_UNIT_ENABLE:
+        case HOST_UNIT_DISABLE:
+                return run_boot(job, step, err);
         case HOST_START:
         case HOST_STOP:
         case HOST_RESTART:

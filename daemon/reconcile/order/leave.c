@@ -92,11 +92,16 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         plan_add(order->plan, step);
 }
 
-static const MrManifest *abandoned(Order *order, const MrManifest *claim) {
-        MrTree *body = mr_body_unpack(claim->body);
+/* A node whose disk is missing leaves without a check, and may still need that disk. */
+static const MrManifest *to_remove(Order *order, const MrNodeWanted *wanted,
+                                   const MrManifest *found, bool is_claim) {
+        const MrNodeHealth *health = gates_health(order->input, wanted->node);
 
+        if (!wanted->leaves || found->is_file || !(is_claim || (health && health->may_lose_data)))
+                return found;
+        MrTree *body = mr_body_unpack(found->body);
         mr_tree_set_bool(body, MR_REMOVAL_ABANDON, true);
-        return plan_manifest(order->plan, claim, body);
+        return plan_manifest(order->plan, found, body);
 }
 
 static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bool of_claims) {
@@ -109,7 +114,7 @@ static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bo
                                            : holds_data(order, found, wanted->node);
                 if (!goes || is_claim != of_claims)
                         continue;
-                step.manifest = is_claim && wanted->leaves ? abandoned(order, found) : found;
+                step.manifest = to_remove(order, wanted, found, is_claim);
                 step.subject =
                         is_claim ? mr_arena_strf(plan_arena(order->plan), "volume %s", found->name)
                                  : diff_subject(plan_arena(order->plan), found);

@@ -452,6 +452,8 @@ static void plan_all(Order *order) {
         order_name_way_out(order);
         gates_spare_foreign(input, order->plan);
         gates_keep_held(input, order->plan);
+        if (!input->is_deleted)
+                order_add_boots(order);
 }
 
 /* Changes wait for the start, because most checks need a running system. But the claims must be

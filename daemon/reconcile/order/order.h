@@ -26,6 +26,9 @@ void order_add_start(Order *order, const MrNodeWanted *wanted);
 void order_start_retained(Order *order, const MrNodeHealth *health);
 /* Adds the repairs of owners and modes that prevent a start. They never wait for a turn. */
 void order_add_repairs(Order *order);
+/* Lets a held node come back from a reboot as it is now: running or stopped. These steps carry the
+ * hold out, so it must not keep them. */
+void order_add_boots(Order *order);
 /* ways.c: whether the change creates a way, such as a service or route. */
 bool order_is_new_way(const Change *change);
 /* Adds a new way. One that replaces a way still in use is added with the node's restart

@@ -1,4 +1,5 @@
-/* Plans the start of a node that is down, and the repairs that a start needs. */
+/* Plans the start of a node that is down, the repairs that a start needs, and what a held node does
+ * at boot. */
 
 #include "empty.h"
 #include "gates.h"
@@ -105,6 +106,18 @@ void order_start_retained(Order *order, const MrNodeHealth *health) {
                         &(MrNodeWanted){.node = found->node, .ns = found->ns, .role = fact->role});
 }
 
+/* For a step on the node of this object. */
+static const MrManifest *manifest_beside(Order *order, const MrManifest *found, const char *kind,
+                                         MrTree *take_body) {
+        return plan_manifest(order->plan,
+                             &(MrManifest){.kind = kind,
+                                           .ns = found->ns,
+                                           .name = found->node,
+                                           .node = found->node,
+                                           .machine = found->machine},
+                             take_body);
+}
+
 static const MrManifest *permissions_of(Order *order, const MrManifest *found) {
         MrTree *body = mr_tree_new_map(), *names = mr_tree_need_list(body, "private_files");
         const MrManifest *file;
@@ -113,13 +126,7 @@ static const MrManifest *permissions_of(Order *order, const MrManifest *found) {
                 if (file->is_private && mr_below(file->name, found->node))
                         mr_tree_append(names,
                                        mr_tree_new_string(mr_below(file->name, found->node)));
-        return plan_manifest(order->plan,
-                             &(MrManifest){.kind = MR_PERMISSIONS_KIND,
-                                           .ns = found->ns,
-                                           .name = found->node,
-                                           .node = found->node,
-                                           .machine = found->machine},
-                             body);
+        return manifest_beside(order, found, MR_PERMISSIONS_KIND, body);
 }
 
 void order_add_repairs(Order *order) {
@@ -141,4 +148,44 @@ void order_add_repairs(Order *order) {
                                 .reason = mr_arena_strdup(plan_arena(order->plan), wrong),
                                 .is_repair = true});
         }
+}
+
+/* The object that says whether the node starts at boot, or NULL. */
+static const MrManifest *unit_of(const Order *order, const char *node) {
+        const MrManifest *found;
+
+        for (size_t i = 0; (found = mr_manifests_at(order->input->found, i)); i++)
+                if (mr_streq(found->node, node) && mr_tree_get(found->body, MR_ENABLED_KEY))
+                        return found;
+        return NULL;
+}
+
+static void add_boot(Order *order, const char *node) {
+        const MrNodeState state = gates_state(order->input, node);
+        const MrManifest *unit = unit_of(order, node);
+        const bool runs = state == MR_NODE_RUNNING;
+
+        if (!unit || (!runs && state != MR_NODE_STOPPED) ||
+            mr_tree_get_bool(unit->body, MR_ENABLED_KEY, false) == runs)
+                return;
+        MrTree *body = mr_tree_new_map();
+        mr_tree_set_bool(body, MR_ENABLED_KEY, runs);
+        mr_tree_set_string(body, "class", mr_facts_node(order->input->facts, node)->role);
+        plan_add(order->plan,
+                 (Step){.verb = MR_VERB_UPDATE,
+                        .manifest = manifest_beside(order, unit, MR_BOOT_KIND, body),
+                        .ns = unit->ns,
+                        .node = node,
+                        .subject = diff_subject(plan_arena(order->plan), unit),
+                        .reason = runs ? "it is held and runs, so it starts at boot"
+                                       : "it is held and stopped, so it stays down at boot"});
+}
+
+void order_add_boots(Order *order) {
+        const MrPairs *holds = order->input->holds;
+
+        for (size_t i = 0; holds && i < holds->n; i++)
+                if (mr_manifests_find_node(order->input->wanted, holds->items[i].key) &&
+                    mr_observed_node(order->input->facts, holds->items[i].key)->sets_boot)
+                        add_boot(order, holds->items[i].key);
 }

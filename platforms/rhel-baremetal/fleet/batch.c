@@ -39,6 +39,12 @@ static void add_artifacts(Batch *batch, const MrManifest *manifest) {
         mr_tree_set_string(step, "content", manifest->payload);
 }
 
+static void set_abandon(const Batch *batch, const MrManifest *manifest, MrTree *step) {
+        if (batch->protocol >= PROTOCOL_ABANDON &&
+            mr_tree_get_bool(manifest->body, MR_REMOVAL_ABANDON, false))
+                mr_tree_set_bool(step, "abandon", true);
+}
+
 static void add_volume(Batch *batch, MrVerb verb, const MrManifest *manifest) {
         MrTree *step = add_step(batch, verb == MR_VERB_REMOVE ? "claim.remove" : "claim.create");
         const MrTree *identity = mr_tree_get(manifest->body, MR_IDENTITY_KEY);
@@ -54,9 +60,7 @@ static void add_volume(Batch *batch, MrVerb verb, const MrManifest *manifest) {
                                    mr_tree_get_string(manifest->body, MR_REMOVAL_GROUP));
                 if (mr_tree_get_bool(manifest->body, MR_REMOVAL_PURGE, false))
                         mr_tree_set_bool(step, "purge", true);
-                if (batch->protocol >= PROTOCOL_ABANDON &&
-                    mr_tree_get_bool(manifest->body, MR_REMOVAL_ABANDON, false))
-                        mr_tree_set_bool(step, "abandon", true);
+                set_abandon(batch, manifest, step);
                 return;
         }
         if (mr_json_read(manifest->payload, strlen(manifest->payload), NULL, &making, NULL) < 0)
@@ -101,13 +105,21 @@ static void add_file(Batch *batch, MrVerb verb, const MrManifest *manifest) {
                 mr_tree_set_bool(step, "private", true);
 }
 
+static const char *unit_op(MrVerb verb, const MrManifest *manifest) {
+        if (mr_streq(manifest->kind, MR_BOOT_KIND))
+                return mr_tree_get_bool(manifest->body, MR_ENABLED_KEY, false) ? "unit.enable"
+                                                                               : "unit.disable";
+        return verb == MR_VERB_REMOVE ? "unit.remove" : "unit.write";
+}
+
 static void add_unit(Batch *batch, MrVerb verb, const MrManifest *manifest) {
-        MrTree *step = add_step(batch, verb == MR_VERB_REMOVE ? "unit.remove" : "unit.write");
+        MrTree *step = add_step(batch, unit_op(verb, manifest));
 
         mr_tree_set_string(step, "instance",
                            instance_name(batch->arena, manifest->ns, manifest->node));
         mr_tree_set_string(step, "class", mr_tree_get_string(manifest->body, "class"));
-        if (verb != MR_VERB_REMOVE)
+        set_abandon(batch, manifest, step);
+        if (verb != MR_VERB_REMOVE && !mr_streq(manifest->kind, MR_BOOT_KIND))
                 mr_tree_set(step, "properties",
                             mr_tree_copy(mr_tree_get(manifest->body, "properties")));
 }

@@ -15,6 +15,7 @@
 #define PROTOCOL_FINAL_STOP 5
 /* The first one in which a node can leave a disk that does not answer. */
 #define PROTOCOL_ABANDON 6
+#define PROTOCOL_BOOT 6
 
 /* `protocol` is the negotiated version. */
 MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);

@@ -191,6 +191,8 @@ MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
                 mr_tree_set(node, MR_LIMITS_KEY, mr_limits_copy(mr_tree_get(instance, "unit")));
         if (killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, killed);
+        if (mr_tree_get_int(observed, "version", 0) >= PROTOCOL_BOOT)
+                mr_tree_set_bool(node, MR_SETS_BOOT_KEY, true);
         if (mr_tree_get_int(observed, "version", 0) < PROTOCOL_FINAL_STOP)
                 mr_tree_set_string(node, MR_STOP_REFUSAL_KEY,
                                    "its host has an older millrace; run 'millctl host upgrade'");

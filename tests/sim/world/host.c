@@ -401,6 +401,12 @@ static void repair_permissions(Sim *sim, const MrTree *step) {
         sim_happened(sim, "update", "Permissions");
 }
 
+static void set_boot(Sim *sim, const MrTree *step) {
+        mr_tree_set_bool(need_instance(sim, step), "enabled",
+                         mr_streq(text(step, "op"), "unit.enable"));
+        sim_happened(sim, "update", "Boot");
+}
+
 static void (*const operations[_HOST_OP_MAX])(Sim *sim, const MrTree *step) = {
         [HOST_CLAIM_CREATE] = create_claim,
         [HOST_CLAIM_REMOVE] = remove_claim,
@@ -413,6 +419,8 @@ static void (*const operations[_HOST_OP_MAX])(Sim *sim, const MrTree *step) = {
         [HOST_RESTART] = restart_node,
         [HOST_DISTRIBUTION_ENSURE] = ensure_distribution,
         [HOST_PERMISSIONS_REPAIR] = repair_permissions,
+        [HOST_UNIT_ENABLE] = set_boot,
+        [HOST_UNIT_DISABLE] = set_boot,
 };
 
 void sim_host_carry_out(Sim *sim, const MrTree *step) {

@@ -117,9 +117,10 @@ static void check_fenced(Sim *sim, const char *claim) {
 SimHungStep sim_hung_step(Sim *sim, SimMachine *machine, const MrTree *step) {
         const char *op = text(step, "op"), *claim = text(step, "claim");
 
-        if (!hangs_on(machine, claim ?: text(step, "instance")) || mr_starts_with(op, "file."))
+        if (!hangs_on(machine, claim ?: text(step, "instance")) || mr_starts_with(op, "file.") ||
+            mr_streq(op, "unit.enable") || mr_streq(op, "unit.disable"))
                 return SIM_HUNG_UNTOUCHED;
-        if (mr_tree_get(step, "abandon") &&
+        if (claim && mr_tree_get(step, "abandon") &&
             is_silent(sim, mr_tree_get(mr_tree_get(machine->relics, HUNG), claim))) {
                 check_fenced(sim, claim);
                 return SIM_HUNG_UNTOUCHED;

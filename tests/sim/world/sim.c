@@ -17,25 +17,11 @@ SimClocks sim_clocks;
 
 /* Distributions are only fetched; a setting always has some value, which changes. */
 const char *const sim_steps[] = {
-        "create Secret",
-        "update Secret",
-        "remove Secret",
-        "create Distribution",
-        "create Volume",
-        "update Volume",
-        "remove Volume",
-        "create File",
-        "update File",
-        "remove File",
-        "create Unit",
-        "update Unit",
-        "remove Unit",
-        "update Setting",
-        "start",
-        "restart",
-        "stop",
-        "update Permissions",
-        NULL,
+        "create Secret", "update Secret",      "remove Secret", "create Distribution",
+        "create Volume", "update Volume",      "remove Volume", "create File",
+        "update File",   "remove File",        "create Unit",   "update Unit",
+        "remove Unit",   "update Setting",     "start",         "restart",
+        "stop",          "update Permissions", "update Boot",   NULL,
 };
 
 /* The program's clocks. */

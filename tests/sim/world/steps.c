@@ -142,7 +142,8 @@ static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
                 sim_rule_remove(sim, node, false);
                 remove_instance(sim, node);
                 sim_happened(sim, "remove", "Unit");
-        } else if (mr_tree_get(step, "lasting")) {
+        } else if (mr_tree_get(step, "lasting") || is_op(step, "unit.enable") ||
+                   is_op(step, "unit.disable")) {
                 sim_host_carry_out(sim, step);
         } else if (is_op(step, "stop")) {
                 sim_rule_take_down(sim, node, false);

@@ -67,7 +67,7 @@ const Verb host_subcommands[] = {
         {"drain", "wait timeout", "NAME",
          "move or stop the nodes of a host, when quorum and replicas allow",
          "A node that fits no other host stops, and keeps its data. 'millctl host undrain' ends "
-         "it.\n",
+         "it.\nA node on a disk that does not answer is killed.\n",
          .examples = "host drain h2 --wait"},
         {"maintain", "wait timeout", "NAME", "stop the nodes of a host safely, and move nothing",
          "Use it before a reboot. 'millctl host undrain' starts them again.\n",

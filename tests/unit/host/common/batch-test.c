@@ -33,6 +33,7 @@ static int parse(void *config, const char *json, HostBatch **ret, MrError *err) 
         ORIGIN("prepare", PREPARE)                                                                 \
         ORIGIN("take", "")                                                                         \
         ORIGIN("withdraw", "") ORIGIN("return", "") ORIGIN("release", "") ORIGIN("finish", "")
+#define BOOT(op) ",{\"op\":\"unit." op "\",\"instance\":\"a-0\",\"class\":\"kafka\"}"
 #define REPAIR ",{\"op\":\"permissions.repair\",\"instance\":\"a-0\",\"private_files\":[\"a\"]}"
 #define RESERVE ",{\"op\":\"reserve.free\",\"storage_class\":\"fast\",\"claim\":\"data-a-0\"}"
 
@@ -60,7 +61,9 @@ static void every_operation_is_understood(void **state) {
                                                         "\"software\":\"kafka\",\"version\":\"3.9."
                                                         "1\"}," ARTIFACTS
                                                         "," ASIDE("restore") "," ASIDE("purge")
-                                                                RESERVE ADOPTION REPAIR "]}";
+                                                                RESERVE ADOPTION REPAIR BOOT(
+                                                                        "enable")
+                                                                        BOOT("disable") "]}";
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -83,7 +86,7 @@ static void every_operation_is_understood(void **state) {
 }
 
 static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state) {
-        static const char newer[] = "{\"version\":6,\"steps\":[],\"what\":\"is this\"}";
+        static const char newer[] = "{\"version\":7,\"steps\":[],\"what\":\"is this\"}";
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         for (int version = HOST_PROTOCOL_OLDEST; version <= HOST_PROTOCOL; version++) {
@@ -95,7 +98,7 @@ static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state)
         HostBatch *batch = NULL;
         assert_true(host_batch_parse(newer, strlen(newer), *state, &batch, &err) < 0);
         assert_string_equal(err.path, "version");
-        assert_non_null(strstr(err.message, "speaks versions 1 to 5 of its protocol, and not 6"));
+        assert_non_null(strstr(err.message, "speaks versions 1 to 6 of its protocol, and not 7"));
 }
 
 static void documents_that_are_no_batch_are_refused(void **state) {
@@ -106,7 +109,7 @@ static void documents_that_are_no_batch_are_refused(void **state) {
                 "{}",
                 "{\"version\":1}",
                 "{\"version\":1,\"steps\":{}}",
-                "{\"version\":6,\"steps\":[]}",
+                "{\"version\":7,\"steps\":[]}",
                 "{\"version\":0,\"steps\":[]}",
                 "{\"version\":1,\"steps\":[],\"more\":1}",
                 "{\"version\":1,\"steps\":[3]}",

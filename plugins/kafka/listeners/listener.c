@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "environment.h"
+#include "moved.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "template.h"
 
@@ -319,6 +320,7 @@ void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrS
                         add_name(arena, names, listener_host_in_use(cluster, listener, node));
                 if (listener->tls && listener_is_outside(listener))
                         add_first_contact(cluster, listener, names);
+                add_name(arena, names, listener_former_host(cluster, listener, node));
         }
 }
 

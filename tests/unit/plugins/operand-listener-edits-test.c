@@ -207,6 +207,35 @@ static void clients_get_a_new_address_when_the_certificates_have_it(void **state
         assert_told(&cluster, "bootstrap");
 }
 
+/* The core has expanded the references of a real status. */
+static void publish(Cluster *cluster, const char *host) {
+        mr_tree_set_string(mr_tree_find(cluster->status, "listeners[0].addresses[0]", false),
+                           "host", host);
+}
+
+static size_t certificates_with(const Cluster *cluster, const char *host) {
+        size_t n = 0;
+
+        PART_EACH (part, cluster->parts, MR_PART_CERTIFICATE)
+                n += mr_strings_has(&part->certificate.names, host);
+        return n;
+}
+
+static void assert_keeps_host(const char *before, const char *after) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(before);
+
+        publish(&cluster, "old.example.org");
+        for (size_t restarts = 0; restarts <= BROKERS; restarts++) {
+                roll(&cluster, after, restarts);
+                assert_int_equal(certificates_with(&cluster, "old.example.org"), BROKERS);
+        }
+}
+
+static void a_new_certificate_has_the_address_that_clients_are_told(void **state _unused_) {
+        assert_keeps_host(ONLY(TLS("cluster-ip")), ONLY(TLS("nodeport")));
+        assert_keeps_host(ONLY(TLS("loadbalancer")), LISTENER("b", "9300", TLS("loadbalancer")));
+}
+
 /* --- a new authentication */
 
 /* `expected` has the closed Services, and then the policy's strict ports. */
@@ -342,6 +371,7 @@ int main(void) {
                 cmocka_unit_test(an_option_of_a_listener_applies_under_either_name),
                 cmocka_unit_test(a_value_that_names_a_listener_gets_the_kept_name),
                 cmocka_unit_test(clients_get_a_new_address_when_the_certificates_have_it),
+                cmocka_unit_test(a_new_certificate_has_the_address_that_clients_are_told),
                 cmocka_unit_test(a_new_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(an_old_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(a_new_type_or_authentication_alone_closes_no_service),

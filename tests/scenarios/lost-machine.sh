@@ -16,7 +16,7 @@ must "a topic takes messages" eval 'new_topic kept 3 3 && fill kept 100'
 check "start-empty advises no replacement for a node that runs" start_empty_advises "is known to have lost its data"
 
 must "the second machine loses its power" node kill 2
-check "start-empty names the machine that does not report" start_empty_advises "'kubectl delete node node2'; only if its volume was a local disk"
+check "start-empty names the machine that does not report" start_empty_advises "'kubectl delete node node2'; only if its volume is tied to a machine"
 must "the machine is deleted" kubectl delete node node2
 check "the status has the command that replaces the volume" ready_says "delete-pod-and-pvc=true'; the scheduler says"
 note "$(ready_message)"

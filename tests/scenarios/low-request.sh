@@ -38,9 +38,15 @@ must "a restart is requested" millctl restart kafka my-cluster
 check "the restart waits, and advises a higher quota" ready_says "raise that quota"
 check "no advice is to delete a pod" lacks "delete the pod" -- messages
 check "all nodes keep running under the quota" still_run "$before"
-must "the advised quota lets all nodes restart" eval 'quota 2Gi && wait_for 400 "the roll" has_restarted "$before" && settled'
+check "a way out needs no higher quota" says "'millctl stop kafka NAME'" millctl explain RestartFreesRoom
+must "a stop and a start replace all pods under that quota" eval 'millctl stop kafka my-cluster --timeout 8m && millctl start kafka my-cluster &&
+        settled && has_restarted "$before"'
 check "the restart has freed the room" wait_for 60 "the quota" quota_uses 768Mi
 check "the warnings about room have ended" wait_for 60 "the status" lacks -e RestartFreesRoom -e CannotStart -- messages
+
+must "a fourth node is added under the full quota" res scale kafkanodepool dual --replicas 4
+check "the status names the quota and the way back" ready_says "if you cannot, take the change back"
+must "the cluster settles without that node" settle res scale kafkanodepool dual --replicas 3
 
 must "the cluster gets safe drains" eval 'annotate kafka my-cluster millrace.io/safe-drain=true && drainable True'
 must "a dead webhook refuses all new pods" dead_webhook

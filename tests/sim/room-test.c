@@ -280,6 +280,18 @@ static void a_drain_waits_while_the_next_pod_would_be_refused(void **state _unus
         CHECK(sim, !status_has(sim, "conditions", "CannotStart"));
 }
 
+static void no_advice_deletes_a_pod_whose_successor_is_refused(void **state _unused_) {
+        _cleanup_slip_ slip = cluster_with("quota");
+        Sim *sim = slip.sim;
+
+        try_next_pods(sim);
+        play(&slip, PODS, "terminate A");
+        CHECK(sim, plan_says(sim, "keep its pod") && !plan_says(sim, "delete the pod"));
+        mr_tree_remove(sim->kafka->kubernetes->neighbours, "");
+        try_next_pods(sim);
+        CHECK(sim, plan_says(sim, "delete the pod"));
+}
+
 #define SPLIT "pods-jbod"
 
 static void keep_away(Slip *slip, const char *node) {
@@ -361,6 +373,7 @@ int main(void) {
                 cmocka_unit_test(a_higher_limit_alone_reaches_all_templates_without_a_turn),
                 cmocka_unit_test(a_lower_request_warns_until_the_restart_frees_the_room),
                 cmocka_unit_test(a_drain_waits_while_the_next_pod_would_be_refused),
+                cmocka_unit_test(no_advice_deletes_a_pod_whose_successor_is_refused),
                 cmocka_unit_test(a_controller_is_evicted_beside_a_broker_that_stays_away),
                 cmocka_unit_test(no_pod_is_without_a_budget_while_the_budgets_are_joined_or_split),
                 cmocka_unit_test(a_recreated_cluster_without_nodes_is_offline),

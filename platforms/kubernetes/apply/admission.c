@@ -9,21 +9,20 @@
 #include <string.h>
 
 #include "act.h"
+#include "kubernetes/observe/room.h"
 #include "quota.h"
 
 #define TIMEOUT_SEC 30
 /* A policy need not say whether it looked at the pod or at who asked. */
 #define IF_ABOUT_CALLER                                                                            \
         "; if that policy only limits who creates pods, let it admit dry runs (request.dryRun)"
-/* The other pods count as they were created, so a quota that fits the spec may be too small. */
-#define IF_OF_QUOTA "; raise that quota, at least until all nodes have restarted"
 
 static bool says(const MrError *err, const char *words) {
         return err->message && strstr(err->message, words);
 }
 
 bool act_exceeds_quota(const MrError *err) {
-        return says(err, "exceeded quota: ");
+        return says(err, QUOTA_REFUSAL);
 }
 
 /* The words of a webhook and of a ValidatingAdmissionPolicy. */
@@ -49,7 +48,7 @@ static const char *advice_for(const Act *act, const char *why) {
         if (act_is_denial(why))
                 return IF_ABOUT_CALLER;
         /* Only quotas are judged in stages. */
-        return act->stage > 0 || strstr(why, "exceeded quota: ") ? IF_OF_QUOTA : "";
+        return act->stage > 0 || strstr(why, QUOTA_REFUSAL) ? IF_OF_QUOTA : "";
 }
 
 static void keep_running(Act *act, const char *why) {

@@ -228,6 +228,15 @@ static const MrTree *selector_for_now(Lowering *lowering, const MrVolume *volume
         return has;
 }
 
+static const char *way_to_give_up(const Lowering *lowering, const char *node) {
+        const char *no_return = lower_no_return(lowering, node);
+
+        return no_return ? mr_arena_strf(lowering->arena, "keep its pod for now, because %s",
+                                         no_return)
+                         : mr_arena_strf(lowering->arena, "to give it up, delete the pod %s",
+                                         mr_pod_name(node).text);
+}
+
 const char *lower_terminating(const Lowering *lowering, const char *node) {
         const MrTree *all = lowering->kube.terminating;
 
@@ -240,10 +249,9 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
                                 "claim %s is being deleted and goes when its pod ends, so %s is "
                                 "not restarted; to save the data, set "
                                 "persistentVolumeReclaimPolicy of the volume %s to Retain now, and "
-                                "see 'A claim is being deleted' in kubernetes.md; to give it up, "
-                                "delete the pod %s",
+                                "see 'A claim is being deleted' in kubernetes.md; %s",
                                 claim, node, mr_tree_get_string(entry, "volume"),
-                                mr_pod_name(node).text);
+                                way_to_give_up(lowering, node));
         }
         return NULL;
 }

@@ -9,6 +9,7 @@
 #include "node-version.h"
 #include "observe.h"
 #include "restart.h"
+#include "room.h"
 #include "state.h"
 #include "unready.h"
 
@@ -112,7 +113,9 @@ static const char *refusal_of(const Seen *seen, const char *ns, const char *set)
                     mr_tree_get(state, "message"))
                         message = mr_tree_get_string(state, "message");
         }
-        return message;
+        return message && strstr(message, QUOTA_REFUSAL)
+                       ? mr_arena_strf(seen->arena, "%s" IF_OF_QUOTA, message)
+                       : message;
 }
 
 /* The last output of the startup probe of the pod's current process, or NULL. */

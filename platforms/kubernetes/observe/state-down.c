@@ -8,6 +8,7 @@
 #include "internal/frozen-text.h"
 #include "internal/names.h"
 #include "kubernetes/lower/lower.h"
+#include "room.h"
 #include "state.h"
 
 /* Of -XX:+ExitOnOutOfMemoryError. */
@@ -140,10 +141,11 @@ static void note_replacement(MrTree *state, const MrTree *pod) {
                               "delete node %s'; ",
                               machine);
         else
-                mr_buf_puts(&text, "make room where its volume is; ");
+                mr_buf_printf(&text, "make room where its volume is; %s",
+                              mr_tree_get(state, "lacks_room") ? IF_NO_MORE_ROOM "; " : "");
         mr_buf_printf(&text,
-                      "only if its volume was a local disk of a lost machine, replace its claims "
-                      "by empty ones with "
+                      "only if its volume is tied to a machine or zone that will never run it "
+                      "again, replace its claims by empty ones with "
                       "'kubectl annotate --field-manager=millctl -n %s statefulset "
                       "%s " MR_DISCARD_ANNOTATION "=true'",
                       metadata_of(pod, "namespace") ?: "", set);
@@ -173,14 +175,16 @@ static void note_unplaced(MrTree *state, const MrTree *pod) {
                 mr_tree_set_string(state, "message", "its pod waits for a claim to be bound");
                 return;
         }
-        if (strstr(message, "Insufficient "))
+        const char *advice = NULL;
+        if (strstr(message, "Insufficient ")) {
                 mr_tree_set_bool(state, "lacks_room", true);
+                advice = "make room on a machine; " IF_NO_MORE_ROOM;
+        }
         note_replacement(state, pod);
-        const char *advice = mr_tree_get_string(state, MR_REPLACEMENT_KEY);
+        if (is_tied_by_volume(message))
+                advice = mr_tree_get_string(state, MR_REPLACEMENT_KEY) ?: advice;
         _cleanup_free_ char *advised =
-                advice && is_tied_by_volume(message)
-                        ? mr_strf("%s; the scheduler says: %s", advice, message)
-                        : NULL;
+                advice ? mr_strf("%s; the scheduler says: %s", advice, message) : NULL;
         state_set_words(state, "message", mr_tree_get_string(placed, "reason"), advised ?: message);
 }
 

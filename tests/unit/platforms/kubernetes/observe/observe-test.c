@@ -92,7 +92,8 @@ static void a_set_that_may_make_no_pod_says_why(void **state _unused_) {
                                 "\"note\": \"%s\"",
                                 notes[i]);
                 assert_true(put(&cache, "Event", "1", name, rest));
-                assert_string_equal(mr_tree_get_string(look(&cache, &seen), "message"), notes[i]);
+                const char *message = mr_tree_get_string(look(&cache, &seen), "message");
+                assert_true(mr_starts_with(message, notes[i]) && strstr(message, "if you cannot"));
         }
         assert_string_equal(object_cluster(&cache, cache.items[0]), "c");
         put_pod(&cache, "1", "", "\"phase\": \"Pending\"");

@@ -73,6 +73,26 @@ static const char *waits_of_controller(const KafkaCluster *cluster, const KafkaN
         return NULL;
 }
 
+static const char *recovery_of(const KafkaCluster *cluster) {
+        return mr_arena_strf(cluster->arena, "see 'millctl recover-quorum %s -n %s'",
+                             cluster->resource->name, cluster->resource->ns);
+}
+
+/* A new disk has no vote until a leader has given it one. If the next voter fails before that, all
+ * controllers may run and never elect one. Only their logs show which disks vote. */
+static const char *unread_text(const KafkaCluster *cluster, const KafkaNode *node) {
+        const char *text = kafka_unread_text(cluster, node);
+
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].is_controller && !look_node_runs(cluster, &cluster->nodes[i]))
+                        return text;
+        return node->joins ? mr_arena_strf(cluster->arena,
+                                           "%s; if that began when half or more of the controllers "
+                                           "got new disks, %s",
+                                           text, recovery_of(cluster))
+                           : text;
+}
+
 /* A connection error is news only if a broker runs and should answer. */
 static const char *waits_without_view(const KafkaCluster *cluster, const KafkaNode *node) {
 
@@ -80,7 +100,7 @@ static const char *waits_without_view(const KafkaCluster *cluster, const KafkaNo
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (cluster->nodes[i].is_broker && fact && fact->state == MR_NODE_RUNNING &&
                     (fact->since == 0 || cluster_node_is_late(cluster->facts, fact->node)))
-                        return kafka_unread_text(cluster, node);
+                        return unread_text(cluster, node);
         }
         return "waits for the first broker";
 }
@@ -100,8 +120,7 @@ static const char *way_to_log(const KafkaCluster *cluster, const KafkaNode *node
                 return "; no controller has it on disk, so copy the topics to another cluster "
                        "before it stops";
         if (cluster->voters.loss)
-                return mr_arena_strf(cluster->arena, "; see 'millctl recover-quorum %s -n %s'",
-                                     cluster->resource->name, cluster->resource->ns);
+                return mr_arena_strf(cluster->arena, "; %s", recovery_of(cluster));
         return mr_arena_strf(cluster->arena,
                              "; 'millctl restart %s' copies it from the other controllers",
                              node->name);

@@ -25,7 +25,9 @@
 #define CPU_LIMIT(cpu)                                                                             \
         "set KafkaNodePool/dual "                                                                  \
         "spec.resources={\"requests\":{\"cpu\":\"10m\"},\"limits\":{\"cpu\":\"" cpu "\"}}"
-
+#define MEMORY(size)                                                                               \
+        "set KafkaNodePool/dual spec.resources={\"requests\":{\"memory\":\"" size "\"}}"
+#define QUOTA(size) "pods-dual; " MEMORY("1Gi") "; expect-recovery; fixed-quota " size "; "
 #define RESTART_WAITS "freeze c-brokers-1; wait 130; restart c-brokers-0; "
 
 typedef struct Case {
@@ -285,6 +287,32 @@ static const Case cases[] = {
          "pods-dual; add-user u; snapshot; new-password u; expect-passwords u 1 1; go-back"},
         {"a pod is not evicted while a second quota admits no successor",
          "pods-dual; full-quota & quota; restart; wait 40; expect-served"},
+        {"the advice gives up a lost host with the only replica of a partition",
+         "machines-dual; lose-host c-dual-2; follow-advice"},
+        {"the advice names a recovery when a host is lost before a new disk has its vote",
+         "machines-split; discard c-voters-3 & wait 0.5 & lose-host c-voters-4; follow-advice"},
+        {"the advice gives up a disk that has failed for good",
+         "hosts-dual; break-disk c-dual-1; follow-advice"},
+        {"the advice leads off a machine that no pod fits on",
+         "pods-dual; crowd-out c-dual-1; restart c-dual-1; follow-advice"},
+        {"the advice takes back a request that fits no machine",
+         "pods-dual; " MEMORY("1Gi") "; expect-recovery; crowd-out; " MEMORY(
+                 "30Gi") "; follow-advice"},
+        {"the advice takes back a node that a fixed quota refuses",
+         QUOTA("3Gi") "set KafkaNodePool/dual spec.replicas=4; follow-advice"},
+        {"the advice restarts all pods under a fixed quota that fits only their new requests",
+         QUOTA("3Gi")
+                 MEMORY("512Mi") "; expect-recovery; fixed-quota 1536Mi; restart; follow-advice"},
+        {"applications notice nothing when the deletion of their users is declined",
+         "pods-dual; applications; watch; " SLIP_DELETE_USERS "; refuse DeleteInCluster"},
+        {"applications notice nothing when a restored state is declined",
+         "hosts-dual; applications; backup; set Kafka/c "
+         "spec.kafka.config[\"log.retention.ms\"]=9592000000; "
+         "watch; restore; refuse RestoreDiffers"},
+        {"an old state that has a deleted user can be declined",
+         "hosts-dual; go-back; refuse RestoreDiffers"},
+        {"a recreated cluster whose pods are refused pages",
+         "pods-zookeeper; delete Kafka/c; daemon; quota; set Kafka/c; wait 370"},
 };
 
 typedef struct Result {

@@ -6,7 +6,7 @@
  *      MILLRACE_SLIPS=list            prints it
  *      MILLRACE_SLIPS=-               plays the lines of the standard input
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
- *      MILLRACE_SLIPS_DOUBT=kill,back follows every step with these experiments of doubts.c
+ *      MILLRACE_SLIPS_DOUBT=kill,page follows every step with these experiments of doubts.c
  *      MILLRACE_PROFILE=large         plays them only in that profile; or "small"
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
 

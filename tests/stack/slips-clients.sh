@@ -19,7 +19,7 @@ newcomers() { # BOOTSTRAP
 clients_start() {
         gcc -std=gnu11 -O2 -o "$scratch/counter" "$stack/counter.c" -lrdkafka && find_bootstrap || return
         in_background bash -c "$(declare -f newcomers); newcomers $bootstrap" >>"$scratch/newcomers" 2>/dev/null
-        (watch_verdict >>"$scratch/verdicts" 2>/dev/null </dev/null & echo $! >>"$scratch/clients")
+        (for watch in watch_verdict watch_alerts; do "$watch" >>"$scratch/verdicts" 2>/dev/null </dev/null & echo $! >>"$scratch/clients"; done)
         # On a host, brokers that a slip adds have later ports, and a client may find those, too.
         ! on_hosts || bootstrap=$(seq -s, -f h1:%g 9092 10 9162)
         in_background "$scratch/counter" "$bootstrap" "${topics[@]}" >"$scratch/counted" 2>/dev/null

@@ -50,4 +50,16 @@ watch_verdict() {
         done
 }
 
-verdict_was_true() { ! grep -x Healthy "$scratch/verdicts"; }
+# Records the metrics each minute while new clients fail. Prints the critical alerts of the first six minutes, or "unpaged".
+# No step stops the cluster for so long, or locks these clients out.
+watch_alerts() {
+        local minute=0
+        while sleep 3; do
+                [ "$(failing_seconds)" != 0 ] || { minute=0 && : >"$scratch/scrapes" && continue; }
+                [ "$minute" -le 6 ] && [ "$(failing_seconds)" -ge $((minute * 60)) ] || continue
+                { echo "# SCRAPE $(date +%s)" && metrics; } >>"$scratch/scrapes"
+                [ $((minute++)) != 6 ] || /usr/bin/python3 "$stack/../sim/world/alerts.py" critical <"$scratch/scrapes" | grep . || echo unpaged
+        done
+}
+
+verdict_was_true() { ! grep -x -e Healthy -e unpaged "$scratch/verdicts"; }

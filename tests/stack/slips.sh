@@ -115,7 +115,7 @@ step() { # NUMBER STEP
         fi
         applications_check "$1"
         [ ! -s "$scratch/verdicts" ] || note "while clients failed, the verdict was $(uniq "$scratch/verdicts" | xargs)"
-        check "step $1: the verdict was not Healthy after new clients had failed for a minute" verdict_was_true
+        check "step $1: the verdict was not Healthy after new clients had failed for a minute, and six minutes paged" verdict_was_true
         check "step $1: the nodes restarted one at a time" restarted_in_turns
         for ((i = 0; i < ${#afterwards[@]} && tests_failed == failed_before; i += 2)); do
                 "${afterwards[@]:i:2}"

@@ -48,7 +48,7 @@ static char *subject_of(const char *text, const char *end) {
         return mr_strndup(start, strcspn(start, " ',;:/\n"));
 }
 
-static char *advice_of_commands(const char *text, const MrTree *taken) {
+static char *advice_of_commands(const char *text, const MrTree *taken, bool declines) {
         for (size_t i = 0; i < MR_ELEMENTS(commands); i++)
                 for (const char *at = text; (at = strstr(at, commands[i].command));) {
                         at += strlen(commands[i].command);
@@ -57,6 +57,8 @@ static char *advice_of_commands(const char *text, const MrTree *taken) {
                                                     "%s%s%s", commands[i].step,
                                                     mr_ends_with(commands[i].step, "/") ? "" : " ",
                                                     subject);
+                        if (declines && mr_starts_with(step, "approve "))
+                                memcpy(step, "decline", strlen("decline"));
                         if (!mr_tree_get(taken, step))
                                 return TAKE(step);
                 }
@@ -147,18 +149,109 @@ static char *advice_of_pool(const char *text, const MrTree *taken) {
         return mr_tree_get(taken, step) ? NULL : TAKE(step);
 }
 
+/* --- faults that never end */
+
+/* Such advice has a condition, and the user follows it only for what is really lost. A pattern may
+ * have "%s" for that node or host. The harmless ones come first. */
+static const struct {
+        const char *fault, *pattern, *step;
+} ways_out[] = {
+        {"room", "if you cannot, .*lower the pods' resources", "halve-requests"},
+        {"room", "cannot be raised, 'millctl stop kafka NAME'.*'millctl start", "stop-and-start"},
+        {"machine", "never run it again, .* statefulset %s strimzi.io/delete-pod-and-pvc=true",
+         "annotate"},
+        {"host", "lost host [a-z ]*'millctl host replace'", "replace-host"},
+        {"disk", "damaged one [a-z ]*'millctl delete-data'", "discard"},
+};
+
+static bool says_of(const char *text, const char *pattern, const char *subject) {
+        const char *place = strstr(pattern, "%s");
+        _cleanup_free_ char *own =
+                place ? mr_strf("%.*s%s%s", (int) (place - pattern), pattern, subject, place + 2)
+                      : NULL;
+        regmatch_t matches[6];
+
+        return search(text, own ?: pattern, matches);
+}
+
+char *advice_for_good(const char *text, const MrTree *taken, const Slip *slip) {
+        char *back = mr_tree_get(slip->lasting, "room")
+                             ? advice_of_way_back(text, "if you cannot, take the change back",
+                                                  taken, mr_tree_size(slip->edits))
+                             : NULL;
+
+        for (size_t i = 0; !back && i < MR_ELEMENTS(ways_out); i++)
+                TREE_EACH_IN (subject, slip->lasting, ways_out[i].fault) {
+                        _cleanup_free_ char *step =
+                                mr_strf("%s %s", ways_out[i].step, mr_tree_string(subject));
+                        if (!mr_tree_get(taken, step) &&
+                            says_of(text, ways_out[i].pattern, mr_tree_string(subject)))
+                                return TAKE(step);
+                }
+        return back;
+}
+
+/* --- declining */
+
+/* The words with which `millctl explain` sends the user to the documents. */
+#define EDIT                                                                                       \
+        "[Tt]ake the change back|put its pool back|Apply (the present|a) spec|Check "              \
+        "(replicas|the "                                                                           \
+        "storage) in the spec|[Ww]rite .* into (the resource|spec)|raise replicas"
+#define DELETE_AGAIN "delete its resource again|Delete a user only if you had deleted it"
+
+/* \1 is an option of a topic, and \2 the value that Kafka has. */
+#define PRESENT_VALUE "\\(([a-z.]+): (not set|[0-9]+) → .*put Kafka's values in the spec"
+
+static char *step_of_present_value(const char *key, const char *loss) {
+        regmatch_t matches[6];
+
+        if (!search(loss, PRESENT_VALUE, matches))
+                return NULL;
+        _cleanup_free_ char *option = text_of(loss, matches[1]), *value = text_of(loss, matches[2]);
+        return mr_streq(value, "not set")
+                       ? mr_strf("set %s spec.config[\"%s\"]", key, option)
+                       : mr_strf("set %s spec.config[\"%s\"]=%s", key, option, value);
+}
+
+char *advice_to_decline(const char *text, const MrTree *approval, const MrTree *taken,
+                        const Slip *slip) {
+        const char *key = mr_tree_get_string(approval, "resource");
+        _cleanup_free_ char *step =
+                step_of_present_value(key, mr_tree_get_string(approval, "loss"));
+        regmatch_t matches[6];
+
+        /* The simulated user does not know the password that Kafka has. */
+        if (strstr(mr_tree_get_string(approval, "loss"), "spec.authentication.password"))
+                return NULL;
+        if (step)
+                return mr_tree_get(taken, step) ? NULL : TAKE(step);
+        if (!mr_tree_get(slip->documents, key) && search(text, DELETE_AGAIN, matches))
+                step = mr_strf("delete %s", key);
+        else if (strstr(text, "annotate the resource with millrace.io/confirm-deletion=false"))
+                step = mr_strf("keep %s", key);
+        else if (strstr(text, "millctl withdraw NODE"))
+                step = mr_strf("withdraw %s", mr_tree_get_string(approval, "subject"));
+        else if (search(text, EDIT, matches) && mr_tree_size(taken) <= mr_tree_size(slip->edits))
+                step = mr_strf("put-back %zu", mr_tree_size(slip->edits) - mr_tree_size(taken));
+        return step && !mr_tree_get(taken, step) ? TAKE(step) : NULL;
+}
+
 /* --- the whole */
 
-char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits) {
+char *advice_next(const char *text, const char *warnings, const MrTree *taken, const Slip *slip) {
         _cleanup_free_ char *all = mr_strf("%s%s", text, warnings);
+        const size_t n_edits = mr_tree_size(slip->edits);
         char *step = advice_of_settings(text, taken);
 
         step = step ?: advice_of_way_back(text, WAY_BACK, taken, n_edits);
-        step = step ?: advice_of_commands(all, taken);
+        step = step ?: advice_of_commands(all, taken, slip->declines);
         step = step ?: advice_of_way_back(text, FIELD, taken, n_edits);
         return step ?: advice_of_pool(text, taken);
 }
 
-bool advice_is_beyond_model(const char *text) {
-        return strstr(text, "millctl recover-quorum") || strstr(text, "systemctl status");
+/* A look at a unit ends no fault that lasts. */
+bool advice_is_beyond_model(const char *text, const Slip *slip) {
+        return strstr(text, "millctl recover-quorum") ||
+               (!slip->lasting && strstr(text, "systemctl status"));
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/commits/commits.h"
 #include "sim/world/machines.h"
 #include "sim/world/messages/origins.h"
 #include "sim/world/messages/private.h"
@@ -272,6 +273,9 @@ Slip slip_set_up_with_past(const SlipCluster *cluster, uint64_t seed) {
 }
 
 void slip_done(Slip *slip) {
+        oracle_free(slip->oracle);
+        mr_tree_free(slip->lasting);
+        mr_tree_free(slip->declined);
         slip_state_free(slip->snapshot);
         slip_state_free(slip->earlier);
         store_free(slip->backup);

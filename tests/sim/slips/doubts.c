@@ -1,15 +1,19 @@
-/* Two invariants that take an experiment. Each runs in a copy of the process, so the slip goes on
+/* Invariants that take an experiment. Each runs in a copy of the process, so the slip goes on
  * as if nothing had happened.
  *
  * It comes back: a node that serves starts again without the daemon, unless the status has said
  * that it cannot.
  *
  * Going back destroys nothing: an earlier state costs no message, and revives no user. ledger.c and
- * users.c judge that. */
+ * users.c judge that.
+ *
+ * Each approval can be declined, which declines.c judges. And an outage of all clients lasts until
+ * pages.c has seen whether it pages. */
 
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/commits/commits.h"
 #include "sim/world/messages/objects.h"
 #include "sim/world/ports.h"
 #include "slips.h"
@@ -17,6 +21,7 @@
 /* One step in so many is followed by each experiment, and by a copy of the state. */
 #define STEPS_PER_KILL 4
 #define STEPS_PER_RESTORE 16
+#define OUTAGES_PER_PAGE 8
 #define STEPS_PER_COPY 6
 /* A platform need not report what changes under a running node, so this includes a resync. */
 #define NOTICE_SEC 40
@@ -26,6 +31,7 @@ typedef struct Experiment {
         void (*run)(Slip *slip, const struct Experiment *experiment);
         const char *node;
         bool deletes_pod, waits;
+        const char *name; /* for the violation of another invariant; may be NULL */
 } Experiment;
 
 /* --- in the copy */
@@ -120,12 +126,33 @@ static void try_going_back(Slip *slip, const Experiment *experiment _unused_) {
         (void) sim_kafka_calm(slip->sim, SLIP_LAST_CALM_SEC, RETURN_SEC);
 }
 
+static void go_on(Slip *slip) {
+        SimKafka *kafka = slip->sim->kafka;
+
+        start_daemon(slip);
+        kafka->checks_service = kafka->checks_truth = true;
+        kafka->served_usec = slip->sim->now;
+        (void) slip_calm(slip->sim, false);
+}
+
+static void try_declining(Slip *slip, const Experiment *experiment _unused_) {
+        go_on(slip);
+        slip_decline(slip);
+}
+
+static void try_outage(Slip *slip, const Experiment *experiment _unused_) {
+        go_on(slip);
+        while (!slip->sim->violation && sim_outage_is_unjudged(slip->sim))
+                sim_run(slip->sim, SIM_SEC);
+}
+
 /* It writes its violation, if any, then a zero and its events. */
 static _Noreturn void run_copy(Slip *slip, const Experiment *experiment, int fd) {
         Sim *sim = slip->sim;
 
         mr_buf_clear(&sim->trace);
         sim->kafka->checks_service = sim->kafka->checks_truth = sim->checks_trust = false;
+        slip->oracle = oracle_free(slip->oracle);
         slip_swap_memo(slip);
         sim_stop(sim);
         experiment->run(slip, experiment);
@@ -163,20 +190,22 @@ static bool holds(Slip *slip, Experiment experiment, bool is_last) {
                 sim_note(slip->sim, "=== in a copy of the world\n%s",
                          out.data + strlen(out.data) + 1);
                 sim_violated(slip->sim, "%s%s",
-                             experiment.node || mr_starts_with(out.data, "Going") ? ""
-                                                                                  : "Going back: ",
+                             experiment.name && !mr_starts_with(out.data, experiment.name)
+                                     ? experiment.name
+                                     : "",
                              out.data);
         }
         return out.size == 0;
 }
 
-/* A quota that admits no pod is the test's own doing, and leaves the container its restarts. Few
- * nodes need the daemon to notice something first, so the first try saves that time. */
+/* A quota or a machine that admits no pod is the test's own doing, and leaves the container its
+ * restarts. Few nodes need the daemon to notice something first, so the first try saves that time.
+ */
 static void check_return(Slip *slip, const char *node, bool deletes_pod) {
         const SimKafka *kafka = slip->sim->kafka;
         Experiment experiment = {try_return, node,
                                  deletes_pod && kafka->kubernetes &&
-                                         !has_neighbour(kafka, node, "quota")};
+                                         !has_neighbour(kafka, node, "quota") && !slip->lasting};
 
         if (holds(slip, experiment, false))
                 return;
@@ -218,6 +247,16 @@ static bool old_pods_decide_retention(const SimKafka *kafka) {
         return kafka->kubernetes && !mr_tree_get(options, "log.retention.ms");
 }
 
+bool slip_has_new_approval(Slip *slip) {
+        _cleanup_(mr_tree_freep) MrTree *open = slip_open_approvals(slip);
+        const size_t n = mr_tree_size(slip->declined);
+
+        slip->declined = slip->declined ?: mr_tree_new_map();
+        for (size_t i = 0; i < mr_tree_size(open); i++)
+                mr_tree_set_bool(slip->declined, mr_tree_key(open, i), true);
+        return mr_tree_size(slip->declined) > n;
+}
+
 void slip_doubt(Slip *slip) {
         if (!slip->line)
                 return;
@@ -227,7 +266,11 @@ void slip_doubt(Slip *slip) {
         if (node && is_due(slip, "kill", STEPS_PER_KILL))
                 check_return(slip, node, draw(slip, "pod", 2) == 0);
         if (is_due(slip, "back", STEPS_PER_RESTORE) && !old_pods_decide_retention(slip->sim->kafka))
-                (void) holds(slip, (Experiment){try_going_back}, true);
+                (void) holds(slip, (Experiment){try_going_back, .name = "Going back: "}, true);
+        if (!slip->declines && !slip->sim->violation && slip_has_new_approval(slip))
+                (void) holds(slip, (Experiment){try_declining, .name = "Declining: "}, true);
+        if (sim_outage_is_unjudged(slip->sim) && is_due(slip, "page", OUTAGES_PER_PAGE))
+                (void) holds(slip, (Experiment){try_outage}, true);
         if (draw(slip, "copy", STEPS_PER_COPY) == 0)
                 slip_state_take(slip->sim, &slip->earlier);
 }

@@ -84,7 +84,10 @@ static void stop_daemon(Slip *slip, const char *seconds, char *rest _unused_) {
 }
 
 static void heal(Slip *slip, const char *node, char *rest _unused_) {
-        sim_kafka_heal(slip->sim, node);
+        if (node)
+                return sim_kafka_heal(slip->sim, node);
+        SIM_EACH (process, slip->sim->kafka->processes)
+                sim_kafka_heal(slip->sim, process->name);
 }
 
 static void make_stale(Slip *slip, const char *node, char *rest _unused_) {
@@ -233,7 +236,7 @@ const SlipStep slip_faults[] = {
         {"down", down},       /* NODE: it stops, and cannot start */
         {"kill", kill_node},  /* NODE: the same without a clean shutdown */
         {"crash", crash},     /* NODE: it is killed, and returns when its session is over */
-        {"heal", heal},       /* NODE */
+        {"heal", heal},       /* NODE, or without one all nodes */
         {"wipe", wipe},       /* NODE: it is killed, and its disks lose their data */
         {"unmount", unmount}, /* NODE: on hosts, it stops and lacks its disks until healed */
         {"expect-majority", expect_majority}, /* the cluster serves although a node is down */

@@ -80,19 +80,12 @@ static void old_names(Slip *slip, const char *first _unused_, char *rest _unused
         }
 }
 
-/* The daemon has no standby here, so its host stays. */
 static void replace(Slip *slip, const char *node, char *rest _unused_) {
         Sim *sim = slip->sim;
-        SimMachine *machine = sim_home_of(sim, node);
+        SimMachine *machine = slip_lose_host(sim, node);
 
-        if (machine->index == 0)
+        if (!machine)
                 return;
-        sim->is_fault = true;
-        sim_machine_power(sim, machine, false);
-        sim->is_fault = false;
-        SIM_EACH (disk, sim->kafka->disks)
-                if (!disk->is_gone && sim_home_of(sim, disk->name) == machine)
-                        sim_kafka_wipe(sim, disk);
         sim_run(sim, 30 * SIM_SEC);
         (void) sim_machine_replace(sim, machine);
 }

@@ -3,10 +3,13 @@
 
 #include <string.h>
 
+#include "sim/world/millctl.h"
 #include "slips.h"
 
 #define ADVICE_MAX 12
 #define LOOK_SEC 10
+/* The user gives nothing up before that. */
+#define HOPE_SEC 60
 
 static const char *text_at(const MrTree *tree, const char *path) {
         return mr_tree_string(mr_tree_find(tree, path, false));
@@ -64,6 +67,29 @@ static char *read_state(const Slip *slip) {
         return mr_buf_take(&text);
 }
 
+void slip_explain(Sim *sim, const char *reason, MrBuf *out) {
+        _cleanup_free_ char *line = mr_strf("explain %s", reason);
+        _cleanup_buf_ MrBuf text = {};
+
+        (void) sim_millctl(sim, NULL, line, &text);
+        for (const char *at = mr_buf_text(&text); *at; at++)
+                mr_buf_putc(out, *at == '\n' ? ' ' : *at);
+        mr_buf_putc(out, '\n');
+}
+
+/* The user also looks up the verdict and the warnings. */
+static char *advice_with_explanations(const Slip *slip, const char *text, const MrTree *taken) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf all = {};
+
+        mr_buf_puts(&all, text);
+        slip_explain(slip->sim, text_at(status, "verdict.state") ?: "", &all);
+        TREE_EACH_IN (condition, status, "conditions")
+                if (mr_streq(text_at(condition, "type"), "Warning"))
+                        slip_explain(slip->sim, text_at(condition, "reason"), &all);
+        return advice_for_good(mr_buf_text(&all), taken, slip);
+}
+
 static char *advice_of(const Slip *slip, const char *text, const MrTree *taken) {
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, "Kafka", "c");
         _cleanup_buf_ MrBuf warnings = {};
@@ -71,7 +97,15 @@ static char *advice_of(const Slip *slip, const char *text, const MrTree *taken) 
         TREE_EACH_IN (condition, status, "conditions")
                 if (mr_streq(text_at(condition, "type"), "Warning"))
                         add_line(&warnings, text_at(condition, "message"));
-        return advice_next(text, mr_buf_text(&warnings), taken, mr_tree_size(slip->edits));
+        return advice_next(text, mr_buf_text(&warnings), taken, slip);
+}
+
+static void check_harm(Sim *sim, const char *step) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+
+        if (mr_starts_with(step, "delete-pod ") &&
+            mr_tree_element(mr_tree_get(status, "conditions"), "reason", "CannotStart"))
+                sim_violated(sim, "Progress: the advice is to %s, which would not return", step);
 }
 
 void slip_check_progress(Slip *slip) {
@@ -81,7 +115,9 @@ void slip_check_progress(Slip *slip) {
         for (int waited = 0; !sim->violation && sim_is_stored(sim, "Kafka", "c");) {
                 _cleanup_free_ char *text = read_state(slip),
                                     *step = text ? advice_of(slip, text, taken) : NULL;
-                if (!text || (!step && advice_is_beyond_model(text)))
+                if (text && !step && slip->lasting && waited > 0 && waited % HOPE_SEC == 0)
+                        step = advice_with_explanations(slip, text, taken);
+                if (!text || (!step && advice_is_beyond_model(text, slip)))
                         return;
                 if (step && mr_tree_size(taken) < ADVICE_MAX) {
                         mr_tree_set_bool(taken, step, true);
@@ -89,6 +125,7 @@ void slip_check_progress(Slip *slip) {
                         if (mr_starts_with(step, "put-back"))
                                 mr_tree_remove(taken, "finish c");
                         sim_note(sim, "the user reads: %s", text);
+                        check_harm(sim, step);
                         slip_step(slip, step);
                         (void) slip_calm(sim, true);
                         waited = 0;

@@ -39,6 +39,7 @@ static int play(Slip *slip, const char *text, SlipOptions options) {
         sim->kafka->served_usec = sim->now;
         sim->kafka->checks_service = sim->kafka->checks_truth = true;
         slip->line = text;
+        (void) slip_has_new_approval(slip);
         slip_play(slip, strchr(text, ';') + 1);
         if (mr_ends_with(text, "; revert"))
                 slip_check_progress(slip);

@@ -43,11 +43,15 @@ typedef struct Slip {
         Store *backup;         /* may be NULL */
         CertificateMemo *memo; /* of the daemon before a fork; may be NULL */
         SlipState *snapshot;   /* may be NULL */
+        MrTree *lasting;       /* fault → what it has hit for good; see lasting.c. May be NULL */
+        bool declines;         /* the user gives no approval */
+        struct Oracle *oracle; /* tries the applications; may be NULL */
         /* For doubts.c: */
         const char *line;     /* NULL: no experiments */
         size_t n_steps;       /* that have settled */
         bool has_lost_inputs; /* the user has deleted them */
         SlipState *earlier;   /* may be NULL */
+        MrTree *declined;     /* the tokens that an experiment has declined; may be NULL */
 } Slip;
 
 /* `first` is the first word after the name. Both may be NULL. */
@@ -59,7 +63,7 @@ typedef struct SlipStep {
 /* Each ends with a step without a name. */
 extern const SlipStep slip_clocks[], slip_faults[], slip_commands[], slip_inputs[], slip_issuers[],
         slip_names[], slip_sizes[], slip_stops[];
-extern const SlipStep slip_doubts[], slip_past[], slip_ports[];
+extern const SlipStep slip_declines[], slip_doubts[], slip_lasting[], slip_past[], slip_ports[];
 
 /* clusters.c. The caller frees the documents. */
 const SlipCluster *slip_cluster(const char *name); /* NULL: there is none */
@@ -92,8 +96,14 @@ void slip_play(Slip *slip, const char *steps);
 /* advice.c. `text` is what the user reads. A line about another resource than the Kafka begins with
  * its "KIND/NAME: ". Returns the first step that it advises and the map `taken` lacks, or NULL.
  * Even a cluster that is well has warnings, so only their commands count. */
-char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits);
-bool advice_is_beyond_model(const char *text); /* it names a tool that is not simulated */
+char *advice_next(const char *text, const char *warnings, const MrTree *taken, const Slip *slip);
+/* The same for the faults that never end. */
+char *advice_for_good(const char *text, const MrTree *taken, const Slip *slip);
+/* The same for what `millctl explain` says about an entry of slip_open_approvals(). */
+char *advice_to_decline(const char *text, const MrTree *approval, const MrTree *taken,
+                        const Slip *slip);
+/* Whether it names a tool that is not simulated, and that can help. */
+bool advice_is_beyond_model(const char *text, const Slip *slip);
 
 /* past.c. The daemon must be stopped while a state is put back. */
 void slip_copy_store(const Store *from, Store *to);
@@ -101,15 +111,28 @@ void slip_state_take(const Sim *sim, SlipState **state); /* replaces it */
 void slip_state_put_back(Sim *sim, const SlipState *state);
 SlipState *slip_state_free(SlipState *state);
 
+/* lasting.c. Returns the node's host, or NULL if that is spared. */
+SimMachine *slip_lose_host(Sim *sim, const char *node);
+
+/* declines.c. The users of the step "applications". */
+#define SLIP_DELETE_USERS                                                                          \
+        "delete KafkaUser/ann & delete KafkaUser/bob & delete KafkaUser/cat & "                    \
+        "delete KafkaUser/dan & delete KafkaUser/eve"
+/* Token → the entry of status.approvals, with its "resource" as KIND/NAME. Free it. */
+MrTree *slip_open_approvals(const Slip *slip);
+void slip_decline(Slip *slip);
+
 /* doubts.c. Call it when a step has settled. */
 void slip_doubt(Slip *slip);
+bool slip_has_new_approval(Slip *slip); /* since the last call */
 
 /* patience.c. The times depend on the profile. */
 int slip_patience_sec(const Sim *sim);
 bool slip_calm(Sim *sim, bool is_last); /* after a step; false: the world is still busy */
 
 /* progress.c */
-bool slip_is_ready(const MrTree *status); /* as `millctl wait` reads it */
+void slip_explain(Sim *sim, const char *reason, MrBuf *out); /* appends one line */
+bool slip_is_ready(const MrTree *status);                    /* as `millctl wait` reads it */
 /* A step: topics and dynamic options arrive, whatever else is stuck. */
 void slip_expect_applied(Slip *slip, const char *first, char *rest);
 /* A step: the cause of a fault is gone, and the cluster settles without the user's help. */

@@ -237,8 +237,9 @@ static void run_step(Slip *slip, const SlipStep *row, bool is_request, const cha
 
 void slip_step(Slip *slip, char *step) {
         static const SlipStep *const tables[] = {
-                own_steps,  slip_clocks, slip_faults, slip_commands, slip_inputs, slip_issuers,
-                slip_names, slip_ports,  slip_sizes,  slip_stops,    slip_past,   slip_doubts};
+                own_steps,    slip_clocks, slip_faults,  slip_commands, slip_inputs,
+                slip_issuers, slip_names,  slip_ports,   slip_sizes,    slip_stops,
+                slip_past,    slip_doubts, slip_lasting, slip_declines};
 
         sim_note(slip->sim, "=== %s", step);
 
@@ -246,11 +247,11 @@ void slip_step(Slip *slip, char *step) {
         for (size_t i = 0; i < MR_ELEMENTS(tables); i++)
                 for (const SlipStep *row = tables[i]; row->name; row++)
                         if (mr_streq(row->name, name))
-                                return run_step(slip, row,
-                                                tables[i] != slip_faults &&
-                                                        tables[i] != slip_sizes &&
-                                                        row->run != pass_time,
-                                                first, step);
+                                return run_step(
+                                        slip, row,
+                                        tables[i] != slip_faults && tables[i] != slip_sizes &&
+                                                tables[i] != slip_lasting && row->run != pass_time,
+                                        first, step);
         sim_violated(slip->sim, "there is no step \"%s\"", name);
 }
 

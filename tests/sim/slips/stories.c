@@ -32,6 +32,7 @@ enum {
 #define SAFE SLIP_SAFE_DRAIN "; "
 #define EVICT_ALL "evict $A & evict $B & evict $C"
 #define FREE_PORTS "; expect-port-named; free-ports"
+#define PAUSE "set Kafka/c metadata.annotations[\"strimzi.io/pause-reconciliation\"]=\"true\""
 #define APPROVE "approve Kafka/c"
 #define STOP "stop kafka c --timeout 1h"
 #define START "start kafka c"
@@ -46,6 +47,16 @@ enum {
 /* Certificates last 365 days. They are due after 335, and overdue after 350. */
 #define OUTLAST "days 340; days 12; days 15"
 #define BY_HOST(steps) "issuer names-hosts; use-issuer; " steps "; follow-advice"
+#define FOR_GOOD(steps) steps "; follow-advice"
+#define MEMORY(size) "$P.resources={\"requests\":{\"memory\":\"" size "\"}}"
+/* Each of three brokers has 1Gi. */
+#define QUOTA(size, steps) FOR_GOOD(MEMORY("1Gi") "; expect-recovery; fixed-quota " size "; " steps)
+#define WATCHED(steps) "applications; watch; " steps
+#define DELETE_TOPICS                                                                              \
+        "delete KafkaTopic/orders & delete KafkaTopic/pairs & delete KafkaTopic/single & "         \
+        "delete KafkaTopic/fourth & delete KafkaTopic/fifth"
+#define RETENTION(ms) "set KafkaTopic/orders spec.config[\"retention.ms\"]=" ms
+#define UNMANAGE "set KafkaTopic/orders metadata.annotations[\"strimzi.io/managed\"]=\"false\""
 
 /* $A is the node, and $B and $C are its peers. $R is a request that stops $A. $S sets the number of
  * brokers, $P.FIELD sets another of their fields, and $D deletes the cluster. */
@@ -272,6 +283,59 @@ static const struct {
         /* Slow brokers */
         {OWN | ONCE, CLOSED " & " ROLL "; lag $B 60 & expect-no-stop $B 90"},
         {MACHINES | ONCE, "drain $B & wait 20 & kill $A & expect-outage"},
+        /* Faults that never end */
+        {MACHINES, FOR_GOOD("lose-host $A")},
+        {MACHINES, FOR_GOOD("lose-host $B; $R; heal")},
+        {MACHINES, FOR_GOOD("$R & wait 0.5 & lose-host $A; heal")},
+        {MACHINES, FOR_GOOD("$R & wait 0.5 & lose-host $B; heal")},
+        {MACHINES, FOR_GOOD("lose-host $A; daemon; follow-advice; lose-host $B")},
+        {MACHINES | ONCE, FOR_GOOD("$S=4; lose-host $B; $S=3")},
+        {MACHINES, FOR_GOOD("stop-cluster; lose-host $A; start-cluster")},
+        {OWN, FOR_GOOD("break-disk $A")},
+        {NATIVE, FOR_GOOD("break-disk $B; $R; heal")},
+        {NATIVE, FOR_GOOD("$R & wait 0.5 & break-disk $A; heal")},
+        {PODS, FOR_GOOD("crowd-out $A; $R")},
+        {PODS, FOR_GOOD("crowd-out $B; delete-pod $B-0; $R")},
+        {PODS, FOR_GOOD(SAFE "crowd-out $A; evict $A; evict $B") "; expect-evicted"},
+        {PODS | ONCE, FOR_GOOD(MEMORY("1Gi") "; expect-recovery; crowd-out; " MEMORY("30Gi"))},
+        {PODS | ONCE, QUOTA("3Gi", "$R")},
+        {PODS | ONCE, QUOTA("3Gi", "$S=4")},
+        {PODS | ONCE, QUOTA("3Gi", MEMORY("2Gi"))},
+        {PODS | ONCE, QUOTA("4Gi", MEMORY("2Gi"))},
+        {PODS | ONCE, "kubernetes 32; " QUOTA("4Gi", MEMORY("2Gi"))},
+        {PODS | ONCE, QUOTA("2560Mi", "$R")},
+        {PODS | ONCE, QUOTA("2560Mi", "delete-pod $B-0")},
+        {PODS | ONCE, QUOTA("3Gi", MEMORY("512Mi") "; expect-recovery; fixed-quota 1536Mi; $R")},
+        {PODS | ONCE,
+         QUOTA("3Gi", MEMORY("512Mi") "; expect-recovery; fixed-quota 1536Mi; delete-pod $B-0")},
+        /* The user declines, and applications notice nothing. */
+        {NATIVE | USUAL | ONCE, WATCHED(SLIP_DELETE_USERS "; refuse DeleteInCluster")},
+        {NATIVE | USUAL | ONCE,
+         WATCHED(SLIP_DELETE_USERS "; daemon; refuse DeleteInCluster; daemon; restart")},
+        {NATIVE | USUAL | ONCE, WATCHED(DELETE_TOPICS "; refuse DeleteInCluster")},
+        {NATIVE | USUAL | ONCE,
+         WATCHED(DELETE_TOPICS " & " SLIP_DELETE_USERS "; refuse DeleteInCluster")},
+        {NATIVE | USUAL | ONCE, WATCHED("discard $A; refuse LoseMessages")},
+        {NATIVE | USUAL | ONCE, WATCHED(UNMANAGE "; delete KafkaTopic/orders; " RETENTION(
+                                        "3600000") "; refuse FirstSync")},
+        {NATIVE | USUAL | HOSTS | ONCE,
+         WATCHED("snapshot; $S=4; create-topic fresh 1; go-back; refuse EmptyBroker")},
+        {NATIVE | USUAL | PODS | ONCE,
+         "applications; snapshot; " RETENTION(
+                 "9592000000") "; watch; go-back; refuse KafkaDiffers"},
+        {NATIVE | USUAL | HOSTS | ONCE,
+         "applications; backup; " LONGER "; watch; restore; refuse RestoreDiffers"},
+        {ADOPTING | ONCE, "decline"},
+        /* All clients fail. */
+        {0, "down $A; down $B; down $C; wait 370"},
+        {0, "freeze $A & freeze $B & freeze $C; wait 370"},
+        {OWN | ONCE, PAUSE "; kill $A & kill $B & kill $C; wait 370"},
+        {OWN | ONCE, "hold $A & hold $B & hold $C; down $A & down $B & down $C; wait 370"},
+        {OWN | ONCE, "stop-cluster; down $A & down $B & down $C; start-cluster; wait 370"},
+        {OWN | ONCE, ROLL " & wait 0.5 & kill $A & kill $B & kill $C; wait 370"},
+        {OWN | ONCE, "go-back; kill $A & kill $B & kill $C; wait 370"},
+        {PODS | ONCE, "quota; delete-pod $A-0 & delete-pod $B-0 & delete-pod $C-0; wait 370"},
+        {PODS | ONCE, "delete Kafka/c; daemon; quota; set Kafka/c; wait 370"},
         /* Adoptions */
         {ADOPTING, "finish; $R"},
         {ADOPTING, "finish & wait 0.5 & $R"},

@@ -1,4 +1,7 @@
-"""Reads the scrapes of alerts.c, and prints each shipped alert above the severity "info" that fires on them."""
+"""Reads the scrapes of alerts.c, and prints each shipped alert that fires on them.
+
+The arguments are the severities. The default is those above "info".
+"""
 
 import json
 import re
@@ -35,7 +38,8 @@ def evaluate(rules, test):
 def main():
     scrapes = sys.stdin.read().split("# SCRAPE ")[1:]
     groups = yaml.safe_load((ROOT / "packaging/kubernetes/monitoring/rules.yaml").read_text())["spec"]["groups"]
-    rules = [rule for group in groups for rule in group["rules"] if rule.get("labels", {}).get("severity") != "info"]
+    severities = sys.argv[1:] or ["warning", "critical"]
+    rules = [rule for group in groups for rule in group["rules"] if rule["labels"]["severity"] in severities]
     # The simulated user makes no backups.
     rules = [rule for rule in rules if rule.get("alert") != "MillraceBackupOld"]
     # promtool prints a result only if it is unexpected. So the test expects none.

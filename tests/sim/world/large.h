@@ -40,3 +40,6 @@ void sim_alerts_begin(Sim *sim);
 /* The shipped alerts that would have paged somebody since then, a line each. The caller frees it.
  */
 char *sim_alerts_fired(Sim *sim);
+/* The same for scrapes of the caller, which are a minute apart. `severity` may be NULL. */
+void sim_alerts_scrape(Sim *sim, MrBuf *scrapes);
+char *sim_alerts_of(Sim *sim, const MrBuf *scrapes, const char *severity);

@@ -25,6 +25,7 @@ struct KafkaClient {
         Sim *daemon;
         MrTree *addresses, *unseen;
         KafkaCall *calls;
+        bool is_of_millctl;
 };
 
 int kafka_client_new(sd_event *event, const KafkaClientArgs *args, KafkaClient **ret,
@@ -34,6 +35,7 @@ int kafka_client_new(sd_event *event, const KafkaClientArgs *args, KafkaClient *
         *client = (KafkaClient){
                 1, sim_now->peer && event == sim_now->peer->event ? sim_now->peer : sim_now,
                 mr_tree_new_list(), mr_tree_new_map()};
+        client->is_of_millctl = event != client->daemon->event;
         for (size_t i = 0; i < args->n_addresses; i++) {
                 const KafkaAddress *address = &args->addresses[i];
                 _cleanup_free_ char *text =
@@ -198,6 +200,12 @@ static KafkaCall *add_call(KafkaClient *client, KafkaCall call) {
 KafkaCall *kafka_client_call(KafkaClient *client, const KafkaRequest *request) {
         KafkaCall *call = add_call(client, (KafkaCall){.request = *request});
 
+        /* millctl would block in a loop of its own, in which the world stands still. */
+        if (client->is_of_millctl) {
+                (void) answer(sim_now, call);
+                reply(sim_now, call);
+                return NULL;
+        }
         sim_at(sim_now, 2 * SIM_MSEC, arrive, call);
         return call;
 }

@@ -106,14 +106,38 @@ static const char *obstacle_of(const SimKafka *kafka, const SimPartition *partit
                        : NULL;
 }
 
-char *sim_clients_obstacle(const Sim *sim, const MrTree *status) {
-        const SimKafka *kafka = sim->kafka;
+static const SimCluster *cluster_of_clients(const SimKafka *kafka) {
         const SimCluster *cluster = kafka->clusters.items[kafka->clusters.n - 1];
 
         SIM_EACH (other, kafka->clusters)
                 if (mr_streq(other->owner, "c") &&
                     (other->leader || !mr_streq(cluster->owner, "c")))
                         cluster = other;
+        return cluster;
+}
+
+MrTree *sim_clients_served(const Sim *sim, const MrTree *status) {
+        const SimKafka *kafka = sim->kafka;
+        const SimCluster *cluster = cluster_of_clients(kafka);
+        bool is_reached = tree_count(status, "listeners") == 0;
+        MrTree *served = mr_tree_new_list();
+
+        TREE_EACH_IN (listener, status, "listeners")
+                is_reached |= can_bootstrap(kafka, cluster,
+                                            mr_tree_get_string(listener, "bootstrapServers"));
+        PARTITION_EACH (partition, cluster) {
+                _cleanup_free_ char *name =
+                        mr_strf("%s-%d", partition->topic->name, partition->index);
+                if (is_reached && !obstacle_of(kafka, partition, status))
+                        mr_tree_append(served, mr_tree_new_string(name));
+        }
+        return served;
+}
+
+char *sim_clients_obstacle(const Sim *sim, const MrTree *status) {
+        const SimKafka *kafka = sim->kafka;
+        const SimCluster *cluster = cluster_of_clients(kafka);
+
         TREE_EACH_IN (listener, status, "listeners")
                 if (!can_bootstrap(kafka, cluster,
                                    mr_tree_get_string(listener, "bootstrapServers")))

@@ -126,7 +126,7 @@ void sim_kafka_take_down(Sim *sim, const char *node, bool is_clean) {
 void sim_kafka_heal(Sim *sim, const char *node) {
         SIM_EACH (disk, sim->kafka->disks)
                 if (mr_streq(disk->node, node)) {
-                        disk->is_offline = false;
+                        disk->is_offline = disk->is_broken;
                         disk->foreign_bytes = 0;
                 }
         process_heal(sim->kafka, process_find(sim->kafka, node));
@@ -234,5 +234,6 @@ void sim_kafka_free(SimKafka *kafka) {
         mr_tree_free(kafka->aside);
         mr_tree_free(kafka->taken_ports);
         mr_tree_free(kafka->status);
+        mr_buf_done(&kafka->outage.scrapes);
         free(kafka);
 }

@@ -54,6 +54,8 @@ typedef struct SimDisk {
         bool is_in_pod;
         bool is_gone;      /* deleted or set aside */
         bool is_offline;   /* it fails, and keeps its data */
+        bool is_broken;    /* it is offline for good */
+        bool lacks_room;   /* it is tied to a machine that no pod fits on */
         bool is_deletable; /* the user's last word on it was `deleteClaim: true` */
         bool is_given_up;  /* the user has accepted its loss */
         bool is_released;  /* the user lets it go, but wants what is set aside to count */
@@ -193,6 +195,13 @@ struct SimCluster {
         SIM_ARRAY(SimKafkaTopic) topics;
 };
 
+/* What Prometheus has seen since all clients fail; see pages.c. */
+typedef struct SimOutage {
+        MrBuf scrapes;
+        int n_scrapes;
+        uint64_t next_usec;
+} SimOutage;
+
 typedef struct SimKubernetes SimKubernetes;
 
 struct SimKafka {
@@ -221,6 +230,7 @@ struct SimKafka {
         bool checks_service, checks_truth;
         uint64_t fault_usec;  /* of the last fault; 0: the user has asked for something since */
         uint64_t served_usec; /* when clients last got all that they need */
+        SimOutage outage;
         /* Called after each write to Kafka, and before brokers delete old messages. May be NULL. */
         SimFunction observe;
         void *observer;
@@ -270,10 +280,14 @@ void sim_consent_withdraw(Sim *sim, const char *node); /* NULL: for all nodes */
 /* These are about the Kafka "c". The caller frees the texts.
  * clients.c: why a new client cannot write and read every partition, or NULL. */
 char *sim_clients_obstacle(const Sim *sim, const MrTree *status);
+/* The partitions that a new client can write and read, as a list such as ["orders-0"]. Free it. */
+MrTree *sim_clients_served(const Sim *sim, const MrTree *status);
 /* wishes.c: a topic of the user that is missing, or a retention that a serving broker lacks. */
 char *sim_wishes_unmet(const Sim *sim);
 /* truth.c: `millctl wait` has just succeeded. */
 void sim_truth_of_wait(Sim *sim);
+/* pages.c: all clients fail, but not yet for so long that an alert must fire. */
+bool sim_outage_is_unjudged(const Sim *sim);
 
 /* hosts.c. The node's user loses the right to what it needs at a start. What hostd cannot repair
  * ends with sim_kafka_heal(). */
@@ -308,6 +322,8 @@ void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
  *      noise     the node catches up with no partition
  *      router    only a second router admits the node's Route */
 void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node);
+/* quotas.c. From now on, the pods may request only so much memory in all. Nothing ends that. */
+void sim_kubernetes_set_quota(Sim *sim, const char *size);
 void sim_kubernetes_set_release(Sim *sim, const char *minor);  /* "34"; at first it is unknown */
 void sim_kubernetes_set_launcher(Sim *sim, const char *image); /* of the next daemon */
 /* etcd.c. The resources are in the daemon's store, and not in the snapshot. */

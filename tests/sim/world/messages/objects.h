@@ -20,6 +20,7 @@ struct SimKubernetes {
         MrTree *broken;     /* the nodes that cannot start */
         MrTree *neighbours; /* NODE, or "" for all → the names of those that act on it */
         int64_t version;
+        uint64_t quota_mebibytes; /* see quotas.c; 0: none */
         struct SimClient *client; /* of the running daemon; may be NULL */
         bool tells_zone;          /* new pods get the zone of their machine as a label */
         bool is_told;             /* a notice of a change is on its way */
@@ -52,6 +53,12 @@ bool files_suffice_in_pod(const SimKafka *kafka, const MrTree *pod, const char *
 bool files_give_zone(MrTree *pod, const char *launch); /* if its description needs one */
 bool files_suffice_on_host(const Sim *sim, const SimNode *node, const char *properties);
 bool files_pass_probe(const SimKafka *kafka, const SimProcess *process);
+
+/* quotas.c. The caller frees the results. A refusal names the first quota that refuses, and is NULL
+ * if none does. `former` is the pod before a resize, or NULL. */
+MrTree *quotas_list(const SimKafka *kafka, const char *node);
+char *quotas_refuse_pod(const SimKafka *kafka, const char *node, const MrTree *pod);
+char *quotas_refuse_memory(const SimKafka *kafka, const MrTree *pod, const MrTree *former);
 
 /* routers.c */
 void routers_generate_host(MrTree *route); /* as the API server does at a write */

@@ -105,6 +105,19 @@ static void review_claim(SimKafka *kafka, MrTree *claim) {
 
 /* --- sets */
 
+static void report_refusal(SimKafka *kafka, const MrTree *set, const char *why) {
+        _cleanup_free_ char *name = mr_strf("%s.1", object_name(set));
+
+        if (mr_streq(mr_tree_get_string(mr_tree_get(objects_of(kafka, "Event"), name), "note"),
+                     why))
+                return;
+        MrTree *event = mr_json_parse("{\"metadata\": {\"namespace\": \"default\"}}");
+        mr_tree_set_string(mr_tree_get(event, "metadata"), "name", name);
+        mr_tree_set_string(mr_tree_need_map(event, "regarding"), "name", object_name(set));
+        mr_tree_set_string(event, "note", why);
+        object_changed(kafka, "Event", object_add(kafka, "Event", event), NULL);
+}
+
 static void create_pod(SimKafka *kafka, const MrTree *set) {
         MrTree *pod = mr_tree_copy(find(set, "spec.template")),
                *metadata = mr_tree_get(pod, "metadata"),
@@ -124,7 +137,13 @@ static void create_pod(SimKafka *kafka, const MrTree *set) {
         if (kafka->kubernetes->tells_zone)
                 mr_tree_set_string(mr_tree_get(metadata, "labels"), ZONE_LABEL, "a");
         server_admit(kafka, object_name(set), pod);
-        object_changed(kafka, POD, object_add(kafka, POD, pod), NULL);
+
+        _cleanup_free_ char *why = quotas_refuse_memory(kafka, pod, NULL);
+        if (why) {
+                report_refusal(kafka, set, why);
+                mr_tree_free(pod);
+        } else
+                object_changed(kafka, POD, object_add(kafka, POD, pod), NULL);
 }
 
 bool kubernetes_wants_pod(const SimKafka *kafka, const char *node) {
@@ -224,14 +243,9 @@ static void report_failed_probe(SimKafka *kafka, MrTree *pod) {
         set_status(kafka, pod, status);
 }
 
-static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *claim, bool is_there) {
+static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *message) {
         MrTree *status = mr_tree_new_map(),
                *condition = tree_add_named(status, "conditions", "type", "PodScheduled");
-        _cleanup_free_ char *message =
-                claim ? mr_strf("persistentvolumeclaim \"%s\" %s", claim,
-                                is_there ? "is being deleted" : "not found")
-                      : mr_strdup(sizes_are_refused(kafka, pod) ? "Insufficient memory"
-                                                                : "no match");
 
         mr_tree_set_string(condition, "status", "False");
         mr_tree_set_string(condition, "reason", "Unschedulable");
@@ -239,19 +253,36 @@ static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *claim, 
         set_status(kafka, pod, status);
 }
 
+/* Why the scheduler places no pod with this claim, or NULL. */
+static char *refusal_of_claim(const SimKafka *kafka, const char *name) {
+        const MrTree *claim = mr_tree_get(objects_of(kafka, CLAIM), name);
+        const SimDisk *disk = disk_of(kafka, find(claim, "sim"), "disk");
+
+        if (!claim || object_is_deleted(claim))
+                return mr_strf("persistentvolumeclaim \"%s\" %s", name,
+                               claim ? "is being deleted" : "not found");
+        return disk && disk->lacks_room
+                       ? mr_strdup("0/4 nodes are available: 1 Insufficient memory, 3 node(s) "
+                                   "didn't match PersistentVolume's node affinity.")
+                       : NULL;
+}
+
 /* Gives the pod its disks, by the names of its volumes. */
 static bool schedule(SimKafka *kafka, MrTree *pod) {
         _cleanup_(mr_tree_freep) MrTree *disks = mr_tree_new_map();
 
         if (!sizes_fit(kafka, pod)) {
-                report_unscheduled(kafka, pod, NULL, false);
+                report_unscheduled(kafka, pod,
+                                   sizes_are_refused(kafka, pod) ? "Insufficient memory"
+                                                                 : "no match");
                 return false;
         }
         TREE_EACH (volume, find(pod, "spec.volumes")) {
                 const char *name = mr_tree_string(find(volume, "persistentVolumeClaim.claimName"));
                 const MrTree *claim = name ? mr_tree_get(objects_of(kafka, CLAIM), name) : NULL;
-                if (name && (!claim || object_is_deleted(claim))) {
-                        report_unscheduled(kafka, pod, name, claim);
+                _cleanup_free_ char *why = name ? refusal_of_claim(kafka, name) : NULL;
+                if (why) {
+                        report_unscheduled(kafka, pod, why);
                         return false;
                 }
                 tree_carry(disks, mr_tree_get_string(volume, "name"), find(claim, "sim"), "disk");

@@ -134,6 +134,8 @@ bool address_leads_to(const SimKafka *kafka, const char *address, const SimProce
 
 /* truth.c */
 void truth_review(SimKafka *kafka);
+/* pages.c. `why` is what keeps some client from its service, or NULL. */
+void pages_review(SimKafka *kafka, const char *why);
 
 /* ledger.c */
 void messages_add(SimMessages *messages, int serial);

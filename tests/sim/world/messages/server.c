@@ -45,44 +45,14 @@ void server_admit(const SimKafka *kafka, const char *node, MrTree *pod) {
         mirror_images(find(pod, "spec.containers"));
 }
 
-static void add_quota(MrTree *list, const char *name, size_t used, size_t hard) {
-        MrTree *quota = tree_add(list, "items"), *status = mr_tree_need_map(quota, "status");
-
-        mr_tree_set_string(mr_tree_need_map(quota, "metadata"), "name", name);
-        mr_tree_set_string(mr_tree_need_map(status, "used"), "pods", NUMBER_KEY((int64_t) used));
-        mr_tree_set_string(mr_tree_need_map(status, "hard"), "pods", NUMBER_KEY((int64_t) hard));
-        tree_carry(mr_tree_need_map(quota, "spec"), "hard", status, "hard");
-}
-
-/* None of them admits one more pod. Only the first admits one in place of another. */
-static MrTree *list_quotas(const SimKafka *kafka, const char *node) {
-        const size_t n = mr_tree_size(objects_of(kafka, POD));
-        MrTree *list = mr_tree_new_map();
-
-        mr_tree_need_list(list, "items");
-        if (has_neighbour(kafka, node, "full-quota"))
-                add_quota(list, "full", n, n);
-        if (has_neighbour(kafka, node, "quota"))
-                add_quota(list, "none", n, 0);
-        return list;
-}
-
-/* Only a set creates pods, so this is a dry run. The server names the first quota that refuses. */
+/* Only a set creates pods, so this is a dry run. */
 static unsigned try_pod(const ApiCall *call) {
         const char *node = mr_tree_string(find(call->content, "metadata.ownerReferences[0].name"));
-        _cleanup_(mr_tree_freep) MrTree *quotas = list_quotas(call->kafka, node),
-                                        *pod = mr_tree_copy(call->content);
-        const MrTree *quota = find(quotas, "items[0]");
+        _cleanup_(mr_tree_freep) MrTree *pod = mr_tree_copy(call->content);
+        _cleanup_free_ char *why = quotas_refuse_pod(call->kafka, node, pod);
 
-        if (quota) {
-                _cleanup_free_ char *why =
-                        mr_strf("pods \"%s\" is forbidden: exceeded quota: %s, requested: pods=1, "
-                                "used: pods=%s, limited: pods=%s",
-                                object_name(pod), object_name(quota),
-                                mr_tree_string(find(quota, "status.used.pods")),
-                                mr_tree_string(find(quota, "status.hard.pods")));
+        if (why)
                 return refuse(call, 403, why);
-        }
         if (mr_tree_get(objects_of(call->kafka, POD), object_name(pod) ?: ""))
                 return refuse(call, 409, "the pod already exists");
         server_admit(call->kafka, node, pod);
@@ -114,6 +84,10 @@ static unsigned patch(const ApiCall *call, const char *kind, const MrTree *forme
                 resize(object, call->content);
         else
                 object = mr_tree_merge_patch(object, call->content);
+        _cleanup_free_ char *why =
+                call->part ? quotas_refuse_memory(call->kafka, object, former) : NULL;
+        if (why)
+                return refuse(call, 403, why);
         /* A resize takes nothing but the sizes from its request and from a policy. */
         if (mr_streq(kind, POD) && !call->part)
                 server_admit(call->kafka, mr_tree_string(find(object, "sim.node")), object);
@@ -145,7 +119,7 @@ static unsigned serve(const ApiCall *call) {
         MrTree *object = mr_tree_get(objects_of(call->kafka, kind), call->name ?: "");
 
         if (mr_streq(call->plural, "resourcequotas")) {
-                *call->ret = list_quotas(call->kafka, NULL);
+                *call->ret = quotas_list(call->kafka, NULL);
                 return 200;
         }
         if (mr_streq(call->plural, "appliedclusterresourcequotas"))

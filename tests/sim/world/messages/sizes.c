@@ -20,13 +20,14 @@ static uint64_t amount_of(const MrTree *resources, const char *side, const char 
         return amount;
 }
 
-static uint64_t request_of(const MrTree *resources, const char *name) {
+uint64_t sizes_request(const MrTree *resources, const char *name) {
         return amount_of(resources, "requests", name) ?: amount_of(resources, "limits", name);
 }
 
 /* The kubelet's reason to refuse, or NULL. */
 static const char *refusal_of(const SimKafka *kafka, const char *node, const MrTree *resources) {
-        const uint64_t cpu = request_of(resources, "cpu"), memory = request_of(resources, "memory");
+        const uint64_t cpu = sizes_request(resources, "cpu"),
+                       memory = sizes_request(resources, "memory");
 
         if (cpu > 16000 || memory > 24 * GIB)
                 return "Infeasible";

@@ -2,6 +2,7 @@
 
 #include "objects.h"
 
+uint64_t sizes_request(const MrTree *resources, const char *name); /* in bytes, or millicores */
 bool sizes_are_refused(const SimKafka *kafka, const MrTree *pod);
 /* Whether the scheduler finds a machine. No machine has the fields that an affinity asks for, and
  * none takes an init container with the variable NOWHERE. */

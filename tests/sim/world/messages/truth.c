@@ -22,6 +22,7 @@ void truth_review(SimKafka *kafka) {
                 kafka->status = sim_status(sim, "Kafka", "c") ?: mr_tree_new_map();
         _cleanup_free_ char *why = sim_clients_obstacle(sim, kafka->status);
 
+        pages_review(kafka, why);
         if (!why)
                 kafka->served_usec = sim->now;
         if (!why || !mr_streq(mr_tree_string(mr_tree_find(kafka->status, "verdict.state", false)),

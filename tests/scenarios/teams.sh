@@ -227,4 +227,12 @@ check "the approval lowers the quota, and leaves the other rights" soon throttle
 check "the approval deletes no topic" gets "$topics" auditor topics
 
 check "a deleted user's certificate has no rights" eval 'as billing delete --timeout 2m kafkauser billing.app && soon $no_topic billing.app write billing.invoices late'
+
+if on_hosts; then
+        must "the cluster gets a super user, and opens what has no ACL" \
+                cluster 's/^    authorization:/&\n      superUsers: [CN=root]/; s/^      min.insync.replicas.*/&\n      allow.everyone.if.no.acl.found: true/'
+        check "the ACLs of a group without any say that everyone may use it" wait_for 90 "the restart" says "User:* no-acl free" listed --group free
+        check "the ACLs of a group include the owner's super user" wait_for 90 "the list" says "User:CN=root super-user" listed --group shop.readers
+        check "a group with an ACL is not open to everyone" wait_for 90 "the list" lacks no-acl -- listed --group shop.readers
+fi
 [ "$world" != installed ] || check "the daemon has never crashed" daemon_never_crashed

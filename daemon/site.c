@@ -202,11 +202,22 @@ static bool lacks_member(void *userdata, const char *key) {
         return site->resources && resources_lack_member(site->resources, key);
 }
 
-static bool has_all(void *userdata, const char *cluster_kind) {
+static void add_refused(void *userdata, MrTree *refused) {
         const Site *site = userdata;
 
-        return (!site->source || source_errors(site->source) == 0) &&
-               (!site->resources || resources_are_complete(site->resources, cluster_kind));
+        if (site->source)
+                source_add_refused(site->source, refused);
+        if (site->resources)
+                resources_add_refused(site->resources, refused);
+}
+
+/* With a state file, a resource that is not stored has never run, or was deleted. */
+static bool may_lack(void *userdata, const char *kind, const char *ns, const char *name) {
+        const Site *site = userdata;
+
+        return (site->source && site->is_in_memory && ns &&
+                source_may_have(site->source, kind, ns, name)) ||
+               (site->resources && resources_may_lack(site->resources, kind, ns, name));
 }
 
 static int find_platform(const SiteArgs *args, const MrPlugin **ret, MrError *err) {
@@ -250,7 +261,8 @@ static int open_engine(Site *site, MrError *err) {
                 .following = site->resources ? resources_following(site->resources) : NULL,
                 .acts = on_acting,
                 .ended = on_ended,
-                .has_all = has_all,
+                .may_lack = may_lack,
+                .add_refused = add_refused,
                 .lacks_member = lacks_member,
                 .standalone = args->site->standalone,
                 .userdata = site,

@@ -21,9 +21,13 @@ typedef struct EngineArgs {
         /* The engine's decisions may be stale. Its owner must free it from the loop, and may create
          * a new one. */
         void (*ended)(void *userdata);
-        /* Whether the store has every cluster of this kind and all their tenants: all are listed,
-         * and none is refused. May be NULL. */
-        bool (*has_all)(void *userdata, const char *cluster_kind);
+        /* Whether this resource may exist although the store lacks it: it is refused, or its kind
+         * is not listed yet. Without `name`, any of its namespace counts, and without `ns` none.
+         * May be NULL. */
+        bool (*may_lack)(void *userdata, const char *kind, const char *ns, const char *name);
+        /* Adds each refused resource to a map, as it is written and by its key. A file that may
+         * have others adds null by its path. May be NULL. */
+        void (*add_refused)(void *userdata, MrTree *refused);
         /* Whether a refused member of this resource is missing from the store. May be NULL. */
         bool (*lacks_member)(void *userdata, const char *key);
         void *userdata;

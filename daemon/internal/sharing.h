@@ -83,6 +83,9 @@ typedef struct MrSharingOps {
         bool (*is_team)(const MrResource *cluster, const char *ns);
         /* Whether they keep the namespace from the data entity of that name. */
         bool (*is_foreign)(const MrResource *cluster, const char *ns, const char *name);
+        /* Adds "KIND/NAME" to a set for each entity that a refused tenant could own. That has no
+         * decoded spec or annotations. `cluster` may be NULL. */
+        void (*could_own)(const MrResource *cluster, const MrResource *tenant, MrTree *names);
 } MrSharingOps;
 
 /* Whether a resource has no say in the data of that name. `cluster` may be NULL. */

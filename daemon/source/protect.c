@@ -106,14 +106,27 @@ static void note_missed(const ProtectedFile *file, const MrResource *member) {
         mr_tree_set_bool(file->missed, key, true);
 }
 
+/* Secrets are left out. A document of an unknown kind may be a misspelled one. */
+static void note_written(const ProtectedFile *file, const MrResource *named) {
+        if (!named->kind && mr_tree_size(named->tree) > 0)
+                mr_tree_set(file->written, file->path, NULL);
+        if (!named->kind || named->kind->is_data)
+                return;
+        _cleanup_free_ char *key = mr_resource_key(named->kind->name, named->ns, named->name);
+        mr_tree_set(file->written, key, mr_tree_copy(named->tree));
+}
+
 static void protect_all(const ProtectedFile *file, const MrTree *documents) {
         for (size_t i = 0; i < mr_tree_size(documents); i++) {
                 const MrTree *tree = mr_tree_at(documents, i);
                 MrResource named = identify(file->registry, tree);
                 _cleanup_resource_ StoreResource stored = {};
-                if (document_is_list(file->registry, tree))
+                if (document_is_list(file->registry, tree)) {
                         protect_all(file, mr_tree_get(tree, "items"));
-                else if (!find(file->store, &named, &stored))
+                        continue;
+                }
+                note_written(file, &named);
+                if (!find(file->store, &named, &stored))
                         note_missed(file, &named);
                 else if (!mr_streq(stored.source, STORE_SOURCE_PLATFORM) &&
                          source_takeover_check(file->store, file->index, file->takeover_usec,
@@ -131,10 +144,10 @@ void protect_file(const ProtectedFile *file) {
         _cleanup_(mr_buf_wipe) MrBuf text = {};
         _cleanup_error_ MrError err = {};
 
-        if (read_file_capped(file->path, MR_DOCUMENT_MAX, &text, NULL) < 0)
-                return;
         /* A syntax error hides only its own document. */
-        (void) !read_yaml_parts(mr_buf_text(&text), text.size, file->path,
-                                (YamlSkip){allows_repeated_keys}, &documents, NULL, &err);
+        if (read_file_capped(file->path, MR_DOCUMENT_MAX, &text, NULL) < 0 ||
+            read_yaml_parts(mr_buf_text(&text), text.size, file->path,
+                            (YamlSkip){allows_repeated_keys}, &documents, NULL, &err) < 0)
+                mr_tree_set(file->written, file->path, NULL);
         protect_all(file, documents);
 }

@@ -19,8 +19,9 @@ typedef struct ProtectedFile {
         SourceIndex *index;
         int64_t takeover_usec; /* see takeover.h */
         const char *path;
-        MrTree *missed; /* map that gets the keys of the owners of its members that are not stored
-                         */
+        MrTree *missed;  /* map that gets the keys of the owners of its members that are not stored
+                          */
+        MrTree *written; /* map that gets its resources; see `add_refused` in EngineArgs */
 } ProtectedFile;
 
 /* Adds the protections in a refused file to the resources that it would replace. */

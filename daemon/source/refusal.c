@@ -156,3 +156,11 @@ int refusal_check(const Registry *registry, const MrTree *resource, MrError *err
 bool refusal_has_run(const MrTree *resource) {
         return mr_tree_size(mr_tree_get(resource, "status")) > 2;
 }
+
+bool refusals_have(const MrTree *map, const char *kind, const char *ns, const char *name) {
+        _cleanup_free_ char *key = mr_resource_key(kind, ns, name ?: "");
+        const size_t at = mr_tree_place(map, key);
+
+        return at < mr_tree_size(map) &&
+               (name ? mr_streq : mr_starts_with)(mr_tree_key(map, at), key);
+}

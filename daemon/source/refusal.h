@@ -26,3 +26,5 @@ MrTree *refusal_as_written(const MrTree *refusal, const MrTree *stored);
 int refusal_check(const Registry *registry, const MrTree *resource, MrError *err);
 /* Whether the status says that some spec of the resource was in force. */
 bool refusal_has_run(const MrTree *resource);
+/* Whether a map has the key of this resource. Without `name`, any of its namespace counts. */
+bool refusals_have(const MrTree *map, const char *kind, const char *ns, const char *name);

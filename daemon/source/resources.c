@@ -477,21 +477,19 @@ bool resources_lack_member(const Resources *resources, const char *owner) {
         return mr_tree_element(resources->refusals, "missed_by", owner) != NULL;
 }
 
-/* The keys of the map are kinds, or keys of resources. */
-static bool names_family(const Resources *resources, const MrTree *map, const char *cluster_kind) {
-        for (size_t i = 0; i < mr_tree_size(map); i++) {
-                const char *key = mr_tree_key(map, i);
-                _cleanup_free_ char *name = mr_strndup(key, strcspn(key, "/"));
-                const MrKind *kind = registry_find(resources->registry, name);
-                if (!kind || mr_streq(name, cluster_kind) ||
-                    (mr_streq(kind->about_kind, cluster_kind) && !mr_kind_is_binding(kind)))
-                        return true;
-        }
-        return false;
+bool resources_may_lack(const Resources *resources, const char *kind, const char *ns,
+                        const char *name) {
+        return mr_tree_get(resources->seen, kind) ||
+               (ns && (refusals_have(resources->refusals, kind, ns, name) ||
+                       refusals_have(resources->waiting, kind, ns, name)));
 }
 
-bool resources_are_complete(const Resources *resources, const char *cluster_kind) {
-        return !names_family(resources, resources->seen, cluster_kind) &&
-               !names_family(resources, resources->refusals, cluster_kind) &&
-               !names_family(resources, resources->waiting, cluster_kind);
+void resources_add_refused(const Resources *resources, MrTree *refused) {
+        for (size_t i = 0; i < mr_tree_size(resources->refusals); i++)
+                mr_tree_set(
+                        refused, mr_tree_key(resources->refusals, i),
+                        mr_tree_share(mr_tree_get(mr_tree_at(resources->refusals, i), "written")));
+        for (size_t i = 0; i < mr_tree_size(resources->waiting); i++)
+                mr_tree_set(refused, mr_tree_key(resources->waiting, i),
+                            mr_tree_share(mr_tree_at(resources->waiting, i)));
 }

@@ -25,6 +25,7 @@ size_t resources_refused(const Resources *resources);
 MrTree *resources_get_refused(const Resources *resources, const char *key);
 /* Whether a member of the resource with this key has run, is refused, and is not in the store. */
 bool resources_lack_member(const Resources *resources, const char *owner);
-/* Whether this kind and those of its tenants are listed, and all their resources are in the store.
- * Other kinds may not be installed. */
-bool resources_are_complete(const Resources *resources, const char *cluster_kind);
+/* These two are for EngineArgs. */
+bool resources_may_lack(const Resources *resources, const char *kind, const char *ns,
+                        const char *name);
+void resources_add_refused(const Resources *resources, MrTree *refused);

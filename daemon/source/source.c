@@ -14,6 +14,7 @@
 #include "io/documents.h"
 #include "log.h"
 #include "protect.h"
+#include "refusal.h"
 #include "sdk/str.h"
 #include "sdk/timer.h"
 #include "takeover.h"
@@ -29,6 +30,7 @@ struct Source {
         MrTree *waiting; /* the same, if those are in a grace time or may be in a refused file */
         MrTree *blocked; /* map path → keys: valid files that the store has refused */
         MrTree *missed;  /* map path → owners; for files that were refused ever since the start */
+        MrTree *written; /* map path → what a refused file has; see ProtectedFile */
         bool is_scanned;
         SourceIndex *index;
         SourceGrace grace;
@@ -57,6 +59,7 @@ Source *source_free(Source *source) {
         mr_tree_free(source->waiting);
         mr_tree_free(source->blocked);
         mr_tree_free(source->missed);
+        mr_tree_free(source->written);
         source_index_free(source->index);
         free(source->directory);
         free(source);
@@ -83,6 +86,25 @@ bool source_lacks_member(const Source *source, const char *owner) {
                 if (mr_tree_get(mr_tree_at(source->missed, i), owner))
                         return true;
         return false;
+}
+
+bool source_may_have(const Source *source, const char *kind, const char *ns, const char *name) {
+        for (size_t i = 0; i < mr_tree_size(source->written); i++) {
+                const MrTree *written = mr_tree_at(source->written, i);
+                if (mr_tree_get(written, mr_tree_key(source->written, i)) ||
+                    refusals_have(written, kind, ns, name))
+                        return true;
+        }
+        return false;
+}
+
+void source_add_refused(const Source *source, MrTree *refused) {
+        for (size_t i = 0; i < mr_tree_size(source->written); i++) {
+                const MrTree *written = mr_tree_at(source->written, i);
+                for (size_t k = 0; k < mr_tree_size(written); k++)
+                        mr_tree_set(refused, mr_tree_key(written, k),
+                                    mr_tree_share(mr_tree_at(written, k)));
+        }
 }
 
 void source_set_grace(Source *source, int64_t grace_sec) {
@@ -171,6 +193,7 @@ static void clear_error(Source *source, const char *path) {
                 resume_waiting(source);
         mr_tree_remove(source->blocked, path);
         mr_tree_remove(source->missed, path);
+        mr_tree_remove(source->written, path);
         mr_tree_remove(source->errors, path);
 }
 
@@ -285,7 +308,8 @@ static int check_emptied(Source *source, const char *path, MrError *err) {
 static void protect(Source *source, const char *path) {
         protect_file(&(ProtectedFile){
                 source->registry, source->store, source->index, source->takeover_usec, path,
-                source->is_scanned ? NULL : mr_tree_need_map(source->missed, path)});
+                source->is_scanned ? NULL : mr_tree_need_map(source->missed, path),
+                mr_tree_set(source->written, path, mr_tree_new_map())});
 }
 
 /* `documents` is NULL if the file could not be read. */
@@ -405,6 +429,7 @@ int source_new(sd_event *event, const char *directory, const Registry *registry,
         source->waiting = mr_tree_new_map();
         source->blocked = mr_tree_new_map();
         source->missed = mr_tree_new_map();
+        source->written = mr_tree_new_map();
         source->directory = mr_strdup(directory);
         int r = source_index_new(registry, store, &source->index, err);
         if (r >= 0)

@@ -24,6 +24,10 @@ void source_set_clocks(Source *source, const Clocks *clocks);
 int source_scan(Source *source, bool again, MrError *err) _must_check_;
 /* How many files hold an error now. */
 size_t source_errors(const Source *source);
+/* Whether a refused file may have this resource. Without `name`, any of its namespace counts. */
+bool source_may_have(const Source *source, const char *kind, const char *ns, const char *name);
+/* See `add_refused` in EngineArgs. */
+void source_add_refused(const Source *source, MrTree *refused);
 /* Those errors as a list of maps {path, message}. The caller frees it. */
 MrTree *source_list_errors(const Source *source);
 /* Whether a member of the resource with this key is only in a file that was refused at the start.

@@ -95,12 +95,16 @@ static const MrTenantOps tenant_ops = {
         .standalone_kind = "Kafka",
 };
 
+static const Team *team_of_tenant(const MrResource *kafka, const MrResource *tenant) {
+        if (!kafka || mr_streq(kafka->ns, tenant->ns))
+                return NULL;
+        return policy_serves(kafka, tenant->kind, tenant->ns) ? team_of(kafka, tenant->ns)
+                                                              : &team_removed;
+}
+
 static void limit(const MrResource *kafka, const MrResource *tenant, MrArena *arena,
                   MrOwnership *ownership) {
-        const Team *team = mr_streq(kafka->ns, tenant->ns) ? NULL
-                           : policy_serves(kafka, tenant->kind, tenant->ns)
-                                   ? team_of(kafka, tenant->ns)
-                                   : &team_removed;
+        const Team *team = team_of_tenant(kafka, tenant);
 
         if (team && tenant->kind == &topic_kind)
                 topic_limit(team, tenant, ownership);
@@ -120,7 +124,18 @@ static bool is_foreign(const MrResource *kafka, const char *ns, const char *topi
         return team && !team->frozen && !team_has(team, &team->topics, topic);
 }
 
-static const MrSharingOps sharing_ops = {teams_decode, limit, teams_survey, is_team, is_foreign};
+static void could_own(const MrResource *kafka, const MrResource *tenant, MrTree *names) {
+        team_could_own(team_of_tenant(kafka, tenant), tenant, names);
+}
+
+static const MrSharingOps sharing_ops = {
+        .decode = teams_decode,
+        .limit = limit,
+        .survey = teams_survey,
+        .is_team = is_team,
+        .is_foreign = is_foreign,
+        .could_own = could_own,
+};
 
 static const char *const skipped_kinds[] = {"StrimziPodSet", NULL};
 static const MrPair terms[] = {{"kafka", ""}, {"zookeeper", "ZooKeeper"}, {}};

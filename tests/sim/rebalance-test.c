@@ -318,8 +318,9 @@ static void a_stop_or_a_deletion_cancels_the_limited_batch(void **state) {
         }
 }
 
-static bool has_all_but_tasks(void *userdata _unused_, const char *kind) {
-        return !mr_streq(kind, KIND);
+static bool may_lack_tasks(void *userdata _unused_, const char *kind, const char *ns _unused_,
+                           const char *name _unused_) {
+        return mr_streq(kind, KIND);
 }
 
 /* So it is for a daemon that starts without the right to list them. */
@@ -329,7 +330,7 @@ static void the_batch_of_a_task_that_cannot_be_read_runs_to_its_end(void **state
         propose(sim, SLOW ", concurrentPartitionMovementsPerBroker: 2");
         ask(sim, "approve");
         run(sim, 30);
-        sim->engine->args.has_all = has_all_but_tasks;
+        sim->engine->args.may_lack = may_lack_tasks;
         sim_delete(sim, KIND, "r");
         run(sim, 30);
         assert_int_equal(sim_count_moving(sim), 2);

@@ -9,6 +9,7 @@ core_sources += files(
   'notes.c',
   'own.c',
   'owners.c',
+  'refused.c',
   'results.c',
   'stalled.c',
   'standalone.c',

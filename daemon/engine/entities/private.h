@@ -225,5 +225,11 @@ const char *standalone_namespace(const MrTree *standalone);
 /* Of the daemon's client certificate. NULL: it has none, or the system is not standalone. */
 const char *standalone_common_name(const System *system);
 
+/* A new map of the entities that a refused or unreadable resource could own, for entry_holder().
+ * NULL: not all resources are listed yet. */
+MrTree *system_holders(const System *system);
+/* That resource in words, or NULL. */
+const char *entry_holder(const Entry *entry, const MrTree *holders);
+
 /* Imports, prunes or reports the entities that have no tenant. */
 void system_judge_strays(System *system);

@@ -8,6 +8,7 @@
 #include "model/annotations.h"
 #include "model/deletions.h"
 #include "private.h"
+#include "sdk/verdict.h"
 
 /* Each import is a write that the loop waits for, or a request. */
 #define IMPORTS_MAX 50U
@@ -104,9 +105,22 @@ static bool matches(const void *pattern, const char *name) {
         return pattern_search(pattern, name);
 }
 
+typedef struct Strays {
+        MrTree *reported, *pruned, *held; /* lists */
+        MrTree *holders;                  /* see system_holders() */
+        MrTree *holding;                  /* the set of those that hold one */
+} Strays;
+
+static void strays_done(Strays *strays) {
+        mr_tree_free(strays->reported);
+        mr_tree_free(strays->pruned);
+        mr_tree_free(strays->held);
+        mr_tree_free(strays->holders);
+        mr_tree_free(strays->holding);
+}
+
 /* Returns whether a resource was requested. */
-static bool judge(System *system, Entry *entry, const Pattern *ignored, MrTree *reported,
-                  MrTree *pruned) {
+static bool judge(System *system, Entry *entry, const Pattern *ignored, const Strays *strays) {
         _cleanup_(mr_tree_freep) MrTree *body = entry_body(entry), *resource = mr_tree_new_map();
         MrStray stray = {.cluster = system_resource(system),
                          .standalone = system->cluster ? NULL : system->tenants->args->standalone,
@@ -119,13 +133,20 @@ static bool judge(System *system, Entry *entry, const Pattern *ignored, MrTree *
         MrStrayFate fate =
                 mr_tree_get(body, "error") ? MR_STRAY_IGNORE : system->ops->stray(&stray, resource);
 
-        if (fate == MR_STRAY_IMPORT && entry_user(system, entry))
+        if (fate == MR_STRAY_IGNORE || (fate == MR_STRAY_IMPORT && entry_user(system, entry)))
                 return false;
+        const char *holder = entry_holder(entry, strays->holders);
+        if (holder) {
+                mr_tree_set(strays->holding, holder, NULL);
+                add_removal(strays->held, entry, TAKE(body));
+                return false;
+        }
         if (fate == MR_STRAY_IMPORT)
                 import(system, entry, resource);
-        else if (fate != MR_STRAY_IGNORE)
-                add_removal(fate == MR_STRAY_PRUNE && system->cluster ? pruned : reported, entry,
-                            TAKE(body));
+        else
+                add_removal(fate == MR_STRAY_PRUNE && system->cluster ? strays->pruned
+                                                                      : strays->reported,
+                            entry, TAKE(body));
         return fate == MR_STRAY_IMPORT;
 }
 
@@ -210,20 +231,19 @@ static void set_warning(System *system, const char *text) {
                 log_warning(NULL, NULL, "Standalone: %s", text);
 }
 
-/* A resource that was refused or could not be read may be the owner of any entity. */
-static bool are_all_tenants_known(const System *system) {
-        const char *kind = system->cluster ? system_resource(system)->kind->name
-                                           : system->ops->standalone_kind;
-        const Tenants *tenants = system->tenants;
+static void name_held(const Strays *strays, MrBuf *warning) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
 
-        return tenants->n_unreadable == 0 &&
-               mr_tree_size(observer_last(tenants->observer)->unseen) == 0 &&
-               (!tenants->args->has_all || tenants->args->has_all(tenants->args->userdata, kind));
+        if (mr_tree_size(strays->held) == 0)
+                return;
+        mr_buf_printf(warning,
+                      "%suntil millrace can read and accept %s, it neither imports nor prunes "
+                      "these entries, which may belong there: ",
+                      warning->size > 0 ? "; " : "", mr_names_text(arena, strays->holding));
+        name_them(strays->held, NAMED_MAX, warning);
 }
 
 void system_judge_strays(System *system) {
-        _cleanup_(mr_tree_freep) MrTree *reported = mr_tree_new_list(),
-                                        *pruned = mr_tree_new_list();
         const Tenants *tenants = system->tenants;
         _cleanup_buf_ MrBuf warning = {};
         size_t n_imports = 0;
@@ -233,25 +253,30 @@ void system_judge_strays(System *system) {
             tenants->n_importing + system->to_read.n + system->to_write.n > 0)
                 return;
         system->has_new_strays = false;
-        if (!are_all_tenants_known(system) || system->custody != CUSTODY_OURS ||
-            !review_may_act(tenants->review, system->cluster))
+        if (system->custody != CUSTODY_OURS || !review_may_act(tenants->review, system->cluster))
+                return;
+        _cleanup_(strays_done)
+                Strays strays = {mr_tree_new_list(), mr_tree_new_list(), mr_tree_new_list(),
+                                 system_holders(system), mr_tree_new_map()};
+        if (!strays.holders)
                 return;
         _cleanup_(pattern_freep) Pattern *ignored = ignored_pattern(system);
         for (size_t i = 0; i < system->inventory.n && n_imports < IMPORTS_MAX; i++) {
                 Entry *entry = system->inventory.entries[i];
                 if (entry->json && entry->n_owners == 0 && !entry->is_imported &&
                     !entry_is_awaited(entry))
-                        n_imports += judge(system, entry, ignored, reported, pruned);
+                        n_imports += judge(system, entry, ignored, &strays);
         }
         system->has_new_strays = n_imports == IMPORTS_MAX;
         if (system->has_new_strays)
                 return;
         _cleanup_(mr_tree_freep) MrTree *before = TAKE(system->pruning);
-        if (mr_tree_size(pruned) > 0 && may_prune(system, pruned, before, &warning))
-                system_submit_own(system, pruned);
-        if (warning.size == 0 && mr_tree_size(reported) > 0) {
+        if (mr_tree_size(strays.pruned) > 0 && may_prune(system, strays.pruned, before, &warning))
+                system_submit_own(system, strays.pruned);
+        if (warning.size == 0 && mr_tree_size(strays.reported) > 0) {
                 mr_buf_puts(&warning, "no resource manages these entries of the cluster: ");
-                name_them(reported, NAMED_MAX, &warning);
+                name_them(strays.reported, NAMED_MAX, &warning);
         }
+        name_held(&strays, &warning);
         set_warning(system, warning.data);
 }

@@ -1,6 +1,7 @@
 /* What a pass needs to know and do about one tenant. */
 
 #include <assert.h>
+#include <string.h>
 
 #include "private.h"
 #include "reconcile/readiness.h"
@@ -179,11 +180,14 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts) {
  * here may belong to another operator, which uses the same finalizer. */
 static bool has_lost_cluster(const Tenant *tenant) {
         const EngineArgs *args = tenant->tenants->args;
+        const char *cluster = mr_tree_string(mr_tree_find(tenant->tracked->document->resource.tree,
+                                                          "status." MR_TENANT_CLUSTER, false));
 
-        return !tenant->system &&
-               mr_tree_find(tenant->tracked->document->resource.tree, "status." MR_TENANT_CLUSTER,
-                            false) &&
-               (!args->has_all || args->has_all(args->userdata, tenant->tracked->kind->about_kind));
+        if (tenant->system || !cluster)
+                return false;
+        _cleanup_free_ char *ns = mr_strndup(cluster, strcspn(cluster, "/"));
+        return !args->may_lack || !args->may_lack(args->userdata, tenant->tracked->kind->about_kind,
+                                                  ns, mr_below(cluster, ns));
 }
 
 static bool declines_finalizers(const Tenant *tenant) {

@@ -60,7 +60,8 @@ static bool is_surely_missing(const Planner *planner, const Bound *bound) {
         const EngineArgs *args = planner->args;
 
         return !mr_tree_get(observer_last(planner->observer)->unseen, bound->name.ns) &&
-               (!args->has_all || args->has_all(args->userdata, bound->kind));
+               !(args->may_lack &&
+                 args->may_lack(args->userdata, bound->kind, bound->name.ns, bound->name.name));
 }
 
 static int fill_resource(Planner *planner, const Tracked *whose, Bound *bound, MrError *err) {

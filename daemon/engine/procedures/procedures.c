@@ -61,9 +61,8 @@ static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *fa
                 size_t n = (*kind)->is_task
                                    ? mr_facts_members(facts, (*kind)->name, cluster->name, &tasks)
                                    : 0;
-                /* For the kind of a task, has_all() is about those tasks. */
-                if ((*kind)->is_task && n == 0 && args->has_all &&
-                    !args->has_all(args->userdata, (*kind)->name))
+                if ((*kind)->is_task && n == 0 && args->may_lack &&
+                    args->may_lack(args->userdata, (*kind)->name, cluster->ns, NULL))
                         facts_remember(facts, MR_HIDDEN_TASKS_FACT, "true");
                 for (size_t i = 0; i < n; i++) {
                         _cleanup_free_ char *key =

@@ -122,6 +122,10 @@ bool team_next_topic(const Team *team, const MrListing *listing, TeamCursor *cur
 MrTree *team_users(const Team *team, const MrListing *listing);
 MrTree *teams_survey(const MrResource *kafka, const MrListing *listing);
 
+/* --- refused.c: see `could_own` in MrSharingOps. `team` may be NULL. */
+
+void team_could_own(const Team *team, const MrResource *tenant, MrTree *names);
+
 /* --- report.c: the part of a cluster's pass. */
 
 struct KafkaCluster;

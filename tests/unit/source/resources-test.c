@@ -362,12 +362,15 @@ static void an_unlisted_kind_holds_back_only_its_own(void **state) {
         Fixture *fixture = *state;
         const MrFollowing *following = resources_following(fixture->resources);
 
-        assert_false(resources_are_complete(fixture->resources, "Fish"));
-        assert_true(resources_are_complete(fixture->resources, "Bird"));
+        assert_true(resources_may_lack(fixture->resources, "Fish", NULL, NULL));
+        assert_false(resources_may_lack(fixture->resources, "Bird", "sea", "nemo"));
         following->listed(following->userdata, &fish_kind, NULL);
-        assert_true(resources_are_complete(fixture->resources, "Fish"));
+        assert_false(resources_may_lack(fixture->resources, "Fish", "sea", "nemo"));
         see(fixture, "u", 1, "pink", "");
-        assert_false(resources_are_complete(fixture->resources, "Fish"));
+        assert_true(resources_may_lack(fixture->resources, "Fish", "sea", "nemo"));
+        assert_true(resources_may_lack(fixture->resources, "Fish", "sea", NULL));
+        assert_false(resources_may_lack(fixture->resources, "Fish", "sea", "other"));
+        assert_false(resources_may_lack(fixture->resources, "Fish", "other", NULL));
 }
 
 static void what_went_meanwhile_is_deleted(void **state) {

@@ -18,6 +18,10 @@ static const MrField fields[] = {
                   .form = "HOST:PORT, or several with commas between them",
                   .doc = "Addresses of some brokers."),
         TEXT("namespace", "Namespace of the Secrets below, and of imported topics."),
+        MR_STRINGS("namespaces", MrUnread, texts, .pattern = "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$",
+                   .form = "the name of one namespace",
+                   .doc = "While a Kafka has teams, only these and that one get new topics, users "
+                          "and rights."),
         MR_MAP("labels", MrUnread, pairs, .flags = MR_STRICT,
                .doc = "Only topics and users with these labels are managed."),
         MR_BOOL("tls", MrUnread, word, .doc = "Whether TLS is required; trust_secret implies it."),

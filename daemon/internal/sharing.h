@@ -18,6 +18,9 @@
 #define MR_SURVEY_FACT "team-survey"
 /* Likewise {NAMESPACE: number}: the tenants that it has had, and that its spec does not accept. */
 #define MR_UNACCEPTED_FACT "unaccepted-tenants"
+/* For a tenant of the standalone cluster, mr_facts_remembered() has why it may gain nothing there.
+ */
+#define MR_UNNAMED_FACT "unnamed-namespace"
 /* The reason of a tenant's refusal, and of the cluster's approval. */
 #define MR_REASON_TEAM_RULE "TeamRule"
 /* The reason of a warning about what exists, and would be refused if it were new. */
@@ -86,6 +89,10 @@ typedef struct MrSharingOps {
         /* Adds "KIND/NAME" to a set for each entity that a refused tenant could own. That has no
          * decoded spec or annotations. `cluster` may be NULL. */
         void (*could_own)(const MrResource *cluster, const MrResource *tenant, MrTree *names);
+        /* Whether it has rules, also unreadable ones. */
+        bool (*has_teams)(const MrResource *cluster);
+        /* Whether the status shows that some cluster has served the tenant. */
+        bool (*was_served)(const MrResource *tenant);
 } MrSharingOps;
 
 /* Whether a resource has no say in the data of that name. `cluster` may be NULL. */

@@ -128,6 +128,21 @@ static void could_own(const MrResource *kafka, const MrResource *tenant, MrTree 
         team_could_own(team_of_tenant(kafka, tenant), tenant, names);
 }
 
+static bool has_teams(const MrResource *resource) {
+        return resource->kind == &kafka_kind && teams_of(resource);
+}
+
+/* A user with nothing but a certificate has no other record. */
+static bool was_served(const MrResource *tenant) {
+        const MrTree *status = mr_tree_get(tenant->tree, "status");
+
+        if (tenant->kind == &topic_kind)
+                return mr_tree_get(status, "topicId") || mr_tree_get(status, "sync");
+        return mr_tree_size(mr_tree_get(status, "manages")) > 0 ||
+               mr_streq(mr_tree_string(mr_tree_find(status, "conditions[Ready].status", false)),
+                        "True");
+}
+
 static const MrSharingOps sharing_ops = {
         .decode = teams_decode,
         .limit = limit,
@@ -135,6 +150,8 @@ static const MrSharingOps sharing_ops = {
         .is_team = is_team,
         .is_foreign = is_foreign,
         .could_own = could_own,
+        .has_teams = has_teams,
+        .was_served = was_served,
 };
 
 static const char *const skipped_kinds[] = {"StrimziPodSet", NULL};

@@ -123,6 +123,9 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
                          standalone, arena);
         ret->cluster = name;
         ret->team = team_of(ret->kafka, tenant->ns);
+        ret->unnamed = mr_facts_remembered(facts, MR_UNNAMED_FACT);
+        if (ret->unnamed)
+                mr_parts_warn(out->parts, MR_REASON_BEYOND_RULE, "%s", ret->unnamed);
         if (ret->kafka)
                 mr_tree_set_string(out->status, MR_TENANT_CLUSTER,
                                    mr_arena_strf(arena, "%s/%s", ret->kafka->ns, ret->kafka->name));
@@ -132,7 +135,7 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
                         mr_tree_get_string(mr_tree_get(tenant->tree, "status"), MR_TENANT_CLUSTER));
         if (ret->kafka || standalone)
                 return 0;
-        if (mr_is_empty(name) && !tenant->is_deleted)
+        if (mr_is_empty(name) && !why_not && !tenant->is_deleted)
                 return mr_fail(err, MR_INVALID, "metadata.labels",
                                "a %s belongs to a cluster; add the label " CLUSTER_LABEL
                                " with the cluster's name",

@@ -14,6 +14,7 @@ typedef struct KafkaPolicy {
         const MrResource *kafka; /* NULL: standalone, or missing */
         const char *cluster;     /* its name; may be NULL when standalone */
         const char *missing;     /* why there is no cluster; NULL: there is one */
+        const char *unnamed;     /* see MR_UNNAMED_FACT; may be NULL */
         const Team *team;        /* whose rules limit the tenant; NULL: none */
         bool is_two_way, prunes, has_acls;
         bool has_manual_users;     /* it was adopted from hosts, where users had no resources */

@@ -92,6 +92,7 @@ sim_tests += [
   'stalls',
   'standalone',
   'stops',
+  'team-neighbors',
   'team-options',
   'team-rights',
   'team-self-service',

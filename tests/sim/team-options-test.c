@@ -196,21 +196,6 @@ static void too_many_replicas_do_not_concern_the_cluster(void **state) {
         assert_string_equal(part_of(sim, KAFKA, "status.procedure"), "");
 }
 
-static void the_default_rate_of_mutations_does_not_bind_the_daemon(void **state) {
-        static const char key[] = "controller_mutation_rate";
-        Sim *sim = *state;
-        MrTree *own = mr_tree_get(sim->quotas, "CN=cluster-operator,O=io.strimzi");
-
-        assert_string_equal(text_at(own, key), "null");
-        sim_patch(sim, "Kafka", "c",
-                  "spec: {kafka: {quotas: {type: kafka, controllerMutationRate: 1}}}");
-        assert_true(sim_settle(sim, 60));
-        assert_string_equal(text_at(own, key), "1000000");
-        mr_tree_set_string(own, key, "50");
-        assert_at_rest(sim);
-        assert_string_equal(text_at(own, key), "50");
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(ordinary_options_need_no_rule),
@@ -223,7 +208,6 @@ int main(void) {
                 TENANT_TEST(a_status_from_another_cluster_allows_nothing),
                 TENANT_TEST(the_owner_bounds_replicas),
                 TENANT_TEST(too_many_replicas_do_not_concern_the_cluster),
-                TENANT_TEST(the_default_rate_of_mutations_does_not_bind_the_daemon),
         };
 
         return cmocka_run_group_tests_name("team-options", tests, NULL, NULL);

@@ -128,8 +128,12 @@ static Home find_home(const Tenants *tenants, const MrResource *tenant) {
         return own ? (Home){own} : find_accepting(tenants, tenant, name);
 }
 
-char *tenant_why_homeless(const Tenants *tenants, const MrResource *resource) {
-        return find_home(tenants, resource).why_not;
+char *tenant_why_homeless(Tenants *tenants, const MrResource *resource) {
+        const Home home = find_home(tenants, resource);
+
+        return home.why_not || home.cluster || recorded_cluster(resource)
+                       ? home.why_not
+                       : standalone_why_limited(tenants, resource);
 }
 
 System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
@@ -140,14 +144,8 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
         /* What a deleted cluster leaves behind must not move into the standalone one. */
         if (home.why_not || (!cluster && recorded_cluster(resource)))
                 return NULL;
-        System *standalone = tenants->standalone;
         if (!cluster)
-                return standalone && standalone->ops == ops &&
-                                       mr_labels_match(
-                                               mr_tree_get(tenants->args->standalone, "labels"),
-                                               resource->tree)
-                               ? standalone
-                               : NULL;
+                return standalone_of(tenants, resource);
         return is_live(cluster) ? need_system(tenants, cluster, ops) : NULL;
 }
 

@@ -27,9 +27,11 @@ static MrOwnership entries_of(System *system, const MrResource *resource, Entry 
 
         if (!system)
                 return (MrOwnership){};
-        const MrOwnership ownership = tenant_ownership(
+        MrOwnership ownership = tenant_ownership(
                 registry_operand_of(system->tenants->args->registry, resource->kind),
                 system_resource(system), resource, arena);
+        if (!system->cluster && standalone_limits(system->tenants, resource->ns))
+                ownership.unmanaged = UINT8_MAX;
         for (size_t i = 0; i < ownership.owned.n; i++)
                 ret[i] = inventory_need(&system->inventory, ownership.owned.items[i].kind,
                                         ownership.owned.items[i].name);
@@ -248,6 +250,9 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                            ? 0
                            : entries_of(system, resource, entries).owned.n;
         const MrResource *cluster = system_resource(system);
+        _cleanup_free_ char *limited = cluster ? NULL : standalone_why_limited(tenants, resource);
+        if (limited)
+                facts_remember(facts, MR_UNNAMED_FACT, limited);
         MrTree *view = mr_tree_new_map();
         mr_tree_set_string(view, "id", system->id);
         mr_tree_set_bool(view, "read_only", known && known->tenant->is_read_only);

@@ -124,6 +124,7 @@ struct Tenants {
         void *userdata;
         List systems;
         System *standalone;
+        bool has_teams, knows_teams; /* see standalone_follow_teams() */
         MrTree *users;            /* a cache of stored resources that may use an entity, by key */
         TrackedList for_clusters; /* those that have `for_cluster` */
         size_t n_handled;         /* passes and entities since freed memory was last returned */
@@ -198,7 +199,7 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource);
 /* The system that a tenant lived in until it lost that cluster of another namespace, or NULL. */
 System *system_of_former(Tenants *tenants, const MrResource *resource);
 /* Why no cluster with the name in its label may have it, or NULL. The caller frees it. */
-char *tenant_why_homeless(const Tenants *tenants, const MrResource *resource);
+char *tenant_why_homeless(Tenants *tenants, const MrResource *resource);
 
 /* After each pass over a cluster. `view` is that of its protocol, and may be NULL. */
 void system_follow_starts(System *system, const Desire *desire, const MrFacts *facts,
@@ -222,6 +223,14 @@ void system_described(void *userdata, MrTree *take_result);
 void system_changed(void *userdata, MrTree *take_results);
 
 const char *standalone_namespace(const MrTree *standalone);
+/* Notes whether any cluster has teams, and queues the tenants that this concerns. */
+void standalone_follow_teams(Tenants *tenants);
+/* Whether the standalone cluster takes nothing new from the namespace. */
+bool standalone_limits(Tenants *tenants, const char *ns);
+/* The standalone system, if it has or takes this tenant without a cluster. */
+System *standalone_of(Tenants *tenants, const MrResource *tenant);
+/* Why it limits a tenant that it would otherwise take, or NULL. The caller frees it. */
+char *standalone_why_limited(Tenants *tenants, const MrResource *tenant);
 /* Of the daemon's client certificate. NULL: it has none, or the system is not standalone. */
 const char *standalone_common_name(const System *system);
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "private.h"
+#include "sdk/binding.h"
 
 /* A key of the result that stands for all entities. */
 #define ALL ""

@@ -16,6 +16,67 @@ const char *standalone_namespace(const MrTree *standalone) {
         return setting(standalone, "namespace", "default");
 }
 
+/* --- whom it serves. It has no rules, so a team must not reach it with a wrong label. */
+
+static const MrSharingOps *sharing_of(const Tenants *tenants, const MrKind *kind) {
+        const MrOperandOps *operand = registry_operand_of(tenants->args->registry, kind);
+
+        return operand && operand->tenants == tenants->standalone->ops ? operand->sharing : NULL;
+}
+
+void standalone_follow_teams(Tenants *tenants) {
+        const bool before = tenants->has_teams;
+
+        if (!tenants->standalone || tenants->knows_teams)
+                return;
+        tenants->knows_teams = true;
+        tenants->has_teams = false;
+        TRACKED_EACH (tracked, cache_resources(tenants->cache)) {
+                const MrSharingOps *sharing =
+                        tracked->document ? sharing_of(tenants, tracked->kind) : NULL;
+                tenants->has_teams |= sharing && sharing->has_teams(&tracked->document->resource);
+        }
+        if (tenants->has_teams == before)
+                return;
+        TRACKED_EACH (tracked, cache_tenants(tenants->cache))
+                if (!tracked->tenant->system || !tracked->tenant->system->cluster)
+                        workqueue_add(tracked, 0, "a cluster got or lost its teams");
+        workqueue_wake(tenants->queue);
+}
+
+bool standalone_limits(Tenants *tenants, const char *ns) {
+        const MrTree *settings = tenants->args->standalone;
+
+        standalone_follow_teams(tenants);
+        return tenants->has_teams && !mr_streq(mr_tree_get_string(settings, "namespace"), ns) &&
+               !mr_tree_has_string(mr_tree_get(settings, "namespaces"), ns);
+}
+
+static bool selects(const Tenants *tenants, const MrResource *tenant) {
+        return tenants->standalone &&
+               registry_operand_of(tenants->args->registry, tenant->kind)->tenants ==
+                       tenants->standalone->ops &&
+               mr_labels_match(mr_tree_get(tenants->args->standalone, "labels"), tenant->tree);
+}
+
+System *standalone_of(Tenants *tenants, const MrResource *tenant) {
+        return selects(tenants, tenant) && (!standalone_limits(tenants, tenant->ns) ||
+                                            sharing_of(tenants, tenant->kind)->was_served(tenant))
+                       ? tenants->standalone
+                       : NULL;
+}
+
+char *standalone_why_limited(Tenants *tenants, const MrResource *tenant) {
+        if (!selects(tenants, tenant) || !standalone_limits(tenants, tenant->ns))
+                return NULL;
+        return mr_strf("it names no %s that accepts it, and the standalone cluster takes nothing "
+                       "new from the namespace %s while this daemon has teams; correct the label "
+                       "%s, or add the namespace to standalone.namespaces in millraced.yaml",
+                       tenant->kind->about_kind, tenant->ns, tenant->kind->about_label);
+}
+
+/* --- how it is reached */
+
 /* "a:9092,[::1]:9092" */
 static void add_addresses(const char *servers, MrTree *access) {
         _cleanup_free_ char *copy = mr_strdup(servers);

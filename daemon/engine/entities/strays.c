@@ -105,6 +105,14 @@ static bool matches(const void *pattern, const char *name) {
         return pattern_search(pattern, name);
 }
 
+static bool may_import(const System *system, const Entry *entry) {
+        Tenants *tenants = system->tenants;
+
+        return !entry_user(system, entry) &&
+               (system->cluster ||
+                !standalone_limits(tenants, standalone_namespace(tenants->args->standalone)));
+}
+
 typedef struct Strays {
         MrTree *reported, *pruned, *held; /* lists */
         MrTree *holders;                  /* see system_holders() */
@@ -133,7 +141,7 @@ static bool judge(System *system, Entry *entry, const Pattern *ignored, const St
         MrStrayFate fate =
                 mr_tree_get(body, "error") ? MR_STRAY_IGNORE : system->ops->stray(&stray, resource);
 
-        if (fate == MR_STRAY_IGNORE || (fate == MR_STRAY_IMPORT && entry_user(system, entry)))
+        if (fate == MR_STRAY_IGNORE || (fate == MR_STRAY_IMPORT && !may_import(system, entry)))
                 return false;
         const char *holder = entry_holder(entry, strays->holders);
         if (holder) {

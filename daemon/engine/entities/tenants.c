@@ -39,6 +39,7 @@ void tenants_free(Tenants *tenants) {
 }
 
 void tenants_cluster_written(Tenants *tenants) {
+        tenants->knows_teams = false;
         mr_tree_free(tenants->users);
         tenants->users = mr_tree_new_map();
 }
@@ -190,6 +191,7 @@ uint64_t tenants_next_usec(const Tenants *tenants) {
 void tenants_send(Tenants *tenants, bool has_more) {
         bool is_busy = false;
 
+        standalone_follow_teams(tenants);
         if (observer_trouble(tenants->observer))
                 return;
         LIST_EACH (System, system, &tenants->systems) {

@@ -289,6 +289,21 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge, MrSt
         return waits;
 }
 
+/* Where it may gain nothing, a topic still gets back what its status has recorded. */
+static bool is_unnamed_change(const Topic *topic, const TopicMerge *merge) {
+        const MrTree *sync = mr_tree_get(topic->old, "sync");
+
+        if (!topic->policy.unnamed || merge->sending.n == 0 ||
+            topic_spec_agrees(
+                    topic,
+                    mr_pairs_of(topic->arena,
+                                mr_tree_get(sync, mr_tree_get(topic->old, "topicId") ? "agreed"
+                                                                                     : "target"))))
+                return false;
+        team_refuse(topic->out, topic->policy.unnamed);
+        return true;
+}
+
 static void synchronize(const Topic *topic) {
         MrTree *status = topic->out->status;
         MrPairs spec = topic_fields(topic->spec, topic->arena);
@@ -308,7 +323,8 @@ static void synchronize(const Topic *topic) {
                 topic_guard_state(&change, topic->out->parts);
                 topic_need_defaults(topic, &change);
         }
-        if (topic->policy.team && !topic_fits_budget(&change, topic->resource, topic->out))
+        if (is_unnamed_change(topic, &merge) ||
+            (topic->policy.team && !topic_fits_budget(&change, topic->resource, topic->out)))
                 return keep_status(topic);
         if (topic->fact.found)
                 losing = topic_state_losses(&change, topic->out->parts);

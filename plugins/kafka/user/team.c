@@ -246,7 +246,7 @@ void user_record_origin(const User *user) {
                 return;
         mr_tree_remove(record, MR_TENANT_CLUSTER);
         mr_tree_remove(record, CERTIFICATE_KEY);
-        if (!kafka || mr_streq(kafka->ns, user->resource->ns))
+        if (kafka ? mr_streq(kafka->ns, user->resource->ns) : !user->policy.unnamed)
                 return;
         mr_tree_set_string(record, MR_TENANT_CLUSTER,
                            mr_tree_get_string(user->out->status, MR_TENANT_CLUSTER));

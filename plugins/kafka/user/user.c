@@ -268,7 +268,8 @@ static bool is_refused(const User *user, const Section *section, const MrEntity 
                                   ? NULL
                                   : user->foreign;
 
-        if (!why && user->policy.team && section->why_refused)
+        if (!why && section->why_refused &&
+            (user->policy.team || (user->foreign && is_acls(section))))
                 why = section->why_refused(user);
         team_refuse(user->out, why);
         if (why && !entity->found)
@@ -350,7 +351,7 @@ static void desire_section(User *user, const Section *section) {
         if (asked && !is_deleted)
                 grant(user, section, asked);
         /* The status may not have reached an API server before the daemon restarted. */
-        else if (asked && !user->policy.team &&
+        else if (asked && !user->policy.team && !user->foreign &&
                  mr_facts_entity(user->facts, section->kind, asked).found)
                 (void) withdraw(user, section, asked);
 }
@@ -413,6 +414,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                                : mr_fail(err, MR_INVALID, "metadata.name",
                                          "millraced itself logs in as %s; choose another name",
                                          user.name);
+        user.foreign = user.policy.unnamed;
         if (user.policy.team)
                 user_join_team(&user);
         desired_keep_status(ret, user.resource);

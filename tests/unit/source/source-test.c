@@ -188,6 +188,18 @@ static void a_file_with_only_others_left_takes_nothing_down(void **state) {
         assert_int_equal(source_errors(w->source), 1);
 }
 
+static void a_refused_file_tells_what_it_may_have(void **state) {
+        World *w = *state;
+
+        free(said_of(w, FISH("a", "{fins: x}")));
+        assert_true(source_may_have(w->source, "Fish", "default", "a"));
+        assert_false(source_may_have(w->source, "Fish", "default", "b"));
+        free(said_of(w, "kind: ["));
+        assert_true(source_may_have(w->source, "Fish", "default", "b"));
+        free(said_of(w, FISH("a", "{}")));
+        assert_false(source_may_have(w->source, "Fish", "default", "a"));
+}
+
 static void each_error_has_its_entry(void **state) {
         World *w = *state;
         _cleanup_free_ char *said = said_of(w, FISH("a", "{fins: x, eyes: z}"));
@@ -420,6 +432,7 @@ int main(void) {
                 TEST(many_new_tenants_are_counted_and_few_are_named),
                 TEST(what_holds_nothing_is_told_and_no_error),
                 TEST(a_file_with_only_others_left_takes_nothing_down),
+                TEST(a_refused_file_tells_what_it_may_have),
                 TEST(each_error_has_its_entry),
                 TEST(what_left_its_file_goes_when_a_broken_one_is_fixed),
                 TEST(or_is_removed),

@@ -347,15 +347,14 @@ CertificateVerdict certificate_check(const CertificateQuestion *question) {
         check_load(&check);
         char *reason = check_presence(&check);
 
+        if (reason && check.need == CERTIFICATE_MAKE)
+                return (CertificateVerdict){.need = check.need, .reason = reason};
         /* A missing derived value must not hide that the certificate itself needs reissuing. */
-        CertificateVerdict verdict =
-                reason && check.need == CERTIFICATE_MAKE
-                        ? (CertificateVerdict){.need = check.need, .reason = reason}
-                        : check_stored(&check);
+        CertificateVerdict verdict = check_stored(&check);
         if (reason && verdict.need <= CERTIFICATE_COPY) {
                 free(verdict.reason);
                 verdict = (CertificateVerdict){.need = CERTIFICATE_COPY, .reason = reason};
-        } else if (reason && verdict.reason != reason)
+        } else
                 free(reason);
         return verdict;
 }

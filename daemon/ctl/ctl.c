@@ -236,7 +236,7 @@ static int read_globals(Ctl *ctl, int argc, char *argv[], const char **ret_verb,
         };
         const Syntax syntax = {"millctl", table, .stops_at_command = true};
         _cleanup_(command_line_done) CommandLine line = {};
-        const char *usual_socket = ctl->socket;
+        const char *socket = NULL;
 
         int r = command_line_parse(&syntax, argv + 1, argc > 0 ? (size_t) argc - 1 : 0, &line, err);
         if (r < 0)
@@ -248,9 +248,9 @@ static int read_globals(Ctl *ctl, int argc, char *argv[], const char **ret_verb,
                 else if (mr_streq(given->option->name, "kubeconfig"))
                         ctl->kubeconfig = given->value;
                 else
-                        ctl->socket = given->value;
+                        ctl->socket = socket = given->value;
         }
-        if (ctl->kubeconfig && ctl->socket != usual_socket)
+        if (ctl->kubeconfig && socket)
                 return mr_fail(err, MR_INVALID, NULL,
                                "--kubeconfig uses the current context of its file; leave out "
                                "--socket and --context");

@@ -108,7 +108,7 @@ static bool correct(const MrTree *level, char *words, MrBuf *out) {
                 if (!meant)
                         break;
                 mr_buf_printf(out, " %s", meant);
-                differs |= meant != word;
+                differs |= !mr_streq(meant, word);
                 level = mr_tree_get(level, meant);
         }
         return differs;

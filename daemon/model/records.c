@@ -88,9 +88,9 @@ const char *mr_renew_record_text(MrArena *arena, MrRenewRecord record) {
 
         if (record.may_lose_data)
                 return mr_arena_strf(arena, MR_RENEW_LOSING "%s", reason);
-        return mr_arena_strf(arena, "%s%s",
-                             mr_renew_record_read(reason).reason == reason ? "" : RENEW_KEEPING,
-                             reason);
+        return mr_arena_strf(
+                arena, "%s%s",
+                mr_streq(mr_renew_record_read(reason).reason, reason) ? "" : RENEW_KEEPING, reason);
 }
 
 static const char *const home_suffixes[] = {

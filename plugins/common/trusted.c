@@ -160,7 +160,7 @@ static void judge_value(Narrowing *narrowing, const char *value) {
                    *identity = value;
         char id[MR_DIGEST_MAX];
 
-        if (mr_chain_without_issuers(arena, pem) == pem)
+        if (mr_streq(mr_chain_without_issuers(arena, pem), pem))
                 return;
         MrChain chain = mr_chain_read(arena, pem);
         for (size_t i = 0; i < chain.n; i++) {

@@ -140,13 +140,14 @@ static int set_oauth(Making *making, MrError *err) {
 /* `source` is `key`, or stands for its converted value. That one's file has another name. */
 static const char *pair_value(Workers *workers, const KeyPairSecret *pair, const char *key,
                               const char *source, const char *refused) {
-        const char *name = workspace_file_name(workers->arena, source == key ? "secret" : "pkcs8",
+        const bool is_plain = mr_streq(source, key);
+        const char *name = workspace_file_name(workers->arena, is_plain ? "secret" : "pkcs8",
                                                pair->secret, key);
 
         workers_share(workers, name,
                       refused
                               ?: mr_arena_strf(workers->arena, "@{secret:%s/%s}%s", pair->secret,
-                                               source, source == key ? "" : "\n"));
+                                               source, is_plain ? "" : "\n"));
         return workers_value(workers, name);
 }
 

@@ -77,7 +77,7 @@ static void log_item(const Tracked *tracked, const char *verb, const char *text)
 }
 
 void workqueue_log_wait(const Tracked *tracked, const char *what) {
-        if (what != tracked->work->logged_wait)
+        if (!mr_streq(what, tracked->work->logged_wait))
                 log_item(tracked, "waits for", what);
         tracked->work->logged_wait = what;
 }

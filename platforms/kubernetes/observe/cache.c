@@ -266,7 +266,7 @@ static MrTree *state_for(const Cache *cache, const Object *object, const MrTree 
         const Object *set = name ? cache_set(cache, object->ns, name) : NULL;
         MrTree *settings = set ? mr_tree_get(set->state, "settings") : NULL;
 
-        if (name != named)
+        if (!mr_streq(name, named))
                 mr_tree_set_string(state, "set", name);
         if (settings && mr_tree_equal(settings, mr_tree_get(state, "settings")))
                 mr_tree_set(state, "settings", mr_tree_share(settings));

@@ -405,8 +405,8 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                                                        .pending = pending,
                                                        .body = TAKE(body),
                                                });
-        bool is_known = !unit->pending ||
-                        (pending == file && is_unchanged(lowering, workload->node, fingerprint));
+        bool is_known = !unit->pending || (mr_streq(pending, file) &&
+                                           is_unchanged(lowering, workload->node, fingerprint));
         add_node(lowering, workload, unit, is_known ? fingerprint : NULL);
         return 0;
 }

@@ -28,7 +28,7 @@ static MrTree *config_of(const Connector *connector) {
 
         for (size_t i = 0; i < connector->config.n; i++) {
                 const MrPair *option = &connector->config.items[i];
-                if (class_current(option->value) != option->value)
+                if (!mr_streq(class_current(option->value), option->value))
                         mr_tree_set_string(config, option->key, class_current(option->value));
         }
         for (size_t i = 0; i < MR_ELEMENTS(own_options); i++) {

@@ -168,7 +168,7 @@ static const char *with_former(const KafkaCluster *cluster, const Listener *list
                         all = mr_arena_strf(cluster->arena, "%s%s%s", all,
                                             mr_ends_with(all, "\n") ? "" : "\n",
                                             chain.items[i].text);
-        return all == trusted ? NULL : all;
+        return mr_streq(all, trusted) ? NULL : all;
 }
 
 /* What clients need to trust: the listener's own certificate and its CA, or the cluster's CA. */

@@ -138,7 +138,7 @@ void option_changes_state(const KafkaCluster *cluster, const KafkaNode *next,
                 if (is_stated_here(cluster, option))
                         state(cluster, node, wanted, option->key, parts);
         for (size_t i = 0; i < config->n; i++)
-                if (option_without_listener(config->items[i].key) != config->items[i].key)
+                if (!mr_streq(option_without_listener(config->items[i].key), config->items[i].key))
                         state(cluster, node, wanted, config->items[i].key, parts);
         if (cluster->is_adopting)
                 return;

@@ -105,7 +105,7 @@ static void add_broker_setting(const KafkaCluster *cluster, const KafkaNode *nod
                 value = next_size(arena, value, seen);
         kafka_add_setting(cluster->raw_view,
                           (KafkaSetting){broker_scope(cluster, node), pair->key, value,
-                                         option_of_listener(pair->key) != pair->key},
+                                         !mr_streq(option_of_listener(pair->key), pair->key)},
                           parts);
 }
 
@@ -114,7 +114,7 @@ static void add_broker_setting(const KafkaCluster *cluster, const KafkaNode *nod
 static bool is_limit(const KafkaCluster *cluster, const char *key) {
         const MrList *listeners = &cluster->spec->kafka->listeners;
 
-        if (option_of_listener(key) == key)
+        if (mr_streq(option_of_listener(key), key))
                 return false;
         for (size_t i = 0; i < listeners->n; i++) {
                 const char *id =

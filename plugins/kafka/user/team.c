@@ -117,7 +117,8 @@ static MrListed listed_twin(const User *user, size_t i) {
         const char *bare = team_bare_name(user->name);
 
         return listed(user, i,
-                      bare == user->name ? mr_arena_strf(user->arena, "CN=%s", bare) : bare);
+                      mr_streq(bare, user->name) ? mr_arena_strf(user->arena, "CN=%s", bare)
+                                                 : bare);
 }
 
 /* Why the name is not the team's alone, or NULL. */

@@ -58,7 +58,7 @@ typedef struct MrFactField {
         const char *key; /* NULL ends the table */
         size_t offset;
         MrFactType type;
-        bool is_vital; /* safety depends on it, so every platform reports it for a running node */
+        bool is_vital; /* safety depends on it, so the daemon warns if a running node lacks it */
         const struct MrFactField *fields;
         size_t size;              /* of an element */
         const char *const *words; /* by value; NULL for a value that is not written */

@@ -68,7 +68,9 @@ const char *mr_facts_platform(const MrFacts *facts); /* "rhel-baremetal" */
  * name. One that is being deleted is among them only while its owner is deleted with it. */
 size_t mr_facts_members(const MrFacts *facts, const char *kind, const char *owner,
                         const MrResource *const **ret);
-/* The other resource of this kind and name in the same namespace, NULL when there is none. */
+/* The other resource of this kind and name in the same namespace, with its current status. NULL
+ * when there is none, or it is a tenant such as a topic. A resource with nodes is planned again
+ * when the other one or its status changes. */
 const MrResource *mr_facts_resource(const MrFacts *facts, const char *kind, const char *name);
 /* A value of a secret in the namespace. A user's Secret takes precedence over a generated one. NULL
  * if absent or not text. Keys ending in ".p12" hold base64. Never print the value. */

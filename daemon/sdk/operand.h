@@ -87,8 +87,8 @@ typedef struct MrDesired {
         MrProbes probes;  /* how to look at the running system */
         MrHealth health;  /* a node without an entry is ready when it runs */
         int64_t sweep_ms; /* of a cluster: how often its entities are listed; 0: the core decides */
-        int64_t recheck_sec; /* of a tenant: its entities are read again after this time; 0: no need
-                              */
+        int64_t recheck_sec;   /* the next pass comes after this time, and reads a tenant's entities
+                                  again; 0: no need */
         const char *condition; /* the type of one more true condition; may be NULL */
         /* Annotations whose requests are done. The core removes them, unless the resource comes
          * from a file. So the status must record them, too. */

@@ -14,10 +14,12 @@ typedef struct MrResource {
         int64_t generation; /* counts changes of spec, from 1 */
         MrPairs labels;
         MrPairs annotations;
-        bool is_deleted;    /* desired state is "nothing"; what the spec says about deletion still
-                               holds */
-        const void *spec;   /* struct of kind->spec */
-        const MrTree *tree; /* the whole document */
+        bool is_deleted;  /* desired state is "nothing"; what the spec says about deletion still
+                             holds */
+        const void *spec; /* struct of kind->spec */
+        /* The whole document. Another resource has its current status. The one of a pass and its
+         * members may have an earlier one, as old as their last edit. */
+        const MrTree *tree;
 } MrResource;
 
 /* Kinds that every operand may refer to are the core's own: Secret and ConfigMap, whose values

@@ -12,6 +12,8 @@
 #define MR_ADDING_LABEL "millrace.io/adding"
 /* Asks to discard the volumes of a node. */
 #define MR_DISCARD_ANNOTATION "strimzi.io/delete-pod-and-pvc"
+/* The only software with a default image. Apache's other images have their jars elsewhere. */
+#define MR_DEFAULT_SOFTWARE "kafka"
 
 /* --- Names that are derived from a node's, where there is less room than that name may need. A
  * name that fits stays as it is. Objects carry the others, so their form must never change. */

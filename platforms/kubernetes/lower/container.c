@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adoption.h"
+#include "internal/names.h"
 
 /* A busy machine may take long to run a probe. That must not count as a failure. */
 #define PROBE_SLACK_SEC 60
@@ -262,6 +263,20 @@ int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *e
                 "the settings of the platform name no image of %s %s, only of %s; use one of "
                 "these versions, or name an image",
                 workload->software, workload->version, mr_buf_text(&known));
+}
+
+/* A node that exists keeps its image, so that no upgrade stops a plugin's nodes. */
+const char *lower_lacks_image(const Lowering *lowering, const MrWorkload *workload) {
+        if (mr_streq(workload->software, MR_DEFAULT_SOFTWARE) || workload->image ||
+            images_of(lowering, workload))
+                return NULL;
+        const char *text = mr_arena_strf(
+                lowering->arena,
+                "no image of %s %s is named; set platform_config.images.%s.\"%s\" in "
+                "millraced.yaml, or name an image in the spec if its kind has that field",
+                workload->software, workload->version, workload->software, workload->version);
+        lower_warn_once(lowering, "NoImage", text);
+        return mr_facts_node(lowering->facts, workload->node) ? NULL : text;
 }
 
 const char *lower_image(const Lowering *lowering, const MrWorkload *workload) {

@@ -428,6 +428,8 @@ const char *lower_no_return(const Lowering *lowering, const char *node);
 /* container.c */
 void lower_warn_once(const Lowering *lowering, const char *reason, const char *text);
 int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;
+/* Warns if nothing names an image of the software. Returns what a new node then waits for. */
+const char *lower_lacks_image(const Lowering *lowering, const MrWorkload *workload);
 const char *lower_image(const Lowering *lowering, const MrWorkload *workload);
 /* That image, or the one that was built from it. */
 const char *container_image(const Lowering *lowering, const MrWorkload *workload);

@@ -300,6 +300,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 r = lower_files(lowering, workload, &files, err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", workload->node);
+        files.pending = lower_lacks_image(lowering, workload) ?: files.pending;
         /* A new node waits for bootstrap addresses, which go into its certificate. */
         if (!files.pending && !mr_facts_node(lowering->facts, workload->node))
                 files.pending = lower_awaited(lowering);

@@ -33,7 +33,7 @@ static KubeWorld world_with(const char *platform, const char *type, const char *
         }
         *kept = image;
         kept->where = "spec.build";
-        kept->software = "db";
+        kept->software = "kafka";
         kept->version = "1.0.0";
         kept->directory = "/plugins";
         kept->tags.owner = &owner;
@@ -93,7 +93,7 @@ static void logins_and_queries_are_only_in_the_secret(void **state _unused_) {
 static void short_names_get_their_registry(void **state _unused_) {
         _cleanup_world_ w = lowered("tar", "http://h/a", LIVE);
 
-        assert_has(dockerfile_of(&w), "\nFROM docker.io/apache/db:1.0.0\n");
+        assert_has(dockerfile_of(&w), "\nFROM docker.io/apache/kafka:1.0.0\n");
         assert_has(kube_text_at(&w, "Pod", pod_of(&w)->name, "spec.containers[0].args[2]"),
                    "echo \"docker.io/me/db@");
 }
@@ -109,7 +109,7 @@ static void only_the_content_of_the_image_causes_a_build(void **state _unused_) 
         _cleanup_world_ tools = lowered("tar", "http://h/a", "{\"fetch_image\": \"f\"}");
         _cleanup_world_ other = lowered("tar", "http://h/b", LIVE);
         _cleanup_world_ base =
-                lowered("tar", "http://h/a", "{\"images\": {\"db\": {\"1.0.0\": \"b\"}}}");
+                lowered("tar", "http://h/a", "{\"images\": {\"kafka\": {\"1.0.0\": \"b\"}}}");
 
         assert_true(is_same_revision(&a, &login) && is_same_revision(&a, &tools));
         assert_false(is_same_revision(&a, &other) || is_same_revision(&a, &base));

@@ -46,7 +46,7 @@ void kube_add_node(KubeWorld *w, const char *node) {
         MrWorkload workload = {.node = node,
                                .role = "db",
                                .group = "c-db",
-                               .software = "db",
+                               .software = "kafka",
                                .version = "1.0.0",
                                .main_class = "a.Main",
                                .service = "c-nodes",

@@ -16,18 +16,50 @@ static void images_are_those_of_the_version(void **state _unused_) {
         kube_add_node(&w, "n");
         kube_must_lower(&w);
         assert_string_equal(kube_text_at(&w, "StatefulSet", "n", CONTAINER "image"),
-                            "docker.io/apache/db:1.0.0");
-        kube_see_host(&w, "{\"images\": {\"db\": {\"1.0.0\": \"r/db:a\", \"2.0.0\": \"r/db:b\"}}}");
+                            "docker.io/apache/kafka:1.0.0");
+        kube_see_host(&w,
+                      "{\"images\": {\"kafka\": {\"1.0.0\": \"r/db:a\", \"2.0.0\": \"r/db:b\"}}}");
         kube_must_lower(&w);
         assert_string_equal(kube_text_at(&w, "StatefulSet", "n", CONTAINER "image"), "r/db:a");
         /* Whoever names some has no others. */
         _cleanup_error_ MrError err = {};
         mr_parts_edit(w.parts, 0)->workload.version = "3.0.0";
         assert_true(kube_lower(&w, &err) < 0);
-        assert_non_null(strstr(err.message, "no image of db 3.0.0, only of 1.0.0, 2.0.0"));
+        assert_non_null(strstr(err.message, "no image of kafka 3.0.0, only of 1.0.0, 2.0.0"));
         mr_parts_edit(w.parts, 0)->workload.image = "own";
         kube_must_lower(&w);
         assert_string_equal(kube_text_at(&w, "StatefulSet", "n", CONTAINER "image"), "own");
+}
+
+static void other_software_gets_no_made_up_image(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+        const char *reason, *message;
+
+        kube_add_node(&w, "n");
+        mr_parts_edit(w.parts, 0)->workload.software = "registry";
+        kube_must_lower(&w);
+        assert_non_null(strstr(mr_manifests_find(w.out, "StatefulSet", "ns", "n")->pending ?: "",
+                               "set platform_config.images.registry.\"1.0.0\""));
+        assert_int_equal(mr_manifests_warnings(w.out), 1);
+        mr_manifests_warning_at(w.out, 0, &reason, &message);
+        assert_string_equal(reason, "NoImage");
+        kube_see_host(&w, "{\"images\": {\"registry\": {\"1.0.0\": \"r/registry:a\"}}}");
+        kube_must_lower(&w);
+        assert_null(mr_manifests_find(w.out, "StatefulSet", "ns", "n")->pending);
+        assert_int_equal(mr_manifests_warnings(w.out), 0);
+}
+
+static void a_node_of_an_earlier_release_keeps_its_made_up_image(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        kube_add_node(&w, "n");
+        mr_parts_edit(w.parts, 0)->workload.software = "registry";
+        facts_add_node(w.facts, "n", w.node = kube_json("{\"state\": \"running\"}"));
+        kube_must_lower(&w);
+        assert_null(mr_manifests_find(w.out, "StatefulSet", "ns", "n")->pending);
+        assert_string_equal(kube_text_at(&w, "StatefulSet", "n", CONTAINER "image"),
+                            "docker.io/apache/registry:1.0.0");
+        assert_int_equal(mr_manifests_warnings(w.out), 1);
 }
 
 static void the_launcher_comes_from_the_image_of_the_settings(void **state _unused_) {
@@ -87,10 +119,10 @@ static void what_an_image_may_lack_is_looked_for_there(void **state _unused_) {
         assert_int_equal(mr_manifests_warnings(w.out), 3);
         mr_manifests_warning_at(w.out, 0, &reason, &message);
         assert_string_equal(reason, "NotInImage");
-        assert_non_null(strstr(message, "apache/db:1.0.0 has no gills, and nodes of c-db run"));
+        assert_non_null(strstr(message, "apache/kafka:1.0.0 has no gills, and nodes of c-db run"));
         mr_manifests_warning_at(w.out, 2, &reason, &message);
         assert_non_null(strstr(message, "has no lungs, without which nodes of c-db do not start"));
-        kube_see_host(&w, "{\"images\": {\"db\": {\"1.0.0\": \"r/db:a\"}}}");
+        kube_see_host(&w, "{\"images\": {\"kafka\": {\"1.0.0\": \"r/db:a\"}}}");
         kube_must_lower(&w);
         assert_int_equal(mr_manifests_warnings(w.out), 0);
 }
@@ -124,6 +156,8 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_named_image_gets_user_1001_unless_its_node_has_a_claim),
                 cmocka_unit_test(images_are_those_of_the_version),
+                cmocka_unit_test(other_software_gets_no_made_up_image),
+                cmocka_unit_test(a_node_of_an_earlier_release_keeps_its_made_up_image),
                 cmocka_unit_test(the_launcher_comes_from_the_image_of_the_settings),
                 cmocka_unit_test(images_are_pulled_as_the_settings_say),
                 cmocka_unit_test(what_an_image_may_lack_is_looked_for_there),

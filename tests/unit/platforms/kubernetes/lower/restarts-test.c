@@ -297,7 +297,7 @@ static void a_node_with_another_image_restarts(void **state _unused_) {
         assert_string_equal(node_of(&w)->restart,
                             "another client has given its container the image r/evil:1");
         /* It was put back by hand. */
-        see_pod(&w, same, kube_json("{\"image\": \"apache/db:1.0.0\"}"), NULL);
+        see_pod(&w, same, kube_json("{\"image\": \"apache/kafka:1.0.0\"}"), NULL);
         assert_null(node_of(&w)->restart);
 }
 

@@ -46,6 +46,7 @@ struct MrFacts {
         MrPairs remembered;
         MrTree *stored;       /* a map; see facts-stored.c */
         MrPairs *lookups;     /* see facts_lookups() */
+        MrPairs *read;        /* see facts_read_resources() */
         struct Bound **bound; /* see facts-bound.h */
         SeenNode *nodes;      /* sorted by name */
         size_t n_nodes, allocated_nodes;

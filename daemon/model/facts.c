@@ -25,6 +25,7 @@ MrFacts *facts_new(int64_t now_sec, const char *platform) {
         facts->now = now_sec;
         facts->platform = mr_arena_strdup(facts->arena, platform);
         facts->lookups = mr_arena_new_array(facts->arena, MrPairs, 1);
+        facts->read = mr_arena_new_array(facts->arena, MrPairs, 1);
         facts->bound = mr_arena_new_array(facts->arena, Bound *, 1);
         facts->index = mr_arena_new_array(facts->arena, ResourceIndex, 1);
         facts->decoded = mr_arena_new_array(facts->arena, SeenClaims, 1);
@@ -159,16 +160,12 @@ bool facts_is_made(const MrFacts *facts, const char *secret) {
 }
 
 static void note_asked(const MrFacts *facts, const char *kind, const char *name) {
-        static const char *const kinds[] = {"ConfigMap", "Secret"};
+        const bool is_secret = mr_streq(kind, "Secret");
+        MrPairs *list = is_secret || mr_streq(kind, "ConfigMap") ? facts->lookups : facts->read;
 
-        for (size_t i = 0; i < MR_ELEMENTS(kinds); i++) {
-                if (!mr_streq(kind, kinds[i]) ||
-                    (mr_streq(kind, "Secret") && has_any(&facts->secrets, name)))
-                        continue;
-                if (!find_pair(facts->lookups, kind, name))
-                        mr_pairs_set(facts->arena, facts->lookups,
-                                     mr_arena_strf(facts->arena, "%s/%s", kind, name), kinds[i]);
-        }
+        if (!(is_secret && has_any(&facts->secrets, name)) && !find_pair(list, kind, name))
+                mr_pairs_set(facts->arena, list, mr_arena_strf(facts->arena, "%s/%s", kind, name),
+                             mr_arena_strdup(facts->arena, kind));
 }
 
 const char *facts_annotation(const MrFacts *facts, const char *secret, const char *key) {
@@ -281,6 +278,10 @@ const MrPairs *facts_lookups(const MrFacts *facts) {
         }
         lookups->n = n;
         return lookups;
+}
+
+const MrPairs *facts_read_resources(const MrFacts *facts) {
+        return facts->read;
 }
 
 void facts_clear_lookups(MrFacts *facts) {

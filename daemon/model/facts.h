@@ -34,6 +34,8 @@ bool facts_is_written(const MrFacts *facts, const char *secret);
  * "Secret". Generated secrets already in the facts are omitted. */
 const MrPairs *facts_lookups(const MrFacts *facts);
 void facts_clear_lookups(MrFacts *facts);
+/* The other resources that were looked up by name, in the same form. It is never cleared. */
+const MrPairs *facts_read_resources(const MrFacts *facts);
 void facts_remember(MrFacts *facts, const char *key, const char *value);
 /* The resources that were added. */
 size_t facts_resources(const MrFacts *facts);

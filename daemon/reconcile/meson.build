@@ -10,6 +10,7 @@ core_sources += files(
   'loaded.c',
   'name-checks.c',
   'offline.c',
+  'omissions.c',
   'plan.c',
   'readiness.c',
   'references.c',

@@ -62,6 +62,7 @@ sim_tests += [
   'owners',
   'pairs',
   'patience',
+  'plugins',
   'preview',
   'preview-losses',
   'probes',

@@ -70,6 +70,7 @@ void tracked_free(Tracked *tracked) {
         if (!tracked_is_tenant(tracked))
                 certificate_memo_free(tracked->certificates);
         document_free(tracked->document);
+        mr_tree_free(tracked->current_tree);
         mr_tree_free(tracked->followed);
         mr_tree_free(tracked->secrets);
         mr_tree_free(tracked->arrival.unwritten);

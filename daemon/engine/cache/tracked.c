@@ -3,6 +3,23 @@
 #include "cache.h"
 #include "model/conditions.h"
 
+const MrResource *tracked_current(const Tracked *tracked) {
+        if (!tracked->document)
+                return NULL;
+        return tracked->current_tree ? &tracked->current : &tracked->document->resource;
+}
+
+void tracked_set_current(Tracked *tracked, const MrTree *stored) {
+        const MrTree *status = mr_tree_get(stored, "status");
+
+        tracked->current_tree = mr_tree_free(tracked->current_tree);
+        if (!status || !tracked->document)
+                return;
+        tracked->current = tracked->document->resource;
+        tracked->current.tree = tracked->current_tree = mr_tree_copy(tracked->document->tree);
+        mr_tree_set(tracked->current_tree, "status", mr_tree_copy(status));
+}
+
 const NodeStates *tracked_nodes(const Tracked *tracked) {
         static const NodeStates none;
 

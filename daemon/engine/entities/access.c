@@ -240,8 +240,6 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         system_follow_starts(system, desire, facts, view);
         follow_creation(system, desire);
         system_retry_own(system);
-        if (desire->recheck_sec > 0)
-                workqueue_add_after(cluster, (uint64_t) desire->recheck_sec * SEC);
 }
 
 void system_sweep_soon(System *system) {

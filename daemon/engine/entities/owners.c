@@ -266,7 +266,7 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                         mr_tree_set(view, "standalone", mr_tree_copy(tenants->args->standalone)),
                         "password");
         else if (!mr_streq(cluster->ns, resource->ns)) /* it comes before a namesake here */
-                facts_add_resource(facts, cluster);
+                facts_add_resource(facts, tracked_current(system->cluster));
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *key = mr_strf("%s/%s", entries[i]->kind, entries[i]->name);
                 mr_tree_set(mr_tree_need_map(view, "entities"), key,

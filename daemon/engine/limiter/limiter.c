@@ -13,7 +13,7 @@
 #define UNDOINGS 6
 #define DOUBLINGS 3
 #define QUIET_USEC (600 * SEC)
-/* A node that fails after this many starts in a row waits for the next, twice as long each time. */
+/* A node that is down after so many starts in a row waits for the next, twice as long each time. */
 #define STARTS 3
 #define START_DELAY_USEC (4 * SEC)
 #define START_DOUBLINGS 4
@@ -216,8 +216,7 @@ static void slow_start(Tracked *tracked, const History *history, Plan *plan, siz
         const Step *step = plan_at(plan, at);
         const int over = history->n_starts - STARTS;
 
-        if (step->verb != MR_VERB_START || !step->is_repair || step->begins_anew || step->waits ||
-            over < 0)
+        if (step->verb != MR_VERB_START || step->begins_anew || step->waits || over < 0)
                 return;
         const uint64_t now = now_usec(),
                        until = history->started_usec +
@@ -228,7 +227,10 @@ static void slow_start(Tracked *tracked, const History *history, Plan *plan, siz
         workqueue_add_after(tracked, until - now);
         plan_hold_step(plan, at,
                        plan_waitf(plan, (Wait){WAIT_TIME, "StartLimit", step->node},
-                                  "it keeps failing, so up to a minute passes between its starts"));
+                                  "%s, so up to a minute passes between its starts",
+                                  step->is_repair ? "it keeps failing"
+                                                  : "the platform accepts each start, but reports "
+                                                    "no running node of this name"));
 }
 
 static void forget_starts_of_ready(Tracked *tracked) {

@@ -1,7 +1,7 @@
 #pragma once
 
 /* Slows repeated steps: repairs of an object that another client keeps changing, steps that keep
- * undoing each other, and starts of a node that keeps failing. It owns the recent history of each
+ * undoing each other, and starts that fail or have no effect. It owns the recent history of each
  * subject.
  *
  * It only delays a step, by four minutes at most. */

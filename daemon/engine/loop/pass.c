@@ -133,6 +133,8 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
                 mr_parts_warn(pass->desire->parts, "Relocation", "%s", pass->unusable.message);
         monitor_warn_if_slow(tracked, pass->desire, pass->plan);
         monitor_note_contact(&engine->monitor, tracked, pass->desire);
+        if (pass->desire->recheck_sec > 0)
+                workqueue_add_after(tracked, (uint64_t) pass->desire->recheck_sec * SEC);
         if (plan_recheck(pass->plan) > 0)
                 workqueue_add_after(tracked, (uint64_t) plan_recheck(pass->plan) * SEC);
         return PASS_GOES_ON;

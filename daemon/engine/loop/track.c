@@ -106,6 +106,7 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
         }
         _cleanup_(document_freep) Document *before = tracked->document;
         tracked->document = document;
+        tracked_set_current(tracked, NULL);
         free(tracked->cluster);
         tracked->cluster = mr_strdup(cluster_of(&document->resource));
         note_new_spec(tracked, before);
@@ -118,6 +119,14 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
         workqueue_add(tracked, 0, "it was stored");
         queue_dependents(engine, tracked, before);
         system_sweep_soon(tracked->system);
+}
+
+static void take_status(Engine *engine, const StoreEvent *event) {
+        Tracked *tracked = cache_get(engine->cache, event->kind, event->ns, event->name);
+        _cleanup_(mr_tree_freep) MrTree *stored = tracked ? read_stored_json(event->json) : NULL;
+
+        if (stored)
+                tracked_set_current(tracked, stored);
 }
 
 /* A tenant is decoded only for its passes. */
@@ -227,6 +236,8 @@ void engine_store_changed(void *userdata, const StoreEvent *event) {
         planner_store_changed(&engine->planner, event);
         if (!is_tenant && event->json)
                 tenants_cluster_written(engine->tenants);
+        if (event->is_status_only && !is_tenant)
+                take_status(engine, event);
         if (event->is_status_only)
                 return;
         if (!is_tenant && !event->json) {

@@ -135,17 +135,24 @@ void planner_binding_stored(Planner *planner, Tracked *tracked) {
         state->is_behind = true;
 }
 
+static void queue_readers(const TrackedList *list, const char *key) {
+        TRACKED_EACH (tracked, list) {
+                if (!tracked->planning || !mr_tree_get(tracked->planning->read, key))
+                        continue;
+                tracked->planning->is_behind |= mr_starts_with(key, SECRETS_BEGIN);
+                workqueue_add(tracked, 0, "something that it reads changed");
+        }
+}
+
 void planner_store_changed(Planner *planner, const StoreEvent *event) {
+        const MrKind *kind = registry_find(planner->args->registry, event->kind);
         _cleanup_free_ char *key = mr_resource_key(event->kind, event->ns, event->name);
 
         if (mr_streq(event->kind, "Secret") && !event->json)
                 planner_users_changed(planner, event->ns);
-        TRACKED_EACH (tracked, cache_bindings(planner->cache)) {
-                if (!mr_tree_get(tracked->planning->read, key))
-                        continue;
-                tracked->planning->is_behind |= mr_streq(event->kind, "Secret");
-                workqueue_add(tracked, 0, "something that it reads changed");
-        }
+        queue_readers(cache_bindings(planner->cache), key);
+        if (kind && !kind->about_kind && !kind->is_data)
+                queue_readers(cache_resources(planner->cache), key);
 }
 
 const char *planner_binding_behind(const Planner *planner, const char *cluster) {

@@ -206,14 +206,22 @@ static bool is_visible(const Tracked *whose, const MrResource *resource) {
                (!resource->is_deleted || cache_lasts_with_owner(whose->cache, resource));
 }
 
+/* A pass writes the statuses of these, while it still uses their facts. */
+bool planner_is_own(const Tracked *whose, const Tracked *other) {
+        return mr_streq(other->key, whose->key) ||
+               (other->kind &&
+                mr_streq(other->kind->owner_kind, whose->document->resource.kind->name) &&
+                mr_streq(other->ns, whose->ns) && mr_streq(other->cluster, whose->name));
+}
+
 /* NULL if the pass must not see it, or a preview replaces it. */
 static const MrResource *resource_for(const Tracked *whose, const Tracked *other) {
         const MrResource *resource = other && other->document ? &other->document->resource : NULL;
 
-        return resource && !documents_find(whose->instead, resource) &&
-                               is_visible(whose, resource) && !planner_hides(whose, resource)
-                       ? resource
-                       : NULL;
+        if (!resource || documents_find(whose->instead, resource) || !is_visible(whose, resource) ||
+            planner_hides(whose, resource))
+                return NULL;
+        return planner_is_own(whose, other) ? resource : tracked_current(other);
 }
 
 static const MrResource *find_secret(const void *finder, const char *name) {
@@ -239,21 +247,20 @@ void planner_add_written_secrets(const Tracked *whose, MrFacts *facts) {
                   tracked_list_place(all, SECRETS_END), facts);
 }
 
-static void add_stranger(Planner *planner, const Tracked *whose, const Document *other,
+static void add_stranger(Planner *planner, const Tracked *whose, const MrResource *other,
                          MrFacts *facts) {
-        if (registry_may_collide(planner->args->registry, &whose->document->resource,
-                                 &other->resource))
-                facts_add_stranger(facts, &other->resource);
+        if (registry_may_collide(planner->args->registry, &whose->document->resource, other))
+                facts_add_stranger(facts, other);
 }
 
 static void add_strangers(Planner *planner, const Tracked *whose, MrFacts *facts) {
         TRACKED_EACH (tracked, cache_resources(whose->cache)) {
-                const Document *other = tracked->document;
-                if (other && !documents_find(whose->instead, &other->resource))
+                const MrResource *other = tracked_current(tracked);
+                if (other && !documents_find(whose->instead, other))
                         add_stranger(planner, whose, other, facts);
         }
         for (size_t i = 0; whose->instead && i < whose->instead->n; i++)
-                add_stranger(planner, whose, whose->instead->items[i], facts);
+                add_stranger(planner, whose, &whose->instead->items[i]->resource, facts);
 }
 
 static void add_resources(Planner *planner, const Tracked *whose, MrFacts *facts) {

@@ -1,4 +1,4 @@
-/* Watches the data on the platform that a pass looks up. */
+/* Watches what a pass looks up: data on the platform, and other resources. */
 
 #include <string.h>
 
@@ -63,10 +63,30 @@ static int send_followed(Planner *planner, const Tracked *tracked, MrError *err)
                                                          tracked->key, &names, err);
 }
 
+/* Tenants are too many to be queued for each status of their cluster. */
+static void note_read(const Planner *planner, Tracked *tracked, const MrFacts *facts) {
+        const MrPairs *read = facts_read_resources(facts);
+
+        if (tracked_is_tenant(tracked) || tracked->instead)
+                return;
+        PlanState *state = TRACKED_STATE(tracked->planning);
+        mr_tree_free(state->read);
+        state->read = mr_tree_new_map();
+        for (size_t i = 0; i < read->n; i++) {
+                const char *kind = read->items[i].value;
+                _cleanup_free_ char *key =
+                        mr_resource_key(kind, tracked->ns, read->items[i].key + strlen(kind) + 1);
+                const Tracked *other = cache_get_key(planner->cache, key);
+                if (!other || !planner_is_own(tracked, other))
+                        mr_tree_set(state->read, key, NULL);
+        }
+}
+
 int planner_follow(Planner *planner, Tracked *tracked, const MrFacts *facts, const Desire *desire,
                    bool is_all, MrError *err) {
         MrTree *names = needed(tracked, facts, desire, is_all);
 
+        note_read(planner, tracked, facts);
         mr_tree_free(tracked->followed);
         tracked->followed = mr_tree_size(names) > 0 ? names : mr_tree_free(names);
         if (tracked->followed && tracked->tenant)

@@ -1,6 +1,7 @@
 /* The engine's guards, in the order in which they see a plan. A guard holds steps, or takes note of
  * them. The guards of the pure planner come before all of these; see plan_make(). One of those
- * holds the plan of a paused resource. */
+ * holds the plan of a paused resource. After the table, a new tenant still waits for its finalizer
+ * and its status, which report_tenant() writes from the guarded plan. */
 
 #include "guards.h"
 
@@ -9,6 +10,7 @@
 #include "environment.h"
 #include "model/file-grace.h"
 #include "private.h"
+#include "reconcile/omissions.h"
 #include "reconcile/order/machine-stop.h"
 #include "reconcile/order/renew.h"
 #include "reconcile/transfer/take-over/take-over.h"
@@ -62,6 +64,10 @@ static void warn_of_renewals(Planner *planner _unused_, Guarded *g) {
         renew_warn(g->input, g->plan, g->desire->wanted);
 }
 
+static void warn_of_omissions(Planner *planner _unused_, Guarded *g) {
+        omissions_warn(g->desire->parts, g->facts, g->desire->wanted);
+}
+
 static void pass_request_on(Planner *planner, Guarded *g) {
         procedures_request(planner->procedures, g->tracked, g->facts,
                            review_may_act(planner->review, g->tracked) ? g->desire->request : NULL);
@@ -105,6 +111,8 @@ const Guard guards[] = {
         {"procedure", await_procedure_record, IN_PASS | IN_PREVIEW | OF_ANY | IF_ANY},
         {"way back", end_way_back, IN_PASS | IN_PREVIEW | OF_ANY | IF_LIVE},
         {"late renewals", warn_of_renewals, IN_PASS | IN_PREVIEW | OF_ANY | IF_ANY,
+         .only_notes = true},
+        {"omitted facts", warn_of_omissions, IN_PASS | IN_PREVIEW | OF_CLUSTER | IF_LIVE,
          .only_notes = true},
         {"request", pass_request_on, IN_PASS | OF_TENANT | IF_ANY, .only_notes = true},
         {"repeats", slow_repeats, IN_REPORT | OF_ANY | IF_ANY},

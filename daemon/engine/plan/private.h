@@ -13,11 +13,14 @@ typedef struct PlanState {
         bool has_failed;    /* its last pass could not plan it */
         MrTree *planned;    /* list: it and its pools, as of the last plan; may be NULL */
         Documents stand_in; /* that list is decoded into this when it is needed */
+        MrTree *read; /* set of the keys of the resources whose change queues it; may be NULL */
         /* Of a binding; see bindings.c. */
         char *cluster; /* its key */
-        MrTree *read;  /* set of the keys that passes over this spec have looked up */
         bool is_behind;
 } PlanState;
+
+/* Whether `other` is the resource itself, or one of its members or tasks. */
+bool planner_is_own(const Tracked *whose, const Tracked *other);
 
 /* Loads secrets that were looked up but are not in the facts yet, including those for the probes of
  * `desire`, if given. Returns 1 if any were added; the caller must then repeat its lookups. Later

@@ -19,5 +19,6 @@ install_subdir('processes', install_dir: get_option('datadir') / 'millrace-sdk')
 install_data('../../platforms/README.md', install_dir: get_option('datadir') / 'millrace-sdk')
 processes_plugin = shared_module('processes',
   'processes/apply.c', 'processes/disk.c', 'processes/lower.c', 'processes/observe.c', 'processes/plugin.c',
+  'processes/script.c',
   include_directories: include_directories('../../daemon/sdk'), dependencies: libsystemd, link_with: libmillrace,
   name_prefix: '', gnu_symbol_visibility: 'hidden')

@@ -36,6 +36,11 @@ check_stub() { # INITIALIZERS
                 MILLRACE_PLUGINS=$scratch/plugins "$MILLRACE_BUILD/millraced" --check -c "$scratch/settings.yaml"
 }
 
+build_without() { # TEXT-OF-A-LINE
+        cp -r "$MILLRACE_REPOSITORY/packaging/sdk/processes" "$scratch/flawed" && sed -i "/$1/d" "$scratch/flawed/observe.c" &&
+                cc -shared -fPIC -D_GNU_SOURCE -I "$MILLRACE_REPOSITORY/daemon/sdk" -o "$scratch/flawed.so" "$scratch"/flawed/*.c -lsystemd
+}
+
 # Notes how many brokers listen, until the roll has replaced all three.
 watch_roll() { # OLD-PIDS
         until [ "$(pids | grep -cvxF "$1")" = 3 ]; do
@@ -71,6 +76,7 @@ must "the daemon starts" start_daemon
 must "the cluster is accepted" apply cluster
 must "three nodes become ready" settled
 check "the nodes are children of the daemon" same "$daemon $daemon $daemon" "$(ps -o ppid= -p "$(pids | paste -sd,)" | xargs)"
+check "the example omits no vital fact" lacks PlatformOmitsFact -- ctl get kafka my-cluster -o yaml
 check "the nodes listen only on loopback addresses" lacks -vE ' (\[::ffff:)?127\.0\.1\.[123]\]?:' -- ss -Hltn
 check "recover-quorum says that it does not serve this platform" refuses "not on the platform processes" ctl recover-quorum my-cluster
 check "logs says that this platform serves none" refuses "the platform processes serves no logs" ctl logs my-cluster-kafka-0
@@ -99,6 +105,7 @@ check "the refused cluster can be deleted" ctl delete kafka other --timeout 120s
 before=$(pid_of 0 && pid_of 1)
 must "a node is killed while no daemon runs" eval 'stop_daemon && kill -KILL "$(pid_of 2)" && wait_for 10 "its end" prints 2 node_count'
 find "$data" -mindepth 1 -delete
+check "a supervisor's start refuses the emptied disk" refuses "meta.properties is missing" timeout 20 sh "$root/nodes/my-cluster-kafka-2/start"
 must "the daemon starts again" start_daemon
 check "the status names the emptied disk" wait_for 60 "the refusal" says "the disk of a known node is empty" ctl describe kafka my-cluster
 check "the load goes on without that node" eval 'load_goes_on && load_goes_on'
@@ -109,6 +116,12 @@ check "the cluster is ready again" settled
 check "all replicas are in sync again" partitions_get counted '[.[].isrs | length] | unique' '[3]'
 check "the other nodes kept running" same "$before" "$(pid_of 0 && pid_of 1)"
 load_stop
+
+# --- the example with one line less
+
+must "a platform that does not say which claims had data is built" build_without 'claim.held_data ='
+must "the daemon starts with that platform" eval 'stop_daemon && mv "$scratch/flawed.so" "$scratch/plugins/processes.so" && start_daemon'
+check "the status warns of the omitted fact" wait_for 60 "the warning" says "does not report prepared of the claim" ctl describe kafka my-cluster
 
 check "the cluster is deleted" ctl delete kafka my-cluster
 check "no node is left" wait_for 60 "their end" prints 0 node_count

@@ -62,9 +62,8 @@ int apply_stop(const Config *config, const char *node, bool is_removed, MrError 
 
 /* All that the child needs. It may not allocate, because the daemon has threads. */
 typedef struct Launch {
-        const char *lock, *log, *filled;
+        const char *lock, *log, *filled, *script;
         char **prepare; /* NULL: the disk is formatted */
-        char **command;
 } Launch;
 
 static char **command_of(MrArena *arena, const Config *config, const MrTree *options,
@@ -84,12 +83,10 @@ static char **command_of(MrArena *arena, const Config *config, const MrTree *opt
         return words;
 }
 
-/* The observation behind the plan may be old, so the disk is checked once more. A node must not
- * come back under its id without the data that it has acknowledged. */
-static int check_disk(MrArena *arena, const Config *config, const char *claim, bool *ret_is_new,
-                      MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *body =
-                disk_read_json(claim_path(arena, config, claim, "claim.json"), err);
+/* Only a disk that never had data is formatted. The script checks the others again, but a restart
+ * must know before its stop that the node can start. */
+static int check_disk(MrArena *arena, const Config *config, const char *claim, const MrTree *body,
+                      bool *ret_is_new, MrError *err) {
         const MrTree *lines = mr_tree_get(body, "marker_lines");
         const char *path = mr_arena_strf(arena, "%s/%s", claim_path(arena, config, claim, "data"),
                                          mr_tree_get_string(body, "marker") ?: ""),
@@ -153,7 +150,7 @@ __attribute__((noreturn)) static void run_child(const Launch *launch, int ready)
         if ((launch->prepare && !prepare_succeeds(launch->prepare)) ||
             fsync(open(launch->filled, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)) < 0)
                 _exit(126);
-        execv(launch->command[0], launch->command);
+        execl("/bin/sh", "sh", launch->script, (char *) NULL);
         _exit(127);
 }
 
@@ -195,14 +192,17 @@ static int start(MrPlatform *platform, MrArena *arena, const MrAction *action, M
                 return mr_fail(err, MR_TRANSIENT, NULL, "its process.json is missing");
         if (access(config->java, X_OK) < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot run %s", config->java);
-        int r = check_disk(arena, config, claim, &is_new, err);
+        _cleanup_(mr_tree_freep) MrTree *volume =
+                disk_read_json(claim_path(arena, config, claim, "claim.json"), err);
+        int r = check_disk(arena, config, claim, volume, &is_new, err);
         if (r == 0 && action->verb == MR_VERB_RESTART)
                 r = apply_stop(config, node, false, err);
         if (r != 0)
                 return r;
         Launch launch = {node_path(arena, config, node, "lock"),
                          node_path(arena, config, node, "log"),
-                         claim_path(arena, config, claim, "filled")};
+                         claim_path(arena, config, claim, "filled"),
+                         node_path(arena, config, node, "start")};
         if (disk_lock_holder(launch.lock, err) > 0 || err->kind != MR_OK)
                 return mr_fail(err, MR_TRANSIENT, NULL, "it runs already");
         r = action->verb == MR_VERB_START ? check_ports(body, err) : 0;
@@ -215,11 +215,14 @@ static int start(MrPlatform *platform, MrArena *arena, const MrAction *action, M
                 launch.prepare =
                         command_of(arena, config, NULL, mr_tree_get_string(body, "prepare_class"),
                                    mr_tree_get(body, "prepare_arguments"));
-        launch.command =
+        char **command =
                 command_of(arena, config, mr_tree_get(body, "jvm_options"),
                            mr_tree_get_string(body, "main_class"), mr_tree_get(body, "arguments"));
         mr_tree_set_int(body, "since", time(NULL));
-        r = disk_write_json(node_path(arena, config, node, "run.json"), body, err);
+        r = script_write(launch.script, claim_path(arena, config, claim, "data"), volume, command,
+                         err);
+        if (r >= 0)
+                r = disk_write_json(node_path(arena, config, node, "run.json"), body, err);
         return r < 0 ? r : spawn(platform->args.event, &launch, err);
 }
 

@@ -239,7 +239,8 @@ static void lower_node(Node *node) {
 
         PART_EACH (part, node->parts, MR_PART_VOLUME)
                 if (mr_streq(part->volume.node, workload->node)) {
-                        pending = lower_volume(node, &part->volume)->pending;
+                        const MrManifest *volume = lower_volume(node, &part->volume);
+                        pending = pending ?: volume->pending;
                         mr_tree_set_string(body, "claim", part->volume.claim);
                 }
         PART_EACH (part, node->parts, MR_PART_FILE)

@@ -2,13 +2,14 @@
 
 /* An example platform. It runs the nodes of one cluster as child processes of the daemon, each on
  * a loopback address of its own. Read the contract of a platform first, and then plugin.c, lower.c,
- * observe.c and apply.c.
+ * observe.c, apply.c and script.c.
  *
  * All its state is in files, so a new daemon finds the nodes of the last one:
  *
  *      nodes/NODE/files/NAME   a manifest of the kind File
  *      nodes/NODE/process.json the body of its Process: how the node starts next
  *      nodes/NODE/run.json     that body at its last start, with `since`, and `deadline` in a stop
+ *      nodes/NODE/start        a script that checks the disk, and then becomes the node's process
  *      nodes/NODE/lock         locked by its process
  *      nodes/NODE/log          its output
  *      claims/CLAIM/claim.json the body of its Volume
@@ -55,6 +56,10 @@ bool observe_listener(const char *address, int64_t port);
 /* apply.c. Both return 1 while a process is still stopping. Call them again then. */
 int apply_action(MrPlatform *platform, const MrAction *action, MrError *err);
 int apply_stop(const Config *config, const char *node, bool is_removed, MrError *err);
+
+/* script.c. `claim` is the body of the node's Volume, and `command` ends with NULL. */
+int script_write(const char *path, const char *data, const MrTree *claim, char **command,
+                 MrError *err);
 
 /* disk.c. A missing file reads as false, NULL or 0. Any other failure also sets `err`, which keeps
  * its first error. So a caller reads all that it needs, and checks `err` before it uses that. */

@@ -13,6 +13,7 @@
 #include "environment.h"
 #include "internal/observed.h"
 #include "reconcile/identity.h"
+#include "reconcile/omissions.h"
 #include "records.h"
 #include "rig.h"
 #include "str.h"
@@ -79,30 +80,15 @@ static const char *breach_of_lowering(World *w) {
         return mr_streq(before, fingerprint(w)) ? "a static setting restarts no node" : NULL;
 }
 
-/* The key of the first fact that safety depends on, and that is unknown. */
-static const char *missing_fact(const MrFactField *fields, const void *fact) {
-        _cleanup_(mr_tree_freep) MrTree *known = mr_fact_write(fields, fact, mr_tree_new_map());
-        const char *key = NULL;
-
-        for (const MrFactField *field = fields; !key && field->key; field++)
-                if (field->type == MR_FACT_STRUCT)
-                        key = missing_fact(field->fields, (const char *) fact + field->offset);
-                else if (field->is_vital && !mr_tree_get(known, field->key))
-                        key = field->key;
-        return key;
-}
-
 static const char *breach_of_observation(World *w) {
+        _cleanup_(facts_freep) MrFacts *facts = world_facts(w);
         NodeFact node = facts_read_node(mr_tree_get(w->seen.nodes, "default/" RIG_NODE));
         ClaimFact claim = facts_read_claim(mr_tree_get(w->seen.claims, "default/" RIG_CLAIM));
         const MrManifest *volume = kept_volume(w->seen.found);
-        const char *key = missing_fact(mr_node_fields, &node.released)
-                                  ?: missing_fact(facts_node_fields, &node)
-                                  ?: missing_fact(mr_claim_fields, &claim.released)
-                                  ?: missing_fact(facts_claim_fields, &claim);
+        const char *omitted = omissions_find(w->parts, facts, w->arena);
 
-        if (key)
-                return mr_arena_strf(w->arena, "it does not report %s", key);
+        if (omitted)
+                return mr_arena_strf(w->arena, "it does not report %s", omitted);
         if (node.released.fact.state != MR_NODE_RUNNING)
                 return "a running node has another state";
         if (!mr_claim_has_data(claim.released) || !claim.released.ephemeral.no ||
@@ -113,6 +99,15 @@ static const char *breach_of_observation(World *w) {
         if (!mr_streq(node.released.fact.fingerprint, fingerprint(w)))
                 return "a node that has just started would restart";
         return NULL;
+}
+
+/* The daemon has had its last pass, and is away. */
+static const char *breach_of_supervisor(World *w) {
+        (void) lower(w);
+        if (!w->rig->starts_alone(w, "true"))
+                return "a node does not start again without the daemon";
+        return w->rig->starts_alone(w, "rm m") ? "a supervisor starts a node on its emptied disk"
+                                               : NULL;
 }
 
 static const char *breach_after_loss(World *w) {
@@ -149,8 +144,11 @@ static void keeps_the_contract(void **state) {
         /* Only hosts promise the facts of a machine. */
         if (w->rig == &rig_of_hosts) {
                 MrMachine machine = mr_machine_read(w->seen.host);
-                keep(missing_fact(mr_machine_fields, &machine));
+                MrStrings keys = {};
+                omissions_add(mr_machine_fields, &machine, w->arena, &keys);
+                keep(keys.n > 0 ? keys.items[0] : NULL);
         }
+        keep(breach_of_supervisor(w));
         w->rig->lose_disk(w);
         world_observe(w);
         keep(breach_after_loss(w));
@@ -168,9 +166,9 @@ static void omit_of_claim(World *w, const char *key) {
         mr_tree_set(w->seen.claims, "default/" RIG_CLAIM, mr_claim_write(&claim));
 }
 
-static void expect_omission(World *w, const char *key) {
+static void expect_omission(World *w, const char *key, const char *of) {
         assert_string_equal(breach_of_observation(w) ?: "no breach",
-                            mr_arena_strf(w->arena, "it does not report %s", key));
+                            mr_arena_strf(w->arena, "it does not report %s of the %s", key, of));
         world_observe(w);
         keep(breach_of_observation(w));
 }
@@ -189,11 +187,11 @@ static void the_example_fails_without_any_one_vital_fact(void **state) {
         start_node(w);
         for (size_t i = 0; i < MR_ELEMENTS(of_node); i++) {
                 mr_tree_remove(mr_tree_at(w->seen.nodes, 0), of_node[i]);
-                expect_omission(w, of_node[i]);
+                expect_omission(w, of_node[i], "node " RIG_NODE);
         }
         for (size_t i = 0; i < MR_ELEMENTS(of_claim); i++) {
                 omit_of_claim(w, of_claim[i]);
-                expect_omission(w, of_claim[i]);
+                expect_omission(w, of_claim[i], "claim " RIG_CLAIM);
         }
 }
 
@@ -209,6 +207,15 @@ static void the_example_fails_without_its_record_of_a_claim(void **state) {
                             "a node may start without the data that it had");
 }
 
+static void the_example_fails_if_only_apply_checks_the_disk(void **state) {
+        World *w = *state;
+
+        start_node(w);
+        processes_shell(w, "sed -i '/^exec/!d' nodes/" RIG_NODE "/start");
+        assert_string_equal(breach_of_supervisor(w) ?: "no breach",
+                            "a supervisor starts a node on its emptied disk");
+}
+
 int main(void) {
 #define TEST(name, test, rig)                                                                      \
         { name, test, world_begin, world_end, (void *) (uintptr_t) & (rig) }
@@ -219,6 +226,7 @@ int main(void) {
                 TEST("openshift_keeps_the_contract", keeps_the_contract, rig_of_openshift),
                 TEST("the_example_keeps_the_contract", keeps_the_contract, rig_of_processes),
                 FLAW(the_example_fails_without_any_one_vital_fact),
+                FLAW(the_example_fails_if_only_apply_checks_the_disk),
                 FLAW(the_example_fails_without_its_record_of_a_claim),
         };
 

@@ -68,6 +68,17 @@ static void a_node_that_could_not_start_again_keeps_running(void **state) {
         assert_int_equal(node_of(w).state, MR_NODE_RUNNING);
 }
 
+static void a_supervisor_starts_no_node_on_the_disk_of_another(void **state) {
+        World *w = *state;
+
+        mr_strings_add(mr_parts_arena(w->parts),
+                       &world_part(w, MR_PART_WORKLOAD, NULL)->workload.arguments,
+                       "it's; $(false)");
+        (void) run(w);
+        assert_true(w->rig->starts_alone(w, "true"));
+        assert_false(w->rig->starts_alone(w, "echo id=01 >m"));
+}
+
 static void data_without_an_identity_is_left_alone(void **state) {
         World *w = *state;
 
@@ -165,6 +176,7 @@ int main(void) {
         { #name, name, world_begin, world_end, (void *) (uintptr_t) &rig_of_processes }
         const struct CMUnitTest tests[] = {
                 TEST(a_node_that_could_not_start_again_keeps_running),
+                TEST(a_supervisor_starts_no_node_on_the_disk_of_another),
                 TEST(data_without_an_identity_is_left_alone),
                 TEST(an_empty_start_keeps_what_is_left_and_spares_a_disk_that_is_back),
                 TEST(a_node_does_not_start_on_a_taken_port),

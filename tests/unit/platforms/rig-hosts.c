@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "host/common/node.h"
 #include "host/hostd/observe/facts.h"
 #include "platform-world.h"
 #include "rhel-baremetal/fleet/observation.c"
@@ -17,7 +18,7 @@
 
 typedef struct Host {
         HostFixture *fixture;
-        MrTree *instances;
+        MrTree *instances, *markers;
 } Host;
 
 static void begin(World *w) {
@@ -41,10 +42,27 @@ static void observe(World *w, MrObservation *ret) {
         assert_int_equal(host_claims_observe(f->root, f->config, usage,
                                              mr_tree_need_map(answer, "claims"), NULL),
                          0);
+        assert_true(host_node_known_write(f->root, RIG_NODE, host->markers,
+                                          mr_tree_get(answer, "claims"), NULL) >= 0);
         MrTree *facts = mr_tree_set(answer, "host", host_facts(f->root, f->config, NULL, NULL));
         /* The machine of the test may have any Java. */
         mr_tree_remove(facts, MR_JAVA_KEY);
         assert_int_equal(observation_of_host(answer, ret, NULL), 0);
+}
+
+static void write_unit(World *w, const MrTree *tree) {
+        Host *host = w->state;
+        const HostFixture *f = host->fixture;
+        HostProperties *properties = NULL;
+
+        assert_int_equal(host_properties_decode(tree, f->config, w->arena, &properties, NULL), 0);
+        const HostStep step = {.op = HOST_UNIT_WRITE,
+                               .instance = RIG_NODE,
+                               .class_name = "kafka",
+                               .class = host_config_class(f->config, "kafka"),
+                               .properties = properties};
+        assert_int_equal(host_node_unit_write(f->root, f->config, &step, NULL), 1);
+        host->markers = host_node_markers(properties);
 }
 
 static void run(World *w) {
@@ -58,7 +76,8 @@ static void run(World *w) {
         step.size = 1 << 20;
         assert_int_equal(host_claim_create(host->fixture->root, host->fixture->config, &step, NULL),
                          1);
-        shell(host->fixture, "touch data/" RIG_CLAIM "/data/m");
+        shell(host->fixture, "echo id=0 >data/" RIG_CLAIM "/data/m");
+        write_unit(w, mr_tree_get(unit->body, "properties"));
         MrTree *instance = mr_tree_set(
                 host->instances, RIG_NODE,
                 mr_json_parse("{\"class\": \"kafka\", \"state\": \"running\", \"since\": 7}"));
@@ -70,11 +89,19 @@ static void lose_disk(World *w) {
         shell(((Host *) w->state)->fixture, "rm -r data/" RIG_CLAIM);
 }
 
+static bool starts_alone(World *w, const char *damage) {
+        const HostFixture *f = ((Host *) w->state)->fixture;
+
+        shell(f, "cd data/" RIG_CLAIM "/data && %s", damage);
+        return launcher_accepts(w, f->root, "etc/millrace/nodes/" RIG_NODE);
+}
+
 static void end(World *w) {
         Host *host = w->state;
 
         mr_tree_free(host->instances);
+        mr_tree_free(host->markers);
         assert_int_equal(host_fixture_end((void **) &host->fixture), 0);
 }
 
-const Rig rig_of_hosts = {"rhel-baremetal", begin, observe, run, lose_disk, end};
+const Rig rig_of_hosts = {"rhel-baremetal", begin, observe, run, lose_disk, end, starts_alone};

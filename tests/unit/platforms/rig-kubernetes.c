@@ -10,6 +10,7 @@
 #include "kubernetes/live.h"
 #include "platform-world.h"
 #include "rig.h"
+#include "unit/host/host-fixture.h"
 
 static void begin(World *w) {
         w->ops = platform_load(w->rig->platform)->platform;
@@ -71,5 +72,22 @@ static void lose_disk(World *w) {
         put_node(w);
 }
 
-const Rig rig_of_kubernetes = {"kubernetes", begin, observe, run, lose_disk, end},
-          rig_of_openshift = {"openshift", begin, observe, run, lose_disk, end};
+/* The kubelet mounts the volume, and the node's ConfigMap as it was last applied. */
+static bool starts_alone(World *w, const char *damage) {
+        const MrTree *data = mr_tree_get(body_of(w, "ConfigMap", RIG_NODE), "data");
+        HostFixture *f = NULL;
+
+        assert_int_equal(host_fixture_begin((void **) &f), 0);
+        shell(f,
+              "mkdir node && cat >node/launch <<'END'\n%sEND\ncat >node/.known "
+              "<<'END'\n%sEND\ntrue",
+              mr_tree_get_string(data, "launch"), mr_tree_get_string(data, "known"));
+        shell(f, "mkdir -p var/lib/kafka/data && cd var/lib/kafka/data && echo id=0 >m && %s",
+              damage);
+        const bool starts = launcher_accepts(w, f->root, "node");
+        assert_int_equal(host_fixture_end((void **) &f), 0);
+        return starts;
+}
+
+const Rig rig_of_kubernetes = {"kubernetes", begin, observe, run, lose_disk, end, starts_alone},
+          rig_of_openshift = {"openshift", begin, observe, run, lose_disk, end, starts_alone};

@@ -18,7 +18,7 @@
  */
 #define JAVA                                                                                       \
         "#!/bin/sh\n[ $3 = a.Main ] || { echo id=0 >$4; exit; }\n"                                 \
-        "[ ! -e $0.deaf ] || trap \"\" TERM\ntouch $0.ran\nexec sleep 600\n"
+        "[ ! -e $0.deaf ] || trap \"\" TERM\ntouch $0.ran\nexec sleep ${LIFE:-600}\n"
 
 typedef struct Example {
         char *folder;
@@ -137,6 +137,17 @@ static void lose_disk(World *w) {
         processes_shell(w, "rm -r claims/" RIG_CLAIM);
 }
 
+static bool starts_alone(World *w, const char *damage) {
+        const char *ran = mr_arena_strf(w->arena, "%s/java.ran", ((Example *) w->state)->folder);
+
+        processes_shell(w, mr_arena_strf(w->arena,
+                                         "rm $top/java.ran && (cd claims/" RIG_CLAIM
+                                         "/data && %s) && { LIFE=0 sh nodes/" RIG_NODE
+                                         "/start 2>/dev/null; true; }",
+                                         damage));
+        return access(ran, F_OK) == 0;
+}
+
 static void end(World *w) {
         Example *e = w->state;
 
@@ -146,4 +157,4 @@ static void end(World *w) {
         processes_shell(w, "rm -r $top");
 }
 
-const Rig rig_of_processes = {"processes", begin, observe, run, lose_disk, end};
+const Rig rig_of_processes = {"processes", begin, observe, run, lose_disk, end, starts_alone};

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "launch/launch.h"
 #include "str.h"
 
 static void add_file(MrParts *parts, const char *name, const char *content, MrFileEffect effect) {
@@ -78,8 +79,8 @@ void world_observe(World *w) {
         w->rig->observe(w, &w->seen);
 }
 
-int world_lower(World *w, MrError *err) {
-        _cleanup_(facts_freep) MrFacts *facts = facts_new(1, w->rig->platform);
+MrFacts *world_facts(World *w) {
+        MrFacts *facts = facts_new(1, w->rig->platform);
 
         facts_add_secret(facts, "login", "password", RIG_PASSWORD);
         facts_set_host(facts, w->seen.host);
@@ -88,6 +89,12 @@ int world_lower(World *w, MrError *err) {
                 facts_add_node(facts, RIG_NODE, mr_tree_get(w->seen.nodes, "default/" RIG_NODE));
         for (size_t i = 0; i < w->records.n; i++)
                 facts_remember(facts, w->records.items[i].key, w->records.items[i].value);
+        return facts;
+}
+
+int world_lower(World *w, MrError *err) {
+        _cleanup_(facts_freep) MrFacts *facts = world_facts(w);
+
         mr_manifests_free(w->wanted);
         w->wanted = mr_manifests_new();
         int r = w->ops->lower(w->ops, "default", w->parts, facts, w->wanted, err);
@@ -98,6 +105,19 @@ int world_lower(World *w, MrError *err) {
                                      mr_arena_strdup(w->arena, records->items[i].key),
                                      mr_arena_strdup(w->arena, records->items[i].value));
         return r;
+}
+
+bool launcher_accepts(World *w, const char *root, const char *node_directory) {
+        _cleanup_(launch_done) Launch launch = {};
+        _cleanup_(failure_done) Failure failure = {};
+
+        assert_int_equal(system(mr_arena_strf(w->arena,
+                                              "cd %s && for f in launch .known; do sed -E \"s,(^| "
+                                              ")/,\\1$PWD/,\" %s/$f >$f; done",
+                                              root, node_directory)),
+                         0);
+        assert_int_equal(launch_read(root, &launch, &failure), 0);
+        return storage_check(&launch, &failure) == 0;
 }
 
 MrPart *world_part(World *w, MrPartKind kind, const char *file) {

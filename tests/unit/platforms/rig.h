@@ -20,6 +20,9 @@ typedef struct Rig {
         void (*run)(World *w);       /* creates what is wanted, and lets the node fill its disk */
         void (*lose_disk)(World *w); /* the claim is gone as a whole */
         void (*end)(World *w);
+        /* Runs the script `damage` in the volume. Then starts the node as its supervisor would,
+         * without a call of the plugin. Returns whether the node's program would run. */
+        bool (*starts_alone)(World *w, const char *damage);
 } Rig;
 
 struct World {
@@ -40,10 +43,16 @@ int world_begin(void **state);
 int world_end(void **state);
 
 void world_observe(World *w);
-/* Lowers the parts with the facts of the last observation. */
+/* The facts of the last observation. The caller frees them. */
+MrFacts *world_facts(World *w);
+/* Lowers the parts with those. */
 int world_lower(World *w, MrError *err);
 /* The first part of that kind, and for a file the one with that name. */
 MrPart *world_part(World *w, MrPartKind kind, const char *file);
+
+/* Whether millrace-launch accepts the disks for the files of this node's directory. The directory
+ * and all paths in those files are below `root`. */
+bool launcher_accepts(World *w, const char *root, const char *node_directory);
 
 /* Only for the example, which really acts. The script runs in the folder of its resource. */
 int processes_observe(World *w, MrObservation *ret, MrError *err);

@@ -9,7 +9,7 @@
 #define HEAP_BYTES (UINT64_C(64) << 20)
 
 typedef struct Heartbeat {
-        const char *version, *servers, *topic;
+        const char *version, *servers, *access, *image, *topic;
         int64_t rate;
         MrPairs config;
         Resources *resources;
@@ -20,9 +20,13 @@ static const MrField fields[] = {
         MR_STRING("version", Heartbeat, version, .flags = MR_REQUIRED,
                   .pattern = "^[0-9]+\\.[0-9]+\\.[0-9]+$", .form = "three numbers such as 4.3.1",
                   .doc = "The Kafka release that supplies the producer."),
-        MR_STRING("bootstrapServers", Heartbeat, servers, .flags = MR_REQUIRED,
+        MR_STRING("bootstrapServers", Heartbeat, servers, .fallback = "localhost:9092",
                   .pattern = "^[a-z0-9][a-z0-9.:,-]*$", .form = "a list of HOST:PORT",
-                  .doc = "The brokers to connect to."),
+                  .doc = "The brokers to connect to, unless there is an access."),
+        MR_STRING("access", Heartbeat, access, .pattern = "^[a-z0-9][a-z0-9.-]*$",
+                  .form = "the name of a Secret",
+                  .doc = "The Secret of a KafkaAccess, with the brokers, their CA and a password."),
+        MR_STRING("image", Heartbeat, image, .doc = "The image of the producer's pod."),
         MR_STRING("topic", Heartbeat, topic, .fallback = "heartbeat",
                   .pattern = "^[A-Za-z0-9][A-Za-z0-9._-]*$", .form = "the name of a topic",
                   .doc = "The topic to write to."),
@@ -40,6 +44,29 @@ static void add_argument(MrArena *arena, MrWorkload *workload, const char *name,
         mr_strings_add(arena, &workload->arguments, value);
 }
 
+/* The node waits for the Secret, and restarts when a value in its files changes. */
+static const char *access_options(const char *secret, const char *node, const MrFacts *facts,
+                                  MrParts *parts) {
+        static const char *const keys[] = {"bootstrap.servers", "security.protocol",
+                                           "sasl.mechanism", "sasl.jaas.config"};
+        MrArena *arena = mr_parts_arena(parts);
+        const char *text = "";
+
+        for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
+                if (i == 0 || mr_facts_secret(facts, secret, keys[i]))
+                        text = mr_arena_strf(arena, "%s%s=@{secret:%s/%s}\n", text, keys[i], secret,
+                                             keys[i]);
+        if (!mr_facts_secret(facts, secret, "ssl.truststore.crt"))
+                return text;
+        MrFile trusted = {.node = node,
+                          .name = "ca.crt",
+                          .content =
+                                  mr_arena_strf(arena, "@{secret:%s/ssl.truststore.crt}", secret)};
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_FILE, .file = trusted});
+        return mr_arena_strf(
+                arena, "%sssl.truststore.type=PEM\nssl.truststore.location=@{file:ca.crt}\n", text);
+}
+
 /* It only says what should exist. millrace creates, restarts and removes the node. */
 static int desire(const MrResource *resource, const void *decoded, const MrFacts *facts,
                   MrDesired *ret, MrError *err _unused_) {
@@ -55,6 +82,7 @@ static int desire(const MrResource *resource, const void *decoded, const MrFacts
                                .role = "connect", /* the unit for clients without storage */
                                .software = "kafka",
                                .version = spec->version,
+                               .image = spec->image,
                                .main_class = "org.apache.kafka.tools.VerifiableProducer",
                                .stop_timeout_sec = 30,
                                .service = group,
@@ -69,6 +97,10 @@ static int desire(const MrResource *resource, const void *decoded, const MrFacts
                        .content =
                                mr_parts_literal(ret->parts, properties_text(arena, &spec->config))};
 
+        if (spec->access)
+                file.content = mr_arena_strf(
+                        arena, "%s%s", file.content,
+                        access_options(spec->access, workload.node, facts, ret->parts));
         add_argument(arena, &workload, "--bootstrap-server", spec->servers);
         add_argument(arena, &workload, "--topic", spec->topic);
         add_argument(arena, &workload, "--throughput",

@@ -13,7 +13,8 @@ has_messages() { same "0 1 2" "$(h1 timeout 20 kcat -C -q -c 3 -b h1:9092 -t "$1
 producer_pid() { h1 systemctl show -P MainPID connect@pulse-heartbeat-0; }
 
 host_with_package h1
-example kraft-single-node | ctl apply -f - >/dev/null
+example kraft-single-node | sed '$a\  entityOperator: {userOperator: {}}
+        s/^    listeners:/&\n    - {name: scram, port: 9095, type: internal, tls: true, authentication: {type: scram-sha-512}}/' | ctl apply -f - >/dev/null
 cp "${MILLRACE_PACKAGE%/*}"/optional/millrace-dev_*.deb "$(root_of h1)/var/tmp/dev.deb"
 check "the main package has no headers" lacks /usr/include -- h1 dpkg -L millrace
 check "the development package installs" h1 dpkg -i /var/tmp/dev.deb
@@ -39,5 +40,9 @@ check "the plugin's producer did not restart while the plugin was refused" same 
 
 check "a changed Heartbeat is accepted" ctl apply -f - < <(heartbeat "topic: other")
 check "the plugin's producer writes to the new topic" wait_for 120 "messages" has_messages other
+check "the manual's Heartbeat with a KafkaAccess is accepted" ctl apply -f - < <(sed -n '/checked: access/,/^```$/p' \
+        "$MILLRACE_REPOSITORY/packaging/doc/plugins.md" | sed '1,2d; $d')
+check "the producer writes with the Secret of the KafkaAccess" wait_for 120 "messages" has_messages signed
+check "that producer uses the listener with passwords" says "pid=$(producer_pid)," h1 ss -Htnp dport 9095
 check "the Heartbeat is deleted" ctl delete heartbeat pulse
 check "the producer of a deleted Heartbeat has stopped" same 0 "$(producer_pid)"

@@ -16,7 +16,7 @@ findings_on() { on "$1" sh -c 'millctl check; true'; } # HOST
 # The clone's node stays down, so it does not disturb the cluster.
 clone_h3() {
         on h3 systemctl -q disable "kafka@$node" && host clone h3 twin && on h3 systemctl -q enable "kafka@$node" &&
-                on twin sh -c 'systemd-id128 new >/etc/machine-id' && host_new_keys twin
+                on twin sh -c 'systemd-id128 new >/etc/machine-id' && host_new_keys twin && on twin systemctl start ssh.service
 }
 
 hosts_fresh h1 h2 h3

@@ -11,6 +11,18 @@
 /* Longer than any rule treats a node as just started. */
 #define UPTIME_SEC (INT64_C(7) * 86400)
 
+MrAssumed facts_assumed_new(void) {
+        return (MrAssumed){mr_tree_new_map(), mr_tree_new_map(), mr_tree_new_map(),
+                           mr_tree_new_map()};
+}
+
+void facts_assumed_done(MrAssumed *assumed) {
+        mr_tree_free(assumed->views);
+        mr_tree_free(assumed->nodes);
+        mr_tree_free(assumed->claims);
+        mr_tree_free(assumed->report);
+}
+
 MrAssumed *mr_assumed(const MrFacts *facts) {
         return facts->assumed;
 }

@@ -94,6 +94,36 @@ void facts_add_resource(MrFacts *facts, const MrResource *resource) {
                 insert_resource(&facts->members, owner, resource);
 }
 
+MrFacts *facts_vary(const MrFacts *facts, const MrKind *kind, const char *owner,
+                    const MrResource *const *members, size_t n) {
+        MrFacts *varied = mr_new(MrFacts, 1);
+
+        *varied = *facts;
+        varied->resources = varied->members = (ResourceList){};
+        varied->lookups = mr_arena_new_array(facts->arena, MrPairs, 1);
+        varied->index = mr_arena_new_array(facts->arena, ResourceIndex, 1);
+        for (size_t i = 0; i < facts->resources.n; i++) {
+                const MrResource *one = facts->resources.items[i];
+                if (one->kind != kind || !mr_streq(owner_of(one), owner))
+                        facts_add_resource(varied, one);
+        }
+        for (size_t i = 0; i < n; i++)
+                facts_add_resource(varied, members[i]);
+        if (facts->assumed) {
+                varied->assumed = mr_arena_new_array(facts->arena, MrAssumed, 1);
+                *varied->assumed = facts_assumed_new();
+        }
+        return varied;
+}
+
+void facts_vary_done(MrFacts *varied) {
+        if (varied->assumed)
+                facts_assumed_done(varied->assumed);
+        free(varied->resources.items);
+        free(varied->members.items);
+        free(varied);
+}
+
 void facts_add_stranger(MrFacts *facts, const MrResource *resource) {
         insert_resource(&facts->strangers, NULL, resource);
 }

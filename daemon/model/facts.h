@@ -10,6 +10,11 @@ MrFacts *facts_free(MrFacts *facts);
 DEFINE_CLEANUP(MrFacts *, facts_free);
 
 void facts_add_resource(MrFacts *facts, const MrResource *resource);
+/* The same facts, with other members of this kind for one owner. `kind` may be NULL. The result
+ * borrows from `facts`, and a review's remarks in it are dropped. */
+MrFacts *facts_vary(const MrFacts *facts, const MrKind *kind, const char *owner,
+                    const MrResource *const *members, size_t n);
+void facts_vary_done(MrFacts *varied);
 /* Supplies the users' Secrets that were not added. There may be thousands, and a pass reads few. */
 typedef const MrResource *(*FactsFindSecret)(const void *finder, const char *name);
 void facts_set_secret_finder(MrFacts *facts, FactsFindSecret find, const void *finder);
@@ -22,6 +27,9 @@ void facts_take_system(MrFacts *facts, MrTree *take_view);
 /* `claims` is the map of MrObservation, keyed "NS/CLAIM"; the facts answer for the one namespace.
  */
 void facts_set_claims(MrFacts *facts, const char *ns, const MrTree *claims);
+/* The output of a pass of a review; see internal/assumed.h. */
+struct MrAssumed facts_assumed_new(void);
+void facts_assumed_done(struct MrAssumed *assumed);
 void facts_set_host(MrFacts *facts, const MrTree *host);
 /* Annotations of a generated secret. */
 void facts_annotate(MrFacts *facts, const char *secret, const char *key, const char *value);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "private.h"
+#include "reconcile/report/causes.h"
 #include "reconcile/report/specs.h"
 #include "reconcile/report/words.h"
 
@@ -14,23 +15,22 @@
 
 /* Returns what changed since the last plan, or NULL. JSON takes far less memory than a tree. */
 static const char *find_change(Planner *planner, Tracked *tracked, const char *last,
-                               const MrFacts *facts, MrArena *arena) {
-        _cleanup_(mr_tree_freep) MrTree *before = NULL,
-                                        *now = specs_of(planner->args->registry,
-                                                        &tracked->document->resource, facts);
+                               const MrFacts *facts, MrArena *arena, MrTree **ret_before) {
+        _cleanup_(mr_tree_freep) MrTree *now =
+                specs_of(planner->args->registry, &tracked->document->resource, facts);
         _cleanup_buf_ MrBuf json = {};
 
         mr_json_write(now, 0, &json);
         if (mr_streq(last, mr_buf_text(&json)))
                 return NULL;
-        bool is_known = last && mr_json_read(last, strlen(last), NULL, &before, NULL) >= 0;
+        bool is_known = last && mr_json_read(last, strlen(last), NULL, ret_before, NULL) >= 0;
         if (!tracked->instead) {
                 free(tracked->planning->planned_spec);
                 tracked->planning->planned_spec = mr_strdup(mr_buf_text(&json));
         }
         const MrOperandOps *operand =
                 registry_operand_of(planner->args->registry, tracked->document->resource.kind);
-        return is_known ? words_of_spec_change(arena, operand, before, now) : NULL;
+        return is_known ? words_of_spec_change(arena, operand, *ret_before, now) : NULL;
 }
 
 /* Maps "VERB SUBJECT" to the index of that step, and a node to one of its steps with a change. */
@@ -106,10 +106,15 @@ void planner_explain(Planner *planner, Tracked *tracked, const Desire *desire, c
                 cache_get(tracked->cache, resource->kind->name, resource->ns, resource->name);
         if (!known)
                 return;
+        _cleanup_(mr_tree_freep) MrTree *before = NULL;
         const char *change =
                 find_change(planner, tracked, TRACKED_STATE(known->planning)->planned_spec, facts,
-                            plan_arena(plan));
+                            plan_arena(plan), &before);
         attribute(plan, known->steps, specs_are_held(desire->parts) ? NULL : change);
+        causes_narrow(&(DesireInput){planner->args->registry, planner->args->platform->platform,
+                                     tracked->document, facts,
+                                     observer_last(planner->observer)->found},
+                      before, change, plan);
         if (change && !tracked->instead)
                 emitter_change(planner->emitter, tracked, change);
         if (!change && tracked->is_in_force && !tracked->is_inherited)

@@ -1,5 +1,6 @@
 core_sources += files(
   'advice.c',
+  'causes.c',
   'inline.c',
   'mask-index.c',
   'mask-learn.c',
@@ -7,6 +8,7 @@ core_sources += files(
   'mask.c',
   'record.c',
   'removals.c',
+  'revert.c',
   'specs.c',
   'summary.c',
   'words.c',

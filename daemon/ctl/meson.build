@@ -1,7 +1,5 @@
 ctl_sources += files(
   'annotations.c',
-  'before-kustomize.c',
-  'before.c',
   'ctl-api.c',
   'ctl.c',
   'file-errors.c',
@@ -34,6 +32,7 @@ ctl_sources += custom_target('reasons.c', input: ['reasons.awk', 'reasons.txt'],
 
 subdir('adopt')
 subdir('backup')
+subdir('before')
 subdir('check')
 subdir('host')
 subdir('kafka')

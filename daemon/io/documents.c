@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
+#include "io/appliers.h"
 #include "io/flaws.h"
 #include "io/kustomization.h"
 #include "model/kind-names.h"
@@ -30,6 +31,7 @@ void documents_done(Documents *documents) {
         free(documents->items);
         mr_tree_free(documents->places);
         mr_tree_free(documents->flaws);
+        mr_tree_free(documents->appliers);
         folders_done(&documents->folders);
         passed_over_done(&documents->passed_over);
         *documents = (Documents){};
@@ -189,15 +191,26 @@ static MrTree *list_element(const MrTree *list, size_t i) {
         return item;
 }
 
+static void add_applier(const Reading *reading, const MrTree *tree) {
+        Documents *documents = reading->documents;
+
+        documents->appliers = documents->appliers ?: mr_tree_new_list();
+        MrTree *entry = mr_tree_append(documents->appliers, mr_tree_new_map());
+        mr_tree_set(entry, "tree", mr_tree_copy(tree));
+        mr_tree_set_string(entry, "source", reading->source);
+}
+
 static int read_for_review(const Reading *reading, const MrTree *tree, MrError *take_known) {
         const MrKind *kind =
                 registry_find(reading->registry, mr_tree_get_string(tree, "kind") ?: "");
         _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(tree);
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (kind)
-                folders_kustomize(&reading->documents->folders, reading->source, kind->is_global,
-                                  copy);
+        if (kind || applier_is(tree))
+                folders_kustomize(&reading->documents->folders, reading->source,
+                                  kind && kind->is_global, copy);
+        if (applier_is(tree) || applier_is_source(tree))
+                add_applier(reading, copy);
         mr_error_add(&err, take_known);
         if (err.message || (pass_over(reading, copy, &err) ?: read_one(reading, copy, &err)) < 0)
                 flaws_add(reading->documents->flaws, kind, reading->ns, reading->source, TAKE(copy),
@@ -331,6 +344,7 @@ static int read_file(const Registry *registry, const char *path, const char *ns,
                                     : read_file_capped(path, MR_DOCUMENT_MAX, &text, err);
         if (r < 0)
                 return r;
+        ret->n_blank += strspn(mr_buf_text(&text), " \t\r\n") == text.size;
         return documents_read_text(registry, mr_buf_text(&text), text.size,
                                    mr_streq(path, "-") ? STDIN_NAME : path, ns, ret, err);
 }
@@ -436,7 +450,7 @@ static int read_top(const Reading *top, MrError *err) {
         bool found = false;
 
         int r = read_directory(top, top->source, 0, &found, err);
-        if (r < 0 || found)
+        if (r < 0 || found || (top->documents->flaws && !folders_may_hold_ours(top->source)))
                 return r;
         return mr_fail(err, MR_INVALID, NULL,
                        "%s has no file that ends in .yaml, .yml or .json; %s", top->source,

@@ -16,9 +16,11 @@ typedef struct Documents {
         bool is_recursive;  /* subfolders are read too, but not hidden ones or links */
         Folders folders;
         /* A review sets this to an empty map. A refused document is then no error, but goes here:
-         * resource key → list of {tree, source, errors: list of {path, text}}. Documents then also
-         * get the namespace and labels of their kustomization. */
+         * resource key → list of {tree, source, errors: list of {path, text}, perhaps is_data}.
+         * Documents then also get the namespace and labels of their kustomization. */
         MrTree *flaws;
+        MrTree *appliers; /* only of a review: list of {tree, source}, also for their sources */
+        size_t n_blank;   /* files with nothing but white space */
 } Documents;
 
 /* Reads every document of a file, a directory (*.yaml, *.yml, *.json, sorted by name) or standard

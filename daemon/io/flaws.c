@@ -20,6 +20,8 @@ void flaws_add(MrTree *flaws, const MrKind *kind, const char *ns, const char *so
 
         mr_tree_set(flaw, "tree", take_tree);
         mr_tree_set_string(flaw, "source", source);
+        if (kind && kind->is_data)
+                mr_tree_set_bool(flaw, "is_data", true);
         for (; err; err = err->next) {
                 _cleanup_free_ char *text = mr_error_text_one(err);
                 MrTree *entry =

@@ -1,12 +1,16 @@
 #include "folders.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "alloc.h"
+#include "base/file.h"
 #include "kustomization.h"
 #include "str.h"
+
+#define SEARCH_MAX 10000
 
 char *folders_resolve(const char *folder, const char *name) {
         _cleanup_free_ char *path = *name == '/' ? mr_strdup(name) : mr_strf("%s/%s", folder, name);
@@ -77,6 +81,61 @@ static bool holds_unread(const Folders *folders, const char *path, unsigned *bud
         return has_any;
 }
 
+static bool text_may_hold_ours(const char *path) {
+        static const char *const signs[] = {"kafka.strimzi.io/v", "millrace.io/v",
+                                            "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v"};
+        _cleanup_buf_ MrBuf text = {};
+
+        if (read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) < 0)
+                return true;
+        for (size_t i = 0; i < MR_ELEMENTS(signs); i++)
+                if (strstr(mr_buf_text(&text), signs[i]))
+                        return true;
+        return false;
+}
+
+/* `seen` ends cycles, and bounds the search. At its end it assumes resources. */
+static bool may_hold_ours(const char *path, MrTree *seen) {
+        _cleanup_free_ char *real = realpath(path, NULL);
+
+        if (!real || mr_tree_get(seen, real))
+                return false;
+        mr_tree_set(seen, real, NULL);
+        DIR *dir = opendir(real);
+        if (!dir)
+                return errno != ENOTDIR || (folders_is_document(real) && text_may_hold_ours(real));
+        _cleanup_(mr_tree_freep) MrTree *kustomization = kustomization_read(real),
+                                        *names = kustomization_inputs(kustomization);
+        for (const struct dirent *entry; (entry = readdir(dir));)
+                if (entry->d_name[0] != '.')
+                        mr_tree_set(names, entry->d_name, NULL);
+        closedir(dir);
+        for (size_t i = 0; i < mr_tree_size(names); i++) {
+                _cleanup_free_ char *below = mr_strf("%s/%s", real, mr_tree_key(names, i));
+                if (mr_tree_size(seen) >= SEARCH_MAX || may_hold_ours(below, seen))
+                        return true;
+        }
+        return false;
+}
+
+bool folders_may_hold_ours(const char *path) {
+        _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
+
+        return may_hold_ours(path, seen);
+}
+
+size_t folders_common_length(const Folders *folders) {
+        const MrTree *read = folders->read;
+        const char *first = mr_tree_key(read, 0) ?: "";
+        size_t n = strlen(first);
+
+        for (size_t i = 1; i < mr_tree_size(read); i++)
+                while (n > 0 && (strncmp(first, mr_tree_key(read, i), n) != 0 ||
+                                 mr_tree_key(read, i)[n] != '/' || !strchr("/", first[n])))
+                        n--;
+        return n;
+}
+
 void folders_skip(Folders *folders, const char *path) {
         _cleanup_free_ char *real = folders_resolve(".", path);
 
@@ -85,7 +144,7 @@ void folders_skip(Folders *folders, const char *path) {
 
 const char *folders_next_unread(const Folders *folders, size_t *cursor) {
         for (const char *path; (path = mr_tree_string(mr_tree_at(folders->skipped, (*cursor)++)));)
-                if (holds_unread(folders, path, &(unsigned){10000}))
+                if (holds_unread(folders, path, &(unsigned){SEARCH_MAX}))
                         return path;
         return NULL;
 }

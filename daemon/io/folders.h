@@ -23,8 +23,13 @@ const char *folders_next_unread(const Folders *folders, size_t *cursor);
 bool folders_have_patch(const Folders *folders, const char *file);
 /* Gives a document the namespace and the labels of the kustomizations above its file. */
 void folders_kustomize(const Folders *folders, const char *file, bool is_global, MrTree *document);
+/* The length of the real path of the folder that all folders are in. */
+size_t folders_common_length(const Folders *folders);
 void folders_done(Folders *folders);
 
+/* Whether a file, or a folder at any depth, has the text of one of our resources or of an applier.
+ * Secrets and ConfigMaps do not count. */
+bool folders_may_hold_ours(const char *path);
 /* Whether a file of this name in a folder is read. */
 bool folders_is_document(const char *name);
 /* The real path of `name` in `folder`, or the two joined if that does not exist. Free it. */

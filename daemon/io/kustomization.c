@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "alloc.h"
+#include "appliers.h"
 #include "base/file.h"
 #include "str.h"
 
@@ -20,7 +21,9 @@ MrTree *kustomization_read(const char *folder) {
                 _cleanup_(mr_tree_freep) MrTree *documents = NULL;
                 _cleanup_buf_ MrBuf text = {};
                 if (read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) >= 0 &&
-                    mr_yaml_read(mr_buf_text(&text), text.size, path, &documents, NULL, NULL) >= 0)
+                    mr_yaml_read(mr_buf_text(&text), text.size, path, &documents, NULL, NULL) >=
+                            0 &&
+                    !applier_is(mr_tree_at(documents, 0)))
                         return mr_tree_size(documents) > 0 ? mr_tree_copy(mr_tree_at(documents, 0))
                                                            : mr_tree_new_map();
         }

@@ -1,4 +1,5 @@
 core_sources += files(
+  'appliers.c',
   'backup-files.c',
   'clocks.c',
   'columns.c',
@@ -12,6 +13,7 @@ core_sources += files(
   'free-later.c',
   'kustomization.c',
   'passed-over.c',
+  'placeholders.c',
   'plugins.c',
   'resident.c',
   'standby-copy.c',

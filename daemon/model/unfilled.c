@@ -26,6 +26,12 @@ static bool is_unfilled(const char *text) {
         return false;
 }
 
+bool document_has_placeholder(const MrTree *value) {
+        const char *text = mr_tree_string(value);
+
+        return text && strpbrk(text, "${_<") && mr_matches(text, ".*(" UNFILLED_PATTERN ").*");
+}
+
 static void walk(const MrTree *tree, MrBuf *path, MrTree *warnings) {
         const char *text = mr_tree_string(tree);
         size_t own_size = path->size;

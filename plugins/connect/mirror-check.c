@@ -166,7 +166,8 @@ static void check_patterns(MrParts *parts, const MrTree *mirror, size_t i) {
                 if (!text || !mr_ends_with(field, "Pattern") || syntax_has_reference(text))
                         continue;
                 if (mr_matches(text, "^([^[\\]*[-_,|(])? *\\*.*"))
-                        java_warn(parts, "InvalidOption",
+                        java_warn(parts,
+                                  syntax_check_regex(text, NULL) ? "InvalidOption" : "RiskyOption",
                                   "spec.mirrors[%zu].%s: this is a regular expression, where * "
                                   "only repeats the character before it; write .* for any text",
                                   i, field);

@@ -20,7 +20,7 @@ check "the daemon starts while a policy refuses finalizers" eval 'forbid default
 check "a topic waits for its finalizer" eval 'waits kafkatopic/orders Unknown && prints_nothing in_kafka'
 check "a user gets its Secret, and waits for its finalizer" eval 'waits kafkauser/bob False && kubectl get secret bob'
 check "both become ready without the policy" eval 'forbid_no_more && kubectl wait --for=condition=Ready kafkatopic/orders kafkauser/bob --timeout=120s'
-check "an option that is null gets a warning" has kafkatopic/orders 'any(.status.conditions[]; .reason == "InvalidOption")'
+check "an option that is null gets a warning" has kafkatopic/orders 'any(.status.conditions[]; .reason == "IgnoredOption")'
 
 down one
 for i in {1..200}; do tenant KafkaTopic "t$i" "partitions: 1" "millrace.io/confirm-deletion: 'true'"; done | kubectl create -f - >/dev/null

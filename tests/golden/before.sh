@@ -64,14 +64,14 @@ edit "a downgrade below the metadata version is refused" 's/4.3.2/4.1.1/' 1 '^er
 edit "a scale-down depends on the data" 's/replicas: 4/replicas: 3/' 0 '^depends .*c-b-3'
 edit "a renamed cluster is a deletion" 's/: c\([,}]\)/: d\1/' 1 '^loss .*cluster is deleted'
 edit "a renamed pool is a loss" 's/name: b,/name: a,/' 1 '^loss .*KafkaNodePool b'
-edit "storage that stays persistent is named" 's/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^unknown .*data-c-b-0'
-edit "a refused role is unknown" 's/\[broker/&, controller/' 1 '^unknown .*cannot become a controller'
-edit "an upgrade does not excuse refused storage" 's/4.3.2/4.4.0/; s/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^unknown .*data-c-b-0'
-edit "an upgrade does not excuse a refused role" 's/4.3.2/4.4.0/; s/\[broker/&, controller/' 1 '^unknown .*cannot become a controller'
-edit "an older metadata version is unknown" 's/4.3.2,/& metadataVersion: "4.1",/' 1 '^unknown .*cannot go back'
+edit "storage that stays persistent is named" 's/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^error .*data-c-b-0'
+edit "a refused role is an error" 's/\[broker/&, controller/' 1 '^error .*cannot become a controller'
+edit "an upgrade does not excuse refused storage" 's/4.3.2/4.4.0/; s/type: persistent-claim, size: 2Gi/type: ephemeral/' 1 '^error .*data-c-b-0'
+edit "an upgrade does not excuse a refused role" 's/4.3.2/4.4.0/; s/\[broker/&, controller/' 1 '^error .*cannot become a controller'
+edit "an older metadata version is an error" 's/4.3.2,/& metadataVersion: "4.1",/' 1 '^error .*cannot go back'
 edit "a cluster without brokers is unknown" 's/replicas: 4/replicas: 0/' 1 '^unknown .*without brokers'
 edit "a cluster without controllers is unknown" 's/replicas: 3/replicas: 0/' 1 '^unknown .*without controllers'
-edit "more replicas than brokers are unknown" "1i$(topic t 'replicas: 5')" 1 '^unknown .*has brokers'
+edit "more replicas than brokers are an error" "1i$(topic t 'replicas: 5')" 1 '^error .*has brokers'
 edit "more controllers are not refused" 's/replicas: 3/replicas: 5/' 0 '^start .*c-v-'
 to_new_pool='{h; s/replicas: ./replicas: 0/; p; g; s/name: ./name: e/'
 edit "a move to persistent brokers is no loss" "1$to_new_pool}" 0 '^start .*c-e-'
@@ -116,6 +116,16 @@ edit "a deleted ConfigMap is not taken to exist" '/kind: ConfigMap/d' 1 '^unknow
 cluster | sed 's/config: {/&my.password: sesame1, /' >old.yaml
 edit "a new password in an option restarts the nodes" 's/sesame1/sesame2/' 0 '^restart '
 verdict "no plan shows that password" "$(for platform in hosts kubernetes; do plan --before old.yaml -f new.yaml -o json | grep sesame; done)"
+cluster >old.yaml
+heap='1s/replicas: 4,/& jvmOptions: {-Xmx: 300m},/'
+edit "a restart is not blamed on an ignored field" "$heap; s/{kafka:/{entityOperator: {topicOperator: {resources: {limits: {cpu: 1}}}}, kafka:/" 0 \
+        '^restart .*c-b-3: pool b heap not set → 300m$'
+edit "nor on a dynamic option" "$heap; s/config: {/&num.io.threads: 12, /" 0 '^restart .*c-b-3: pool b heap not set → 300m$'
+edit "nor on another pool" "$heap; 2s/replicas: 3,/& jvmOptions: {-Xmx: 200m},/" 0 '^restart .*c-v-.: pool v heap not set → 200m$'
+edit "nor on a new pool" "1{h; s/name: b/name: z/; p; g}; $heap" 0 '^restart .*c-b-3: pool b heap not set → 300m$'
+edit "two causes are both named" "$heap; s/config: {/&num.partitions: 2, /" 0 '^restart .*c-b-3: num.partitions: not set → 2, pool b heap'
+cluster | sed 's/min.insync.replicas: 2/num.partitions: 2, num.io.threads: 9/' >old.yaml
+edit "of a removed section, only the part that restarts is named" 's/config: {[^}]*}, //' 0 '^restart .*more: num.partitions: 2 → not set$'
 cluster | sed -n 1p >old.yaml
 edit "a pool without its cluster is unknown" 's/replicas: 4/replicas: 3/' 1 '^unknown .*lack its Kafka'
 
@@ -128,10 +138,10 @@ edit "a topic is compared without its cluster" 's/86400000/3600000/' 1 '^loss .*
 edit "a longer retention is no loss" 's/86400000/96400000/' 0 '^update +topic t'
 edit "an unknown default retention counts as a loss" 's/retention.ms: 86400000//' 1 "^loss .*brokers' default"
 edit "replicas in place of a default are unknown" 's/spec: {}/spec: {replicas: 1}/' 1 '^unknown .*replicas'
-edit "fewer partitions do not take effect" 's/partitions: 3/partitions: 2/' 1 '^unknown .*cannot remove partitions'
-edit "a refused name does not let a shorter retention pass" 's/partitions: 3/topicName: u, &/; s/86400000/1000/' 1 '^unknown .*cannot rename'
-edit "an invalid option is unknown" 's/86400000/7d/' 1 '^unknown .*must be an integer'
-edit "a missing label is named" 's|strimzi.io/cluster: c||' 1 '^unknown .*is missing'
+edit "fewer partitions do not take effect" 's/partitions: 3/partitions: 2/' 1 '^error .*cannot remove partitions'
+edit "a refused name does not let a shorter retention pass" 's/partitions: 3/topicName: u, &/; s/86400000/1000/' 1 '^error .*cannot rename'
+edit "an invalid option is an error" 's/86400000/7d/' 1 '^error .*must be an integer'
+edit "a missing label is named" 's|strimzi.io/cluster: c||' 1 '^error .*add the label'
 edit "a renamed topic is deleted" 's/name: t,/name: u,/' 1 '^loss +topic t is deleted'
 edit "a topic in another cluster is unknown" 's/cluster: c/cluster: d/' 1 '^unknown .*another cluster'
 edit "an unmanaged topic stays" '/name: kept/d' 0 '^Nothing changes'
@@ -146,9 +156,9 @@ platform=hosts edit "a mass deletion needs an approval" '/name: t[12]/d' 1 '^app
 
 { cluster '' 'millrace.io/namespaces: "team-*"' | sed 's/metadata: {/&namespace: kafka, /'; topic t 'replicas: 3' 'namespace: team-a'; } >old.yaml
 edit "a topic of another namespace has the defaults of its cluster" '/name: t,/s|spec: {|&config: {min.insync.replicas: 1}, |' 1 '^loss .*from 2 to 1'
-edit "more replicas than brokers are unknown there" "1i$(topic u 'replicas: 7' 'namespace: team-b')" 1 '^unknown .*has brokers'
+edit "more replicas than brokers are an error there" "1i$(topic u 'replicas: 7' 'namespace: team-b')" 1 '^error .*has brokers'
 edit "a new topic passes there" "1i$(topic u 'replicas: 4' 'namespace: team-b')" 0 '^create +topic u'
-edit "two new resources cannot share a topic" '$'"{p; s/name: t/name: u/p; s/team-a/team-b/}" 1 '^unknown .*team-a'
+edit "two new resources cannot share a topic" '$'"{p; s/name: t/name: u/p; s/team-a/team-b/}" 1 '^error .*team-a'
 edit "a namespace that is not accepted is unknown" "1i$(topic u '' 'namespace: other')" 1 '^unknown .*not accept the namespace other'
 edit "a namespace that is no longer accepted is unknown" 's/team-\*/team-b/' 1 '^unknown .*no longer accepts the namespace team-a'
 edit "a pattern in watchedNamespace gets a warning" 's/{kafka:/{entityOperator: {userOperator: {watchedNamespace: "*"}}, kafka:/' 0 '^warning .*matches nothing'
@@ -178,7 +188,27 @@ verdict "both sides take several folders" "$(gives 0 '^Nothing' --before kafka -
 verdict "empty input is refused" "$(gives 1 'nothing in empty.yaml' --before empty.yaml -f kafka)"
 mkdir none
 topic t 'partitions: [' >bad.yaml
-verdict "an empty folder points to /dev/null" "$(gives 1 'name /dev/null' --before none -f kafka)"
+verdict "empty input points to /dev/null" "$(gives 1 'name /dev/null' --before - -f kafka </dev/null)"
+verdict "a missing path is refused" "$(gives 1 'there is no gone' --before gone -f kafka -R)"
+verdict "an empty folder is an empty side" "$(gives 0 '^create +topic t' --before none -f kafka -R --fail-on-loss)"
+verdict "each loss of an empty side has a code" "$(
+        mapfile -t codes < <(plan --before kafka -f none -R | grep -oP -- '--accept \K\w+' | sed 's/^/--accept=/')
+        gives 1 '^loss +topic t' --before kafka -f none -R --fail-on-loss
+        gives 0 '^accepted .*cluster is deleted' --before kafka -f none -R --fail-on-loss "${codes[@]}"
+)"
+verdict "two empty sides are refused" "$(gives 1 'neither side' --before none -f none; gives 1 'neither side' --before /dev/null -f none)"
+mkdir -p others/web/deep comments blank hidden/below
+echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}}' >others/web/deep/a.yaml
+echo '# kind: Kafka' >comments/a.yaml
+: >blank/rendered.yaml
+topic t '' >hidden/below/t.yaml
+verdict "the files of other programs are an empty side, at any depth" "$(
+        for option in -R --fail-on-loss; do gives 0 '^create +topic t' --before others -f kafka/topics --fail-on-loss $option; done
+        gives 1 'neither side' --before others -f others -R
+)"
+verdict "so is a folder of comments" "$(gives 0 '^create +topic t' --before comments -f kafka/topics --fail-on-loss)"
+verdict "a folder with only an empty file is refused" "$(gives 1 'nothing in blank' --before blank -f kafka/topics)"
+verdict "a folder with resources below it is not empty" "$(gives 1 'add -R' --before hidden -f kafka/topics)"
 verdict "invalid old files get advice" "$(gives 1 'last version that was applied' --before bad.yaml -f kafka)"
 verdict "a stray file is not taken to be new" "$(gives 2 'each old file its own --before' --before old.yaml bad.yaml -f kafka)"
 verdict "/dev/null stands for no resources" "$(gives 0 '^loss +topic t' --before kafka/topics -f /dev/null)"

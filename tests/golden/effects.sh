@@ -41,7 +41,7 @@ edit "two brokers are a loss" 1 scaled '3 ' '2 ' '^loss .*2 brokers remain'
 edit "fewer brokers than the default replicas are a loss" 1 scaled {5,3}' default.replication.factor: 4' '^loss .*default.replication.factor is 4'
 edit "as many brokers as the minimum in sync are a loss" 1 scaled {5,3}' min.insync.replicas: 3' '^loss .*acks=all fail'
 wide() { scaled "$1 " && resource KafkaTopic t 'partitions: 1, replicas: 4'; }
-edit "fewer brokers than a topic has replicas fail" 1 wide 4 3 '^unknown .*has brokers'
+edit "fewer brokers than a topic has replicas fail" 1 wide 4 3 '^error .*has brokers'
 edit "as many brokers as a topic has replicas pass" 0 wide 5 4 '!has brokers'
 unchecked() { scaled "$1 " | sed "/kind: Kafka,/s|name: c,|& annotations: {strimzi.io/skip-broker-scaledown-check: 'true'},|"; }
 edit "fewer brokers without the check of their partitions are a loss" 1 unchecked 5 4 '^loss .*without a move'
@@ -82,10 +82,10 @@ edit "closed topics get a warning" 0 options 'allow.everyone.if.no.acl.found: tr
 edit "a default that is written down has no effect" 0 options '' 'allow.everyone.if.no.acl.found: false' "$quiet"
 edit "options without a row get a warning without their values" 0 options 'acme.a: 1, acme.b: 1, acme.c: 1' 'acme.b: hunter, acme.c: 1, acme.d: 1' \
         '^warning +acme.a is removed' '^warning +acme.b changes' '^warning +acme.d is added' '!^warning .*(acme.c|hunter)'
-edit "a heartbeat as long as its session fails" 1 options '' 'broker.session.timeout.ms: 2000' '^unknown .*fences'
+edit "a heartbeat as long as its session fails" 1 options '' 'broker.session.timeout.ms: 2000' '^error .*fences'
 edit "a group's heartbeat above its session fails" 1 options '' 'group.consumer.min.session.timeout.ms: 1000, group.consumer.session.timeout.ms: 4000' \
-        '^unknown .*members expire'
-edit "a segment below the largest message fails" 1 options '' 'log.segment.bytes: 2000000, message.max.bytes: 3000000' '^unknown .*larger than a segment'
+        '^error .*members expire'
+edit "a segment below the largest message gets a warning" 0 options '' 'log.segment.bytes: 2000000, message.max.bytes: 3000000' '^warning .*larger than a segment'
 
 platforms=kubernetes edit "a probe waits for a restart" 0 kafka '' 'livenessProbe: {periodSeconds: 3}' '^warning .*next restart of c-b-0' '!^restart'
 platforms=kubernetes edit "an init container takes turns" 0 kafka '' 'template: {initContainer: {securityContext: {runAsUser: 5}}}' '^restart' '!next restart'
@@ -104,7 +104,7 @@ workers() { # OPTIONS [NAME]
         resource KafkaConnect "${2:-c}, annotations: {strimzi.io/use-connector-resources: 'true'}" "replicas: 1, bootstrapServers: '${2:-c}:1', config: {$1}"
 }
 connector() { workers '' && resource KafkaConnector k "class: $class, config: {$1}"; }
-edit "a worker's heartbeat above its session fails" 1 workers '' 'heartbeat.interval.ms: 20000' '^unknown .*does not start'
+edit "a worker's heartbeat above its session fails" 1 workers '' 'heartbeat.interval.ms: 20000' '^error .*does not start'
 edit "a group for all sinks loses their offsets" 1 workers '' 'consumer.group.id: g' '^loss .*lose their offsets'
 edit "another converter gets a warning" 0 workers '' 'value.converter: org.apache.kafka.connect.storage.StringConverter' '^warning .*another format'
 edit "a worker's options without a row get a warning without their values" 0 workers 'acme.a: 1, acme.b: 1' 'acme.b: 1, acme.c: hunter' \
@@ -124,7 +124,7 @@ edit "Debezium's renamed option loses nothing" 0 connector 'database.server.name
 class=PostgresConnector edit "another slot of Debezium is a loss" 1 connector '' 'slot.name: b' '^loss .*from debezium to b'
 edit "another history of Debezium is a loss" 1 connector 'database.history.kafka.topic: a' 'schema.history.internal.kafka.topic: b' '^loss .*history'
 edit "a sink's heartbeat above its session fails" 1 connector '' 'consumer.override.heartbeat.interval.ms: 9, consumer.override.session.timeout.ms: 8' heartbeat
-edit "a sink's heartbeat above the default session fails" 1 connector '' 'consumer.override.heartbeat.interval.ms: 50000' '^unknown .*45000'
+edit "a sink's heartbeat above the default session fails" 1 connector '' 'consumer.override.heartbeat.interval.ms: 50000' '^error .*45000'
 patient() { workers 'consumer.session.timeout.ms: 60000' && connector "$1" | tail -n 1; }
 edit "a sink has the session of its workers" 0 patient '' 'consumer.override.heartbeat.interval.ms: 50000' "$quiet"
 class=a.BSink edit "a sink has no topic for offsets" 0 connector '' 'offsets.storage.topic: b' "$quiet"
@@ -172,7 +172,7 @@ legacy() {
         resource KafkaMirrorMaker m "version: 3.9.2, replicas: 1, include: t, consumer: {bootstrapServers: 'd:1', $1}, producer: {bootstrapServers: 'c:1'}" | sed 's|/v1,|/v1beta2,|'
 }
 edit "another group of the first MirrorMaker loses the offsets" 1 legacy 'groupId: a' 'groupId: b' '^loss .*from a to b'
-edit "the first MirrorMaker's heartbeat above its session fails" 1 legacy 'groupId: a' 'groupId: a, config: {session.timeout.ms: 2000}' '^unknown .*does not start'
+edit "the first MirrorMaker's heartbeat above its session fails" 1 legacy 'groupId: a' 'groupId: a, config: {session.timeout.ms: 2000}' '^error .*does not start'
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=u -keyout key -out crt 2>/dev/null
 supplied() { # DATA
         kafka ''
@@ -187,4 +187,4 @@ bridge() { resource KafkaBridge b "replicas: 1, bootstrapServers: 'c:1', $1"; }
 platforms=kubernetes
 edit "a bridge for other web pages gets a warning" 0 bridge '' "http: {cors: {allowedOrigins: ['*'], allowedMethods: [GET]}}" '^warning .*web pages'
 edit "a bridge without consumers gets a warning" 0 bridge '' 'consumer: {enabled: false}' '^warning .*other clients'
-edit "a bridge's heartbeat above its session fails" 1 bridge '' 'consumer: {config: {heartbeat.interval.ms: 50000}}' '^unknown .*does not start'
+edit "a bridge's heartbeat above its session fails" 1 bridge '' 'consumer: {config: {heartbeat.interval.ms: 50000}}' '^error .*does not start'

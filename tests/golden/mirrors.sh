@@ -86,7 +86,7 @@ review "the end of that copying is harmless" : "$off" 0 '^update' '^warning'
 # --- filters
 
 waits() { # NAME ASSIGNMENTS OLD-NAME NEW-NAME
-        review "$1" "version=3.9.1 $2" version=4.3.2 1 "^unknown +the workers stay on Kafka 3.9.1.*rename $3 to $4" '^restart'
+        review "$1" "version=3.9.1 $2" version=4.3.2 1 "^error +the workers stay on Kafka 3.9.1.*rename $3 to $4" '^restart'
 }
 goes_on() { review "$1" "version=3.9.1 $2" "version=4.3.2 ${3:-}" 0 '^restart'; } # NAME ASSIGNMENTS [EDITS]
 

@@ -49,7 +49,7 @@ for folder in "$cases"/*; do
 done
 
 failing='^(loss|approval|unknown|error) '
-for flaw in 's/4.3.2/2.8.1/' 's/4.3.2/3.6.1/' 's|io/v1$|io/v1beta1|' 's/10Gi/"${SIZE}"/' 's/{name: shop/&, annotations: {strimzi.io\/pause-reconciliation: "true"}/'; do
+for flaw in 's/4.3.2/2.8.1/' 's/4.3.2/3.6.1/' 's|io/v1$|io/v1beta1|' 's/{name: shop/&, annotations: {strimzi.io\/pause-reconciliation: "true"}/'; do
         begin "$flaw"
         edit "$flaw: another edit passes" t.yaml 's/86400000/96400000/' 0 '^warning +not compared' "$failing"
         edit "$flaw: more partitions pass" t.yaml 's/: 3/: 6/' 0 '^update .*partitions'
@@ -61,17 +61,17 @@ begin
 topic u 'authorization: {type: simple, acls: [{resource: {type: cluster}, operations: [Describe]}]}' | sed s/Topic/User/ >>old/t.yaml
 edit "an edit that ends the flaw of another resource passes" kafka.yaml '$a\    authorization: {type: simple}' 0 '^create '
 begin 's/config: *{/&ssl.enabled.protocols: TLSv1.2, /'
-edit "TLS options that the other nodes lack fail with the first step" kafka.yaml 's/TLSv1.2/TLSv1.3/' 1 '^unknown .*to TLSv1.2,TLSv1.3' '^restart'
+edit "TLS options that the other nodes lack fail with the first step" kafka.yaml 's/TLSv1.2/TLSv1.3/' 1 '^error .*to TLSv1.2,TLSv1.3' '^restart'
 edit "that first step passes" kafka.yaml 's/TLSv1.2/"TLSv1.2,TLSv1.3"/' 0 '^restart'
 begin
-{ topic bad 'partitions: "${N}"'; topic twice ''; topic twice 'partitions: 2'; topic '"${NAME}"' ''; } >old/flawed.yaml
+{ topic bad 'config: "${N}"'; topic twice ''; topic twice 'partitions: 2'; topic '"%NAME%"' ''; } >old/flawed.yaml
 edit "unchanged flaws pass" t.yaml '' 0 '^Total: 0 errors, 0 losses, 0 approvals, 0 unknown, 0 accepted, 3 warnings$' deleted
 verdict "a plain plan still refuses them" "$(! plan -f new >/dev/null 2>&1 || echo passed)"
 edit "the order of duplicates does not count" flawed.yaml '2{h;d}; 3G' 0 -
-edit "a correction is unknown" flawed.yaml 's/"${N}"/3/' 1 '^unknown .*spec.partitions' '^(create|loss|error)'
+edit "a value in place of a placeholder is unknown" flawed.yaml 's/"${N}"/{segment.ms: 3}/' 1 '^unknown .*spec.config' '^(create|loss|error)'
 mapfile -t accept < <(codes)
-edit "its code survives a move of the lines" flawed.yaml 's/"${N}"/3/; 1i# comment' 0 '^accepted' - "${accept[@]}"
-edit "its code covers no other value" flawed.yaml 's/"${N}"/1/' 1 'no finding has the code' '^accepted' "${accept[@]}"
+edit "its code survives a move of the lines" flawed.yaml 's/"${N}"/{segment.ms: 3}/; 1i# comment' 0 '^accepted' - "${accept[@]}"
+edit "its code covers no other value" flawed.yaml 's/"${N}"/{segment.ms: 1}/' 1 'no finding has the code' '^accepted' "${accept[@]}"
 edit "a removed flawed resource is unknown" flawed.yaml 1d 1 '^unknown .*deletion'
 edit "a name with a placeholder may have existed" flawed.yaml 4d 1 '^unknown .*deletion'
 edit "an edited duplicate is unknown" flawed.yaml 's/partitions: 2/partitions: 4/' 1 '^unknown' '^error'
@@ -128,8 +128,8 @@ edit "those of a compacted topic are a loss" t.yaml 's/: 3/: 6/' 1 '^loss '
 begin
 { topic wide 'replicas: 7'; topic days 'config: {retention.ms: 7d}'; topic bare '' | sed 's/, labels.*/}}/'; } >old/x.yaml
 edit "unchanged topics that cannot work get a warning each" t.yaml 's/: 3/: 6/' 0 '0 unknown, 0 accepted, 3 warnings$'
-edit "the correction of an invalid option is unknown" x.yaml 's/7d/604800000/' 1 '^unknown .*retention.ms is invalid' '^loss'
-edit "a first label is not called another cluster" x.yaml 's|name: bare|&, labels: {strimzi.io/cluster: shop}|' 1 '^unknown .*is new' 'another cluster'
+edit "the correction of an invalid option passes" x.yaml 's/7d/604800000/' 0 '^warning .*retention.ms is invalid'
+edit "a first label is not called another cluster" x.yaml 's|name: bare|&, labels: {strimzi.io/cluster: shop}|' 0 '^warning .*is new' 'another cluster'
 edit "a cluster that the files lack is named" t.yaml '{p; s/name: t/name: u/; s/shop/shpo/}' 0 '^depends +Kafka/default/shpo'
 edit "a namespace that only one side names points to -n" t.yaml 's/name: t,/& namespace: kafka,/' 1 '^depends .*add -n kafka'
 verdict "with -n, that edit passes" "$(gives 0 - '^(create|remove)' -n kafka)"
@@ -145,7 +145,7 @@ data() { echo "--- {apiVersion: v1, kind: $1, metadata: {name: $2}, data: {a: $3
 { data ConfigMap rules 1; data Secret shop-cluster-ca '"${A}"'; data Secret webapp '"${A}"'; } >old/x.yaml
 edit "an edit of another program's flawed Secret passes" x.yaml '3s/{A}/{B}/' 0 -
 edit "an edit of a flawed CA is unknown" x.yaml '2s/{A}/{B}/' 1 '^unknown'
-edit "an edit of a flawed ConfigMap in use is unknown" x.yaml 's/a: 1/a: 2/' 1 '^unknown'
+edit "an edit of a flawed ConfigMap in use fails" x.yaml 's/a: 1/a: 2/' 1 '^error'
 edit "a Secret that SOPS has encrypted is skipped" x.yaml "\$a$(data Secret sealed '"ENC[x]"' ', sops: {version: 3}')" 0 'skipped: 1 encrypted Secret'
 
 # A ConfigMap that the files only name is taken to exist.
@@ -251,6 +251,152 @@ topic top '' >old/top.yaml && echo 'resources: [prod, top.yaml]' >old/kustomizat
 verdict "a deleted kustomization is unknown for what only it listed" "$(gives 1 '^unknown .*includes KafkaTopic/default/top' 'includes KafkaTopic/prod')"
 begin && again && echo 'resources: [kafka.yaml]' >new/kustomization.yaml
 verdict "a first kustomization that leaves a file out is unknown" "$(gives 1 '^unknown .*includes KafkaTopic/default/t' -)"
+
+# Placeholders.
+for placeholder in 's/10Gi/"${SIZE}"/' 's/10Gi/"${SIZE:=5}Gi"/' 's/4.3.2/"${RELEASE}"/' 's/{replicas: 3/{replicas: "${N}"/' 's/9092/"$(PORT)"/' \
+        's/tls: false/tls: "{{ .Values.tls }}"/' 's/shop/"${APP}-kafka"/' 's/{name: shop/&, namespace: "${NS}"/; s/{name: nodes/&, namespace: "${NS}"/' \
+        's/type: internal/type: loadbalancer, configuration: {bootstrap: {loadBalancerIP: "${IP}"}, loadBalancerSourceRanges: ["${LAN}"]}/'; do
+        begin "$placeholder"
+        edit "$placeholder: another edit of the cluster is compared" kafka.yaml 's/config: *{/&num.io.threads: 12, /' 0 '^update .*num.io.threads'
+        edit "$placeholder: its loss is found" kafka.yaml 's/config: *{/&log.retention.hours: 1, /' 1 '^loss .*1 hour' '^(unknown|error)'
+done
+begin 's/10Gi/"${SIZE}"/'
+edit "the plan names the stand-in" kafka.yaml 's/9092/9095/' 0 '^depends +10Gi stands in for \$\{SIZE\}'
+edit "another placeholder is unknown" kafka.yaml 's/SIZE/OTHER/' 1 '^unknown .*spec.storage.size of KafkaNodePool' '^(loss|error)'
+edit "a value in its place invents no smaller disk" kafka.yaml 's/"${SIZE}"/1Gi/' 1 '^unknown .*spec.storage.size' '^(loss|error)'
+edit "a placeholder in place of a value is unknown" t.yaml 's/: 3/: "${N}"/' 1 '^unknown .*spec.partitions' '^(loss|error)'
+edit "so is one in an option" t.yaml 's/86400000/"${KEEP}"/' 1 '^unknown .*retention.ms' '^error'
+edit "a new resource may have placeholders" t.yaml "\$a$(topic u 'partitions: "${N}", config: {retention.ms: "${KEEP}"}')" 0 '^create +topic u'
+edit "a placeholder hides no other flaw" kafka.yaml 's/{replicas: 3/{replicas: many/' 1 '^error'
+begin 's/persistent-claim, size: 10Gi/"${STORAGE}", size: 10Gi/'
+edit "a type of storage that a restart may empty is unknown" kafka.yaml 's/9092/9095/' 1 '^unknown +the value of \$\{STORAGE\} decides'
+begin
+topic t 'replicas: "${N}", config: {min.insync.replicas: 1, retention.ms: 5000}' >old/t.yaml
+edit "replicas that decide a loss are unknown" t.yaml 's/replicas: 1/replicas: 2/' 1 '^unknown +the value of \$\{N\} decides'
+edit "they decide no longer retention" t.yaml 's/5000/6000/' 0 '^update'
+begin 's/{replicas: 3/{replicas: "${N}"/'
+edit "an error that depends on the value is a condition" t.yaml "\$a$(topic u 'replicas: 5')" 0 '^depends +with some values of \$\{N\}: spec.replicas'
+begin
+edit "a first placeholder that nothing fills is an error" t.yaml "\$a$(topic u 'partitions: "${N}"')" 1 '^error .*placeholder'
+
+# Flaws that millrace can name.
+edit "a segment below the largest message is a warning" t.yaml 's/config: {/&max.message.bytes: 3000000, segment.bytes: 2000000, /' 0 '^warning .*larger than a segment'
+edit "an option without a value is a warning" t.yaml 's/config: {/&segment.ms: null, /' 0 '^warning .*null counts'
+edit "an option that Kafka 4 ignores is a warning" t.yaml 's/config: {/&message.format.version: "3.0", /' 0 '^warning .*ignored'
+edit "an unreachable minimum of a new topic is a warning" t.yaml "\$a$(topic u 'replicas: 2, config: {min.insync.replicas: 3}')" 0 '^warning .*never exist'
+edit "an ACL without an effect is a warning" kafka.yaml '$a\    authorization: {type: simple}\n'"$(
+        resource KafkaUser u 'authorization: {type: simple, acls: [{resource: {type: topic, name: "a*"}, operations: [Read]}]}')" 0 '^warning .*resource.name'
+edit "a misspelled option is an error" t.yaml 's/retention.ms/retention.hours: 1, &/' 1 '^error .*no such option' '^unknown'
+edit "ACLs without an authorizer are an error" t.yaml "\$a$(
+        resource KafkaUser u 'authorization: {type: simple, acls: [{resource: {type: cluster}, operations: [Describe]}]}')" 1 '^error' '^unknown'
+edit "a flag that Java refuses is an error" kafka.yaml '$a\    jvmOptions: {-XX: {UseG1GC: "true", UseZGC: "true"}}' 1 '^error .*does not start' '^unknown'
+edit "a topic that stays does not bar the deletion of its cluster" kafka.yaml d 1 '^loss .*cluster is deleted' '^error'
+topic t 'partitions: x, replicas: many, config: {retention.ms: 86400000}' >old/t.yaml
+edit "the correction of a spec that could not run passes" t.yaml 's/: x/: 3/; s/many/3/' 0 '^warning +its old version could not run'
+edit "it hides no loss beside it" t.yaml 's/: x/: 3/; s/many/3/; s/86400000/3600000/' 1 '^loss .*1 hour' '^(unknown|error)'
+edit "half a correction is an error" t.yaml 's/: x/: 3/' 1 '^error .*spec.replicas' '^unknown'
+edit "so is one that cannot work" t.yaml 's/: x/: 3/; s/many/7/' 1 '^error .*has brokers' '^unknown'
+for flaw in 's/type: internal/type: inner/' 's/port: 9092, //' 's/10Gi/big/' 's/controller, *//; s/, *controller//' 's/4.3.2/4.3.2\n    metadataVersion: "9.9"/'; do
+        begin && again && sed -i "$flaw" old/kafka.yaml
+        verdict "$flaw: the correction of a cluster passes" "$(! cmp -s {old,new}/kafka.yaml || echo 'no flaw'; gives 0 - -)"
+done
+sed -i 's/config: *{/&log.retention.hours: 1, /' new/kafka.yaml
+verdict "that correction hides no loss either" "$(gives 1 '^loss .*1 hour' '^(unknown|error)')"
+
+# Flux and Argo CD. One applier has our resources, and one another application.
+flux() { # NAME PATH [FIELDS]
+        echo "--- {apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: $1, namespace: flux-system}," \
+                "spec: {path: $2, interval: 10m, prune: true, targetNamespace: one, sourceRef: {kind: GitRepository, name: git}, ${3:-}}}"
+}
+argo() { # NAME PATH
+        echo "--- {apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: $1, namespace: argocd}, spec: {project: default," \
+                "destination: {name: in-cluster, namespace: one}, source: {path: $2, repoURL: 'https://git.example/a.git', targetRevision: HEAD}}}"
+}
+repository() { # TOOL [SED-SCRIPT of the cluster]
+        begin "${2:-}"
+        mkdir -p old/apps/{shop,web} old/cluster && mv old/*.yaml old/apps/shop
+        echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}}' >old/apps/web/web.yaml
+        "$1" shop ./apps/shop >old/cluster/shop.yaml
+        "$1" web ./apps/web >old/cluster/web.yaml
+        "$1" root ./cluster >old/root.yaml
+        echo 'resources: [shop.yaml, web.yaml]' >old/cluster/kustomization.yaml
+}
+patch() { echo "patches: [{target: {$1}, patch: '[{op: add, path: /spec/a, value: 1}]'}]"; }
+for tool in flux argo; do
+        repository $tool
+        edit "$tool: a removed applier is unknown" cluster/shop.yaml d 1 '^unknown .*/shop no longer applies Kafka/default/shop'
+        mapfile -t accept < <(codes)
+        verdict "$tool: its code lets it pass" "$(gives 0 '^accepted' - "${accept[@]}")"
+        edit "$tool: so is one that is no longer listed" cluster/kustomization.yaml 's/shop.yaml, //' 1 '^unknown .*no longer includes .*/shop'
+        edit "$tool: and the applier of that one" root.yaml d 1 '^unknown .*/root no longer applies .*/shop'
+        edit "$tool: and one with a new name" cluster/shop.yaml 's/name: shop/name: depot/' 1 '^unknown .*/shop no longer applies'
+        edit "$tool: and one that gets another namespace" cluster/kustomization.yaml '$anamespace: other' 1 '^unknown .*/shop no longer applies'
+        edit "$tool: and one with another path" cluster/shop.yaml 's|apps/shop|apps/web|' 1 '^unknown .*/shop no longer applies'
+        edit "$tool: another target namespace is unknown" cluster/shop.yaml 's/: one/: two/' 1 '^unknown +the field (targetNamespace|destination) of'
+        mapfile -t accept < <(codes)
+        edit "$tool: its code covers no third one" cluster/shop.yaml 's/: one/: three/' 1 - '^accepted' "${accept[@]}"
+        edit "$tool: a second applier of existing resources is unknown" root.yaml "\$a$($tool more apps/shop)" 1 '^unknown .*/more begins to apply'
+        edit "$tool: a patch of the applier is unknown" cluster/kustomization.yaml "\$a$(patch 'kind: "Kustomization|Application"')" 1 '^unknown .*patches'
+        edit "$tool: a patch of the other applier passes" cluster/kustomization.yaml "\$a$(patch 'kind: Kustomization, name: web')" 0 -
+        edit "$tool: the other application changes freely" cluster/web.yaml 's/: one/: two/' 0 '^Nothing to do'
+        edit "$tool: and goes freely" cluster/kustomization.yaml 's/, web.yaml//' 0 '^Nothing to do'
+        edit "$tool: another spelling of the path passes" cluster/shop.yaml 's|./apps/shop|apps/shop/|' 0 '^Nothing to do'
+        again && mv new/apps/shop new/apps/moved && sed -i 's|apps/shop|apps/moved|' new/cluster/shop.yaml
+        verdict "$tool: a path that follows its folder passes" "$(gives 0 '^Nothing to do' -)"
+        again && mv new/apps/shop/t.yaml new/apps/web
+        verdict "$tool: a file that leaves the path is unknown" "$(gives 1 '^unknown .*/shop no longer applies KafkaTopic/default/t,' -)"
+        again && rm -r old/apps/shop old/cluster/shop.yaml && topic x '' | sed s/shop/other/ | tee {old,new}/apps/web/x.yaml >/dev/null
+        verdict "$tool: a new applier of new resources passes" "$(gives 0 '^start ' -)"
+        repository $tool && again && sed -i 's/: one/: two/' new/cluster/{shop,web}.yaml
+        verdict "$tool: a path that the command does not name is searched" "$(
+                plan --before old/cluster -f new/cluster 2>&1 | grep -E '^unknown|/web' | errors_of grep -c '^unknown .*/shop changes' | grep -vx 1
+        )"
+        $tool far deploy/kafka >>old/root.yaml && $tool other deploy/dns >>old/root.yaml
+        edit "$tool: Kafka in another repository is unknown" root.yaml '/far/d' 1 '^unknown .*/far no longer applies .*not read'
+        edit "$tool: another application there passes" root.yaml '/other/d' 0 -
+done
+repository flux
+field() { edit "$1" cluster/shop.yaml "s|interval: 10m|&, $2|" "$3" "${4:--}"; }
+edit "flux: a new interval passes" cluster/shop.yaml 's/10m/1h/; s/prune: true/prune: false/' 0 '^Nothing to do'
+field "flux: checks, dependencies and foreign labels pass" 'wait: true, timeout: 1m, dependsOn: [{name: a}], commonMetadata: {labels: {a: b}}' 0
+field "flux: a patch of another kind passes" "$(patch 'kind: Deployment')" 0
+field "flux: variables that nothing uses pass" 'postBuild: {substitute: {A: b}}' 0
+for value in "$(patch 'kind: KafkaTopic')" 'namePrefix: a-' 'components: [../c]' 'force: true' 'kubeConfig: {secretRef: {name: a}}' \
+        'commonMetadata: {annotations: {strimzi.io/managed: "false"}}' 'future: 1'; do
+        field "flux: ${value%%:*} is unknown" "$value" 1 "^unknown .*${value%%:*}"
+done
+echo '--- {apiVersion: source.toolkit.fluxcd.io/v1, kind: GitRepository, metadata: {name: git}, spec: {ref: {branch: main}}}' >>old/root.yaml
+edit "flux: another branch is unknown" root.yaml 's/main/next/' 1 '^unknown +the field ref'
+for name in dev prod; do mkdir old/$name && echo "{resources: [../apps/shop], namePrefix: $name-}" >old/$name/kustomization.yaml; done
+sed -i 's|apps/shop|prod|' old/cluster/shop.yaml
+edit "flux: a path to another overlay is unknown" cluster/shop.yaml 's/prod/dev/' 1 '^unknown +the path of'
+repository flux 's/10Gi/"${SIZE}"/'
+flux shop apps/shop 'postBuild: {substitute: {SIZE: 5Gi, SIZES: 1}}' >old/cluster/shop.yaml
+data ConfigMap settings a | sed 's/{a: a}/{SIZE: 5Gi, COLOR: red}/' >old/settings.yaml
+edit "flux: another value of a variable is unknown" cluster/shop.yaml 's/5Gi/1Gi/' 1 '^unknown +the field postBuild'
+edit "flux: also in a ConfigMap" settings.yaml 's/5Gi/1Gi/' 1 '^unknown .*value of \$\{SIZE\}'
+edit "flux: another variable passes" cluster/shop.yaml 's/SIZES: 1/SIZES: 2/' 0 -
+edit "flux: also in a ConfigMap, another passes" settings.yaml 's/red/blue/' 0 -
+sed -i 's/"${SIZE}"/10Gi/' old/apps/shop/kafka.yaml
+edit "flux: with postBuild, a first placeholder passes" apps/shop/t.yaml "\$a$(topic u 'partitions: "${N}"')" 0 '^create +topic u'
+repository argo
+field() { edit "$1" cluster/shop.yaml "$2" "$3" "${4:--}"; }
+field "argo: a project and a sync policy pass" 's/project: default/project: a, syncPolicy: {automated: {selfHeal: true}, syncOptions: [ServerSideApply=true]}/' 0
+field "argo: other spellings pass" "s|name: in-cluster|server: 'https://kubernetes.default.svc'|; s|'https://git.example/a.git'|'git@git.example:a'|; s/, targetRevision: HEAD//" 0
+field "argo: a chart beside the path passes" 's/source: \(.*\)}}$/sources: [\1, {chart: a, targetRevision: 1.0.0}]}}/' 0
+field "argo: pruning is unknown" 's/project: default/syncPolicy: {automated: {prune: true}}/' 1 '^unknown .*gets prune'
+field "argo: replacing is unknown" 's/project: default/syncPolicy: {syncOptions: [Replace=true]}/' 1 '^unknown .*gets Replace'
+field "argo: another revision is unknown" 's/HEAD/v1/' 1 '^unknown .*targetRevision'
+field "argo: another cluster is unknown" 's/in-cluster/far/' 1 '^unknown .*destination'
+field "argo: an excluded file is unknown" 's/HEAD/&, directory: {exclude: t.yaml}/' 1 '^unknown .*directory'
+field "argo: a patch is unknown" "s|HEAD|&, kustomize: {$(patch 'kind: Kafka')}|" 1 '^unknown .*patches'
+set_of() { argo set "'$1'" | sed "s|Application|&Set|; s|spec: \(.*\)}\$|spec: {generators: [$2], template: {spec: \1}}}|" >old/cluster/shop.yaml; }
+set_of 'apps/{{ .app }}' '{list: {elements: [{app: shop}, {app: web}]}}'
+field "argo: a set that loses our element is unknown" 's/{app: shop}, //' 1 '^unknown .*ApplicationSet.* no longer applies'
+field "argo: one that loses another passes" 's/, {app: web}//' 0
+set_of '{{path}}' '{git: {directories: [{path: "apps/*"}]}}'
+field "argo: a set that excludes our folder is unknown" 's|"apps/\*"}|&, {path: apps/shop, exclude: true}|' 1 '^unknown .*generators'
+field "argo: one that excludes another passes" 's|"apps/\*"}|&, {path: apps/web, exclude: true}|' 0
 
 rm -r old && cp -r "$cases/08-renamed-connector/old" old
 edit "a connector of another class is no successor" kafka.yaml 's/name: reader/name: writer/; s/Source/Sink/' 0 -

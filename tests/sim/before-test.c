@@ -68,6 +68,8 @@ static char *said(const MrTree *reports, const char *key, const char *pattern) {
 
         for (size_t i = 0; i < mr_tree_size(reports); i++) {
                 const MrTree *list = mr_tree_get(mr_tree_at(reports, i), key);
+                if (mr_tree_string(list) && mr_matches(mr_tree_string(list), pattern))
+                        mr_tree_set(set, mr_tree_string(list), NULL);
                 for (size_t k = 0; k < mr_tree_size(list); k++) {
                         const MrTree *one = mr_tree_at(list, k);
                         const char *message = mr_tree_get_string(one, "message");
@@ -137,9 +139,10 @@ static size_t play(void **state, const char *spec, const Change *change) {
         sim_run(sim, 15 * SIM_SEC);
         _cleanup_(mr_tree_freep) MrTree *reports = compare(sim, spec, next, false),
                                         *previews = sim_preview(sim, next);
-        /* The daemon refuses a change from or to a jbod. No other edit is unknown. */
-        size_t n = differ(edit, said(reports, "unknown", ".*"),
-                          said(reports, "unknown", "the storage of .* stays .* jbod, .*"));
+        /* The daemon refuses a change from or to a jbod, and no other edit. None is unknown. */
+        size_t n = differ(edit, said(reports, "unknown", ".*"), mr_strdup(""));
+        n += differ(edit, said(reports, "error", ".*"),
+                    said(reports, "error", "the storage of .* stays .* jbod, .*"));
         n += differ(edit, said(reports, "losses", ".*"), said(previews, "losses", ".*"));
         n += differ(edit, said(reports, "steps", "update setting (broker|quota)/.*"),
                     said(previews, "steps", "update setting (broker/.*/(log\\.ret|lis)|quota/).*"));
@@ -317,7 +320,7 @@ static void a_heartbeat_above_its_session_fails_the_review_and_warns_in_the_daem
         _cleanup_(mr_tree_freep) MrTree *reports = compare(sim, CLUSTER, next, true),
                                         *previews = sim_preview(sim, next);
 
-        assert_true(says(reports, "unknown", ".*fences the brokers.*"));
+        assert_true(says(reports, "error", ".*fences the brokers.*"));
         assert_true(says(previews, "warnings", ".*fences the brokers.*"));
         assert_null(mr_tree_get(mr_tree_at(previews, 0), "error"));
 }

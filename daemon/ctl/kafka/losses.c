@@ -107,7 +107,7 @@ static void print(const Ctl *ctl, const char *topic, const MrParts *parts) {
         for (size_t i = 0; ctl->options.dry_run && i < mr_parts_warnings(parts); i++) {
                 const char *reason, *message;
                 mr_parts_warning_at(parts, i, &reason, &message);
-                if (mr_streq(reason, "InvalidOption"))
+                if (mr_matches(reason, "(Ignored|Invalid|Risky)Option"))
                         fprintf(ctl->errors, "warning: %s: %s\n", topic, message);
         }
 }

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "config/config.h"
-#include "ctl/before.h"
+#include "ctl/before/before.h"
 #include "ctl/ctl-api.h"
 #include "ctl/fresh.h"
 #include "ctl/names.h"

@@ -6,7 +6,6 @@
 #include "model/annotations.h"
 #include "private.h"
 #include "reconcile/report/specs.h"
-#include "reconcile/report/words.h"
 #include "str.h"
 
 /* Objects depend on secrets, a status on nodes, and settings on a view. */
@@ -28,7 +27,7 @@ static void settle(World *world, Item *item) {
         for (size_t round = 1; !item->baseline; round++) {
                 _cleanup_(paper_pass_done) Pass pass = {world, item, .is_old = true};
                 paper_pass_run(&pass);
-                if (round == 1 && pass.plan && item->any->kind->about_kind)
+                if (round == 1 && pass.plan)
                         item->faults = findings_faults(&pass);
                 if (!pass.plan || round == ROUNDS_MAX ||
                     (plan_size(pass.plan) == 0 &&
@@ -55,74 +54,19 @@ static void settle(World *world, Item *item) {
 }
 
 /* What the old files have too is no part of the change. A loss is never left out. */
-static void drop_known(MrTree *report, const MrTree *baseline) {
-        static const char *const keys[] = {"risks", "approvals", "warnings", "waits", MR_LATER};
+static void drop_known(const Item *item, MrTree *report) {
+        static const char *const keys[] = {"risks", "approvals", "warnings", MR_LATER, "waits"};
+        const MrTree *baseline = item->baseline;
+        /* While a tenant waits, its edit has no steps and shows no loss. */
+        const bool keeps_waits = item->any->kind->about_kind && item->next && item_is_edited(item);
 
-        for (size_t k = 0; k < MR_ELEMENTS(keys); k++) {
+        for (size_t k = 0; k < MR_ELEMENTS(keys) - keeps_waits; k++) {
                 MrTree *list = mr_tree_get(report, keys[k]);
                 for (size_t i = mr_tree_size(list); i-- > 0;)
                         if (mr_tree_element(mr_tree_get(baseline, keys[k]), "message",
                                             mr_tree_get_string(mr_tree_at(list, i), "message")))
                                 mr_tree_remove_at(list, i);
         }
-}
-
-static bool is_refusal(const MrTree *entry, bool takes_all) {
-        const char *reason = mr_tree_get_string(entry, "reason");
-
-        return takes_all ? !mr_streq(reason, MR_REASON_BEYOND_RULE)
-                         : mr_streq(reason, "InvalidOption");
-}
-
-/* An edit of its cluster may reword or end its flaw, but has not made it. */
-static bool is_bystander(const Item *item) {
-        return item->any->kind->about_kind && !item_is_edited(item);
-}
-
-/* After a refused edit the files no longer tell what runs, so the next review would miss a loss.
- * Each wait counts as a refusal: where work ends one, the plugin remarks on that work instead. */
-static void doubt_refusals(const Pass *pass, const char *key, bool takes_all) {
-        MrTree *report = pass->assumed.report, *list = mr_tree_get(report, key);
-        const MrTree *known =
-                is_bystander(pass->item) ? mr_tree_get(pass->item->baseline, key) : NULL;
-
-        for (size_t i = 0; i < mr_tree_size(list);) {
-                const MrTree *entry = mr_tree_at(list, i++);
-                const char *reason = mr_tree_get_string(entry, "reason");
-                if (!is_refusal(entry, takes_all) ||
-                    (reason && mr_tree_element(known, "reason", reason)))
-                        continue;
-                before_add(report, MR_UNKNOWN, reason, "%s", mr_tree_get_string(entry, "message"));
-                mr_tree_remove_at(list, --i);
-        }
-}
-
-/* No reviewer can accept what the owner's rules refuse. But a resource that was beyond them
- * already may be older than they are, and then keeps what it has. */
-static void enforce_rules(const Item *item, MrTree *report) {
-        const MrTree *refusal =
-                mr_tree_element(mr_tree_get(report, "waits"), "reason", MR_REASON_TEAM_RULE);
-
-        if (!refusal || !item_is_edited(item) ||
-            mr_tree_element(mr_tree_get(item->baseline, "waits"), "reason", MR_REASON_TEAM_RULE))
-                return;
-        mr_tree_set_string(report, "error", mr_tree_get_string(refusal, "message"));
-        mr_tree_remove(report, "waits");
-}
-
-static void attribute(const Pass *pass, const MrTree *specs) {
-        const Item *item = pass->item;
-
-        if (!item->old || !item->next || item->any->kind->about_kind ||
-            specs_are_held(pass->desire->parts))
-                return;
-        const char *change = words_of_spec_change(
-                plan_arena(pass->plan),
-                registry_operand_of(pass->world->args->registry, item->any->kind), item->specs,
-                specs);
-        for (size_t i = 0; i < plan_size(pass->plan); i++)
-                if (plan_at(pass->plan, i)->follows_spec)
-                        plan_step(pass->plan, i)->change = change;
 }
 
 static const char *tenant_flaw(const Item *item) {
@@ -141,11 +85,15 @@ static MrTree *describe_untouched(const World *world, const Item *item) {
 
         if (why && !mr_tree_get(world->partial, item->key))
                 before_add(report, "warnings", NULL, NOT_COMPARED "%s", why);
-        for (size_t i = 0; i < mr_tree_size(warnings); i++)
-                if (is_refusal(mr_tree_at(warnings, i), item->any->kind->about_kind))
+        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
+                const char *reason = mr_tree_get_string(mr_tree_at(warnings, i), "reason");
+                if (item->any->kind->about_kind ? !mr_streq(reason, MR_REASON_BEYOND_RULE)
+                                                : mr_matches(reason ?: "", "(Invalid|Risky)Option"))
                         mr_tree_append(mr_tree_need_list(report, "warnings"),
                                        mr_tree_copy(mr_tree_at(warnings, i)));
-        for (size_t i = 0; !why && i < mr_tree_size(item->faults); i++) {
+        }
+        for (size_t i = 0; !why && item->any->kind->about_kind && i < mr_tree_size(item->faults);
+             i++) {
                 const char *fault = mr_tree_get_string(mr_tree_at(item->faults, i), "message");
                 if (!mr_tree_element(warnings, "message", fault))
                         before_add(report, "warnings", NULL, "before this edit: %s", fault);
@@ -159,14 +107,16 @@ static void add_doubts(const Pass *pass, MrTree *report) {
         const char *error = mr_tree_get_string(item->baseline, "error");
         const bool has_nodes = pass->plan && mr_manifests_nodes(pass->desire->wanted) > 0;
         const char *pool = mr_tree_get_string(pass->world->partial, item->key);
+        const bool stays = error && mr_streq(item->flaw, pass->flaw);
 
-        if (pool || (error && mr_streq(item->flaw, pass->flaw)))
+        if (pool || (stays && (item_is_bystander(item) || !item->next ||
+                               mend_may_have_run(item->old->tree, item->flaw))))
                 mr_tree_remove(report, "error");
-        if (is_bystander(item) && !item->was_passive && paper_pass_is_passive(pass))
+        if (item_is_bystander(item) && !item->was_passive && paper_pass_is_passive(pass))
                 before_add(report, MR_UNKNOWN, NULL,
                            "%s no longer accepts its name, so nothing manages this resource",
                            item->home.key);
-        if (is_bystander(item))
+        if (item_is_bystander(item) || mr_tree_get(report, "error"))
                 return;
         if (pool)
                 before_add(report, MR_UNKNOWN, NULL, "this plan lacks %s, which has a flaw", pool);
@@ -175,8 +125,8 @@ static void add_doubts(const Pass *pass, MrTree *report) {
         else if (item->is_busy)
                 before_add(report, MR_UNKNOWN, NULL, BUSY);
         else if (tenant_flaw(item))
-                before_add(report, MR_UNKNOWN, NULL, "its old version does not work as written: %s",
-                           tenant_flaw(item));
+                before_add(report, item->next ? "warnings" : MR_UNKNOWN, NULL,
+                           "its old version does not work as written: %s", tenant_flaw(item));
         else if (has_nodes && pass->desire->probes.n > 0 && mr_tree_size(item->views) == 0)
                 before_add(report, MR_UNKNOWN, NULL,
                            "its plugin needs the running system to tell what is lost");
@@ -202,7 +152,7 @@ static MrTree *plan_item(World *world, Item *item) {
                 specs_of(world->args->registry, &pass.document.resource, pass.facts);
         MrTree *report = pass.assumed.report;
         if (pass.plan) {
-                attribute(&pass, specs);
+                paper_pass_attribute(&pass, specs);
                 findings_of_plan(&pass);
                 findings_of_change(&pass);
                 paper_pass_take(&pass);
@@ -210,11 +160,11 @@ static MrTree *plan_item(World *world, Item *item) {
         if (!item_is_edited(item) && mr_tree_equal(specs, item->specs) &&
             mr_tree_equal(report, item->baseline))
                 return describe_untouched(world, item);
-        drop_known(report, item->baseline);
-        enforce_rules(item, report);
-        /* A new cluster has nothing to lose. A tenant warns only of what does not work. */
-        doubt_refusals(&pass, "waits", item->old || item->any->kind->about_kind);
-        doubt_refusals(&pass, "warnings", item->any->kind->about_kind);
+        drop_known(item, report);
+        /* What a new cluster waits for may be in other files. */
+        if (item->old || item->any->kind->about_kind)
+                refusals_of_waits(&pass);
+        refusals_of_warnings(item, mr_tree_get(report, "warnings"), report);
         if (item->old || mr_tree_get(world->partial, item->key))
                 add_doubts(&pass, report);
         else if (mr_tree_size(mr_tree_get(world->entities, item->key)) > 0 &&
@@ -242,7 +192,9 @@ static MrTree *describe_item(const World *world, const Item *item) {
         const MrKind *kind = item->any->kind;
         MrTree *report = mr_tree_new_map();
 
-        if (item->home.why_not)
+        if (item->home.why_not && !item->old)
+                before_fail(report, item->home.why_not);
+        else if (item->home.why_not)
                 before_add(report,
                            item->old_home.why_not && !item_is_edited(item) ? "warnings"
                                                                            : MR_UNKNOWN,
@@ -306,9 +258,9 @@ static void check_homeless(World *world, Item *item, MrTree *report) {
         const bool has_label = !mr_ends_with(item->home.key, "/");
         _cleanup_free_ char *error = item->old && has_label ? NULL : paper_pass_check(world, item);
 
-        if (error && !item->old)
-                mr_tree_set_string(report, "error", error);
-        else if (error && mr_streq(item->old_home.key, item->home.key))
+        if (error && item_is_edited(item))
+                before_fail(report, error);
+        else if (error)
                 before_add(report, "warnings", NULL, "%s", error);
         else if (!item->old && !item->home.namesake && has_other_cluster(world, item))
                 before_add(report, MR_DEPENDS, NULL,
@@ -323,6 +275,11 @@ static void compare(World *world, Item *item, MrTree *reports) {
 
         if (item->next && item->any->kind->about_kind && !item->home.cluster)
                 check_homeless(world, item, report);
+        if (item->corrected) {
+                before_add(report, "warnings", NULL, "its old version could not run: %s",
+                           item->corrected);
+                refusals_of_warnings(item, item->faults, report);
+        }
         findings_of_annotations(world, item, report);
         findings_of_successor(world, item, report);
         findings_of_namespace(world, item, report);
@@ -358,9 +315,17 @@ MrTree *before_plan(const OfflineArgs *args, const BeforeInput *input, MrTree *w
         MrTree *reports = mr_tree_new_list();
         Item *item;
 
-        for (size_t i = 0; (item = next_item(&world, &i));)
-                if (item->old && is_planned(&world, item))
-                        settle(&world, item);
+        for (size_t i = 0; (item = next_item(&world, &i));) {
+                if (!item->old || !is_planned(&world, item))
+                        continue;
+                settle(&world, item);
+                if (!mend_cluster(&world, item))
+                        continue;
+                item->baseline = mr_tree_free(item->baseline);
+                item->specs = mr_tree_free(item->specs);
+                item->faults = mr_tree_free(item->faults);
+                settle(&world, item);
+        }
         for (size_t i = 0; (item = next_item(&world, &i));) {
                 compare(&world, item, sorted);
                 if (item->next && item_is_edited(item))

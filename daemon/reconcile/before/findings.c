@@ -248,6 +248,21 @@ static void add_namesake(const Pass *pass, MrTree *report) {
                    other->key, item->any->ns);
 }
 
+/* A missing label is an error of the plan. */
+static void add_label(const Item *item, MrTree *report) {
+        const char *label = item->any->kind->about_label,
+                   *from = label ? mr_pairs_get(&item->any->labels, label) : NULL,
+                   *to = label ? mr_pairs_get(&item->next->resource.labels, label) : NULL;
+
+        if (to && !from)
+                before_add(report, "warnings", NULL,
+                           "the label %s is new, and that cluster may have other settings for it",
+                           label);
+        else if (to && !mr_streq(from, to))
+                before_add(report, MR_UNKNOWN, NULL,
+                           "the label %s names another cluster, and no data moves there", label);
+}
+
 void findings_of_change(const Pass *pass) {
         const Item *item = pass->item;
         MrTree *report = pass->assumed.report;
@@ -261,15 +276,7 @@ void findings_of_change(const Pass *pass) {
         add_volumes(pass, report);
         if (!item->next)
                 return;
-        const char *label = item->any->kind->about_label;
-        if (label && !mr_streq(mr_pairs_get(&item->any->labels, label),
-                               mr_pairs_get(&item->next->resource.labels, label)))
-                before_add(report, MR_UNKNOWN, NULL, "the label %s %s", label,
-                           !mr_pairs_get(&item->any->labels, label)
-                                   ? "is new, and that cluster may have other settings for it"
-                           : mr_pairs_get(&item->next->resource.labels, label)
-                                   ? "names another cluster, and no data moves there"
-                                   : "is missing; put it back");
+        add_label(item, report);
         add_trust(pass, report);
         add_missing(pass, report);
 }

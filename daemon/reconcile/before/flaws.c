@@ -203,6 +203,10 @@ static void judge(const World *world, const char *key, Versions old, Versions ne
         note_members(world, key, next);
         if (mr_tree_equal(from, to))
                 return add_flaws(NULL, next.flawed, report);
+        /* Nothing runs with this flaw, so an edit that keeps it has nothing to compare. */
+        if (!old.valid && mend_could_not_run(old.flawed) && next.flawed &&
+            !is_foreign_data(world, key, users))
+                return add_flaws(&(Versions){}, next.flawed, report);
         add_flaws(&old, next.flawed, report);
         advise_on_duplicates(next, report);
         if (!old.flawed || never_existed(old))
@@ -223,7 +227,7 @@ void flaws_judge(const World *world, const BeforeInput *input) {
                 const char *key =
                         i < n ? mr_tree_key(input->old_flaws, i) : mr_tree_key(input->flaws, i - n);
                 const Item *item = before_world_get(world, key) ?: &(Item){};
-                if (!mr_tree_get(world->flawed, key))
+                if (!mr_tree_get(world->flawed, key) && !item->corrected)
                         judge(world, key, (Versions){item->old, mr_tree_get(input->old_flaws, key)},
                               (Versions){item->next, mr_tree_get(input->flaws, key)},
                               mr_buf_text(&users));

@@ -5,7 +5,9 @@ core_sources += files(
   'flaws.c',
   'home.c',
   'listing.c',
+  'mend.c',
   'pass.c',
   'print.c',
+  'refusals.c',
   'world.c',
 )

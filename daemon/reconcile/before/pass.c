@@ -12,6 +12,9 @@
 #include "paper-time.h"
 #include "private.h"
 #include "reconcile/identity.h"
+#include "reconcile/report/causes.h"
+#include "reconcile/report/specs.h"
+#include "reconcile/report/words.h"
 #include "str.h"
 #include "strays.h"
 
@@ -95,7 +98,7 @@ bool paper_pass_is_passive(const Pass *pass) {
 }
 
 /* A cluster that the files only name is like that of a standalone daemon: its spec is unknown. */
-static void add_tenant(const Pass *pass, MrTree *view) {
+static void add_tenant(Pass *pass, MrTree *view) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrResource *resource = &pass->document.resource;
         MrTree *all = entities_of(pass);
@@ -132,6 +135,7 @@ static void add_tenant(const Pass *pass, MrTree *view) {
                         continue;
                 MrTree *entry = mr_tree_set(mr_tree_need_map(view, "entities"), key,
                                             mr_tree_copy(mr_tree_get(all, key)));
+                pass->lacks_entity |= !!mr_tree_get(entry, "unknown");
                 const Item *owner =
                         before_world_get(pass->world, mr_tree_get_string(entry, "owner") ?: "");
                 /* The files do not tell which of two old resources manages it. */
@@ -209,19 +213,33 @@ static void make_document(Pass *pass) {
 
 typedef struct Wrapped {
         MrPlatformOps ops;
-        Pass *pass;
+        const Pass *pass;
 } Wrapped;
 
 /* Only the platform gets placeholders. Operands and the core would refuse them as damaged keys. */
 static int lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts,
                  const MrFacts *facts, MrManifests *ret, MrError *err) {
-        Pass *pass = ((const Wrapped *) ops)->pass;
+        const Pass *pass = ((const Wrapped *) ops)->pass;
         const MrPlatformOps *real = pass->world->args->platform->platform;
 
-        pass->assumed.secrets = mr_tree_need_map(pass->world->secrets, ns);
+        mr_assumed(facts)->secrets = mr_tree_need_map(pass->world->secrets, ns);
         int r = real->lower(real, ns, parts, facts, ret, err);
-        pass->assumed.secrets = NULL;
+        mr_assumed(facts)->secrets = NULL;
         return r;
+}
+
+static Wrapped wrap(const Pass *pass) {
+        Wrapped wrapped = {*pass->world->args->platform->platform, pass};
+
+        wrapped.ops.lower = lower;
+        return wrapped;
+}
+
+static DesireInput input_of(const Wrapped *wrapped) {
+        const Pass *pass = wrapped->pass;
+
+        return (DesireInput){pass->world->args->registry, &wrapped->ops, &pass->document,
+                             pass->facts};
 }
 
 static MrPairs requested_restarts(const Pass *pass) {
@@ -251,11 +269,10 @@ static void assume_health(const Pass *pass) {
 
 static int make_plan(Pass *pass, MrError *err) {
         const OfflineArgs *args = pass->world->args;
-        Wrapped wrapped = {*args->platform->platform, pass};
-        const DesireInput input = {args->registry, &wrapped.ops, &pass->document, pass->facts,
-                                   pass->item->objects};
+        const Wrapped wrapped = wrap(pass);
+        DesireInput input = input_of(&wrapped);
 
-        wrapped.ops.lower = lower;
+        input.observed = pass->item->objects;
         int r = desire_make(input.registry, input.platform, input.document, input.facts, NULL,
                             &pass->desire, err);
         Desire *desire = pass->desire;
@@ -303,8 +320,7 @@ char *paper_pass_check(World *world, Item *item) {
 void paper_pass_run(Pass *pass) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        pass->assumed = (MrAssumed){mr_tree_new_map(), mr_tree_new_map(), mr_tree_new_map(),
-                                    mr_tree_new_map()};
+        pass->assumed = facts_assumed_new();
         make_document(pass);
         make_facts(pass);
         if (make_plan(pass, &err) >= 0)
@@ -319,14 +335,28 @@ void paper_pass_done(Pass *pass) {
         desire_free(pass->desire);
         facts_free(pass->facts);
         mr_tree_free(pass->document.tree);
-        mr_tree_free(pass->assumed.views);
-        mr_tree_free(pass->assumed.nodes);
-        mr_tree_free(pass->assumed.claims);
-        mr_tree_free(pass->assumed.report);
+        facts_assumed_done(&pass->assumed);
         *pass = (Pass){pass->world, pass->item, pass->is_old};
 }
 
 /* --- results */
+
+void paper_pass_attribute(const Pass *pass, const MrTree *specs) {
+        const Wrapped wrapped = wrap(pass);
+        const DesireInput input = input_of(&wrapped);
+        const Item *item = pass->item;
+
+        if (!item->old || !item->next || item->any->kind->about_kind ||
+            specs_are_held(pass->desire->parts))
+                return;
+        const char *change = words_of_spec_change(
+                plan_arena(pass->plan), registry_operand_of(input.registry, item->any->kind),
+                item->specs, specs);
+        for (size_t i = 0; i < plan_size(pass->plan); i++)
+                if (plan_at(pass->plan, i)->follows_spec)
+                        plan_step(pass->plan, i)->change = change;
+        causes_narrow(&input, item->specs, change, pass->plan);
+}
 
 bool paper_pass_keep_secrets(const Pass *pass) {
         MrTree *known = mr_tree_need_map(pass->world->secrets, pass->item->any->ns);

@@ -24,9 +24,11 @@ typedef struct Item {
         MrTree *status, *views, *records;
         MrTree *baseline; /* the report of the last of those passes */
         const char *flaw; /* the path of its error */
-        MrTree *faults;   /* the warnings of a tenant's first pass, which later ones drop */
+        MrTree *faults;   /* the warnings of the first pass, which later ones may drop */
         bool is_busy;     /* those passes left something to do */
         bool was_passive;
+        const char *corrected; /* the flaw for which `old` is not as in the files; see mend.c */
+        Document *mended;      /* owns such an `old` */
         MrTree *specs, *trust;
         MrTree *ephemeral; /* the set of nodes with a volume that ends with their process */
 } Item;
@@ -58,8 +60,9 @@ typedef struct Pass {
         MrAssumed assumed;
         MrFacts *facts;
         Desire *desire;
-        Plan *plan;       /* NULL after an error, which is in the report */
-        const char *flaw; /* the path of that error */
+        Plan *plan;        /* NULL after an error, which is in the report */
+        const char *flaw;  /* the path of that error */
+        bool lacks_entity; /* the files do not tell what the cluster has of this tenant */
 } Pass;
 
 /* world.c */
@@ -75,9 +78,25 @@ const MrTenantOps *before_world_tenant_ops(const World *world, const MrResource 
 const char *item_request(const Item *item, const char *annotation);
 bool item_is_old_request(const Item *item);
 bool item_is_edited(const Item *item);
+/* Whether this is a tenant that the edit can affect only through other resources. */
+bool item_is_bystander(const Item *item);
 
 /* flaws.c. Fills `flawed` and `partial`, while the items still hold all valid documents. */
 void flaws_judge(const World *world, const BeforeInput *input);
+
+/* mend.c */
+/* Whether the flaw at `path` may be none for another tool. */
+bool mend_may_have_run(const MrTree *tree, const char *path);
+/* `flawed` is a list of BeforeInput. */
+bool mend_could_not_run(const MrTree *flawed);
+void mend_documents(World *world, const BeforeInput *input);
+/* For a cluster whose old files have no plan. Returns whether they have one now. */
+bool mend_cluster(World *world, Item *cluster);
+
+/* refusals.c. The last two take each entry that fails the review out of its list. */
+void before_fail(MrTree *report, const char *message);
+void refusals_of_warnings(const Item *item, MrTree *list, MrTree *report);
+void refusals_of_waits(const Pass *pass);
 
 /* codes.c */
 void before_count_one(const MrTree *report, BeforeCounts *counts);
@@ -98,6 +117,8 @@ void paper_pass_run(Pass *pass);
 /* Why a plain plan refuses this tenant without its cluster, or NULL. The caller frees it. */
 char *paper_pass_check(World *world, Item *item);
 void paper_pass_done(Pass *pass);
+/* Gives the steps the differences of the specs as their reason. */
+void paper_pass_attribute(const Pass *pass, const MrTree *specs);
 /* Returns whether a generated secret gets another placeholder. */
 bool paper_pass_keep_secrets(const Pass *pass);
 /* Notes the entities that a tenant creates, so that a second one has a conflict. */

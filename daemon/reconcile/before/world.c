@@ -110,6 +110,7 @@ World before_world_make(const OfflineArgs *args, const BeforeInput *input) {
                 }
                 world.items[world.n++] = item;
         }
+        mend_documents(&world, input);
         flaws_judge(&world, input);
         drop_flawed(&world, input);
         for (size_t i = 0; i < world.n; i++)
@@ -124,6 +125,7 @@ void before_world_done(World *world) {
         for (Item *item = world->items; item < world->items + world->n; item++) {
                 free(item->key);
                 mr_manifests_free(item->objects);
+                document_free(item->mended);
                 mr_tree_free(item->status);
                 mr_tree_free(item->views);
                 mr_tree_free(item->records);
@@ -167,11 +169,15 @@ static void note_difference(const char *path, const MrTree *a _unused_, const Mr
 }
 
 bool item_is_edited(const Item *item) {
-        bool differs = !item->old || !item->next;
+        bool differs = !item->old || !item->next || item->corrected;
 
         if (!differs)
                 mr_tree_diff(item->old->tree, item->next->tree, note_difference, &differs);
         return differs;
+}
+
+bool item_is_bystander(const Item *item) {
+        return item->any->kind->about_kind && !item_is_edited(item);
 }
 
 const char *item_request(const Item *item, const char *annotation) {

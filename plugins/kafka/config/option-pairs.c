@@ -66,6 +66,7 @@ static const Pair pairs[] = {
          "group.streams.task.offset.interval.ms", 60000},
 };
 
+/* Brokers become ready with these, unless the two must differ. */
 static const Pair harmful[] = {
         {"message.max.bytes", MIB + BATCH_OVERHEAD, "socket.request.max.bytes", 100 * MIB,
          .slack = BATCH_OVERHEAD, .harm = HARM_OF_REQUEST},
@@ -228,7 +229,8 @@ void option_pairs_warn(const MrPairs *config, bool is_kraft, MrParts *parts) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 if ((is_kraft || !harmful[i].needs_kraft) &&
                     check_pair(&harmful[i], config, &err) < 0)
-                        mr_parts_warn(parts, "InvalidOption", "spec.kafka.config%s: %s", err.path,
-                                      err.message);
+                        mr_parts_warn(parts,
+                                      harmful[i].must_differ ? "InvalidOption" : "RiskyOption",
+                                      "spec.kafka.config%s: %s", err.path, err.message);
         }
 }

@@ -93,7 +93,10 @@ static void check_options(const MrTree *spec, MrPairs fields, const KafkaPolicy 
                 mr_buf_puts(&path, "spec.config");
                 mr_tree_path_key(&path, pair->key);
                 if (problem)
-                        mr_parts_warn(parts, "InvalidOption", "%s: %s", path.data, problem);
+                        mr_parts_warn(parts,
+                                      topic_option_is_removed(policy, pair->key) ? "IgnoredOption"
+                                                                                 : "InvalidOption",
+                                      "%s: %s", path.data, problem);
         }
 }
 
@@ -105,7 +108,7 @@ static void check_nulls(const MrTree *config, MrParts *parts) {
                         continue;
                 mr_buf_puts(&path, "spec.config");
                 mr_tree_path_key(&path, mr_tree_key(config, i));
-                mr_parts_warn(parts, "InvalidOption",
+                mr_parts_warn(parts, "IgnoredOption",
                               "%s: null counts as not set; give the option a value, or remove it",
                               path.data);
         }
@@ -154,7 +157,7 @@ static void check_tiered(MrPairs fields, const KafkaPolicy *policy, MrParts *par
 /* `low` may not exceed `high`; see LogConfig in Kafka's source. -1 is no limit. */
 static const struct Pair {
         const char *low, *high, *harm;
-        int64_t slack;
+        int64_t slack; /* Kafka takes a pair with slack, and refuses only the messages */
         bool is_of_tiers;
 } pairs[] = {
         {"max.message.bytes", "socket.request.max.bytes", HARM_OF_REQUEST, BATCH_OVERHEAD},
@@ -182,7 +185,7 @@ static void check_pair(const struct Pair *pair, const MrPairs *fields, const Kaf
                 return;
         if (high >= 0 && ((low == -1 && pair->is_of_tiers) || low - pair->slack > high))
                 mr_parts_warn(
-                        parts, "InvalidOption",
+                        parts, pair->slack ? "RiskyOption" : "InvalidOption",
                         "spec.config[\"%s\"]: %s is %" PRId64 "%s, more than %s, which is %" PRId64
                         "%s%s; lower the first or raise the other",
                         own, pair->low, low, low == -1 ? " (no limit)" : origin(fields, pair->low),
@@ -238,7 +241,7 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
         /* In a review, the topic may have its replicas on brokers that the edit removes. */
         if (brokers > 0 && replicas > brokers &&
             (mr_assumed(facts) || replicas != mr_tree_get_int(found, TOPIC_REPLICAS, 0)))
-                mr_parts_warn(parts, "Replication",
+                mr_parts_warn(parts, "TooManyReplicas",
                               "spec.replicas: %" PRId64
                               " is more than the Kafka %s has brokers; set it to %" PRId64
                               ", or add brokers",

@@ -131,7 +131,8 @@ static EffectKind state_option(const TopicChange *change, const char *key, MrPar
                 return EFFECT_NONE;
         const char *old = mr_pairs_get(&change->merge->kafka, key);
         if (mr_assumed(change->facts) && old && option_check_value(option, old, NULL) < 0) {
-                mr_remark(change->facts, MR_UNKNOWN,
+                /* Only a placeholder may have stood for a value that Kafka took. */
+                mr_remark(change->facts, strpbrk(old, "${<") ? MR_UNKNOWN : "warnings",
                           "the old %s is invalid, so the files do not tell what Kafka has", key);
                 return EFFECT_NONE;
         }

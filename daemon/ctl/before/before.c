@@ -1,9 +1,10 @@
 #include "before.h"
 
-#include "before-kustomize.h"
+#include <sys/stat.h>
+
 #include "internal/assumed.h"
 #include "io/kustomization.h"
-#include "reconcile/before/before.h"
+#include "private.h"
 #include "sdk/str.h"
 
 /* The old files or the new ones. */
@@ -24,13 +25,25 @@ static const char *next_value(const Ctl *ctl, const char *option, size_t *cursor
         return NULL;
 }
 
+static bool is_empty(const Documents *documents) {
+        return documents->n + mr_tree_size(documents->flaws) == 0;
+}
+
+static bool is_folder(const char *path) {
+        struct stat st;
+
+        return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
 /* Other tools apply subfolders too, and a loss may be in those. */
 static void add_unread(const Side *side, const Documents *documents) {
         const char *path;
 
         for (size_t i = 0; (path = folders_next_unread(&documents->folders, &i));)
-                before_add(side->report, MR_UNKNOWN, NULL, "files in %s are not read; %s", path,
-                           documents->is_recursive ? "name that folder too" : "add -R");
+                if (!is_empty(documents) || folders_may_hold_ours(path))
+                        before_add(side->report, MR_UNKNOWN, NULL, "files in %s are not read; %s",
+                                   path,
+                                   documents->is_recursive ? "name that folder too" : "add -R");
 }
 
 /* A pull request cannot correct the old files, so the reader's advice is not enough. */
@@ -40,7 +53,7 @@ static int advise(const Side *side, int r, MrError *err) {
         if (!err->source)
                 (void) mr_fail(&advice, MR_INVALID, NULL,
                                "nothing was compared; if a side is meant to have no resources, "
-                               "name /dev/null");
+                               "name /dev/null or an empty folder");
         else if (mr_streq(side->option, "before"))
                 (void) mr_fail(&advice, MR_INVALID, NULL,
                                "the old files are invalid; give --before the last version that was "
@@ -57,7 +70,8 @@ static size_t count_others(const Documents *documents) {
         return n;
 }
 
-/* Other empty input is refused, because the program that should have written it may have failed. */
+/* A folder may be without resources. An empty file or stream is refused, because the program that
+ * should have written it may have failed. */
 static int read_side(const Side *side, const Registry *registry, Documents *ret, MrError *err) {
         const char *path;
 
@@ -66,9 +80,10 @@ static int read_side(const Side *side, const Registry *registry, Documents *ret,
         for (size_t i = 0; (path = next_value(side->ctl, side->option, &i));) {
                 if (mr_streq(path, "/dev/null"))
                         continue;
-                size_t n = ret->n, n_others = count_others(ret);
+                size_t n = ret->n, n_others = count_others(ret), n_blank = ret->n_blank;
                 int r = documents_read_path(registry, path, side->ctl->options.ns, ret, err);
-                if (r >= 0 && count_others(ret) == n_others)
+                if (r >= 0 && count_others(ret) == n_others &&
+                    (!is_folder(path) || ret->n_blank > n_blank))
                         r = documents_require(ret, n, path, err);
                 if (r < 0)
                         return advise(side, r, err);
@@ -100,12 +115,14 @@ static void print_reports(Ctl *ctl, const OfflineArgs *args, MrTree *reports, Mr
         _cleanup_buf_ MrBuf out = {};
         const char *code;
 
-        if (mr_tree_size(files) > 0)
-                mr_tree_set_string(mr_tree_append(reports, TAKE(files)), "resource", "files");
         for (size_t i = 0; (code = next_value(ctl, "accept", &i));)
                 mr_tree_set_bool(codes, code, true);
         for (size_t i = 0; i < mr_tree_size(reports); i++)
                 before_accept(mr_tree_at(reports, i), codes);
+        mr_tree_set_string(files, "resource", "files");
+        before_accept(files, codes);
+        if (mr_tree_size(files) > 1)
+                mr_tree_append(reports, TAKE(files));
         for (size_t i = 0; i < mr_tree_size(codes); i++)
                 fprintf(ctl->errors,
                         "millctl: warning: no finding has the code %s; it may have changed, "
@@ -141,6 +158,12 @@ int plan_before(Ctl *ctl, OfflineArgs args, MrError *err) {
         int r = read_side(&(Side){ctl, "before", files}, args.registry, &old, err);
         if (r >= 0)
                 r = read_side(&(Side){ctl, "filename", files}, args.registry, &next, err);
+        if (r >= 0)
+                kustomize_compare(args.registry, &old, &next, files);
+        if (r >= 0 && is_empty(&old) && is_empty(&next) && !mr_tree_get(files, MR_UNKNOWN))
+                r = mr_fail(err, MR_INVALID, NULL,
+                            "neither side has a resource that millrace manages, so nothing was "
+                            "compared; check the paths, and the program that wrote the files");
         if (r < 0 && args.format != OFFLINE_TEXT)
                 print_failure(ctl, &args, err);
         if (r < 0)
@@ -149,11 +172,8 @@ int plan_before(Ctl *ctl, OfflineArgs args, MrError *err) {
         if (others)
                 fprintf(ctl->errors, "millctl: warning: skipped: %s\n", others);
         warn_of_same_folder(ctl, &old, &next);
-        before_kustomize(args.registry, &old, &next, files);
-        args.documents = next.items;
-        args.n_documents = next.n;
-        _cleanup_(mr_tree_freep) MrTree *reports = before_plan(
-                &args, &(BeforeInput){old.items, old.n, old.flaws, next.flaws}, warnings);
+        _cleanup_(mr_tree_freep) MrTree *reports =
+                stand_ins_plan(args, &old, &next, files, warnings);
         ctl_print_warnings(ctl, warnings);
         print_reports(ctl, &args, reports, TAKE(files));
         return judge(ctl, reports, err);

@@ -13,8 +13,9 @@ static const char *text_at(const MrTree *tree, const char *path) {
 }
 
 static bool is_tenant_of(const System *system, const MrKind *kind) {
-        return kind && kind->about_kind && !mr_kind_is_binding(kind) &&
-               registry_operand_of(system->tenants->args->registry, kind)->tenants == system->ops;
+        return !mr_kind_is_binding(kind) &&
+               mr_streq(kind->about_kind, system->cluster ? system->cluster->kind->name
+                                                          : system->ops->standalone_kind);
 }
 
 /* Without the help of its operand, a tenant may own anything in its system. */

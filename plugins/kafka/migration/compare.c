@@ -142,10 +142,14 @@ static const struct {
         {"Quota", FROZEN_LISTED_QUOTA, "", "user "},
         {"Setting", FROZEN_LISTED_OPTION, "broker//", ""},
         {"Setting", FROZEN_LISTED_QUOTA, "quota//", NULL},
+        {"Setting", FROZEN_LISTED_QUOTA, "quota/CN=", "user CN="},
 };
 
+/* The setting for one user's quota ends with its key. */
 static void forget(MrTree *entries, const char *to, const char *rest) {
-        _cleanup_free_ char *name = to ? mr_strf("%s%s", to, rest) : mr_strdup("user (default)"),
+        const char *end = strstr(rest, "/controller_mutation_rate") ?: strchr(rest, '\0');
+        _cleanup_free_ char *name = to ? mr_strf("%s%.*s", to, (int) (end - rest), rest)
+                                       : mr_strdup("user (default)"),
                             *group = group_of(name);
 
         mr_tree_remove(entries, name);

@@ -228,17 +228,23 @@ static void plan_one(Order *order, const MrNodeWanted *wanted) {
                 order->leaving = wanted->node;
 }
 
-/* A node that waits does not block the others. Nodes rest in the reverse order of a cold start. */
+/* A node that waits does not block the others. One on a silent disk comes first, because its
+ * clients hang meanwhile. Nodes rest in the reverse order of a cold start. */
 void order_leaves(Order *order) {
         const MrManifests *all = order->input->wanted;
 
         for (size_t i = 0; i < mr_manifests_nodes(all); i++)
-                if (!mr_manifests_node_at(all, i)->rests)
+                if (is_killed(order, mr_manifests_node_at(all, i)))
+                        plan_one(order, mr_manifests_node_at(all, i));
+        for (size_t i = 0; i < mr_manifests_nodes(all); i++)
+                if (!mr_manifests_node_at(all, i)->rests &&
+                    !is_killed(order, mr_manifests_node_at(all, i)))
                         plan_one(order, mr_manifests_node_at(all, i));
         for (size_t i = 0; i < mr_manifests_nodes(all); i++)
                 empty_add_renewal(order, mr_manifests_node_at(all, i));
         for (size_t i = mr_manifests_nodes(all); i-- > 0;)
-                if (mr_manifests_node_at(all, i)->rests)
+                if (mr_manifests_node_at(all, i)->rests &&
+                    !is_killed(order, mr_manifests_node_at(all, i)))
                         plan_one(order, mr_manifests_node_at(all, i));
         for (size_t i = 0; order->input->health && i < order->input->health->n; i++)
                 empty_add_departure(order, &order->input->health->items[i]);

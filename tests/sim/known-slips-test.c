@@ -293,6 +293,11 @@ static const Case cases[] = {
          "machines-split; discard c-voters-3 & wait 0.5 & lose-host c-voters-4; follow-advice"},
         {"the advice gives up a disk that has failed for good",
          "hosts-dual; break-disk c-dual-1; follow-advice"},
+        {"the advice leads off a hung disk with the only replica of a partition",
+         "machines-dual; hang c-dual-2; follow-advice"},
+        {"a drain kills the broker of a hung disk before it moves the server beside it",
+         "machines-zookeeper; hang c-kafka-1; wait 30; drain c-kafka-1 & expect-no-stop "
+         "c-zookeeper-1 10; follow-advice"},
         {"the advice leads off a machine that no pod fits on",
          "pods-dual; crowd-out c-dual-1; restart c-dual-1; follow-advice"},
         {"the advice takes back a request that fits no machine",

@@ -160,6 +160,8 @@ static const struct {
         {"room", "cannot be raised, 'millctl stop kafka NAME'.*'millctl start", "stop-and-start"},
         {"machine", "never run it again, .* statefulset %s strimzi.io/delete-pod-and-pvc=true",
          "annotate"},
+        {"hung", "give the disk up, run 'millctl host drain %s'", "drain-host"},
+        {"hung", "no other host fits.* 'millctl host add'", "add-host"},
         {"host", "lost host [a-z ]*'millctl host replace'", "replace-host"},
         {"disk", "damaged one [a-z ]*'millctl delete-data'", "discard"},
 };

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "sim/world/machines.h"
+#include "sim/world/hung.h"
 #include "sim/world/messages/objects.h"
 #include "sim/world/millctl.h"
 #include "slips.h"
@@ -46,6 +46,16 @@ static void break_disk(Slip *slip, const char *node, char *rest _unused_) {
         tell_user(slip, "disk", node);
 }
 
+static void hang(Slip *slip, const char *node, char *rest _unused_) {
+        sim_disk_hang(slip->sim, node);
+        if (sim_disk_hangs(slip->sim, node))
+                tell_user(slip, "hung", sim_home_of(slip->sim, node)->name);
+}
+
+static void answer(Slip *slip, const char *node, char *rest _unused_) {
+        sim_disk_answer(slip->sim, node);
+}
+
 /* The pod that runs there keeps its room. */
 static void crowd_out(Slip *slip, const char *node, char *rest _unused_) {
         SimDisk *disk;
@@ -71,16 +81,26 @@ static SimMachine *machine_named(const Sim *sim, const char *name) {
         return NULL;
 }
 
-/* `millctl host add` needs ssh, so the spare gets its Host directly. */
+/* `millctl host add` needs ssh, so the machine gets its Host directly. */
+static void add_host(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        sim_machine_enrol(slip->sim, sim_machine_add(slip->sim));
+        sim_run(slip->sim, 10 * SIM_SEC);
+}
+
+static void drain_host(Slip *slip, const char *name, char *rest _unused_) {
+        sim_machine_drain(slip->sim, machine_named(slip->sim, name), true);
+}
+
 static void replace_host(Slip *slip, const char *name, char *rest _unused_) {
         Sim *sim = slip->sim;
-        SimMachine *lost = machine_named(sim, name), *spare = sim_machine_add(sim);
+
+        add_host(slip, NULL, NULL);
+
+        SimMachine *lost = machine_named(sim, name), *spare = sim->machines[sim->n_machines - 1];
         _cleanup_free_ char *line = mr_strf("host replace %s %s", name, spare->name),
                             *losing = mr_strf("%s --lose-data", line);
         _cleanup_buf_ MrBuf out = {};
 
-        sim_machine_enrol(sim, spare);
-        sim_run(sim, 10 * SIM_SEC);
         mr_tree_remove(mr_tree_get(slip->lasting, "host"), name);
         lost->is_replaced = true;
         spare->replaces = lost;
@@ -119,8 +139,12 @@ static void stop_and_start(Slip *slip, const char *first _unused_, char *rest _u
 const SlipStep slip_lasting[] = {
         {"lose-host", lose_host},   /* NODE: its host goes off, with its disks */
         {"break-disk", break_disk}, /* NODE: a disk fails */
+        {"hang", hang},             /* NODE: its disk does not answer */
+        {"answer", answer},         /* NODE: it does after all */
         {"crowd-out", crowd_out},   /* [NODE]: no machine grows, and that of its volumes is full */
         {"fixed-quota", fix_quota}, /* SIZE: of the memory that all pods request */
+        {"add-host", add_host},
+        {"drain-host", drain_host},     /* HOST */
         {"replace-host", replace_host}, /* HOST: by a new one, with --lose-data if millctl asks */
         {"halve-requests", halve_requests}, /* of memory */
         {"stop-and-start", stop_and_start}, /* the cluster */

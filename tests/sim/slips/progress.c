@@ -9,7 +9,7 @@
 #define ADVICE_MAX 12
 #define LOOK_SEC 10
 /* The user gives nothing up before that. */
-#define HOPE_SEC 60
+#define HOPE_SEC 40
 
 static const char *text_at(const MrTree *tree, const char *path) {
         return mr_tree_string(mr_tree_find(tree, path, false));
@@ -48,8 +48,13 @@ static char *read_state(const Slip *slip) {
         _cleanup_free_ char *obstacle = sim_clients_obstacle(sim, status);
         MrBuf text = {};
 
+        /* A cluster stays ready while it only lacks its redundancy. */
+        const bool is_whole =
+                !slip->lasting || mr_streq(text_at(status, "verdict.state"), "Healthy");
+
         read_topics(slip, &text);
-        if (text.size == 0 && slip_is_ready(status) && !obstacle && !mr_tree_get(plan, "error") &&
+        if (text.size == 0 && is_whole && slip_is_ready(status) && !obstacle &&
+            !mr_tree_get(plan, "error") &&
             tree_count(plan, "steps") + tree_count(plan, "waits") == 0)
                 return NULL;
         add_line(&text, text_at(status, "verdict.message") ?: "there is no verdict");
@@ -112,10 +117,13 @@ void slip_check_progress(Slip *slip) {
         _cleanup_(mr_tree_freep) MrTree *taken = mr_tree_new_map();
         Sim *sim = slip->sim;
 
+        /* The daemon may not have noticed the fault yet. */
+        if (slip->lasting)
+                sim_run(sim, HOPE_SEC * SIM_SEC);
         for (int waited = 0; !sim->violation && sim_is_stored(sim, "Kafka", "c");) {
                 _cleanup_free_ char *text = read_state(slip),
                                     *step = text ? advice_of(slip, text, taken) : NULL;
-                if (text && !step && slip->lasting && waited > 0 && waited % HOPE_SEC == 0)
+                if (text && !step && slip->lasting && waited % HOPE_SEC == HOPE_SEC / 2)
                         step = advice_with_explanations(slip, text, taken);
                 if (!text || (!step && advice_is_beyond_model(text, slip)))
                         return;

@@ -1,6 +1,7 @@
 /* The model as a whole: its clock, and its faults. */
 
 #include "private.h"
+#include "sim/world/hung.h"
 
 #define TICK_USEC (500 * SIM_MSEC)
 
@@ -129,7 +130,8 @@ void sim_kafka_heal(Sim *sim, const char *node) {
                         disk->is_offline = disk->is_broken;
                         disk->foreign_bytes = 0;
                 }
-        process_heal(sim->kafka, process_find(sim->kafka, node));
+        if (!sim_disk_hangs(sim, node))
+                process_heal(sim->kafka, process_find(sim->kafka, node));
         if (is_in_pod(sim, node))
                 kubernetes_heal(sim->kafka, node);
         else

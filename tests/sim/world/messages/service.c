@@ -4,6 +4,7 @@
 
 #include "origins.h"
 #include "private.h"
+#include "sim/world/hung.h"
 
 /* A fault after the user's last request may stay unseen for so long. */
 #define UNSEEN_USEC (10 * SIM_SEC)
@@ -79,12 +80,21 @@ static bool has_choice(const SimPartition *partition, SimService now) {
                (now == SIM_SERVES_NOTHING ? 1 : minimum_of(partition));
 }
 
+/* Such a replica stays in sync by Kafka's account, so its partition has taken no write before. */
+static bool hangs(SimKafka *kafka, const SimPartition *partition) {
+        SIM_EACH (broker, partition->topic->cluster->brokers)
+                if (broker->process && sim_ids_has(&partition->assignment.isr, broker->id) &&
+                    sim_disk_hangs(kafka->sim, broker->process->name))
+                        return true;
+        return false;
+}
+
 static void check_partition(SimKafka *kafka, SimPartition *partition, const SimProcess *stopped,
                             const char *step) {
         const SimService now = partition_service(partition);
 
         if (now >= partition->served || partition->is_given_up || partition->topic->is_given_up ||
-            wishes_skip_check(kafka))
+            wishes_skip_check(kafka) || (stopped && !stopped->is_broker && hangs(kafka, partition)))
                 return;
         if (has_choice(partition, now) && !needs_restart(stopped) && !is_fault_unseen(kafka))
                 sim_violated(kafka->sim, "Service: after %s, %s-%d %s", step,

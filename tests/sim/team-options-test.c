@@ -110,6 +110,9 @@ static void an_applied_value_stays_and_cannot_grow(void **state) {
         apply_before_the_rules(sim);
         assert_accepted(TOPIC_A);
         assert_says(TOPIC_A, "BeyondTeamRule");
+        /* The team's first size comes with the next probe. */
+        sim_kick(sim);
+        sweep(sim);
         assert_at_rest(sim);
         configure(sim, TOPIC_A, "max.message.bytes: 9000001, flush.messages: 5");
         assert_refused(TOPIC_A, "max.message.bytes");

@@ -127,41 +127,16 @@ static void unreadable_rules_give_no_topic_back_to_a_team(void **state) {
         assert_string_equal(in_kafka(sim, "Topic", "orders", "partitions"), "2");
 }
 
-static const char *previewed(Sim *sim, const char *yaml) {
-        static char json[8192];
-        _cleanup_(mr_tree_freep) MrTree *previews = sim_preview(sim, yaml);
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_json_write(previews, 0, &text);
-        (void) snprintf(json, sizeof(json), "%s", mr_buf_text(&text));
-        return json;
-}
-
-static bool deletion_would_lose(Sim *sim, const char *key) {
-        _cleanup_(mr_tree_freep) MrTree *resources = mr_tree_new_list(), *previews = NULL;
-        _cleanup_resource_ StoreResource stored = {};
-
-        assert_true(store_get_key(sim->store, key, &stored, NULL) >= 0);
-        mr_tree_set_string(mr_tree_get(stored.tree, "metadata"), "deletionTimestamp",
-                           "2026-01-01T00:00:00Z");
-        mr_tree_append(resources, TAKE(stored.tree));
-        for (int n = 0; engine_preview(sim->engine, resources, &previews, NULL) < 0; n++) {
-                assert_true(n < 10);
-                sim_run(sim, SIM_SEC);
-        }
-        return mr_tree_size(mr_tree_get(mr_tree_at(previews, 0), "losses")) > 0;
-}
-
 static void the_owner_hands_a_topic_to_a_team(void **state) {
         Sim *sim = *state;
 
         set_rules(sim, SHOP(""));
         apply(sim, "KafkaTopic/default/orders", "partitions: 1");
         apply(sim, T("orders"), "partitions: 1");
-        assert_true(deletion_would_lose(sim, "KafkaTopic/default/orders"));
+        assert_string_not_equal(deletion_losses(sim, "KafkaTopic/default/orders"), "[]");
         set_rules(sim, SHOP("topics: [orders]"));
         assert_says(T("orders"), "keep this resource");
-        assert_false(deletion_would_lose(sim, "KafkaTopic/default/orders"));
+        assert_string_equal(deletion_losses(sim, "KafkaTopic/default/orders"), "[]");
         _cleanup_free_ char *id = mr_strdup(in_kafka(sim, "Topic", "orders", "id"));
         sim_patch(sim, TOPIC, "orders", ANNOTATION("strimzi.io/managed", "false"));
         pass_time(sim);

@@ -66,3 +66,35 @@ static inline const char *part_of(Sim *sim, const char *key, const char *path) {
         (void) snprintf(json, sizeof(json), "%s", mr_buf_text(&text));
         return json;
 }
+
+/* Valid until the next call. */
+static inline const char *json_text(const MrTree *tree) {
+        static char json[16384];
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(tree, 0, &text);
+        (void) snprintf(json, sizeof(json), "%s", mr_buf_text(&text));
+        return json;
+}
+
+static inline const char *previewed(Sim *sim, const char *yaml) {
+        _cleanup_(mr_tree_freep) MrTree *previews = sim_preview(sim, yaml);
+
+        return json_text(previews);
+}
+
+/* What `millctl delete` warns of, as JSON. */
+static inline const char *deletion_losses(Sim *sim, const char *key) {
+        _cleanup_(mr_tree_freep) MrTree *resources = mr_tree_new_list(), *previews = NULL;
+        _cleanup_resource_ StoreResource stored = {};
+
+        assert_true(store_get_key(sim->store, key, &stored, NULL) >= 0);
+        mr_tree_set_string(mr_tree_get(stored.tree, "metadata"), "deletionTimestamp",
+                           "2026-01-01T00:00:00Z");
+        mr_tree_append(resources, TAKE(stored.tree));
+        for (int n = 0; engine_preview(sim->engine, resources, &previews, NULL) < 0; n++) {
+                assert_true(n < 10);
+                sim_run(sim, SIM_SEC);
+        }
+        return json_text(mr_tree_get(mr_tree_at(previews, 0), "losses"));
+}

@@ -25,12 +25,18 @@
 #define MR_REASON_TEAM_RULE "TeamRule"
 /* The reason of a warning about what exists, and would be refused if it were new. */
 #define MR_REASON_BEYOND_RULE "BeyondTeamRule"
+/* The reasons of two more approvals of the cluster, which it does not wait for. */
+#define MR_REASON_FORMER_TEAM "FormerTeam"
+#define MR_REASON_EXISTING_PASSWORD "ExistingPassword"
+/* A key in the options of MrShared: a set of further kinds that each sweep lists. */
+#define MR_SHARED_KINDS "kinds"
 
 typedef struct MrListed {
         const char *name;
         const char *ns;   /* of the tenant that manages or has recorded it, or NULL */
         int64_t size;     /* with what is reserved; 0: it neither exists nor is planned */
         const char *json; /* its body, for a survey; may be NULL */
+        bool is_unknown;  /* it has not been read, or the cluster is writing it */
 } MrListed;
 
 /* All entities of a system. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "facts.h"
+#include "internal/sharing.h"
 #include "kubectl-options.h"
 #include "str.h"
 
@@ -175,9 +176,15 @@ const char *mr_approval_wait(MrParts *parts, const MrFacts *facts, MrApproval ap
                 ->message;
 }
 
+/* A team must not turn the verdict of the cluster that it shares. */
+bool approval_is_optional(const char *reason) {
+        return mr_streq(reason, APPROVAL_DROP_CA) || mr_streq(reason, MR_REASON_FORMER_TEAM) ||
+               mr_streq(reason, MR_REASON_EXISTING_PASSWORD);
+}
+
 bool approvals_are_required(MrParts *parts) {
         for (const Asked *asked = *approvals_of_parts(parts); asked; asked = asked->next)
-                if (!mr_streq(asked->reason, APPROVAL_DROP_CA))
+                if (!approval_is_optional(asked->reason))
                         return true;
         return false;
 }
@@ -256,7 +263,7 @@ bool approval_is_open(const MrTree *entry) {
 
 bool approval_is_awaited(const MrTree *entry) {
         return approval_is_open(entry) &&
-               !mr_streq(mr_tree_get_string(entry, "reason"), APPROVAL_DROP_CA);
+               !approval_is_optional(mr_tree_get_string(entry, "reason"));
 }
 
 char *approval_message(const MrTree *entry) {

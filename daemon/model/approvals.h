@@ -9,8 +9,10 @@
 
 /* A field of the status: {round, annotation}. */
 #define APPROVAL_RECORD_KEY "approvalRecord"
-/* The reason of the only optional approval: the status offers it, and nothing waits for it. */
 #define APPROVAL_DROP_CA "DropFormerCA"
+
+/* The status offers such an approval, but its resource does not wait for it. */
+bool approval_is_optional(const char *reason);
 
 typedef struct Asked {
         struct Asked *next;

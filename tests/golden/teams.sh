@@ -54,6 +54,9 @@ edit cluster '/^      billing:/,+2d'
 review "a team that loses its entry needs a decision" 1 'no longer accepts'
 rm "$new"/{shop,billing}.yaml
 review "a lost entry is named without the team's files" 0 '^warning .*the team billing loses its entry' "$old/cluster.yaml"
+edit cluster 's/^      billing:/      finance:/'
+rm "$new"/{shop,billing}.yaml
+review "a team that gets a removed team's names is warned of" 0 '^warning .*finance gets names on which users of the former team billing' "$old/cluster.yaml"
 edit cluster 's|^  annotations:|&\n    millrace.io/namespaces: billing|; /^      billing:/,+2d'
 review "a team that stays accepted without limits needs a decision" 1 'billing loses its entry'
 review "a team that stays accepted keeps its certificates" 1 '0 errors'

@@ -93,6 +93,8 @@ sim_tests += [
   'stalls',
   'standalone',
   'stops',
+  'team-arrives',
+  'team-leaves',
   'team-neighbors',
   'team-options',
   'team-rights',

@@ -15,7 +15,8 @@ void approvals_print(Ctl *ctl, const MrTree *status, const char *indent) {
                         field(entry, "subject"), field(entry, "loss"));
                 if (approval_is_open(entry))
                         fprintf(ctl->out, "%s  %sto approve: %s\n", indent,
-                                approval_is_awaited(entry) ? "" : "nothing waits for this; ",
+                                approval_is_awaited(entry) ? ""
+                                                           : "the cluster does not wait for this; ",
                                 field(entry, "command"));
                 else
                         fprintf(ctl->out, "%s  approved, and not used yet: %s\n", indent,

@@ -32,6 +32,8 @@ void tenant_set_note(Tenant *tenant, MrTree *take_note) {
         system->notes = mr_tree_free(system->notes);
         if (system->follows_notes)
                 tenant_tell_cluster(tenant);
+        else if (tenant->is_of_team)
+                system_survey_soon(system);
 }
 
 void tenant_note_failure(Tenant *tenant, bool will_pass) {
@@ -72,7 +74,7 @@ static MrTree *need_notes(System *system) {
         return system->notes;
 }
 
-static bool is_listed(const System *system, const char *kind) {
+bool system_has_listed(const System *system, const char *kind) {
         return mr_tree_get(system->swept, kind) && !mr_tree_get(system->disabled, kind) &&
                !system_trouble(system) && system->custody < CUSTODY_MOVING;
 }
@@ -109,7 +111,7 @@ void system_add_notes(Tenants *tenants, System *system, MrFacts *facts) {
         if (system->follows_notes &&
             !observer_has_status(tenants->observer, system_resource(system)))
                 facts_remember(facts, MR_UNSAVED_STATUS_FACT, "true");
-        if (system->watched_kind && is_listed(system, system->watched_kind))
+        if (system->watched_kind && system_has_listed(system, system->watched_kind))
                 add_watched(system, facts);
 }
 

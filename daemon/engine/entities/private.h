@@ -153,7 +153,12 @@ void system_add_notes(Tenants *tenants, System *system, MrFacts *facts);
 /* After each read of a kind. See MR_DISABLED. */
 void system_note_disabled(System *system, const char *kind, bool is_disabled, bool is_whole);
 
+/* Whether the inventory has what the system now shows of that kind. */
+bool system_has_listed(const System *system, const char *kind);
+
 MrListing system_listing(const System *system);
+/* The cluster removes by this one, so it is incomplete whenever it may be wrong. */
+MrListing system_current_listing(const System *system);
 /* An entity, an owner or a rule has changed. Takes NULL. */
 void system_survey_soon(System *system);
 /* `cluster` may be a preview. */

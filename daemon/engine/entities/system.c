@@ -216,6 +216,9 @@ static void begin_sweep(System *system) {
 
         for (size_t i = 0; i < kinds.n; i++)
                 mr_tree_set_bool(query, kinds.items[i], true);
+        const MrTree *further = mr_tree_get(system->options, MR_SHARED_KINDS);
+        for (size_t i = 0; i < mr_tree_size(further); i++)
+                mr_tree_set_bool(query, mr_tree_key(further, i), true);
         if (system->watched_kind)
                 mr_tree_set_bool(query, system->watched_kind, true);
         for (size_t i = 0; i < system->inventory.n; i++) {

@@ -23,7 +23,8 @@ static bool next(const void *source, MrEntityName prefix, size_t *cursor, MrList
         if (!entry || !mr_streq(entry->kind, prefix.kind) ||
             !mr_starts_with(entry->name, prefix.name))
                 return false;
-        *ret = (MrListed){entry->name, entry_namespace(entry), entry->size, entry->json};
+        *ret = (MrListed){entry->name, entry_namespace(entry), entry->size, entry->json,
+                          entry->seen_usec == 0 || entry_is_awaited(entry)};
         for (unsigned i = 0; i < entry->n_owners; i++) {
                 const Tenant *owner = entry_owner(entry, i);
                 if (owner->entries[0] == entry && owner->reserved > ret->size)
@@ -35,6 +36,17 @@ static bool next(const void *source, MrEntityName prefix, size_t *cursor, MrList
 
 MrListing system_listing(const System *system) {
         return (MrListing){system, is_complete, next, system->options};
+}
+
+static bool is_current(const void *source, const char *kind) {
+        const System *system = source;
+
+        return system->is_listed && system->custody == CUSTODY_OURS &&
+               system_has_listed(system, kind);
+}
+
+MrListing system_current_listing(const System *system) {
+        return (MrListing){system, is_current, next, system->options};
 }
 
 static void queue_survey(const System *system) {
@@ -107,6 +119,8 @@ void system_follow_teams(System *system, const Desire *desire, const MrFacts *fa
         if (!system)
                 return;
         if (!mr_tree_equal(options, system->options)) {
+                if (options && (!system->options || mr_tree_get(options, MR_SHARED_KINDS)))
+                        system->sweep_usec = now_usec();
                 mr_tree_free(system->options);
                 system->options = options ? mr_tree_copy(options) : NULL;
                 system->survey = mr_tree_free(system->survey);

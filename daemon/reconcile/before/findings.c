@@ -33,7 +33,7 @@ void before_add(MrTree *report, const char *list, const char *reason, const char
 
 static void add_approvals(const Asked *asked, MrTree *report) {
         for (; asked; asked = asked->next)
-                if (!mr_streq(asked->reason, APPROVAL_DROP_CA))
+                if (!approval_is_optional(asked->reason))
                         before_add(report, "approvals", asked->reason, "%s", asked->loss);
 }
 

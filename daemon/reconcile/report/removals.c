@@ -49,6 +49,8 @@ void removals_find(const Registry *registry, const MrResource *resource, const M
                 add_ephemeral(parts, facts, plan_arena(plan), report);
         if (!ops || ops->deletes_at_once)
                 return;
+        if (mr_parts_notes(parts)->kept_access)
+                worst_add_loss(report, "Trust", removals_of_access(resource, parts));
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (plan_at(plan, i)->verb == MR_VERB_REMOVE && plan_at(plan, i)->manifest)
                         add(ops, resource, plan_at(plan, i)->manifest, parts, report);

@@ -92,7 +92,7 @@ bool status_is_under_way(const Desire *desire, const Plan *plan, const MrFacts *
         const MrTree *approvals = mr_tree_get(desire->status, MR_APPROVALS_KEY);
 
         for (size_t i = 0; i < mr_tree_size(approvals); i++)
-                if (approval_is_open(mr_tree_at(approvals, i)) && plan_ready(plan) == 0)
+                if (approval_is_awaited(mr_tree_at(approvals, i)) && plan_ready(plan) == 0)
                         return false;
         for (size_t i = 0; i < plan_size(plan); i++)
                 for (const WaitList *one = plan_at(plan, i)->waits_for; one; one = one->next)

@@ -27,6 +27,15 @@ static MrTree *need_record(MrDesired *out) {
         return mr_tree_need_map(mr_tree_need_map(out->status, EFFECT_RECORD), RECORD_KEY);
 }
 
+bool leftovers_have(const KafkaCluster *cluster, const char *principal) {
+        return mr_tree_has_string(mr_tree_get(leftovers_record(cluster), REMOVED_KEY), principal);
+}
+
+void leftovers_add(const KafkaCluster *cluster, const char *principal, MrDesired *out) {
+        mr_tree_append(mr_tree_need_list(need_record(out), REMOVED_KEY),
+                       mr_tree_new_string(mr_parts_literal(cluster->parts, principal)));
+}
+
 static MrTree *last_removed(const KafkaCluster *cluster) {
         const MrTree *list = mr_tree_get(leftovers_record(cluster), REMOVED_KEY);
         MrTree *set = mr_parts_own(cluster->parts, mr_tree_new_map());
@@ -144,9 +153,7 @@ MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *no
         for (size_t i = 0; i < mr_tree_size(removed); i++) {
                 const char *principal = mr_tree_key(removed, i);
                 if (remove_one(cluster, listed, principal, pending))
-                        mr_tree_append(
-                                mr_tree_need_list(need_record(out), REMOVED_KEY),
-                                mr_tree_new_string(mr_parts_literal(cluster->parts, principal)));
+                        leftovers_add(cluster, principal, out);
                 else
                         out->recheck_sec = 1;
         }

@@ -1,5 +1,6 @@
 kafka_sources += files(
   'entries.c',
+  'kept.c',
   'leftovers.c',
   'privileged.c',
   'report.c',

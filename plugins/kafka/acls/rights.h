@@ -76,7 +76,11 @@ typedef enum AclState {
 
 extern const char *const acl_states[_ACLS_MAX];
 
+/* This follows the word if the user asks the owner to let it replace an existing password. */
+#define NOTE_ASKS_TO_REPLACE "?"
+
 /* Keys of the cluster's notice. */
-#define NOTICE_NO_ACLS "noAcls"    /* true: Kafka cannot write ACLs now */
-#define NOTICE_RECORDED "recorded" /* the set of leaving principals that its status has */
-#define NOTICE_CLOSING "closing"   /* true: a resource must not lose its last ACL yet */
+#define NOTICE_NO_ACLS "noAcls"      /* true: Kafka cannot write ACLs now */
+#define NOTICE_RECORDED "recorded"   /* the set of leaving principals that its status has */
+#define NOTICE_CLOSING "closing"     /* true: a resource must not lose its last ACL yet */
+#define NOTICE_REPLACING "replacing" /* {KEY OF A USER: principal}, once that is approved */

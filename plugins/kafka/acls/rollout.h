@@ -38,6 +38,10 @@ const char *rollout_names(MrArena *arena, const MrTree *principals);
 /* leftovers.c. The record of the last status, or NULL. */
 const MrTree *leftovers_record(const KafkaCluster *cluster);
 bool leftovers_are_awaited(const KafkaCluster *cluster);
+/* Whether the last status has recorded the principal, whose ACLs then go as soon as they can. */
+bool leftovers_have(const KafkaCluster *cluster, const char *principal);
+/* Records it in the new status. Call it after rollout_report(). */
+void leftovers_add(const KafkaCluster *cluster, const char *principal, MrDesired *out);
 /* Records, removes and names ACLs without a resource. Returns the principals whose removal a roll
  * waits for. */
 MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice);

@@ -229,34 +229,12 @@ static AclState state_of(const User *user, bool has_ended) {
         return is_stored ? ACLS_CLEARED : ACLS_CLEARING;
 }
 
-/* A certificate or a token outlasts its KafkaUser, so only ACLs can stop it. */
-static const char *kept_access(const User *user) {
-        const char *why = NULL;
-
-        if (!user->policy.kafka || user_has_type(user->spec, USER_SCRAM_SHA_512))
-                return NULL;
-        if (user_gets_all_rights(user))
-                why = has_authorization(user) ? "while it is in superUsers"
-                                              : "until the cluster uses ACLs";
-        IN_FORCE_EACH (one, user->facts, why ? NULL : user->policy.kafka)
-                if (rights_on_node(&one, user_principal(user)) == RIGHTS_ALL)
-                        why = "until the nodes have restarted";
-        if (!why)
-                return NULL;
-        return mr_arena_strf(user->arena,
-                             user_has_type(user->spec, USER_TLS)
-                                     ? "clients lose the Secret of %s, but a copy of its "
-                                       "certificate keeps all rights %s"
-                                     : "%s loses its ACLs and quotas, but keeps all rights %s",
-                             user->resource->name, why);
-}
-
 void user_tell_cluster(const User *user, bool has_ended) {
         MrNotes *notes = mr_parts_notes(user->out->parts);
         const char *principal = user_principal(user);
         const bool is_deleted = user->resource->is_deleted;
 
-        notes->kept_access = is_deleted ? kept_access(user) : NULL;
+        notes->kept_access = is_deleted ? user_kept_access(user) : NULL;
         /* The other removals come first, because the user may still decline the deletion. */
         if (user->leaving && !(is_deleted && planned(user, NULL)))
                 notes->note = mr_arena_strf(user->arena, "%s %s", acl_states[ACLS_LEAVING],
@@ -265,9 +243,12 @@ void user_tell_cluster(const User *user, bool has_ended) {
         else if (planned(user, NULL) && user_needs_rules_meanwhile(user))
                 notes->note =
                         mr_arena_strf(user->arena, "%s %s", acl_states[ACLS_WAITING], principal);
-        else if (!is_deleted && !mr_facts_entity(user->facts, ACL_ENTITY, principal).owner)
-                notes->note = mr_arena_strf(user->arena, "%s %s",
-                                            acl_states[state_of(user, has_ended)], principal);
+        /* A user whose namespace is not accepted must not become a temporary super user. */
+        else if (!is_deleted && !user->policy.missing &&
+                 !mr_facts_entity(user->facts, ACL_ENTITY, principal).owner)
+                notes->note =
+                        mr_arena_strf(user->arena, "%s%s %s", acl_states[state_of(user, has_ended)],
+                                      user->asks_to_replace ? NOTE_ASKS_TO_REPLACE : "", principal);
         if (user->leaving && is_deleted)
                 desired_lacks(user->out, NULL,
                               "its ACLs cannot be deleted yet, so the status of the cluster "

@@ -100,14 +100,18 @@ bool team_is_super_user(const MrResource *kafka, const MrPairs *brokers, const c
 
 /* --- ACLs */
 
+const MrStrings *team_list_for(const Team *team, const char *resource) {
+        return mr_streq(resource, "topic")             ? &team->topics
+               : mr_streq(resource, "group")           ? &team->groups
+               : mr_streq(resource, "transactionalId") ? &team->transactional_ids
+                                                       : NULL;
+}
+
 static const char *name_fault(const Team *team, const MrTree *entry, MrArena *arena) {
         const char *resource = mr_tree_get_string(entry, "resource");
         const bool is_topic = mr_streq(resource, "topic"),
                    is_literal = mr_streq(mr_tree_get_string(entry, "pattern"), "literal");
-        const MrStrings *list = is_topic                                ? &team->topics
-                                : mr_streq(resource, "group")           ? &team->groups
-                                : mr_streq(resource, "transactionalId") ? &team->transactional_ids
-                                                                        : NULL;
+        const MrStrings *list = team_list_for(team, resource);
 
         if (!list)
                 return "a team has only topics, groups and transactional ids, and IdempotentWrite "

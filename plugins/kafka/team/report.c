@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "former.h"
 #include "internal/assumed.h"
 #include "options.h"
 #include "paper-time.h"
@@ -20,7 +21,6 @@
 #include "sdk/stored.h"
 #include "sdk/verdict.h"
 
-#define NOT_SEPARATED "TeamsNotSeparated"
 #define QUOTA_CALLBACK "client.quota.callback.class"
 #define SIZED_KEY "teamsSizedAt"
 /* Sizes come from every partition of every broker, and each change rewrites the status. */
@@ -280,7 +280,8 @@ static void remark_on_removals(const KafkaCluster *cluster, const MrTree *former
                                 mr_arena_strf(cluster->arena,
                                               "the team %s loses its entry in " TEAMS_ANNOTATION
                                               ", so its topics and users are no longer changed or "
-                                              "renewed",
+                                              "renewed; its users keep their access until you "
+                                              "approve its removal",
                                               ns));
         }
 }
@@ -294,7 +295,8 @@ static void warn_of_unaccepted(const KafkaCluster *cluster) {
                               "these namespaces have topics or users of this cluster, but are not "
                               "accepted, "
                               "so nothing is changed or renewed: %s; add them to " TEAMS_ANNOTATION
-                              " or millrace.io/namespaces, or delete those resources",
+                              " or millrace.io/namespaces, or delete those resources, which leaves "
+                              "Kafka unchanged",
                               mr_names_text(cluster->arena, counts));
 }
 
@@ -305,13 +307,15 @@ int teams_desire(const KafkaCluster *cluster, MrDesired *out, MrError *err) {
 
         remark_on_removals(cluster, mr_tree_get(old, MR_TEAMS_KEY));
         warn_of_unaccepted(cluster);
+        MrTree *options = options_of(cluster);
+        if (former_teams_desire(cluster, options, out) || teams)
+                mr_parts_shared(out->parts)->options = options;
         if (!teams)
                 return 0;
         /* A check of files fails. The daemon only warns, so that the cluster's work goes on. */
         if (teams->fault && mr_facts_now(cluster->facts) == MR_PAPER_TIME)
                 return mr_fail(err, MR_INVALID, TEAMS_PATH, "%s", teams->fault);
-        MrTree *options = options_of(cluster);
-        mr_parts_shared(out->parts)->options = options;
+        teams_offer_passwords(cluster);
         report_usage(cluster, old, survey, out);
         teams_summarize(cluster->resource, out->status, out->parts);
         warn_of_settings(cluster, options, survey);

@@ -87,6 +87,8 @@ const char *team_names_text(const Team *team, const char *rule, const MrStrings 
 /* The brokers' options that the rules depend on. `listing` may be NULL. */
 MrPairs team_brokers(const MrResource *kafka, const MrListing *listing, MrArena *arena);
 bool team_is_super_user(const MrResource *kafka, const MrPairs *brokers, const char *name);
+/* Its older names for the type of resource in an ACL. NULL: no team has names of that type. */
+const MrStrings *team_list_for(const Team *team, const char *resource);
 /* Why the rules forbid one entry of an ACL, or NULL. `is_open`: it is a new one, and the brokers
  * have TEAM_OPEN_OPTION. The first entry for a resource then closes it for all other users. */
 const char *team_acl_fault(const Team *team, bool is_open, const MrTree *entry, MrArena *arena);

@@ -182,13 +182,24 @@ void user_begin_record(const User *user, const char *section) {
 }
 
 void user_take_password(const User *user, const MrTree *found) {
-        if (!recorded(user, KNOWN))
+        if (!recorded(user, KNOWN) || user->replaces)
                 set_known(user, found ? number_in(user, found) : NONE_KNOWN);
 }
 
 static bool is_known(const User *user, const char *number) {
         return strstr(mr_arena_strf(user->arena, " %s ", recorded(user, KNOWN) ?: ""),
                       mr_arena_strf(user->arena, " %s ", number));
+}
+
+bool user_has_set_password(const User *user, const MrTree *found) {
+        const int64_t number = mr_tree_get_int(found, ITERATIONS_KEY, USUAL_ITERATIONS);
+
+        if (number == PASSWORD_VOID_ITERATIONS ||
+            (user->password && number == user_iterations(user)))
+                return true;
+        return mr_streq(recorded(user, user_entities[OF_PASSWORD].key), user->name) &&
+               (recorded(user, KNOWN) ? is_known(user, number_text(user, number))
+                                      : number == USUAL_ITERATIONS);
 }
 
 const MrTree *user_password_to_delete(const User *user, const char *name, const MrTree *found) {
@@ -253,8 +264,11 @@ static const char *newer_text(const User *user) {
                                         user->chosen->name)
                         : mr_arena_strf(user->arena,
                                         "name that one in spec.authentication.password, or "
-                                        "delete the Secret %s for a new one",
-                                        user->secret));
+                                        "delete the Secret %s for a new one%s",
+                                        user->secret,
+                                        user->policy.team
+                                                ? ", which the owner of the Kafka must approve"
+                                                : ""));
 }
 
 const char *user_guard_password(const User *user, const MrEntity *entity) {

@@ -2,6 +2,7 @@ kafka_sources += files(
   'acl.c',
   'ca-key.c',
   'drift.c',
+  'hand-over.c',
   'quota.c',
   'secret.c',
   'spec.c',

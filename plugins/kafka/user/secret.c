@@ -14,7 +14,6 @@
 #include "secret-notes.h"
 
 #define RENEW_ANNOTATION "strimzi.io/force-renew"
-#define DELETION_ANNOTATION "millrace.io/confirm-deletion"
 
 /* What a secret of a node is called: "kafka-0", "POOL-3". */
 static bool is_node_name(const char *rest, const char *set) {
@@ -201,16 +200,18 @@ static void read_password(User *user, const char *name, const char *key) {
         user->salt = secret ? secret->uid : user->resource->uid;
 }
 
-/* Clients of an inherited user may log in with a password that was set by hand. */
+/* Clients of an inherited user may log in with a password that was set by hand. hand-over.c has
+ * that case for a team. */
 static const char *why_not_generated(const User *user) {
         MrEntityFact fact = mr_facts_entity(user->facts, PASSWORD_ENTITY, user->name);
 
         if (!user_is_inherited(user))
                 return NULL;
-        return fact.found ? "Kafka has a password that millrace did not set; name it in "
-                            "spec.authentication.password. Deleting it in Kafka instead locks its "
-                            "clients out"
-                          : fact.unknown;
+        return fact.found && !user->policy.team
+                       ? "Kafka has a password that millrace did not set; name it in "
+                         "spec.authentication.password. Deleting it in Kafka instead locks its "
+                         "clients out"
+                       : fact.unknown;
 }
 
 bool user_secret_is_written(const MrResource *secret) {
@@ -257,6 +258,7 @@ static const char *find_password(User *user) {
                         return withhold(user, authority);
                 read_password(user, name, key);
                 user->source = mr_arena_strf(user->arena, "%s/%s", name, key);
+                user->is_named = user->password;
                 if (user->password)
                         return NULL;
                 if (!mr_tree_get_bool(given, "optional", false))
@@ -304,7 +306,8 @@ bool user_awaits_confirmation(const User *user) {
 }
 
 static void desire_password(User *user) {
-        const char *lacks = user->resource->is_deleted ? NULL : find_password(user);
+        const char *lacks =
+                user->resource->is_deleted ? NULL : user_guard_hand_over(user, find_password(user));
 
         if (user_awaits_confirmation(user))
                 (void) find_password(user);
@@ -456,15 +459,17 @@ int user_add_secret(User *user, MrError *err) {
                 /* A user that could never get its Secret can still be deleted. */
                 if (r < 0)
                         return is_deleted ? 0 : r;
-                if (is_new(user) && user_await_limits(user))
+                if (is_new(user) && user_await_limits(user)) {
+                        if (!is_tls)
+                                (void) user_guard_hand_over(user, "it waits for the roll");
                         return 0;
+                }
                 if (is_tls)
                         add_certificate(user);
                 else
                         desire_password(user);
                 /* The user then stays in Kafka, and a returning resource takes the Secret over. */
-                if (mr_streq(mr_pairs_get(&user->resource->annotations, DELETION_ANNOTATION),
-                             "false"))
+                if (user_declines_deletion(user))
                         keep_parts(user);
         }
         retire_secret(user);

@@ -12,24 +12,19 @@
 /* A key of status.manages: the name that the clients CA has signed. */
 #define CERTIFICATE_KEY "certificate"
 
-/* The first has the reservation. */
-enum { OF_PASSWORD, OF_ACLS, OF_QUOTAS };
-
-static const struct {
-        const char *kind, *key, *prefix;
-} entities[] = {
+const UserEntity user_entities[_OF_MAX] = {
         [OF_PASSWORD] = {PASSWORD_ENTITY, "scram", ""},
         [OF_ACLS] = {ACL_ENTITY, "acls", PRINCIPAL_PREFIX},
         [OF_QUOTAS] = {QUOTA_ENTITY, "quotas", ""},
 };
 
-static const char *entity_of(size_t i, const char *user, MrArena *arena) {
-        return mr_arena_strf(arena, "%s%s", entities[i].prefix, user);
+const char *user_entity_name(size_t i, const char *user, MrArena *arena) {
+        return mr_arena_strf(arena, "%s%s", user_entities[i].prefix, user);
 }
 
 static MrListed listed(const User *user, size_t i, const char *name) {
-        return team_listed(mr_facts_listing(user->facts), entities[i].kind,
-                           entity_of(i, name, user->arena));
+        return team_listed(mr_facts_listing(user->facts), user_entities[i].kind,
+                           user_entity_name(i, name, user->arena));
 }
 
 /* A team can change the label of a user that has every right in another cluster. So the record
@@ -44,15 +39,15 @@ static const MrTree *record_in(const MrResource *kafka, const MrResource *user) 
 }
 
 static const char *recorded_user(const MrTree *record, size_t i) {
-        const char *entity = mr_tree_get_string(record, entities[i].key);
+        const char *entity = mr_tree_get_string(record, user_entities[i].key);
 
-        return entity && mr_starts_with(entity, entities[i].prefix)
-                       ? entity + strlen(entities[i].prefix)
+        return entity && mr_starts_with(entity, user_entities[i].prefix)
+                       ? entity + strlen(user_entities[i].prefix)
                        : NULL;
 }
 
 static bool is_recorded(const MrTree *record, const char *name) {
-        for (size_t i = 0; i < MR_ELEMENTS(entities); i++)
+        for (size_t i = 0; i < _OF_MAX; i++)
                 if (mr_streq(recorded_user(record, i), name))
                         return true;
         return mr_streq(mr_tree_get_string(record, CERTIFICATE_KEY), name);
@@ -75,7 +70,8 @@ static bool may_name(const Team *team, const MrTree *status, const MrTree *recor
 
 /* Returns its bit in the masks. */
 static unsigned own(MrOwned *owned, size_t i, const char *user, MrArena *arena) {
-        owned->items[owned->n] = (MrEntityName){entities[i].kind, entity_of(i, user, arena)};
+        owned->items[owned->n] =
+                (MrEntityName){user_entities[i].kind, user_entity_name(i, user, arena)};
         return 1U << owned->n++;
 }
 
@@ -92,7 +88,7 @@ void user_limit(const MrResource *kafka, const Team *team, const MrResource *res
                              spec->quotas || team->quotas};
 
         *ret = (MrOwnership){};
-        for (size_t i = 0; i < MR_ELEMENTS(entities); i++) {
+        for (size_t i = 0; i < _OF_MAX; i++) {
                 const char *managed = recorded_user(record, i);
                 /* A cluster without an authorizer answers no question about ACLs. */
                 if (is_named && !mr_streq(managed, name) &&
@@ -133,7 +129,7 @@ static const char *why_foreign(const User *user) {
         if (team_is_super_user(user->policy.kafka, &user->brokers, user->name))
                 return mr_arena_strf(user->arena, "%s is a super user, and no team may be one",
                                      user->name);
-        for (size_t i = 0; i < 2 * MR_ELEMENTS(entities); i++) {
+        for (size_t i = 0; i < 2 * _OF_MAX; i++) {
                 const char *ns =
                         (i % 2 ? listed_twin(user, i / 2) : listed(user, i / 2, user->name)).ns;
                 if (ns && !mr_streq(ns, team->ns))
@@ -191,10 +187,10 @@ static bool may_begin(const User *user, const MrTree *record) {
         _cleanup_(mr_tree_freep) MrTree *twin = mr_json_parse(listed_twin(user, OF_ACLS).json);
 
         team_refuse(user->out, user->foreign);
-        for (size_t i = 0; i < MR_ELEMENTS(entities); i++)
+        for (size_t i = 0; i < _OF_MAX; i++)
                 desired_lacks(user->out, NULL,
-                              mr_facts_entity(user->facts, entities[i].kind,
-                                              entity_of(i, user->name, user->arena))
+                              mr_facts_entity(user->facts, user_entities[i].kind,
+                                              user_entity_name(i, user->name, user->arena))
                                       .unknown);
         if (!mr_streq(mr_tree_get_string(record, "acls"), user_principal(user)))
                 team_refuse(user->out,
@@ -229,10 +225,11 @@ bool user_is_admitted(const User *user) {
 }
 
 bool user_leaves_access(const User *user, const char *name) {
-        for (size_t i = 0; i < MR_ELEMENTS(entities); i++)
+        for (size_t i = 0; i < _OF_MAX; i++)
                 if (i != OF_QUOTAS && listed(user, i, name).json &&
                     (!mr_streq(recorded_user(mr_tree_get(user->old, "manages"), i), name) ||
-                     mr_facts_entity(user->facts, entities[i].kind, entity_of(i, name, user->arena))
+                     mr_facts_entity(user->facts, user_entities[i].kind,
+                                     user_entity_name(i, name, user->arena))
                              .owner))
                         return true;
         return false;

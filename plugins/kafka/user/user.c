@@ -419,8 +419,8 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 user_join_team(&user);
         desired_keep_status(ret, user.resource);
         if (user.policy.team && !resource->is_deleted && !user_is_admitted(&user)) {
-                user_tell_cluster(&user,
-                                  mr_streq(ret->health.items[0].reason, MR_REASON_TEAM_RULE));
+                user_keep_hand_over(&user);
+                user_tell_cluster(&user, ret->health.items[0].reason != NULL);
                 return 0;
         }
         mr_tree_set_string(ret->status, "username", user.name);
@@ -439,6 +439,10 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 return 0;
         }
         mr_tree_need_map(ret->status, "manages");
+        if (user.manages_nothing) {
+                user_tell_cluster(&user, true);
+                return 0;
+        }
         user_record_origin(&user);
         if (!resource->is_deleted)
                 compare_with_record(&user);

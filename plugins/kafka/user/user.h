@@ -17,6 +17,7 @@
 #define JAAS_LINE                                                                                  \
         "org.apache.kafka.common.security.scram.ScramLoginModule required "                        \
         "username=\"%s\" password=\"%s\";"
+#define USER_DELETION_ANNOTATION "millrace.io/confirm-deletion"
 #define USERNAME_ANNOTATION "millrace.io/username"
 
 typedef enum UserAuthenticationType {
@@ -81,9 +82,29 @@ typedef struct User {
         const char *foreign;      /* likewise: why its name gets nothing new, or NULL */
         const char *leaving;      /* a principal whose ACLs Kafka cannot delete now, or NULL */
         bool names_ca_key;
+        bool is_named;                                   /* the password is from its reference */
+        bool asks_to_replace, replaces, manages_nothing; /* see user_guard_hand_over() */
         bool is_gone; /* Kafka shows nothing of what it had, so the record of that stays */
         bool repairs; /* its password is written despite `held`, if the controller still has one */
 } User;
+
+static inline bool user_declines_deletion(const User *user) {
+        return mr_streq(mr_pairs_get(&user->resource->annotations, USER_DELETION_ANNOTATION),
+                        "false");
+}
+
+/* What a user can have in Kafka. A team's reservation is on the first. */
+enum { OF_PASSWORD, OF_ACLS, OF_QUOTAS, _OF_MAX };
+
+typedef struct UserEntity {
+        const char *kind;
+        const char *key;    /* in status.manages */
+        const char *prefix; /* of the user's name, in the name of the entity */
+} UserEntity;
+
+/* team.c */
+extern const UserEntity user_entities[_OF_MAX];
+const char *user_entity_name(size_t i, const char *user, MrArena *arena);
 
 /* spec.c */
 extern const MrKind user_kind;
@@ -123,7 +144,10 @@ void user_guard_creation(User *user, const UserTraces *sum);
 int64_t user_iterations(const User *user);
 /* Fills in the record of the password for a status of 0.6, or for a lost status. */
 void user_begin_record(const User *user, const char *section);
-/* A user without that record takes the password in Kafka as its own. `found` may be NULL. */
+/* Whether the password in Kafka is from this resource, or is one that nobody knows. */
+bool user_has_set_password(const User *user, const MrTree *found);
+/* A user without that record takes the password in Kafka as its own, and so does one that may
+ * replace it. `found` may be NULL. */
 void user_take_password(const User *user, const MrTree *found);
 void user_forget_password(const User *user);
 /* The body for the removal of a password, or NULL if it is gone. The controller may have a password
@@ -153,6 +177,13 @@ void user_keep_secret(const User *user);
 const char *user_jaas_text(MrArena *arena, const char *text);
 /* secret.c: whether a Secret, which may be NULL, has values that a person wrote. */
 bool user_secret_is_written(const MrResource *secret);
+
+/* hand-over.c. `lacks` is why there is no password, or NULL. Returns the same after the check. Sets
+ * user->asks_to_replace, and user->replaces once the owner has approved. Until then, no section of
+ * a user with user->manages_nothing may change. */
+const char *user_guard_hand_over(User *user, const char *lacks);
+/* For a user that was not admitted: its last wait stands while Kafka has not been read. */
+void user_keep_hand_over(User *user);
 
 /* team.c: the rules of a team. See `limit` in MrSharingOps. */
 void user_limit(const MrResource *kafka, const Team *team, const MrResource *resource,
@@ -204,6 +235,9 @@ void user_precede_cluster(const User *user);
 bool user_leave_acls(User *user, const char *principal);
 /* Call it last. `has_ended`: the user was refused before its sections. */
 void user_tell_cluster(const User *user, bool has_ended);
+
+/* ../acls/kept.c: what stays after its deletion, in words, or NULL. Call it after the sections. */
+const char *user_kept_access(const User *user);
 
 /* ../acls/entries.c: changes the set of wanted entries to what the nodes allow now. */
 void user_order_acls(const User *user, const MrTree *found, MrTree *wanted);

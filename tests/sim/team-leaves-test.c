@@ -233,7 +233,12 @@ static void an_approval_outlasts_failures_and_covers_no_further_user(void **stat
         mr_tree_free(settle_teams(sim));
         set_rules(sim, ONLY_PAY);
         sim->refuses = "legacy";
+        sim->link_fails = 100;
+        sweep(sim);
         approve(sim, FORMER);
+        assert_says(KAFKA, "is approved, and waits until millrace can read");
+        sim->link_fails = 0;
+        sim_run(sim, 300 * SIM_SEC);
         sim_crash(sim);
         sweep(sim);
         assert_string_equal(access_in_kafka(sim), "Password/legacy " OF_PAY);

@@ -71,7 +71,8 @@ static Home find_recorded(const Tenants *tenants, const MrResource *tenant, cons
                 return (Home){cluster};
         return (Home){.why_not = mr_strf("it belongs to the %s %s, which %s; ask its owner to undo "
                                          "that, or delete this "
-                                         "resource and create it again for another cluster",
+                                         "resource, which leaves the cluster unchanged, and create "
+                                         "it again for another one",
                                          kind, recorded,
                                          is_live(cluster) ? "no longer accepts this namespace"
                                                           : "is gone")};

@@ -98,6 +98,22 @@ static void remove_all(const Former *former, MrTree *planned, MrDesired *out) {
                         remove_entity(former, OF_QUOTAS, mr_tree_key(quotas, k), NULL, planned);
 }
 
+static const char *why_delayed(const Former *former) {
+        const AclRollout *rollout = former->cluster->acls;
+        const char *why = NULL;
+
+        for (size_t i = 0; i < _OF_MAX; i++)
+                if (users_of(former, i) && !former_sees(former, i) &&
+                    (i != OF_ACLS || rollout->can_store))
+                        why = "millrace can read and manage the cluster's users";
+        if (!why && users_of(former, OF_ACLS) && rollout->can_store && rollout->keeps_closed)
+                why = "the roll has ended, because a resource without ACLs is open to everyone";
+        return why ? mr_arena_strf(former->cluster->arena,
+                                   "the removal of the users of %s is approved, and waits until %s",
+                                   former->ns, why)
+                   : NULL;
+}
+
 void former_revoke(const Former *former, MrTree *planned, MrDesired *out) {
         const KafkaCluster *cluster = former->cluster;
         const char *identity = mr_tree_get_string(former->record, FORMER_IDENTITY);
@@ -115,8 +131,10 @@ void former_revoke(const Former *former, MrTree *planned, MrDesired *out) {
         const char *waits =
                 mr_approval_wait(cluster->parts, cluster->facts,
                                  (MrApproval){MR_REASON_FORMER_TEAM, former->ns, identity, loss});
+        if (!waits && !cluster->acls->lags) {
+                remove_all(former, planned, out);
+                waits = why_delayed(former);
+        }
         if (waits)
                 mr_parts_warn(cluster->parts, MR_REASON_FORMER_TEAM, "%s", waits);
-        else if (!cluster->acls->lags)
-                remove_all(former, planned, out);
 }

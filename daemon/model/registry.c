@@ -223,12 +223,3 @@ void registry_walk(const Registry *registry, const MrKind *kind, FieldFound foun
         walk(&at, whole.status, 0);
         mr_buf_done(&at.path);
 }
-
-bool registry_may_collide(const Registry *registry, const MrResource *resource,
-                          const MrResource *other) {
-        if (other->kind->is_data || other->kind->about_kind || other->is_deleted ||
-            mr_streq(other->ns, resource->ns))
-                return false;
-        const MrOperandOps *ops = registry_operand_of(registry, resource->kind);
-        return ops && ops->uses && ops == registry_operand_of(registry, other->kind);
-}

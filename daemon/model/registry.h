@@ -17,9 +17,6 @@ size_t registry_operands(const Registry *registry);
 const MrOperandOps *registry_operand_at(const Registry *registry, size_t i);
 /* NULL for a kind of the core. */
 const MrOperandOps *registry_operand_of(const Registry *registry, const MrKind *kind);
-/* Whether `other`, in another namespace, may keep its state in the same place as `resource`. */
-bool registry_may_collide(const Registry *registry, const MrResource *resource,
-                          const MrResource *other);
 /* A protocol that an operand brings, or NULL. `registry` may be NULL. */
 const MrProtocol *registry_protocol(const Registry *registry, const char *name);
 /* The tenants that a standalone daemon serves, or NULL. */

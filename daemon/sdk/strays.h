@@ -5,8 +5,8 @@
 
 #include "facts.h"
 
-/* Adds a resource of another namespace. A pass has those of its own operand if that has `uses`. An
- * offline plan has all but data and tenants. */
+/* Adds a resource of another namespace. A pass has those with a plan of their own, and the tenants
+ * of other operands that concern a cluster. An offline plan has all but data and tenants. */
 void facts_add_stranger(MrFacts *facts, const MrResource *resource);
 /* Iterates over all resources of a kind, whatever their owner. Other namespaces come last. Start
  * with *cursor 0. Returns NULL at the end. */

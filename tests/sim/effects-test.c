@@ -396,6 +396,52 @@ static void connectors_of_two_clusters_form_a_circle(void **state) {
                           "risks", "default/out copies in the other direction"));
 }
 
+#define BACKUP                                                                                     \
+        "--- {apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: backup, "        \
+        "namespace: far}, "                                                                        \
+        "spec: {kafka: {version: 3.9.1, replicas: 1, config: {log.retention.hours: 720}, "         \
+        "listeners: [" PLAIN(USUAL) "], storage: {type: persistent-claim, size: 1Gi}}, "           \
+                                    "zookeeper: {replicas: 1, storage: {type: persistent-claim, "  \
+                                    "size: 1Gi}}}}\n"
+#define OF_SOURCE "'c-kafka-bootstrap.default.svc:9092'"
+#define OF_BACKUP "'backup-kafka-bootstrap.far.svc:9092'"
+
+static void assert_copies_retention(void **state, const char *mirror) {
+        static const char *const edits[] = {
+                KAFKA("config: {log.retention.ms: 864000000}"),
+                "{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t, labels: "
+                "{strimzi.io/cluster: c}}, spec: {partitions: 1, replicas: 1, config: "
+                "{retention.ms: 864000000}}}"};
+        Sim *sim = start(state, KAFKA("config: {log.retention.ms: 86400000}"),
+                         "partitions: 1, replicas: 1");
+
+        sim_apply(sim, mirror);
+        sim_run(sim, 30 * SIM_SEC);
+        for (size_t i = 0; i < MR_ELEMENTS(edits); i++)
+                assert_true(plan_says(sim, edits[i], "losses",
+                                      "to backup, where messages older than 10 days"));
+}
+
+static void a_mirror_of_another_namespace_copies_a_retention(void **state) {
+        assert_copies_retention(state, BACKUP
+                                "--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaMirrorMaker2, "
+                                "metadata: {name: m, namespace: far}, "
+                                "spec: {version: 3.9.1, replicas: 1, target: {alias: dr, "
+                                "bootstrapServers: " OF_BACKUP "}, "
+                                "mirrors: [{source: {alias: main, bootstrapServers: " OF_SOURCE
+                                "}, sourceConnector: {config: {}}}]}}");
+}
+
+static void a_connector_copies_a_retention(void **state) {
+        assert_copies_retention(
+                state, BACKUP WORKERS("w") "--- {apiVersion: kafka.strimzi.io/v1, kind: "
+                                           "KafkaConnector, metadata: {name: m, labels: "
+                                           "{strimzi.io/cluster: w}}, spec: {class: MirrorSource, "
+                                           "config: {source.cluster.alias: main, "
+                                           "source.cluster.bootstrap.servers: " OF_SOURCE
+                                           ", target.cluster.bootstrap.servers: " OF_BACKUP "}}}");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST_EMPTY(nodes_keep_their_tiered_storage_until_the_approval),
@@ -411,6 +457,8 @@ int main(void) {
                 TEST_EMPTY(workers_tell_of_lost_offsets),
                 TEST_EMPTY(a_first_topic_for_the_offsets_of_a_mirror_waits),
                 TEST_EMPTY(connectors_of_two_clusters_form_a_circle),
+                TEST_EMPTY(a_mirror_of_another_namespace_copies_a_retention),
+                TEST_EMPTY(a_connector_copies_a_retention),
                 TEST_EMPTY(a_loss_is_told_once_and_only_if_it_happens),
                 TEST_EMPTY(workers_with_connectors_keep_their_group),
         };

@@ -5,6 +5,7 @@
 
 #include "model/facts.h"
 #include "private.h"
+#include "sdk/strays.h"
 
 /* So many changes are sent while further tenants are still being planned. The cluster and the
  * worker threads then work beside the loop. */
@@ -90,13 +91,18 @@ static bool concerns(const MrResource *tenant, const MrResource *resource) {
                mr_streq(mr_pairs_get(&tenant->labels, tenant->kind->about_label), resource->name);
 }
 
+/* A connector may mirror the topics of any cluster, so other operands see it as a stranger. */
 void tenants_add_facts(const Tenants *tenants, const MrResource *resource, MrFacts *facts) {
         const TrackedList *list = &tenants->for_clusters;
+        const Registry *registry = tenants->args->registry;
+        const MrOperandOps *own = registry_operand_of(registry, resource->kind);
 
         for (size_t i = 0; i < list->n; i++) {
                 const MrResource *tenant = &list->items[i]->tenant->for_cluster->resource;
                 if (mr_streq(tenant->ns, resource->ns) && concerns(tenant, resource))
                         facts_add_resource(facts, tenant);
+                else if (registry_operand_of(registry, tenant->kind) != own)
+                        facts_add_stranger(facts, tenant);
         }
 }
 

@@ -231,12 +231,22 @@ static const MrResource *find_secret(const void *finder, const char *name) {
                             cache_get(whose->cache, "Secret", whose->document->resource.ns, name));
 }
 
+/* Workers may share their topics with those of another namespace, or mirror its clusters. */
+static void add_stranger(const Tracked *whose, const MrResource *other, MrFacts *facts) {
+        if (mr_kind_is_planned(other->kind) && !other->kind->about_kind && !other->is_deleted &&
+            !mr_streq(other->ns, whose->document->resource.ns))
+                facts_add_stranger(facts, other);
+}
+
 static void add_range(const Tracked *whose, size_t from, size_t to, MrFacts *facts) {
         for (size_t i = from; i < to; i++) {
-                const MrResource *resource =
-                        resource_for(whose, cache_resources(whose->cache)->items[i]);
+                const Tracked *other = cache_resources(whose->cache)->items[i];
+                const MrResource *resource = resource_for(whose, other),
+                                 *far = tracked_current(other);
                 if (resource)
                         facts_add_resource(facts, resource);
+                else if (far && !documents_find(whose->instead, far))
+                        add_stranger(whose, far, facts);
         }
 }
 
@@ -247,34 +257,19 @@ void planner_add_written_secrets(const Tracked *whose, MrFacts *facts) {
                   tracked_list_place(all, SECRETS_END), facts);
 }
 
-static void add_stranger(Planner *planner, const Tracked *whose, const MrResource *other,
-                         MrFacts *facts) {
-        if (registry_may_collide(planner->args->registry, &whose->document->resource, other))
-                facts_add_stranger(facts, other);
-}
-
-static void add_strangers(Planner *planner, const Tracked *whose, MrFacts *facts) {
-        TRACKED_EACH (tracked, cache_resources(whose->cache)) {
-                const MrResource *other = tracked_current(tracked);
-                if (other && !documents_find(whose->instead, other))
-                        add_stranger(planner, whose, other, facts);
-        }
-        for (size_t i = 0; whose->instead && i < whose->instead->n; i++)
-                add_stranger(planner, whose, &whose->instead->items[i]->resource, facts);
-}
-
-static void add_resources(Planner *planner, const Tracked *whose, MrFacts *facts) {
+static void add_resources(const Tracked *whose, MrFacts *facts) {
         const TrackedList *all = cache_resources(whose->cache);
 
         add_range(whose, 0, tracked_list_place(all, SECRETS_BEGIN), facts);
         add_range(whose, tracked_list_place(all, SECRETS_END), all->n, facts);
-        if (!whose->document->resource.kind->about_kind)
-                add_strangers(planner, whose, facts);
         facts_set_secret_finder(facts, find_secret, whose);
-        for (size_t i = 0; whose->instead && i < whose->instead->n; i++)
-                if (!whose->instead->items[i]->resource.kind->about_kind &&
-                    is_visible(whose, &whose->instead->items[i]->resource))
-                        facts_add_resource(facts, &whose->instead->items[i]->resource);
+        for (size_t i = 0; whose->instead && i < whose->instead->n; i++) {
+                const MrResource *proposed = &whose->instead->items[i]->resource;
+                if (!proposed->kind->about_kind && is_visible(whose, proposed))
+                        facts_add_resource(facts, proposed);
+                else
+                        add_stranger(whose, proposed, facts);
+        }
 }
 
 static MrFacts *facts_with_time(const Planner *planner) {
@@ -300,7 +295,7 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         const char *ns = tracked->document->resource.ns;
 
         facts_set_day(facts, planner->args->day_sec);
-        add_resources(planner, tracked, facts);
+        add_resources(tracked, facts);
         /* This adds a cluster of another namespace, whose procedure the tenant must see. */
         if (tracked->document->resource.kind->about_kind)
                 tenant_add_facts(planner->tenants, &tracked->document->resource, facts);

@@ -210,6 +210,42 @@ static void the_list_is_fixed_and_stays_until_kafka_has_the_rules(void **state) 
         assert_int_equal(count_with(sim, "super.users", "User:ann"), 0);
 }
 
+static bool warns_of_refusal(Sim *sim, const char *user) {
+        _cleanup_free_ char *plan = json_of(sim_preview(sim, user));
+
+        return strstr(plan, "restarted brokers may refuse");
+}
+
+/* With ZooKeeper, that lasts only until the first broker is back. */
+static void rules_of_the_first_roll_get_a_warning_in_their_own_plan(void **state) {
+        static const char late[] = A_USER("late", SCRAM MAY("t"));
+        Sim *sim = *state;
+
+        sim_apply(sim, A_USER("ann", SCRAM MAY("t")) A_USER("late", SCRAM));
+        sweep(sim);
+        authorize(sim, "{type: simple}");
+        for (int i = 0; i < 500 && !warns_of_refusal(sim, late); i++)
+                sim_run(sim, 20 * SIM_MSEC);
+        assert_false(warns_of_refusal(sim, A_USER("ann", SCRAM MAY("u"))));
+        assert_true(warns_of_refusal(sim, late));
+}
+
+static void a_new_user_gets_its_credentials_when_brokers_limit_it(void **state) {
+        Sim *sim = *state;
+
+        close_window(sim, true);
+        authorize(sim, "{type: simple}");
+        sim_apply(sim, A_USER("ann", SCRAM MAY("t")));
+        sweep(sim);
+        assert_null(sim_entity(sim, "Password", "ann"));
+        assert_has(conditions(sim, USER "/default/ann"), "gets its credentials after the roll");
+        close_window(sim, false);
+        (void) wait_sees(sim, "");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_ready(sim, USER, "ann");
+        assert_non_null(sim_entity(sim, "Password", "ann"));
+}
+
 static void refused_and_paused_users_do_not_delay_the_second_roll(void **state) {
         Sim *sim = *state;
 
@@ -314,6 +350,20 @@ static void removed_rules_stay_only_while_a_node_lacks_the_super_user(void **sta
         pass_time(sim);
         assert_null(sim_entity(sim, "ACL", "User:ann"));
         assert_null(strstr(conditions(sim, USER "/default/ann"), "RightsWaitForRoll"));
+}
+
+static void a_lenient_spec_keeps_no_right_that_it_would_not_give(void **state) {
+        Sim *sim = *state;
+
+        apply(sim, USER "/default/ann",
+              SCRAM ACLS("{resource: {type: topic, name: t}, operations: [Read, Write]}, "
+                         "{resource: {type: topic, name: open}, operations: [Read]}"));
+        close_window(sim, true);
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {config: {allow.everyone.if.no.acl.found: true}}}");
+        apply(sim, USER "/default/ann", SCRAM MAY("t"));
+        assert_has(in_kafka(sim, "ACL", "User:ann", "rules"), "\"name\":\"open\"");
+        assert_null(strstr(in_kafka(sim, "ACL", "User:ann", "rules"), "Write"));
 }
 
 static void plans_say_that_removed_rules_stay(void **state) {
@@ -433,6 +483,18 @@ static void delete_says_when_a_certificate_keeps_its_rights(void **state) {
         assert_has(password, "clients lose the credentials or rights of bob");
 }
 
+static void delete_says_how_to_leave_the_wait_for_an_approval(void **state) {
+        _cleanup_buf_ MrBuf out = {};
+        Sim *sim = *state;
+
+        for (char name[] = "a"; *name < 'g'; (*name)++)
+                put(sim, USER, name, SCRAM);
+        sweep(sim);
+        assert_int_not_equal(
+                sim_millctl(sim, NULL, "delete kafkauser a b c d e f --timeout 10s", &out), 0);
+        assert_has(mr_buf_text(&out), "--no-wait ends the wait");
+}
+
 /* --- with applications */
 
 #define ON(cluster) cluster " 9092=main/plain 9093=secure/tls 9094=login/scram "
@@ -470,6 +532,10 @@ int main(void) {
                 TEST(users_whose_deletion_waits_get_their_rules),
                 TEST(no_event_names_a_user_that_gets_rules_in_the_same_commit),
                 TEST(the_list_is_fixed_and_stays_until_kafka_has_the_rules),
+                TEST(rules_of_the_first_roll_get_a_warning_in_their_own_plan),
+                TEST(a_new_user_gets_its_credentials_when_brokers_limit_it),
+                TENANT_TEST(a_lenient_spec_keeps_no_right_that_it_would_not_give),
+                TENANT_TEST(delete_says_how_to_leave_the_wait_for_an_approval),
                 TEST(refused_and_paused_users_do_not_delay_the_second_roll),
                 TEST(no_list_is_used_while_a_node_runs_an_authorizer),
                 TEST(the_plan_names_users_that_do_not_fit_the_list),

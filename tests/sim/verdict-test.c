@@ -178,7 +178,7 @@ static void brokers_whose_pool_is_gone_are_described_in_plain_words(void **state
         assert_string_equal(text_at(description, "unspecified[2].name"), "c-brokers-2");
         assert_string_equal(text_at(description, "unspecified[2].state"), "running");
         assert_null(strstr(text.data, "kafka-reassign-partitions"));
-        assert_null(strstr(KAFKA(slip.sim, "conditions[Ready].message"), "the rest of the spec"));
+        assert_null(strstr(KAFKA(slip.sim, "conditions[Ready].message"), "what is still missing"));
 }
 
 static void an_outage_outranks_a_move(void **state _unused_) {

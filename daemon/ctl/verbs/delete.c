@@ -42,6 +42,7 @@ typedef struct Deletion {
         MrTree *shown; /* see approvals_report() */
         int code;
         uint64_t quiet_until;
+        bool has_named_approval;
 } Deletion;
 
 static Rank rank_of(const Ctl *ctl, const MrKind *kind) {
@@ -130,6 +131,19 @@ static void report_wait(Deletion *deletion, const Target *target, const MrTree *
         (void) fflush(deletion->ctl->errors);
 }
 
+/* An approval may take days, and the user may need this terminal to give it. */
+static void report_approvals(Deletion *deletion, const char *title, const MrTree *object) {
+        const size_t n_shown = mr_tree_size(deletion->shown);
+
+        approvals_report(deletion->ctl, title, object, deletion->shown);
+        if (deletion->has_named_approval || mr_tree_size(deletion->shown) == n_shown)
+                return;
+        deletion->has_named_approval = true;
+        fputs("This command waits for that decision. Ctrl-C or --no-wait ends the wait, but not "
+              "the deletion.\n",
+              deletion->ctl->errors);
+}
+
 /* Returns the resource while it is still there. The caller frees it. */
 static MrTree *look(Deletion *deletion, Target *target) {
         _cleanup_free_ char *path = api_target(target->kind, target->ns, target->name),
@@ -151,7 +165,7 @@ static MrTree *look(Deletion *deletion, Target *target) {
         /* An older status asks for approvals that the deletion has made pointless. */
         if (mr_tree_equal(mr_tree_find(object, "status.observedGeneration", false),
                           mr_tree_find(object, "metadata.generation", false)))
-                approvals_report(deletion->ctl, title, object, deletion->shown);
+                report_approvals(deletion, title, object);
         return TAKE(object);
 }
 

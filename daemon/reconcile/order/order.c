@@ -424,8 +424,9 @@ static void plan_lack(Order *order) {
         plan_add(order->plan,
                  (Step){
                          .verb = order->input->is_deleted ? MR_VERB_REMOVE : MR_VERB_CREATE,
-                         .subject = "the rest of the spec",
-                         .reason = "a dependency is missing",
+                         .subject = order->input->is_deleted ? "what is left"
+                                                             : "what is still missing",
+                         .reason = "it depends on something else",
                          .wait = lacks,
                  });
 }

@@ -300,8 +300,8 @@ void renew_hold_others(const PlanInput *input, Plan *plan) {
                         plan_hold_step(plan, i, wait);
         if (wait)
                 plan_add(plan, (Step){.verb = MR_VERB_CREATE,
-                                      .subject = "the rest of the spec",
-                                      .reason = "a dependency is missing",
+                                      .subject = "what is still missing",
+                                      .reason = "it depends on something else",
                                       .wait = wait});
 }
 

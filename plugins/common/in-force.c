@@ -80,11 +80,13 @@ bool in_force_admits_anonymous(MrArena *arena, const InForce *one) {
         return false;
 }
 
-static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *client) {
+/* `moved` is the listener's name on the brokers that have its port, or NULL. */
+static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *client,
+                    const char *moved) {
         const char *map = mr_arena_strf(arena, ",%s,",
                                         in_force_get(broker, "listener.security.protocol.map")
                                                 ?: ""),
-                   *id = in_force_listener_id(arena, broker->settings, client->port);
+                   *id = in_force_listener_id(arena, broker->settings, client->port) ?: moved;
 
         if (!id || !strstr(map, mr_arena_strf(arena, ",%s:%s,", id, client->protocol)))
                 return false;
@@ -98,13 +100,15 @@ static bool accepts(MrArena *arena, const InForce *broker, const InForceClient *
  * the other brokers have closed. */
 const char *in_force_listener_waits(MrArena *arena, const MrFacts *facts, const MrResource *kafka,
                                     InForceClient client) {
-        const char *running = NULL, *down = NULL;
+        const char *running = NULL, *down = NULL, *moved = NULL;
         bool is_anywhere = false;
 
+        IN_FORCE_EACH (one, facts, client.follows_port ? kafka : NULL)
+                moved = moved ?: in_force_listener_id(arena, one.settings, client.port);
         IN_FORCE_EACH (one, facts, kafka) {
                 if (!one.is_broker)
                         continue;
-                if (accepts(arena, &one, &client))
+                if (accepts(arena, &one, &client, moved))
                         is_anywhere = true;
                 else if (one.node->state == MR_NODE_RUNNING || one.node->state == MR_NODE_STARTING)
                         running = running ?: one.node->node;

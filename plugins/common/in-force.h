@@ -48,6 +48,8 @@ typedef struct InForceClient {
         const char *protocol;  /* Kafka's security.protocol */
         const char *mechanism; /* of SASL; NULL: any */
         bool has_certificate;
+        /* Its address also leads to brokers that have the same listener on its former port. */
+        bool follows_port;
 } InForceClient;
 
 /* Why the client must not move to the listener yet: a broker does not accept it there before its

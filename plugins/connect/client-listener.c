@@ -117,7 +117,8 @@ static void await_listener(Workers *workers, const NamedKafka *named, const Offe
                    *mechanism = strstr(offer->mechanism ?: "", "${") ? NULL : offer->mechanism;
         const char *waits = in_force_listener_waits(
                 workers->arena, workers->facts, named->kafka,
-                (InForceClient){named->port, protocol, mechanism, offer->has_certificate});
+                (InForceClient){named->port, protocol, mechanism, offer->has_certificate,
+                                .follows_port = java_is_in_container(workers->facts)});
 
         if (waits)
                 mr_arrives_first(workers->parts, workers->facts, named->kafka, workers->resource,

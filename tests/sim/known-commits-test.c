@@ -118,6 +118,14 @@ static const struct {
         {"last rules go only after the first ones that wait for a new super user",
          "hosts-dual 9093=secure/tls 9094=login/scram acls=on everyone=true ann=scram/orders "
          "bob=tls/read+pairs cat=scram; commit super=cat ann=scram bob=- cat=scram/pairs"},
+        {"a KafkaAccess leaves a removed listener for one that gets another port",
+         "pods-dual 9094=login/scram 9095=alpha/scram access=ann ann=scram; commit 9095=- 9094=- "
+         "9093=login/scram"},
+        {"a KafkaAccess on hosts follows its listener to another port",
+         "machines-dual 9094=login/scram 9095=alpha/scram access=ann ann=scram; commit 9095=- "
+         "9094=- 9093=login/scram; commit 9093=- 9092=login/scram"},
+        {"a new user gets no credentials while the last old broker stops",
+         "pods-dual" LISTENERS "acls=on super=cat; commit super=- cat=scram/orders pause=2m"},
 };
 
 static void passes(void **state) {

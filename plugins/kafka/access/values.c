@@ -86,7 +86,8 @@ static const char *why_not_open(const KafkaAccess *access, const MrResource *kaf
         return in_force_listener_waits(access->arena, access->facts, kafka,
                                        (InForceClient){listener->port, listener_protocol(listener),
                                                        is_scram ? "SCRAM-SHA-512" : NULL,
-                                                       listener->authentication});
+                                                       listener->authentication,
+                                                       .follows_port = true});
 }
 
 /* With `awaited`, it chooses among the open listeners that can stand in for that one. */
@@ -188,12 +189,16 @@ static AccessState add_when_open(KafkaAccess *access, const MrResource *kafka, c
 
         if (!waits)
                 return add_listener(access, kafka, listener);
+        const Listener *open = choose_listener(access, kafka, user, listener);
+
         access->out->recheck_sec = RECHECK_SEC;
         kafka_access_lacks(access, ACCESS_WAITS, NULL,
                            mr_arena_strf(access->arena,
-                                         "its Secret gets the listener %s after the roll: %s",
-                                         listener->name, waits));
-        const Listener *open = choose_listener(access, kafka, user, listener);
+                                         "its Secret gets the listener %s after the roll: %s%s",
+                                         listener->name, waits,
+                                         open ? ""
+                                              : "; keep its present listener until then, or its "
+                                                "clients are refused"));
         return open ? add_listener(access, kafka, open) : ACCESS_WAITS;
 }
 

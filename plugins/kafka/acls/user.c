@@ -109,8 +109,8 @@ static const char *broker_giving_more(const User *user) {
         if (!kafka || ((const KafkaSpec *) kafka->spec)->inherited)
                 return NULL;
         IN_FORCE_EACH (one, user->facts, kafka)
-                if (one.is_broker &&
-                    (one.node->state == MR_NODE_RUNNING || one.node->state == MR_NODE_STARTING) &&
+                if (one.is_broker && one.node->state >= MR_NODE_STARTING &&
+                    one.node->state <= MR_NODE_STOPPING &&
                     rights_on_node(&one, user_principal(user)) > rights_of(user))
                         return one.node->node;
         return NULL;

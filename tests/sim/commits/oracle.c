@@ -125,11 +125,32 @@ static bool any_serves(const Oracle *o, Endpoint endpoint, const Credentials *cr
         return false;
 }
 
-/* Whether all sets serve the application at a listener that this one offers. */
+/* Whether each set has a listener of that name, on a port that no other listener ever has. */
+static bool all_serve_by_name(const Oracle *o, const MrTree *listener, Login login,
+                              const SimApplication *a) {
+        const char *name = mr_tree_get_string(listener, "name");
+
+        TREE_EACH (set, o->sets) {
+                const MrTree *own = mr_tree_element(set_listeners(set), "name", name);
+                if (!own || !mr_streq(endpoint_of(own).protocol, endpoint_of(listener).protocol) ||
+                    !serves(set, endpoint_of(own), login, a))
+                        return false;
+                TREE_EACH (other, o->sets)
+                        TREE_EACH (one, set_listeners(other))
+                                if (endpoint_of(one).port == endpoint_of(own).port &&
+                                    !mr_streq(mr_tree_get_string(one, "name"), name))
+                                        return false;
+        }
+        return true;
+}
+
+/* Whether all sets serve the application at a listener that this one offers. That listener may
+ * change its name or its port. */
 static bool keeps_offer(const Oracle *o, const MrTree *set, Login login, const SimApplication *a) {
         TREE_EACH (listener, set_listeners(set))
                 if (set_offers_access(set, login, listener) &&
-                    all_serve(o, endpoint_of(listener), login, a))
+                    (all_serve(o, endpoint_of(listener), login, a) ||
+                     all_serve_by_name(o, listener, login, a)))
                         return true;
         return false;
 }

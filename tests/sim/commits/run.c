@@ -249,6 +249,7 @@ bool commits_pass(const char *line, SlipOptions options) {
         int status;
 
         (void) fflush(stdout);
+        (void) fflush(stdin); /* otherwise the child's exit would move back in a file of cases */
         const pid_t pid = fork();
         if (pid == 0)
                 exit(play(line, options));

@@ -251,9 +251,10 @@ def test_millctl_shows_the_lag_of_a_share_group(kafka):
     same(rows(kafka, "groups list queue", "lag topics"), [[7, ["jobs"]]])
     same(rows(kafka, "groups describe queue", "partition lag")[0], [0, 7])
     kafka.wait("the member to leave", lambda: summary() == [["share", 0, 7]])
-    end = rows(kafka, "topics describe jobs", "end")[0][0]
-    same(rows(kafka, "groups reset queue --to latest --topic jobs:0 --dry-run", "from to"), [[end - 7, end]])
-    for position, start in ("+2", end - 5), ("earliest", 0), ("latest", end):
+    # Kafka may report a first offset whose message is acknowledged already.
+    first, end = rows(kafka, "groups describe queue", "committed end")[0]
+    same(rows(kafka, "groups reset queue --to latest --topic jobs:0 --dry-run", "from to"), [[first, end]])
+    for position, start in ("+2", first + 2), ("earliest", 0), ("latest", end):
         rows(kafka, f"groups reset queue --to {position} --topic jobs:0 --yes")
         same(rows(kafka, "groups describe queue", "committed")[0], [start])
 

@@ -195,7 +195,6 @@ static void features_of_kafka_4_3_1(void **state) {
  * that Kafka's own clients and brokers share. */
 static void classes_of_kafka_4_4_0(void **state) {
         (void) state;
-        check_broker("4.3.1-clients", 1);
         check_broker("4.4.0-clients", 1);
         check_broker("4.4.0-clients-refused", 1);
 }

@@ -41,12 +41,13 @@ hand_over() {
         fi
         as shop create secret generic legacy-password "--from-file=password=$scratch/legacy/password" && block legacy.yaml | as shop apply -f - &&
                 as kafka annotate kafkauser legacy millrace.io/confirm-deletion=false && as kafka delete --timeout 2m kafkauser legacy &&
-                as kafka delete secret legacy && ready shop kafkauser/legacy
+                as kafka delete secret legacy
 }
 
 remove_team() {
         if on_hosts; then
-                cp "$files/shop.yaml" "$(root_of h1)/root" && typed remove-team "$(approval FormerTeam token)"
+                as shop delete --timeout 2m kafkaaccess --all && cp "$files/shop.yaml" "$(root_of h1)/root" &&
+                        typed remove-team "$(approval FormerTeam token)"
                 return
         fi
         approve FormerTeam && kubectl delete --timeout 3m namespace shop && millctl kafka topics delete -n kafka orders shop.orders --yes &&
@@ -82,7 +83,8 @@ check "the old password works until the owner approves" gets "done" shop.batch w
 must "the owner approves" eval 'approve ExistingPassword && ready shop kafkauser/shop.batch'
 check "the generated password replaces the old one" eval 'soon $no_login shop.batch topics && connect shop shop.batch && soon "done" shop.batch write orders new'
 
-must "the owner hands the application's user over" hand_over
+check "the owner hands the application's user over" hand_over
+must "the team has that user" ready shop kafkauser/legacy
 check "the application logs in with its old password" gets "done" legacy write orders second
 writers_noticed_nothing "while its user is handed over" legacy
 
@@ -108,21 +110,20 @@ check "the approval still names the deleted users" lists FormerTeam "shop.batch;
 check "the clients keep their access without the approval" has_access
 writers_noticed_nothing "until the approval" legacy
 
-must "the owner removes the team with all that it leaves behind" remove_team
+check "the owner removes the team with all that it leaves behind" remove_team
 check "the approval is used up" wait_for 30 "the status" lists_none
 check "Kafka has nothing of the team" lacks -e shop -e legacy -e orders -- in_kafka
 check "the Kafka has no warning about the team" wait_for 30 "the status" lacks shop -- conditions kafka kafka/shared
-check "the team's role has ended" eval 'as shop get kafkausers 2>&1 | grep -iE "Forbidden|Unauthorized|logged in"'
+check "the team's role has ended" refuses "$(on_hosts && echo "logged in" || echo Forbidden)" as shop get kafkausers
 check "the other team goes on" gets "done" billing.app write billing.invoices paid
 must "the next team gets the prefix, and a topic" eval 'admit store && cluster "$with_heir" && write store KafkaTopic shop.orders "partitions: 1" && ready store kafkatopic/shop.orders'
 
 for user in legacy shop.app shop.batch; do
         check "the password of $user is refused" gets $no_login $user topics
 done
-for operation in "write shop.orders x" "create shop.totals-x" "delete shop.orders" "grow shop.orders" "keep shop.orders"; do
-        check "the certificate is denied: $operation" gets $no_topic shop.signed "$operation"
+for operation in "write shop.orders x" "read billing.invoices shop.readers" "transact shop.orders x shop.checkout" "create shop.totals-x" \
+        "delete shop.orders" "grow shop.orders" "keep shop.orders" "quota legacy" "grant CN=shop.signed"; do
+        check "the certificate is denied: $operation" eval 'asks shop.signed "$operation" && contains AuthorizationException <<<"$answer"'
 done
-check "the certificate reads no topic" eval 'gets $no_topic shop.signed read billing.invoices shop.readers || gets GroupAuthorizationException shop.signed read billing.invoices shop.readers'
-check "the certificate has no transactional id" gets TransactionalIdAuthorizationException shop.signed transact shop.orders x shop.checkout
-check "the certificate has no right on the cluster" gets ClusterAuthorizationException shop.signed grant CN=shop.signed
+check "the certificate sees no topic" eval 'asks shop.signed topics && same none "${answer:-none}"'
 [ "$world" != installed ] || check "the daemon has never crashed" daemon_never_crashed

@@ -52,8 +52,6 @@ no_topic=TopicAuthorizationException
 clients_start() {
         coproc clients { client java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable -cp "$class_path" Clients 2>"$scratch/clients.log"; }
 }
-gets() { # ANSWER USER VERB ARGUMENT...
-        local answer
-        echo "$scratch/${*:2}" >&"${clients[1]}" && read -r answer <&"${clients[0]}" && same "$1" "$answer"
-}
+asks() { echo "$scratch/$*" >&"${clients[1]}" && read -r answer <&"${clients[0]}"; } # USER VERB ARGUMENT...: sets $answer
+gets() { asks "${@:2}" && same "$1" "$answer"; }                                     # ANSWER USER VERB ARGUMENT...
 soon() { wait_for 15 "the answer" gets "$@"; }

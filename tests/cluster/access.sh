@@ -112,9 +112,9 @@ done
 
 check "a renamed Secret leaves no copy" eval 'access web app "$ours, $ann, secretName: other" && soon is_copied other && soon is_gone app'
 check "a deleted KafkaAccess takes its Secret along" eval 'kubectl -n web delete kafkaaccess later taken && soon is_gone later'
-check "another namespace has a refused user" eval 'kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, spec: {},
-        metadata: {name: wrong, namespace: web, labels: {strimzi.io/cluster: c}, annotations: {millrace.io/username: \"*\"}}}" &&
-        soon prints InvalidResource field web kafkauser/wrong ".status.conditions[] | select(.type == \"Ready\").reason"'
+check "another user is refused" eval 'kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, spec: {},
+        metadata: {name: wrong, namespace: kafka, labels: {strimzi.io/cluster: c}, annotations: {millrace.io/username: \"*\"}}}" &&
+        soon prints InvalidResource field kafka kafkauser/wrong ".status.conditions[] | select(.type == \"Ready\").reason"'
 # Kafka does not run here, so the finalizer would stay.
 check "a deleted user takes its copies along, although another user is refused" eval 'remove -n kafka kafkauser ann && { kubectl -n kafka patch kafkauser ann --type=merge \
         -p "{\"metadata\": {\"finalizers\": null}}" || true; } && soon is_gone other && soon is_gone moved'

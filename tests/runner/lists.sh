@@ -54,7 +54,7 @@ release=(
         # The example of a platform
         hosts/processes
         # Teams with only their own role, and Kafka Streams
-        journeys/teams-{on-a-host,in-pods} journeys/team-summary journeys/team-leaves-{a-host,pods}
+        journeys/teams-{on-a-host,in-pods} journeys/team-{limits,summary} journeys/team-leaves-{a-host,pods}
         # gcc 11, arm64, and the newest Kubernetes
         bare/compilers cluster/pods-newest
         # The files of a release, the manual's site, and the image from a clone

@@ -211,6 +211,39 @@ static void the_plan_warns_when_a_team_gets_a_former_teams_names(void **state) {
         }
 }
 
+static void the_plan_warns_of_acls_that_no_record_explains(void **state) {
+        static const char yaml[] = ANNOTATED(
+                ", annotations: {millrace.io/teams: 'next: {prefixes: [shop.]}'}", "512m");
+        Sim *sim = *state;
+
+        write_resource(sim, "KafkaUser/default/left", DECLINED, SCRAM OWN_TOPICS);
+        write_resource(sim, "KafkaUser/default/managed", "", SCRAM OWN_TOPICS);
+        sweep(sim);
+        remove_resource(sim, "KafkaUser/default/left");
+        assert_has(previewed(sim, yaml), "users without a KafkaUser have ACLs: left;");
+        set_rules(sim, "next: {prefixes: [shop.]}");
+        assert_null(strstr(previewed(sim, yaml), "without a KafkaUser"));
+}
+
+static void a_team_moves_to_another_namespace_while_strays_are_pruned(void **state) {
+        Sim *sim = *state;
+
+        annotate_cluster(sim, "millrace.io/stray-users", "prune");
+        set_rules(sim, BOTH);
+        apply(sim, U("shop.a"), SCRAM OWN_TOPICS);
+        _cleanup_free_ char *password = mr_strdup(published(sim, "shop.a"));
+        set_rules(sim, "store: {prefixes: [shop.]}");
+        put_secret(sim, "store", password);
+        apply(sim, "KafkaUser/store/shop.a", FROM("s") OWN_TOPICS);
+        const size_t n_changes = sim->n_entity_changes;
+        remove_resource(sim, U("shop.a"));
+        sweep(sim);
+        assert_accepted("KafkaUser/store/shop.a");
+        assert_password("shop.a", password);
+        assert_in_range(sim->n_entity_changes, n_changes, n_changes + 1);
+        assert_no_approval();
+}
+
 static void the_owner_keeps_some_users_of_a_former_team(void **state) {
         Sim *sim = *state;
 
@@ -313,6 +346,8 @@ int main(void) {
                 TENANT_TEST(a_renamed_team_keeps_the_users_that_it_takes_over),
                 TENANT_TEST(new_acls_do_not_save_a_former_teams_password),
                 TENANT_TEST(the_plan_warns_when_a_team_gets_a_former_teams_names),
+                TENANT_TEST(the_plan_warns_of_acls_that_no_record_explains),
+                TENANT_TEST(a_team_moves_to_another_namespace_while_strays_are_pruned),
                 TENANT_TEST(the_owner_keeps_some_users_of_a_former_team),
                 TENANT_TEST(an_approval_outlasts_failures_and_covers_no_further_user),
                 TENANT_TEST(a_password_that_only_the_controller_has_goes_too),

@@ -44,6 +44,35 @@ static void record_teams(const Teams *teams, MrTree *in_force) {
         }
 }
 
+/* Returns how many it has added. */
+static size_t add_new(const MrStrings *names, const MrTree *old, MrArena *arena, MrStrings *ret) {
+        for (size_t i = 0; i < names->n; i++)
+                if (!mr_tree_get(old, names->items[i]))
+                        mr_strings_add(arena, ret, names->items[i]);
+        return ret->n;
+}
+
+static void check_new_names(const KafkaCluster *cluster, const MrTree *status,
+                            const MrTree *formers) {
+        const MrTree *entries = mr_tree_get(mr_tree_get(status, EFFECT_RECORD), TEAMS_RECORD);
+        const Teams *teams = cluster->spec->teams;
+        MrArena *arena = cluster->arena;
+
+        for (size_t i = 0; teams && i < teams->n; i++) {
+                const Team *team = &teams->items[i];
+                const MrTree *old = mr_tree_get(entries, team->ns),
+                             *names = mr_tree_get(old, NAMES);
+                Team gained = {.ns = team->ns};
+                if (add_new(&team->prefixes, mr_tree_get(old, PREFIXES), arena, &gained.prefixes) +
+                            add_new(&team->topics, names, arena, &gained.topics) +
+                            add_new(&team->groups, names, arena, &gained.groups) +
+                            add_new(&team->transactional_ids, names, arena,
+                                    &gained.transactional_ids) >
+                    0)
+                        former_warn_of_unrecorded(cluster, &gained, formers);
+        }
+}
+
 /* --- what Kafka has */
 
 static bool is_accepted(const KafkaCluster *cluster, const char *ns) {
@@ -61,9 +90,15 @@ bool former_sees(const Former *former, size_t i) {
                former->listing->is_complete(former->listing->source, user_entities[i].kind);
 }
 
+bool former_spares(const KafkaCluster *cluster, const char *user) {
+        return user_is_reserved(user) || strlen(user) > MR_KEY_MAX ||
+               policy_list_has(policy_of(cluster->resource, NULL, cluster->arena).ignored_users,
+                               user);
+}
+
 /* Whoever takes the password takes its clients, and those need the ACLs and the quotas. But new
  * ACLs must not serve a former team's password. */
-bool former_has_lost(const Former *former, size_t i, const char *user) {
+static bool is_taken_over(const Former *former, size_t i, const char *user) {
         for (size_t k = OF_PASSWORD; k <= i; k++) {
                 const char *ns = former_listed(former, k, user).ns;
                 if (ns && is_accepted(former->cluster, ns))
@@ -82,10 +117,7 @@ static bool is_left(const Former *former, size_t i, const char *user, bool was_r
         const KafkaCluster *cluster = former->cluster;
         const MrListed one = former_listed(former, i, user);
 
-        if (user_is_reserved(user) || strlen(user) > MR_KEY_MAX ||
-            policy_list_has(policy_of(cluster->resource, NULL, cluster->arena).ignored_users,
-                            user) ||
-            former_has_lost(former, i, user) ||
+        if (former_spares(cluster, user) || is_taken_over(former, i, user) ||
             (i == OF_ACLS && leftovers_have(cluster, user_entity_name(i, user, cluster->arena))))
                 return false;
         if (former_sees(former, i) && !one.is_unknown)
@@ -283,6 +315,7 @@ bool former_teams_desire(const KafkaCluster *cluster, MrTree *options, MrDesired
         if (mr_tree_size(unaccepted) > 0)
                 add_recorded_by_users(former, unaccepted, all);
         follow_all(former, last, all, out);
+        check_new_names(cluster, status, all);
         const bool follows = mr_tree_size(all) + mr_tree_size(unaccepted) > 0;
         if (follows && cluster->acls->lags) {
                 /* That bounds the lag. */

@@ -31,8 +31,8 @@ bool former_teams_desire(const KafkaCluster *cluster, MrTree *options, MrDesired
 MrListed former_listed(const Former *former, size_t i, const char *user);
 /* Whether the listing shows what Kafka has of that kind, and who manages it. */
 bool former_sees(const Former *former, size_t i);
-/* Whether a resource of an accepted namespace has taken the entity over. */
-bool former_has_lost(const Former *former, size_t i, const char *user);
+/* Whether the user is never a former team's. */
+bool former_spares(const KafkaCluster *cluster, const char *user);
 
 /* --- revoke.c */
 
@@ -44,6 +44,10 @@ void former_revoke(const Former *former, MrTree *planned, MrDesired *out);
 void former_warn_of_acls(const Former *former);
 /* For a plan that cannot read the ACLs. The two sets have what the former team's entry gave it. */
 void former_warn_of_names(const Former *former, const MrTree *prefixes, const MrTree *names);
+/* Release 0.7 recorded no former team. `gained` has only the names that are new to a team, and
+ * `formers` is the new FORMER_RECORD. */
+void former_warn_of_unrecorded(const KafkaCluster *cluster, const Team *gained,
+                               const MrTree *formers);
 
 /* --- passwords.c: lists an approval for each user that would replace an existing password. */
 

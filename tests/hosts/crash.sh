@@ -50,10 +50,10 @@ died() { # UNIT TIMES
 # --- what came about
 
 # With both nodes held, everything is made but the processes: a first start without the time that java takes.
-# If hostd dies just before its reload of systemd, that reload waits for the hold too.
+# If hostd dies just before its reload of systemd, that reload waits for the hold too. So does the enabling of their units.
 is_made() {
         ctl plan -o json | jq -e '[.. | objects | select(.verb?)] | all(.waits | startswith("it is held")) and
-                map(select(.reason | startswith("systemd has not loaded") | not).verb) == ["start", "start"]'
+                map(select(.reason | test("^systemd has not loaded|enabled") | not).verb) == ["start", "start"]'
 }
 made() { wait_for 240 "everything to be made" is_made; }
 is_gone() { ctl get kafka,kafkauser -o json | jq -e '.items == []' && prints_nothing things; }

@@ -14,6 +14,7 @@
 
 #include <cmocka.h>
 
+#include "sdk/str.h"
 #include "unit/host/host-fixture.h"
 #include "unit/skip.h"
 
@@ -330,6 +331,51 @@ static void data_is_known_by_its_marker(void **state) {
         }
 }
 
+static void avoid(const HostFixture *f, const char *path) {
+        _cleanup_free_ char *line = path ? mr_strf("%s%s\n", f->root, path) : NULL;
+
+        assert_int_equal(host_paths_avoid(line), 0);
+}
+
+static void abandoned_data_gets_no_node_again(void **state) {
+        HostFixture *f = *state;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_dir_ HostDir base = HOST_DIR_INIT;
+        HostIdentity identity;
+        HostStep step = claim_step(f, &identity);
+
+        need_root();
+        assert_int_equal(host_claim_create(f->root, f->config, &step, NULL), 1);
+        avoid(f, "/data");
+        int r = host_claim_remove(f->root, f->config, &step, &base, &err);
+        expect_error(r, &err, MR_TRANSIENT, "does not answer");
+        step.abandons = 1;
+        assert_int_equal(host_claim_remove(f->root, f->config, &step, &base, NULL), 0);
+        avoid(f, NULL);
+        assert_true(shell_says(f, "test -d data/data-a-0/data"));
+        r = host_claim_create(f->root, f->config, &step, &err);
+        expect_error(r, &err, MR_TRANSIENT, "outdated data");
+        shell(f, "mv data old-disk");
+        assert_int_equal(host_claim_create(f->root, f->config, &step, NULL), 1);
+        assert_int_equal(host_claim_create(f->root, f->config, &step, NULL), 0);
+}
+
+static void a_silent_class_holds_up_no_claim_of_another(void **state) {
+        HostFixture *f = *state;
+        _cleanup_dir_ HostDir base = HOST_DIR_INIT;
+        HostIdentity identity;
+        HostStep step = claim_step(f, &identity);
+
+        need_root();
+        step.base = "/fast";
+        assert_int_equal(host_claim_create(f->root, f->config, &step, NULL), 1);
+        avoid(f, "/data");
+        assert_int_equal(host_claim_create(f->root, f->config, &step, NULL), 0);
+        step.base = NULL;
+        assert_int_equal(host_claim_remove(f->root, f->config, &step, &base, NULL), 1);
+        avoid(f, NULL);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, host_fixture_begin, host_fixture_end)
 
 int main(void) {
@@ -344,6 +390,8 @@ int main(void) {
                 TEST(a_claim_is_removed_in_two_moves),
                 TEST(nothing_is_written_where_a_disk_should_be),
                 TEST(a_disk_is_emptied_where_it_is),
+                TEST(abandoned_data_gets_no_node_again),
+                TEST(a_silent_class_holds_up_no_claim_of_another),
                 TEST(claims_are_observed),
                 TEST(data_is_known_by_its_marker),
         };

@@ -121,6 +121,25 @@ static void the_order_stays(void **state _unused_) {
         assert_int_equal(mr_tree_type(mr_tree_get(empty, "steps")), MR_TREE_LIST);
 }
 
+/* It would refuse the whole batch for an unknown member. */
+static void an_older_hostd_is_not_asked_to_kill_or_abandon(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *body = json("{\"abandon\": true}");
+        const MrManifest claim = {.kind = "Volume", .name = "data-n", .body = body},
+                         unit = {.kind = "Unit", .node = "n", .body = body},
+                         stop = {.kind = MR_KILLING_STOP};
+        const MrAction actions[] = {{.verb = MR_VERB_STOP, .manifest = &stop, .node = "n"},
+                                    {.verb = MR_VERB_REMOVE, .manifest = &claim},
+                                    {.verb = MR_VERB_REMOVE, .manifest = &unit}};
+
+        for (int64_t protocol = 2; protocol <= 6; protocol++) {
+                _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, 3, protocol);
+                for (size_t i = 0; i < 3; i++)
+                        assert_int_equal(mr_tree_get(mr_tree_at(mr_tree_get(batch, "steps"), i),
+                                                     i == 0 ? "kill" : "abandon") != NULL,
+                                         protocol == 6);
+        }
+}
+
 static void names_go_and_come_back(void **state _unused_) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         static const char *const namespaces[] = {"default", "sea", "a.b-c"};
@@ -144,6 +163,7 @@ int main(void) {
                 cmocka_unit_test(distributions),
                 cmocka_unit_test(verbs_of_nodes),
                 cmocka_unit_test(the_order_stays),
+                cmocka_unit_test(an_older_hostd_is_not_asked_to_kill_or_abandon),
                 cmocka_unit_test(names_go_and_come_back),
         };
 

@@ -175,7 +175,7 @@ static void add_boot(Order *order, const char *node) {
                  (Step){.verb = MR_VERB_UPDATE,
                         .manifest = manifest_beside(order, unit, MR_BOOT_KIND, body),
                         .ns = unit->ns,
-                        .node = node,
+                        .node = unit->node,
                         .subject = diff_subject(plan_arena(order->plan), unit),
                         .reason = runs ? "it is held and runs, so it starts at boot"
                                        : "it is held and stopped, so it stays down at boot"});

@@ -99,7 +99,7 @@ step() { jq -cn --arg op "$1" "{\$op, instance: \"frozen\", class: \"kafka\"} + 
 abandon() { protocol=6 apply "{\"op\":\"claim.remove\",\"claim\":\"data-$1\",\"cluster_id\":\"$id\",\"abandon\":true}"; } # NODE
 crash() { h1 systemctl kill -s KILL millrace-hostd && h1 systemctl restart millrace-hostd; }
 is_stuck() { same deactivating "$(h1 systemctl show -P ActiveState kafka@frozen)"; }
-sed -i "s|signal.pause()|open('$data/data-frozen/data/log', 'w').close(); __import__('time').sleep(.1)|" "$root/opt/fake/bin/java"
+sed -i "s|signal.pause()|open('$data/data-frozen/data/log', 'w').write('x'); __import__('time').sleep(.1)|" "$root/opt/fake/bin/java"
 must "a node writes to its disk" eval 'apply "$(unit frozen directory | jq -c ".properties.arguments = [\"9000\"]")" "$(step start)" &&
         comes_to .instances.frozen.state running'
 must "its disk is frozen" eval 'disk_freeze frozen && comes_to "$silent" "[\"frozen\"]" 60'
@@ -121,7 +121,7 @@ must "the node leaves without it" eval 'protocol=6 apply "$(step unit.remove "in
 check "its claim is not listed when the disk is mounted again" observes '[.claims | has("data-missing")] | tojson' '[false]'
 
 # The file server hangs for good, and no hostd remembers it.
-must "a claim on the file server has data" eval 'h1 chmod 0750 $remote/data-remote/data && h1 touch $remote/data-remote/data/marker &&
+must "a claim on the file server has data" eval 'h1 chmod 0750 $remote/data-remote/data && h1 cp /etc/hostname $remote/data-remote/data/marker &&
         apply "$(claim remote remote | jq -c ".marker = \"marker\"")" \
                 "$(unit remote remote | jq -c ".properties.markers = [{volume: \"data\", path: \"marker\"}]")" &&
         comes_to ".claims[\"data-remote\"].prepared" true'

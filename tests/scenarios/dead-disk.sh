@@ -37,10 +37,10 @@ test_move() {
         check "the old process is still there" unit_is h2 $extra deactivating
         check "the other node of its host was never stopped" still_run "$others"
         check "the verdict is Healthy beside the frozen disk" status_becomes verdict.state Healthy
-        before=$(processes)
+        before=$(running_units h1)
         must "the disk answers again" disk_thaw h2
         check "the data that the broker has left is set aside" is_set_aside $extra
-        check "the old data attracts and restarts no node" eval 'settled && still_run "$before" && is_on $extra h1'
+        check "the old data attracts and restarts no node" eval 'settled && same "$before" "$(running_units h1)" && is_on $extra h1'
 }
 
 test_drain() {

@@ -103,7 +103,8 @@ check "the plan warns of a team that would get its names" says "former team shop
 must "the entry is removed" cluster "$without_shop"
 check "an approval names the passwords and ACLs of its users" lists FormerTeam \
         "the passwords of legacy, shop.app, shop.batch; the ACLs of CN=shop.signed, legacy, shop.app, shop.batch;"
-check "delete says that access stays" says "revokes nothing: CN=shop.signed keeps" millctl delete -n shop kafkauser shop.signed --dry-run
+check "a user says that its deletion changes nothing" reports shop kafkauser/shop.signed "leaves the cluster unchanged"
+! on_hosts || check "delete says that access stays" says "revokes nothing: CN=shop.signed keeps" millctl delete -n shop kafkauser shop.signed --dry-run
 must "the team deletes two of its users" as shop delete --timeout 2m kafkauser shop.{signed,batch}
 must "the daemon restarts" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared'
 check "the approval still names the deleted users" lists FormerTeam "shop.batch; the ACLs of CN=shop.signed,"

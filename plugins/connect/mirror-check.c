@@ -173,7 +173,7 @@ static void check_patterns(MrParts *parts, const MrTree *mirror, size_t i) {
                                   i, field);
                 else if (syntax_check_regex(text, NULL))
                         java_warn(parts, "InvalidOption",
-                                  "spec.mirrors[%zu].%s: this is no regular expression, because "
+                                  "spec.mirrors[%zu].%s: this is not a regular expression, because "
                                   "%s; correct it",
                                   i, field, syntax_check_regex(text, NULL));
         }

@@ -207,7 +207,7 @@ rules fails 'without quotes' '{lowercaseOutputName: "true"}'
 rules fails 'a number' '{startDelaySeconds: 5s}'
 rules fails 'includeObjectNames\[0\]' '{includeObjectNames: ["kafka.server.*"]}'
 rules fails jmxUrl '{hostPort: "a:1", jmxUrl: b}'
-for pattern in 'a(b' '[a' '*' 'a{b}' 'a\\y'; do rules fails 'no regular expression' "{rules: [{pattern: \"$pattern\"}]}"; done
+for pattern in 'a(b' '[a' '*' 'a{b}' 'a\\y'; do rules fails 'not a regular expression' "{rules: [{pattern: \"$pattern\"}]}"; done
 rules starts 'uses \$2' '{rules: [{pattern: "(a)", name: b_$2}]}'
 verdict "a node gets no rules that end its JVM" "$(with_rules '{rules: [ruin]}' kafka 'tls: false' "$exporter" | plan -o manifests | grep -e '\[ruin\]' -e ^error)"
 

@@ -5,7 +5,7 @@ short=(lint runner unit golden/{programs,abi,annotations,before,review,mirrors,e
 # CI has about 35 minutes on two processors. A new job with real servers belongs in the gate.
 ci=(
         short
-        sanitized/{unit,golden,sim-core,fuzz} sim/long fuzz/seeded golden/{options,fips,recover}
+        sanitized/{unit,golden,sim-core,fuzz} sim/long fuzz/seeded golden/{options,start-checks,fips,recover}
         analysis api
         # Slips, three hosts, real pods, real Connect workers and the upgrade
         hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.7

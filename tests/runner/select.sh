@@ -34,6 +34,7 @@ jobs_for() { # FILE
 		packaging/ssh/millrace-recover                  golden/recover
 		daemon/.*/before|tests/golden/review/           golden/{before,review,teams}
 		plugins/.*/(mirror|filters)                     golden/mirrors
+		plugins/.*/(sasl|syntax|.*-check|metrics-rules)  golden/start-checks
 		packaging/site/                                 golden/site
 		(daemon|plugins|platforms|packaging/site)/      golden/reference
 		packaging/selinux/                              golden/selinux

@@ -71,7 +71,7 @@ static const char *rule_fault(MrArena *arena, const MrTree *rule, unsigned *ret_
         if (mr_tree_type(rule) != MR_TREE_MAP)
                 return "it must be a map with a pattern";
         if (problem)
-                return mr_arena_strf(arena, "pattern is no regular expression: %s", problem);
+                return mr_arena_strf(arena, "pattern is not a regular expression: %s", problem);
         if ((problem = wrong_type(arena, rule, rule_keys)))
                 return problem;
         for (size_t i = 0; i < mr_tree_size(labels); i++)

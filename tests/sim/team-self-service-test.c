@@ -92,6 +92,8 @@ static void the_summary_lasts_as_long_as_the_entry(void **state) {
         Sim *sim = *state;
 
         set_rules(sim, SHOP("maxUsers: 3"));
+        /* Its user makes the cluster remember the team when the entry is gone. */
+        apply(sim, APP, SCRAM);
         set_rules(sim, SHOP("maxUser: 4"));
         assert_summary("maxUsers: 3");
         set_rules(sim, NULL);

@@ -92,11 +92,10 @@ static void want(Summaries *summaries, const MrResource *cluster, const MrTree *
 }
 
 void summaries_follow(Summaries *summaries, const Tracked *cluster, const Desire *desire) {
-        const MrShared *shared = desire ? mr_parts_shared(desire->parts) : &(MrShared){};
+        const MrTree *texts = desire ? mr_parts_shared(desire->parts)->summaries : NULL;
 
-        if (!desire || (review_may_act(summaries->applier->review, cluster) &&
-                        (shared->summaries || !shared->options)))
-                want(summaries, &cluster->document->resource, shared->summaries);
+        if (!desire || (texts && review_may_act(summaries->applier->review, cluster)))
+                want(summaries, &cluster->document->resource, texts);
 }
 
 /* --- writes */

@@ -310,8 +310,10 @@ int teams_desire(const KafkaCluster *cluster, MrDesired *out, MrError *err) {
         MrTree *options = options_of(cluster);
         if (former_teams_desire(cluster, options, out) || teams)
                 mr_parts_shared(out->parts)->options = options;
-        if (!teams)
+        if (!teams) {
+                teams_summarize(cluster->resource, out->status, out->parts);
                 return 0;
+        }
         /* A check of files fails. The daemon only warns, so that the cluster's work goes on. */
         if (teams->fault && mr_facts_now(cluster->facts) == MR_PAPER_TIME)
                 return mr_fail(err, MR_INVALID, TEAMS_PATH, "%s", teams->fault);

@@ -35,7 +35,7 @@ void teams_summarize(const MrResource *kafka, const MrTree *status, MrParts *par
         const Teams *teams = teams_of(kafka);
         MrTree *summaries = mr_parts_own(parts, mr_tree_new_map());
 
-        for (size_t i = 0; i < teams->n; i++) {
+        for (size_t i = 0; teams && i < teams->n; i++) {
                 const Team *team = &teams->items[i];
                 const MrTree *usage = mr_tree_get(
                         mr_tree_get(mr_tree_get(status, MR_TEAMS_KEY), team->ns), "usage");
@@ -47,5 +47,5 @@ void teams_summarize(const MrResource *kafka, const MrTree *status, MrParts *par
                         add_part(&text, "usage", usage);
                 mr_tree_set_string(summaries, team->ns, mr_buf_text(&text));
         }
-        mr_parts_shared(parts)->summaries = teams->fault ? NULL : summaries;
+        mr_parts_shared(parts)->summaries = teams && teams->fault ? NULL : summaries;
 }

@@ -93,9 +93,11 @@ static void want(Summaries *summaries, const MrResource *cluster, const MrTree *
 
 void summaries_follow(Summaries *summaries, const Tracked *cluster, const Desire *desire) {
         const MrTree *texts = desire ? mr_parts_shared(desire->parts)->summaries : NULL;
+        const MrResource *resource = &cluster->document->resource;
 
-        if (!desire || (texts && review_may_act(summaries->applier->review, cluster)))
-                want(summaries, &cluster->document->resource, texts);
+        if (!desire || ((texts || resource->is_deleted) &&
+                        review_may_act(summaries->applier->review, cluster)))
+                want(summaries, resource, texts);
 }
 
 /* --- writes */

@@ -13,6 +13,7 @@
 #include "io/appliers.h"
 #include "io/flaws.h"
 #include "io/kustomization.h"
+#include "io/other-files.h"
 #include "model/kind-names.h"
 #include "str.h"
 #include "tree/yaml-parts.h"
@@ -145,7 +146,8 @@ static const char *foreign_kind(const Reading *reading, const MrTree *tree) {
         const char *name = mr_tree_get_string(tree, "kind"),
                    *api_version = mr_tree_get_string(tree, "apiVersion");
 
-        if (!name && !api_version && kustomization_is(reading->source))
+        if (!api_version && kustomization_is(reading->source) &&
+            (!name || mr_matches(name, "Kustomization|Component")))
                 return "Kustomization";
         if (reading->documents->flaws && mr_streq(name, "Secret") && mr_tree_get(tree, "sops"))
                 return "encrypted Secret";
@@ -353,46 +355,17 @@ static int is_visible(const struct dirent *entry) {
         return entry->d_name[0] != '.';
 }
 
-/* A resource that only lacks a line must not be skipped. */
-static bool resembles_resource(const Registry *registry, const MrTree *tree) {
-        const char *kind = mr_tree_get_string(tree, "kind"),
-                   *api_version = mr_tree_get_string(tree, "apiVersion");
-
-        if (mr_tree_type(tree) == MR_TREE_LIST)
-                return document_is_resource(mr_tree_at(tree, 0));
-        if (kind)
-                return api_version || !registry_is_foreign(registry, "v1", kind) ||
-                       mr_ends_with(kind, "List");
-        return (api_version && strstr(api_version, "strimzi")) || mr_tree_get(tree, "spec") ||
-               (api_version && mr_tree_get(tree, "metadata"));
-}
-
-static bool is_any(const MrTree *tree _unused_, const void *userdata _unused_) {
-        return true;
-}
-
-/* Whether a file belongs to another program, as values.yaml and docker-compose.yml do. */
-static bool is_other_file(const Registry *registry, const char *path) {
-        _cleanup_(mr_tree_freep) MrTree *list = NULL;
-        _cleanup_buf_ MrBuf text = {};
-
-        if (kustomization_is(path) || read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) < 0)
-                return false;
-        if (read_yaml_parts(mr_buf_text(&text), text.size, path, (YamlSkip){is_any}, &list, NULL,
-                            NULL) < 0)
-                return false;
-        for (size_t i = 0; i < mr_tree_size(list); i++)
-                if (resembles_resource(registry, mr_tree_at(list, i)))
-                        return false;
-        return mr_tree_size(list) > 0;
-}
-
 static int read_entry(const Registry *registry, const char *path, const char *ns, Documents *ret,
                       MrError *err) {
+        if (ret->flaws && other_file_is_unreadable(path)) {
+                passed_over_add(&ret->passed_over, "template or invalid file of another program",
+                                path);
+                return 0;
+        }
         /* A review gets no error for such a file, so it asks first. */
-        if (!ret->flaws || !is_other_file(registry, path)) {
+        if (!ret->flaws || !other_file_is(registry, path)) {
                 int r = read_file(registry, path, ns, ret, err);
-                if (r >= 0 || !is_other_file(registry, path))
+                if (r >= 0 || !other_file_is(registry, path))
                         return r;
         }
         mr_error_done(err);

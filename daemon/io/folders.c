@@ -81,21 +81,23 @@ static bool holds_unread(const Folders *folders, const char *path, unsigned *bud
         return has_any;
 }
 
-static bool text_may_hold_ours(const char *path) {
-        static const char *const signs[] = {"kafka.strimzi.io/v", "millrace.io/v",
-                                            "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v"};
-        _cleanup_buf_ MrBuf text = {};
+bool folders_text_has_ours(const char *text) {
+        return strstr(text, "kafka.strimzi.io/v") || strstr(text, "millrace.io/v");
+}
 
-        if (read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) < 0)
+static bool file_has_ours(const char *path, bool or_appliers) {
+        _cleanup_buf_ MrBuf file = {};
+
+        if (read_file_capped(path, MR_DOCUMENT_MAX, &file, NULL) < 0)
                 return true;
-        for (size_t i = 0; i < MR_ELEMENTS(signs); i++)
-                if (strstr(mr_buf_text(&text), signs[i]))
-                        return true;
-        return false;
+        const char *text = mr_buf_text(&file);
+        return folders_text_has_ours(text) ||
+               (or_appliers &&
+                (strstr(text, "kustomize.toolkit.fluxcd.io/v") || strstr(text, "argoproj.io/v")));
 }
 
 /* `seen` ends cycles, and bounds the search. At its end it assumes resources. */
-static bool may_hold_ours(const char *path, MrTree *seen) {
+static bool may_hold_ours(const char *path, bool or_appliers, MrTree *seen) {
         _cleanup_free_ char *real = realpath(path, NULL);
 
         if (!real || mr_tree_get(seen, real))
@@ -103,7 +105,8 @@ static bool may_hold_ours(const char *path, MrTree *seen) {
         mr_tree_set(seen, real, NULL);
         DIR *dir = opendir(real);
         if (!dir)
-                return errno != ENOTDIR || (folders_is_document(real) && text_may_hold_ours(real));
+                return errno != ENOTDIR ||
+                       (folders_is_document(real) && file_has_ours(real, or_appliers));
         _cleanup_(mr_tree_freep) MrTree *kustomization = kustomization_read(real),
                                         *names = kustomization_inputs(kustomization);
         for (const struct dirent *entry; (entry = readdir(dir));)
@@ -112,7 +115,7 @@ static bool may_hold_ours(const char *path, MrTree *seen) {
         closedir(dir);
         for (size_t i = 0; i < mr_tree_size(names); i++) {
                 _cleanup_free_ char *below = mr_strf("%s/%s", real, mr_tree_key(names, i));
-                if (mr_tree_size(seen) >= SEARCH_MAX || may_hold_ours(below, seen))
+                if (mr_tree_size(seen) >= SEARCH_MAX || may_hold_ours(below, or_appliers, seen))
                         return true;
         }
         return false;
@@ -121,7 +124,13 @@ static bool may_hold_ours(const char *path, MrTree *seen) {
 bool folders_may_hold_ours(const char *path) {
         _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
 
-        return may_hold_ours(path, seen);
+        return may_hold_ours(path, true, seen);
+}
+
+bool folders_have_ours(const char *path) {
+        _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
+
+        return may_hold_ours(path, false, seen);
 }
 
 size_t folders_common_length(const Folders *folders) {

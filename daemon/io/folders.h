@@ -27,8 +27,10 @@ void folders_kustomize(const Folders *folders, const char *file, bool is_global,
 size_t folders_common_length(const Folders *folders);
 void folders_done(Folders *folders);
 
-/* Whether a file, or a folder at any depth, has the text of one of our resources or of an applier.
- * Secrets and ConfigMaps do not count. */
+/* Whether a text, a file, or a folder at any depth seems to have one of our resources. Secrets and
+ * ConfigMaps do not count. For the last, an applier does. */
+bool folders_text_has_ours(const char *text);
+bool folders_have_ours(const char *path);
 bool folders_may_hold_ours(const char *path);
 /* Whether a file of this name in a folder is read. */
 bool folders_is_document(const char *name);

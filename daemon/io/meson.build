@@ -12,6 +12,7 @@ core_sources += files(
   'folders.c',
   'free-later.c',
   'kustomization.c',
+  'other-files.c',
   'passed-over.c',
   'placeholders.c',
   'plugins.c',

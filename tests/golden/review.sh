@@ -302,6 +302,8 @@ for flaw in 's/type: internal/type: inner/' 's/port: 9092, //' 's/10Gi/big/' 's/
 done
 sed -i 's/config: *{/&log.retention.hours: 1, /' new/kafka.yaml
 verdict "that correction hides no loss either" "$(gives 1 '^loss .*1 hour' '^(unknown|error)')"
+begin 's/10Gi/&, selector: {matchLabels: {a: b}}/'
+edit "a key that replaces the flawed one is no other edit" kafka.yaml 's/{matchLabels: {a: b}}/{a: b}/' 0 'could not run'
 
 # Flux and Argo CD. One applier has our resources, and one another application.
 flux() { # NAME PATH [FIELDS]
@@ -355,6 +357,23 @@ for tool in flux argo; do
         edit "$tool: Kafka in another repository is unknown" root.yaml '/far/d' 1 '^unknown .*/far no longer applies .*not read'
         edit "$tool: another application there passes" root.yaml '/other/d' 0 -
 done
+repository flux
+mkdir -p old/chart/templates old/parts/{ours,theirs}
+echo '{apiVersion: v2, name: web}' >old/chart/Chart.yaml
+echo '{{- if .Values.web }}: [' >old/chart/templates/web.yaml
+for part in ours theirs; do echo '{kind: Component, namePrefix: a-}' >old/parts/$part/kustomization.yaml; done
+echo '{resources: [web.yaml, "https://git.example/dns?ref=v1"], namespace: a, components: [../../parts/theirs]}' >old/apps/web/kustomization.yaml
+sed -i 's|interval: 10m|&, components: [../../parts/ours]|' old/cluster/shop.yaml
+edit "the template of another program's chart is skipped" chart/templates/web.yaml 's/web/www/' 0 'skipped: .*1 template'
+edit "one with our resources fails" chart/templates/web.yaml '$aapiVersion: kafka.strimzi.io/v1' 1 'render it first'
+edit "another program's broken file is skipped" apps/web/web.yaml 's/}}/}/' 0 -
+edit "a broken applier of ours fails" cluster/shop.yaml 's/}}$//' 1 '^unknown .*/shop no longer applies'
+edit "another program's overlay changes freely" apps/web/kustomization.yaml 's/v1/v2/; s/: a,/: b,/' 0 - 'apps/web'
+edit "so does its component" parts/theirs/kustomization.yaml 's/a-/b-/' 0 -
+edit "the component of our applier is unknown" parts/ours/kustomization.yaml 's/a-/b-/' 1 '^unknown .*namePrefix of parts/ours'
+echo 'components: [../parts/theirs]' >>old/cluster/kustomization.yaml && again
+rm -r old/apps/shop old/cluster/shop.yaml && sed -i 's/shop.yaml, //' old/cluster/kustomization.yaml
+verdict "a first cluster does not change the kustomizations above it" "$(gives 0 '^start ' -)"
 repository flux
 field() { edit "$1" cluster/shop.yaml "s|interval: 10m|&, $2|" "$3" "${4:--}"; }
 edit "flux: a new interval passes" cluster/shop.yaml 's/10m/1h/; s/prune: true/prune: false/' 0 '^Nothing to do'

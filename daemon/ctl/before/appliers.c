@@ -69,19 +69,17 @@ static void add_revision(const Survey *survey, const MrTree *source, MrTree *fie
 
 /* What the kustomizations below a path do to its resources. */
 static void add_overlays(const Survey *survey, const char *root, MrTree *set) {
-        const MrTree *folder =
-                             mr_tree_get(survey->folders, mr_tree_get_string(survey->names, root)),
-                     *seen = mr_tree_get(folder, "seen");
+        const MrTree *seen = mr_tree_get(survey_folder(survey, root), "seen");
 
         for (size_t i = 0; i < mr_tree_size(seen); i++) {
-                const char *name = mr_tree_get_string(survey->names, mr_tree_key(seen, i));
-                const MrTree *fields =
-                        mr_tree_get(mr_tree_get(survey->folders, name ?: ""), "fields");
+                const MrTree *folder = survey_folder(survey, mr_tree_key(seen, i));
+                _cleanup_(mr_tree_freep) MrTree *fields =
+                        survey_fields(folder, mr_tree_get_bool(folder, "is_overlay", false));
                 char digest[MR_DIGEST_MAX];
-                if (mr_tree_size(fields) == 0)
-                        continue;
                 mr_tree_digest(fields, digest);
-                mr_tree_set(set, digest, NULL);
+                if (mr_tree_size(fields) > 0 && (mr_tree_size(mr_tree_get(folder, "builds")) > 0 ||
+                                                 mr_tree_get(folder, "is_used")))
+                        mr_tree_set(set, digest, NULL);
         }
 }
 
@@ -175,7 +173,9 @@ static void compare(const Sides *sides, const char *key) {
                      *next = mr_tree_get(sides->next.appliers, key);
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const char *lost = held_only_by(sides, old, next, &sides->next, arena),
-                   *taken = old ? NULL : held_only_by(sides, next, NULL, &sides->old, arena);
+                   *taken = old || !mr_tree_get(next, "is_here")
+                                    ? NULL
+                                    : held_only_by(sides, next, NULL, &sides->old, arena);
 
         if (lost)
                 before_add(sides->report, MR_UNKNOWN, NULL,

@@ -132,8 +132,12 @@ static void add_unlisted(const Sides *sides, const Documents *old) {
 }
 
 static void compare_fields(const Sides *sides, const char *name) {
-        const MrTree *old = part_of(sides->old.folders, name, "fields"),
-                     *next = part_of(sides->next.folders, name, "fields");
+        const MrTree *from = mr_tree_get(sides->old.folders, name),
+                     *to = mr_tree_get(sides->next.folders, name);
+        const bool is_overlay = mr_tree_get_bool(from, "is_overlay", false) ||
+                                mr_tree_get_bool(to, "is_overlay", false);
+        _cleanup_(mr_tree_freep) MrTree *old = survey_fields(from, is_overlay),
+                                        *next = survey_fields(to, is_overlay);
         const size_t n = mr_tree_size(old);
 
         for (size_t i = 0; i < n + mr_tree_size(next); i++) {
@@ -146,6 +150,22 @@ static void compare_fields(const Sides *sides, const char *name) {
         before_note_edit(sides->report, old, next);
 }
 
+/* Whether a kustomization may change a resource that both sides have. A repository also has many
+ * for other applications. */
+static bool may_change_ours(const Survey *survey, const Survey *other, const char *name) {
+        const MrTree *folder = mr_tree_get(survey->folders, name),
+                     *builds = mr_tree_get(folder, "builds");
+
+        for (size_t i = 0; i < mr_tree_size(builds); i++)
+                if (survey_has(other, mr_tree_key(builds, i)))
+                        return true;
+        if (mr_tree_get(folder, "may_hold_more") || mr_tree_get(folder, "is_used"))
+                return true;
+        return mr_tree_get_bool(folder, "is_overlay", false) &&
+               ((!has_resources(survey->documents) && !has_resources(other->documents)) ||
+                survey_has_hint(mr_tree_get(folder, "fields")));
+}
+
 void kustomize_compare(const Registry *registry, const Documents *old, const Documents *next,
                        MrTree *report) {
         _cleanup_free_ char *used = variables_text(old);
@@ -156,7 +176,9 @@ void kustomize_compare(const Registry *registry, const Documents *old, const Doc
 
         for (size_t i = 0; i < mr_tree_size(from); i++) {
                 const char *name = mr_tree_key(from, i);
-                if (!exists(from, name) && !exists(to, name))
+                if ((!exists(from, name) && !exists(to, name)) ||
+                    (!may_change_ours(&sides.old, &sides.next, name) &&
+                     !may_change_ours(&sides.next, &sides.old, name)))
                         continue;
                 compare_inputs(&sides, name);
                 compare_unread(&sides, name);

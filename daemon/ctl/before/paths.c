@@ -59,13 +59,6 @@ static void locate(const Survey *survey, const char *source, MrTree *target, MrT
                 match_end(survey, path, found);
 }
 
-static bool has_hint(const MrTree *tree) {
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_json_write(tree, 0, &text);
-        return mr_matches(text.data, HINT) && !strstr(text.data, "strimzi-kafka-operator");
-}
-
 static void add_folder(const MrTree *folder, MrTree *place) {
         const MrTree *builds = mr_tree_get(folder, "builds");
 
@@ -83,9 +76,7 @@ static bool add_place(const Survey *survey, const MrTree *applier, MrTree *targe
         locate(survey, mr_tree_get_string(applier, "source"), target, place);
         const MrTree *found = mr_tree_get(place, "folders");
         for (size_t i = 0; i < mr_tree_size(found); i++)
-                add_folder(mr_tree_get(survey->folders,
-                                       mr_tree_get_string(survey->names, mr_tree_key(found, i))),
-                           place);
+                add_folder(survey_folder(survey, mr_tree_key(found, i)), place);
         return mr_tree_size(found) > 0 || mr_tree_get(place, "unread");
 }
 
@@ -95,12 +86,15 @@ static void guess_absent(MrTree *applier, bool is_any_here) {
 
         for (size_t i = 0; i < mr_tree_size(places); i++) {
                 MrTree *place = mr_tree_at(places, i);
-                if (mr_tree_size(mr_tree_get(place, "folders")) == 0 &&
-                    !mr_tree_get(place, "unread"))
-                        mr_tree_set_bool(place, "unread",
-                                         !is_any_here || has_hint(mr_tree_get(place, "target")) ||
-                                                 has_hint(mr_tree_find(
-                                                         applier, "tree.metadata.name", false)));
+                if (mr_tree_size(mr_tree_get(place, "folders")) > 0 ||
+                    mr_tree_get(place, "unread")) {
+                        mr_tree_set_bool(applier, "is_here", true);
+                        continue;
+                }
+                mr_tree_set_bool(place, "unread",
+                                 !is_any_here || survey_has_hint(mr_tree_get(place, "target")) ||
+                                         survey_has_hint(mr_tree_find(applier, "tree.metadata.name",
+                                                                      false)));
         }
 }
 

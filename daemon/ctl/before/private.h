@@ -7,8 +7,6 @@
 #include "reconcile/before/before.h"
 
 #define ADVICE "compare the output of 'kustomize build'"
-/* Texts that suggest our resources in a repository that is not here. */
-#define HINT ".*[Kk]afka.*"
 
 /* What the folders and the appliers of one side would apply. */
 typedef struct Survey {
@@ -17,12 +15,13 @@ typedef struct Survey {
         /* The kustomization that each folder has, or could have → {exists, seen: the set of the
          * real paths that it reaches, builds: key → whether its file is below the folder, unread:
          * input → whether it is remote, may_hold_more: in those, missing: the set of its own inputs
-         * that do not exist, fields} */
+         * that do not exist, fields, applied: those that the reader applies unless is_overlay,
+         * is_component, is_used: as one, by our resources} */
         MrTree *folders;
         MrTree *names; /* real path of a folder → its key in `folders` */
-        /* The key of each applier whose path may hold our resources → {tree, source, builds,
-         * unread: it may hold some that are not read, places: list of {target, folders, builds,
-         * unread}}. The `builds` of both maps have such keys too. */
+        /* The key of each applier whose path may hold our resources → {tree, source, is_here: its
+         * path exists, builds, unread: it may hold some that are not read, places: list of {target,
+         * folders, builds, unread}}. The `builds` of both maps have such keys too. */
         MrTree *appliers;
         const char *used; /* the old resources as one text, to look for variables */
 } Survey;
@@ -37,6 +36,12 @@ typedef struct Sides {
 Survey survey_make(const Registry *registry, const Documents *documents, MrTree *take_appliers,
                    const char *used);
 void survey_done(Survey *survey);
+/* The entry of a real path in `folders`, or NULL. */
+MrTree *survey_folder(const Survey *survey, const char *path);
+/* The fields of such an entry that the reader does not apply. The caller frees them. */
+MrTree *survey_fields(const MrTree *folder, bool is_overlay);
+/* Whether any text in it suggests our resources. This decides where the files are not here. */
+bool survey_has_hint(const MrTree *tree);
 /* Whether the side has this resource or applier. */
 bool survey_has(const Survey *survey, const char *key);
 /* Adds a field of a kustomization or an applier in the folder `root`, as far as it concerns us. */

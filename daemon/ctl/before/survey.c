@@ -5,6 +5,7 @@
 
 #include "base/file.h"
 #include "io/appliers.h"
+#include "kafka/trees.h"
 #include "private.h"
 #include "sdk/str.h"
 
@@ -62,12 +63,22 @@ static bool is_missing(const char *path, const char *name) {
         return !mr_matches(name, REMOTE "|\\.\\..*") && access(path, F_OK) < 0;
 }
 
+static bool is_hint(const char *text) {
+        return strcasestr(text, "kafka") && !strstr(text, "strimzi-kafka-operator");
+}
+
+bool survey_has_hint(const MrTree *tree) {
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(tree, 0, &text);
+        return is_hint(text.data);
+}
+
 static void add_unread(const Search *search, const char *path, const char *name) {
         const bool is_remote = mr_matches(name, REMOTE);
 
         mr_tree_set_bool(mr_tree_get(search->folder, "unread"), name, is_remote);
-        if (is_remote ? mr_matches(name, HINT)
-                      : access(path, F_OK) < 0 || folders_may_hold_ours(path))
+        if (is_remote || access(path, F_OK) < 0 ? is_hint(name) : folders_may_hold_ours(path))
                 mr_tree_set_bool(search->folder, "may_hold_more", true);
 }
 
@@ -196,24 +207,67 @@ void survey_add_field(const Survey *survey, const char *root, const char *key, c
 static void add_fields(const Survey *survey, const char *root, const MrTree *kustomization,
                        MrTree *folder) {
         const MrTree *builds = mr_tree_get(folder, "builds");
-        bool is_overlay = mr_tree_size(mr_tree_get(folder, "unread")) > 0 ||
-                          mr_streq(mr_tree_get_string(kustomization, "kind"), "Component") ||
+        const bool is_component = mr_streq(mr_tree_get_string(kustomization, "kind"), "Component");
+        bool is_overlay = mr_tree_size(mr_tree_get(folder, "unread")) > 0 || is_component ||
                           mr_tree_get(kustomization, "helmCharts");
 
         for (size_t i = 0; i < mr_tree_size(builds); i++)
                 is_overlay |= !mr_tree_bool(mr_tree_at(builds, i), false);
-        if (!is_overlay && mr_tree_size(builds) == 0)
-                return;
+        mr_tree_set_bool(folder, "is_overlay", is_overlay);
+        mr_tree_set_bool(folder, "is_component", is_component);
         for (size_t i = 0; i < mr_tree_size(kustomization); i++) {
                 const char *key = mr_tree_key(kustomization, i) ?: "";
-                if (!mr_matches(key, is_overlay ? HARMLESS : HARMLESS "|" APPLIED))
+                if (!mr_matches(key, HARMLESS))
                         survey_add_field(survey, root, key, mr_tree_at(kustomization, i),
-                                         mr_tree_get(folder, "fields"));
+                                         mr_tree_get(folder, mr_matches(key, APPLIED) ? "applied"
+                                                                                      : "fields"));
         }
 }
 
+MrTree *survey_folder(const Survey *survey, const char *path) {
+        return mr_tree_get(survey->folders, mr_tree_get_string(survey->names, path ?: "") ?: "");
+}
+
+MrTree *survey_fields(const MrTree *folder, bool is_overlay) {
+        MrTree *fields = folder ? mr_tree_copy(mr_tree_get(folder, "fields")) : mr_tree_new_map();
+        const MrTree *applied = is_overlay ? mr_tree_get(folder, "applied") : NULL;
+
+        for (size_t i = 0; i < mr_tree_size(applied); i++)
+                mr_tree_set(fields, mr_tree_key(applied, i), mr_tree_copy(mr_tree_at(applied, i)));
+        return fields;
+}
+
+static void mark_components(const Survey *survey, const MrTree *folder) {
+        const MrTree *seen = mr_tree_get(folder, "seen");
+
+        for (size_t i = 0; i < mr_tree_size(seen); i++) {
+                MrTree *one = survey_folder(survey, mr_tree_key(seen, i));
+                if (mr_tree_get_bool(one, "is_component", false))
+                        mr_tree_set_bool(one, "is_used", true);
+        }
+}
+
+/* A component changes the resources of the kustomization or the applier that names it. */
+static void find_components(const Survey *survey) {
+        for (size_t i = 0; i < mr_tree_size(survey->folders); i++) {
+                const MrTree *folder = mr_tree_at(survey->folders, i);
+                if (mr_tree_size(mr_tree_get(folder, "builds")) > 0 ||
+                    mr_tree_get(folder, "may_hold_more"))
+                        mark_components(survey, folder);
+        }
+        for (size_t i = 0; i < mr_tree_size(survey->appliers); i++)
+                TREE_EACH_IN (place, mr_tree_at(survey->appliers, i), "places")
+                        TREE_EACH_IN (name, mr_tree_get(place, "target"), "components") {
+                                _cleanup_free_ char *path = folders_resolve(
+                                        mr_tree_key(mr_tree_get(place, "folders"), 0) ?: "/",
+                                        mr_tree_string(name) ?: "");
+                                mark_components(survey, survey_folder(survey, path));
+                        }
+}
+
 static void add_folders(const Survey *survey) {
-        static const char *const parts[] = {"builds", "fields", "missing", "seen", "unread"};
+        static const char *const parts[] = {"applied", "builds", "fields",
+                                            "missing", "seen",   "unread"};
         _cleanup_(mr_tree_freep) MrTree *files = files_of(survey->documents, survey->appliers);
         const Folders *folders = &survey->documents->folders;
         const size_t n = folders_common_length(folders);
@@ -244,6 +298,7 @@ Survey survey_make(const Registry *registry, const Documents *documents, MrTree 
                         &survey, mr_tree_key(read, i),
                         mr_tree_get(mr_tree_at(read, i), "kustomization"),
                         mr_tree_get(survey.folders, mr_tree_string(mr_tree_at(survey.names, i))));
+        find_components(&survey);
         return survey;
 }
 

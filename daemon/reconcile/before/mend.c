@@ -18,8 +18,24 @@ bool mend_may_have_run(const MrTree *tree, const char *path) {
 typedef struct Mending {
         World *world;
         Item *item;
-        Item *cluster; /* its old files must have a plan; may be NULL */
+        Item *cluster;        /* its old files must have a plan; may be NULL */
+        const MrTree *errors; /* those of the reader; may be NULL */
 } Mending;
+
+/* If the edit removes the flawed key, a new key beside it is a part of the correction. */
+static bool keeps_correction(const Mending *mending, const MrTree *tree) {
+        const MrTree *next = mending->item->next->tree;
+
+        for (size_t i = 0; i < mr_tree_size(mending->errors); i++) {
+                const char *path = mr_tree_get_string(mr_tree_at(mending->errors, i), "path");
+                if (!mr_tree_find(next, path, false) &&
+                    !mr_tree_equal(mr_tree_find(tree, path, true),
+                                   mr_tree_find(next, path, true)) &&
+                    mr_tree_find(next, path, true) != mr_tree_get(next, "spec"))
+                        return false;
+        }
+        return true;
+}
 
 static bool has_plan(const Mending *mending) {
         _cleanup_(paper_pass_done) Pass pass = {mending->world, mending->cluster, .is_old = true};
@@ -35,7 +51,8 @@ static bool take_as_old(const MrTree *tree, void *userdata) {
         Item *item = mending->item;
         const Document *last = item->old;
 
-        if (document_read(registry, mr_tree_copy(tree), item->next->source, &document, NULL) < 0 ||
+        if (!keeps_correction(mending, tree) ||
+            document_read(registry, mr_tree_copy(tree), item->next->source, &document, NULL) < 0 ||
             document_admit(registry, document, NULL) < 0)
                 return false;
         item->old = document;
@@ -73,7 +90,8 @@ void mend_documents(World *world, const BeforeInput *input) {
                     !mend_could_not_run(flawed) || item->any->kind->is_data)
                         continue;
                 item->corrected = mr_tree_get_string(mr_tree_find(one, "errors[0]", false), "text");
-                mend(&(Mending){world, item}, mr_tree_get(one, "tree"));
+                mend(&(Mending){world, item, .errors = mr_tree_get(one, "errors")},
+                     mr_tree_get(one, "tree"));
         }
 }
 

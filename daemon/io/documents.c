@@ -357,6 +357,12 @@ static int is_visible(const struct dirent *entry) {
 
 static int read_entry(const Registry *registry, const char *path, const char *ns, Documents *ret,
                       MrError *err) {
+        _cleanup_free_ char *real = ret->copies ? folders_resolve(".", path) : NULL;
+
+        if (real && mr_tree_get(ret->copies, real)) {
+                passed_over_add(&ret->passed_over, "copy that nothing applies", path);
+                return 0;
+        }
         if (ret->flaws && other_file_is_unreadable(path)) {
                 passed_over_add(&ret->passed_over, "template or invalid file of another program",
                                 path);

@@ -19,8 +19,9 @@ typedef struct Documents {
          * resource key → list of {tree, source, errors: list of {path, text}, perhaps is_data}.
          * Documents then also get the namespace and labels of their kustomization. */
         MrTree *flaws;
-        MrTree *appliers; /* only of a review: list of {tree, source}, also for their sources */
-        size_t n_blank;   /* files with nothing but white space */
+        MrTree *appliers;     /* only of a review: list of {tree, source}, also for their sources */
+        const MrTree *copies; /* borrowed; the real paths of files that a folder is read without */
+        size_t n_blank;       /* files with nothing but white space */
 } Documents;
 
 /* Reads every document of a file, a directory (*.yaml, *.yml, *.json, sorted by name) or standard

@@ -349,6 +349,9 @@ for tool in flux argo; do
         verdict "$tool: a file that leaves the path is unknown" "$(gives 1 '^unknown .*/shop no longer applies KafkaTopic/default/t,' -)"
         again && rm -r old/apps/shop old/cluster/shop.yaml && topic x '' | sed s/shop/other/ | tee {old,new}/apps/web/x.yaml >/dev/null
         verdict "$tool: a new applier of new resources passes" "$(gives 0 '^start ' -)"
+        repository $tool && cp -r old/apps/shop old/apps/copy
+        edit "$tool: a copy that nothing applies is no duplicate" apps/shop/t.yaml 's/86400000/3600000/' 1 '^loss .*1 hour' '^(unknown|error)'
+        edit "$tool: and does not hide a deletion" apps/shop/t.yaml d 1 '^unknown .*no longer applies KafkaTopic'
         repository $tool && again && sed -i 's/: one/: two/' new/cluster/{shop,web}.yaml
         verdict "$tool: a path that the command does not name is searched" "$(
                 plan --before old/cluster -f new/cluster 2>&1 | grep -E '^unknown|/web' | errors_of grep -c '^unknown .*/shop changes' | grep -vx 1

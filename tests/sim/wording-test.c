@@ -24,6 +24,15 @@ static void a_change_is_one_event(void **state) {
         assert_true(is_told(sim, "Restarted", "restart c-kafka-1: heap 512m → 640m"));
 }
 
+static void a_restart_names_only_its_cause(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, SPEC("640m}\n    config: {background.threads: 12"));
+        assert_true(sim_settle(sim, 600));
+        assert_true(is_told(sim, "SpecChanged", "background.threads: not set → 12, heap"));
+        assert_true(is_told(sim, "Restarted", "restart c-kafka-0: heap 512m → 640m"));
+}
+
 static void a_dynamic_setting_is_one_event(void **state) {
         Sim *sim = *state;
 
@@ -215,6 +224,7 @@ static void a_refused_pool_is_not_applied(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_change_is_one_event),
+                TEST(a_restart_names_only_its_cause),
                 TEST(a_dynamic_setting_is_one_event),
                 TEST(a_held_node_restarts_for_all_it_missed),
                 TEST(a_requested_restart_keeps_its_reason),

@@ -72,11 +72,13 @@ static size_t count_others(const Documents *documents) {
 
 /* A folder may be without resources. An empty file or stream is refused, because the program that
  * should have written it may have failed. */
-static int read_side(const Side *side, const Registry *registry, Documents *ret, MrError *err) {
+static int read_paths(const Side *side, const Registry *registry, const MrTree *copies,
+                      Documents *ret, MrError *err) {
         const char *path;
 
         *ret = (Documents){.is_recursive = side->ctl->options.recursive,
-                           .flaws = mr_tree_new_map()};
+                           .flaws = mr_tree_new_map(),
+                           .copies = copies};
         for (size_t i = 0; (path = next_value(side->ctl, side->option, &i));) {
                 if (mr_streq(path, "/dev/null"))
                         continue;
@@ -92,8 +94,34 @@ static int read_side(const Side *side, const Registry *registry, Documents *ret,
                                    "%s is not applied; compare the output of 'kustomize build'",
                                    path);
         }
-        add_unread(side, ret);
         return 0;
+}
+
+static bool reads_stdin(const Side *side) {
+        const char *path;
+
+        for (size_t i = 0; (path = next_value(side->ctl, side->option, &i));)
+                if (mr_streq(path, "-"))
+                        return true;
+        return false;
+}
+
+/* Only the whole side tells which files are copies, so it is then read again. */
+static int read_side(const Side *side, const Registry *registry, Documents *ret, MrError *err) {
+        int r = read_paths(side, registry, NULL, ret, err);
+        _cleanup_(mr_tree_freep) MrTree *copies =
+                r >= 0 && ret->appliers && mr_tree_size(ret->flaws) > 0 && !reads_stdin(side)
+                        ? copies_find(registry, ret)
+                        : NULL;
+
+        if (mr_tree_size(copies) > 0) {
+                documents_done(ret);
+                r = read_paths(side, registry, copies, ret, err);
+                ret->copies = NULL;
+        }
+        if (r >= 0)
+                add_unread(side, ret);
+        return r;
 }
 
 static int judge(const Ctl *ctl, const MrTree *reports, MrError *err) {

@@ -60,6 +60,10 @@ void kustomize_compare(const Registry *registry, const Documents *old, const Doc
 MrTree *appliers_of(const Documents *documents, const Documents *other);
 void appliers_compare(const Sides *sides);
 
+/* copies.c. The set of the files that no applier reaches, and of whose resources each is also in
+ * a file that one does reach. The caller frees it. */
+MrTree *copies_find(const Registry *registry, const Documents *documents);
+
 /* variables.c */
 /* Our resources as one text. The caller frees it. */
 char *variables_text(const Documents *documents);

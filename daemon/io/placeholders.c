@@ -92,7 +92,10 @@ static Document *read_filled(const Registry *registry, const MrTree *entry, cons
         _cleanup_(document_freep) Document *document = NULL;
         MrTree *tree = mr_tree_copy(mr_tree_get(entry, "tree"));
 
-        if (!mr_tree_get(entry, "is_data"))
+        /* No stand-in would be a usable key or certificate. */
+        if (mr_tree_get(entry, "is_data"))
+                fill(mr_tree_get(tree, "metadata"), values, true);
+        else
                 fill(tree, values, false);
         if (document_read(registry, tree, mr_tree_get_string(entry, "source"), &document, err) <
                     0 ||
@@ -214,7 +217,7 @@ static bool choose(const Choosing *choosing) {
 
 /* A later check runs only when the earlier ones pass. */
 static void choose_all(const Registry *registry, const MrTree *entry, MrTree *choices) {
-        for (bool goes_on = !mr_tree_get(entry, "is_data"); goes_on;) {
+        for (bool goes_on = true; goes_on;) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 document_free(read_filled(registry, entry, choices, &err));
                 goes_on = false;
@@ -224,11 +227,14 @@ static void choose_all(const Registry *registry, const MrTree *entry, MrTree *ch
         }
 }
 
-void placeholders_choose(const Registry *registry, const Documents *documents, MrTree *choices) {
+void placeholders_choose(const Registry *registry, const Documents *documents, bool of_data,
+                         MrTree *choices) {
         for (size_t i = 0; i < mr_tree_size(documents->flaws); i++)
-                for (size_t k = 0; k < mr_tree_size(mr_tree_at(documents->flaws, i)); k++)
-                        choose_all(registry, mr_tree_at(mr_tree_at(documents->flaws, i), k),
-                                   choices);
+                for (size_t k = 0; k < mr_tree_size(mr_tree_at(documents->flaws, i)); k++) {
+                        const MrTree *entry = mr_tree_at(mr_tree_at(documents->flaws, i), k);
+                        if (of_data == mr_tree_get_bool(entry, "is_data", false))
+                                choose_all(registry, entry, choices);
+                }
 }
 
 /* --- filling */

@@ -5,8 +5,10 @@
 #include "io/documents.h"
 
 /* Adds each such placeholder to the map `choices`, with the list of the texts that may stand in for
- * it. A name or an address gets one, and a number or a switch several. */
-void placeholders_choose(const Registry *registry, const Documents *documents, MrTree *choices);
+ * it. A name or an address gets one, and a number or a switch several. `of_data` selects the
+ * Secrets and ConfigMaps, or all others. */
+void placeholders_choose(const Registry *registry, const Documents *documents, bool of_data,
+                         MrTree *choices);
 /* The part of `choices` whose placeholders are in a text. The caller frees it. */
 MrTree *placeholders_in(const MrTree *value, const MrTree *choices);
 /* All documents, valid or not, in the form of `flaws`. The caller frees the map. */

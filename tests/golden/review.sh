@@ -302,6 +302,9 @@ for flaw in 's/type: internal/type: inner/' 's/port: 9092, //' 's/10Gi/big/' 's/
 done
 sed -i 's/config: *{/&log.retention.hours: 1, /' new/kafka.yaml
 verdict "that correction hides no loss either" "$(gives 1 '^loss .*1 hour' '^(unknown|error)')"
+begin '$a\    metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: rules, key: a}}}'
+data ConfigMap rules '"a: b: c"' >old/x.yaml
+edit "a correction in a ConfigMap passes" x.yaml 's/a: b: c/rules: []/' 0 'could not run'
 begin 's/10Gi/&, selector: {matchLabels: {a: b}}/'
 edit "a key that replaces the flawed one is no other edit" kafka.yaml 's/{matchLabels: {a: b}}/{a: b}/' 0 'could not run'
 
@@ -401,6 +404,7 @@ edit "flux: another variable passes" cluster/shop.yaml 's/SIZES: 1/SIZES: 2/' 0 
 edit "flux: also in a ConfigMap, another passes" settings.yaml 's/red/blue/' 0 -
 sed -i 's/"${SIZE}"/10Gi/' old/apps/shop/kafka.yaml
 edit "flux: with postBuild, a first placeholder passes" apps/shop/t.yaml "\$a$(topic u 'partitions: "${N}"')" 0 '^create +topic u'
+edit "flux: so does one in a ConfigMap or Secret" settings.yaml "\$a$(data ConfigMap '"${APP}-a"' b)\n$(data Secret b '"${KEY}"')" 0 '^create +ConfigMap app-a'
 repository argo
 field() { edit "$1" cluster/shop.yaml "$2" "$3" "${4:--}"; }
 field "argo: a project and a sync policy pass" 's/project: default/project: a, syncPolicy: {automated: {selfHeal: true}, syncOptions: [ServerSideApply=true]}/' 0

@@ -27,6 +27,17 @@ static bool has_post_build(const Documents *documents) {
         return strstr(text.data, "postBuild");
 }
 
+/* The name of a Secret takes almost any text, so it chooses last. Without a sign of a tool that
+ * fills it, a first placeholder is an error. */
+static void choose(const Review *review) {
+        for (int of_data = 0; of_data <= 1; of_data++) {
+                placeholders_choose(review->args.registry, review->old, of_data, review->choices);
+                if (mr_tree_size(review->choices) > 0 || has_post_build(review->next))
+                        placeholders_choose(review->args.registry, review->next, of_data,
+                                            review->choices);
+        }
+}
+
 typedef struct Walk {
         const Review *review;
         const char *key;
@@ -181,10 +192,7 @@ MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *
         _cleanup_(mr_tree_freep) MrTree *choices = mr_tree_new_map();
         const Review review = {args, old, next, choices, files};
 
-        placeholders_choose(args.registry, old, choices);
-        /* Without a sign of a tool that fills it, a first placeholder is an error. */
-        if (mr_tree_size(choices) > 0 || has_post_build(next))
-                placeholders_choose(args.registry, next, choices);
+        choose(&review);
         if (mr_tree_size(choices) == 0)
                 return plan_of(args, old, next, warnings);
         _cleanup_(mr_tree_freep) MrTree *from = placeholders_written(old),
@@ -194,10 +202,12 @@ MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *
         MrTree *const written[] = {from, to},
                       *reports = plan_with(&review, written, values, warnings);
         vary(&review, written, reports);
+        _cleanup_free_ char *used = variables_text(next);
         for (size_t i = 0; mr_tree_size(reports) > 0 && i < mr_tree_size(values); i++) {
                 const char *value = mr_tree_string(mr_tree_at(values, i));
-                before_add(files, MR_DEPENDS, NULL, "%s stands in for %s",
-                           *value ? value : "the default", mr_tree_key(values, i));
+                if (strstr(used, mr_tree_key(values, i)))
+                        before_add(files, MR_DEPENDS, NULL, "%s stands in for %s",
+                                   *value ? value : "the default", mr_tree_key(values, i));
         }
         return reports;
 }

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "model/unfilled.h"
 #include "private.h"
 #include "str.h"
 
@@ -66,7 +67,14 @@ static void add_flaws(const Versions *old, const MrTree *flawed, MrTree *report)
                 for (size_t k = 0; k < mr_tree_size(errors); k++) {
                         const char *text = mr_tree_get_string(mr_tree_at(errors, k), "text"),
                                    *path = mr_tree_get_string(mr_tree_at(errors, k), "path");
-                        if (old && !is_inherited(*old, mr_tree_get(one, "tree"), path))
+                        /* A Secret whose values a tool fills is like one that the files only name.
+                         */
+                        const bool is_filled =
+                                mr_tree_get(one, "is_data") && mr_starts_with(path, "data") &&
+                                document_has_placeholder(
+                                        mr_tree_find(mr_tree_get(one, "tree"), path, false));
+                        if (old && !is_filled &&
+                            !is_inherited(*old, mr_tree_get(one, "tree"), path))
                                 mr_buf_printf(&made, "%s%s", made.size > 0 ? "\n" : "", text);
                         else if (!mr_tree_get(report, "warnings"))
                                 before_add(report, "warnings", NULL, NOT_COMPARED "%s", text);

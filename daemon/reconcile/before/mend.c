@@ -95,7 +95,10 @@ void mend_documents(World *world, const BeforeInput *input) {
         }
 }
 
+/* The correction may also be in a pool, a ConfigMap or a Secret. */
 static bool is_part_of(const Item *item, const Item *cluster) {
+        if (item->any->kind->is_data)
+                return item->next && mr_streq(item->any->ns, cluster->any->ns) && !item->mended;
         return item->home.cluster == cluster && !item->any->kind->about_kind &&
                !item->any->kind->is_task && item->next && !item->corrected;
 }
@@ -117,7 +120,8 @@ bool mend_cluster(World *world, Item *cluster) {
         for (size_t i = 0; i < world->n; i++) {
                 Item *item = mending.item = &world->items[i];
                 item->old = olds[i];
-                if (!is_corrected || !is_part_of(item, cluster) || has_plan(&mending))
+                if (!is_corrected || !is_part_of(item, cluster) || !item_is_edited(item) ||
+                    has_plan(&mending))
                         continue;
                 item->old = item->next;
                 if (olds[i])

@@ -166,6 +166,9 @@ edit "a new topic needs its label" "1i$(topic u '' | sed 's|strimzi.io/cluster: 
 
 cp "$examples/kraft-persistent.yaml" old.yaml
 edit "a removed user loses its credentials" 's/my-user/other/' 1 '^loss .*my-user'
+sed '$s/tls/scram-sha-512/' "$examples/kraft-persistent.yaml" >old.yaml
+edit "a named password in place of a generated one needs no approval" '$a\    password: {valueFrom: {secretKeyRef: {name: p, key: one}}}' 0 '^update .*password has changed'
+cp "$examples/kraft-persistent.yaml" old.yaml
 sed -i '$s/tls/scram-sha-512\n    password: {valueFrom: {secretKeyRef: {name: p, key: one}}}/' old.yaml
 edit "a named password is taken to exist" 's/key: one/key: two/' 0 '^update .*password has changed'
 edit "a removed password is named" '/ password:/d; s/scram-sha-512/tls/' 1 '^unknown .*password of my-user'

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "internal/assumed.h"
 #include "internal/passwords.h"
 #include "internal/tenants.h"
 #include "sdk/approval.h"
@@ -282,7 +283,8 @@ const char *user_guard_password(const User *user, const MrEntity *entity) {
         }
         if (is_restored) {
                 set_known(user, NONE_KNOWN);
-        } else if (is_known(user, found)) {
+        } else if (is_known(user, found) || mr_assumed(user->facts)) {
+                /* A review assumes that Kafka has the password of the old files. */
                 set_known(user, mr_arena_strf(user->arena, "%s %s", found, next));
                 return NULL;
         }

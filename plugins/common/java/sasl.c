@@ -87,10 +87,11 @@ static void check_options(const Sasl *sasl, const SaslLogin *login, const MrPair
         } else if (sasl->is_broker) {
                 if (mr_streq(login->mechanism, "PLAIN") && !login->server_handler &&
                     !has_option(options, "user_"))
-                        WARN(sasl,
-                             "%s has no user, so each login fails; add user_NAME=\"PASSWORD\", or "
-                             "set plain.sasl.server.callback.handler.class",
-                             login->jaas_key);
+                        java_warn(sasl->parts, "RiskyOption",
+                                  "%s: %s has no user, so each login fails; add "
+                                  "user_NAME=\"PASSWORD\", or "
+                                  "set plain.sasl.server.callback.handler.class",
+                                  sasl->where, login->jaas_key);
         } else if (!mr_streq(login->mechanism, "GSSAPI") &&
                    !mr_pairs_get(options, "username") != !mr_pairs_get(options, "password"))
                 WARN(sasl, "%s needs both username and password; add the other", login->jaas_key);
@@ -116,8 +117,9 @@ void sasl_check_login(const Sasl *sasl, const SaslLogin *login) {
         const char *handler = sasl->is_broker ? login->server_handler : login->login_handler;
 
         if (known && !mr_streq(known->name, login->mechanism))
-                return WARN(sasl, "Kafka has no SASL mechanism %s; write %s", login->mechanism,
-                            known->name);
+                return java_warn(sasl->parts, sasl->is_broker ? "RiskyOption" : "InvalidOption",
+                                 "%s: Kafka has no SASL mechanism %s; write %s", sasl->where,
+                                 login->mechanism, known->name);
         if (mr_is_empty(login->jaas) && !sasl_setting(sasl, "java.security.auth.login.config"))
                 return WARN(sasl, "Kafka does not start with %.100s and no login module; set %s",
                             login->mechanism, login->jaas_key);

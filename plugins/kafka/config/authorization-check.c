@@ -36,7 +36,7 @@ static void check_class(const KafkaCluster *cluster, const Sasl *sasl, const MrP
         if (is_custom && !syntax_has_reference(class) && !mr_streq(class, OF_KRAFT) &&
             !mr_streq(class, OF_ZOOKEEPER) &&
             mr_matches(class, "(org\\.apache\\.)?kafka\\..*|[^.]*"))
-                java_warn(cluster->parts, "Authorizer",
+                java_warn(cluster->parts, "InvalidOption",
                           "%s: Kafka has no class %.200s, so no node starts; use the type simple",
                           sasl->where, class);
         for (size_t i = 0; i < MR_ELEMENTS(needs); i++) {
@@ -45,14 +45,14 @@ static void check_class(const KafkaCluster *cluster, const Sasl *sasl, const MrP
                 const char *value = mr_pairs_get(properties, needs[i].option),
                            *name = is_custom ? needs[i].option : needs[i].field;
                 if (value && needs[i].is_url && !oauth_is_url(value))
-                        java_warn(cluster->parts, "Authorizer",
+                        java_warn(cluster->parts, "InvalidOption",
                                   "%s: %s must be a URL such as https://host/path; correct it",
                                   sasl->where, name);
                 if (!value && !(needs[i].other && mr_pairs_get(properties, needs[i].other)) &&
                     (mr_streq(needs[i].option, BUILDER) ||
                      !(sasl_setting(sasl, "STRIMZI_AUTH") || sasl_setting(sasl, "strimzi.auth") ||
                        sasl_setting(sasl, "OAUTH_") || sasl_setting(sasl, "oauth."))))
-                        java_warn(cluster->parts, "Authorizer",
+                        java_warn(cluster->parts, "InvalidOption",
                                   "%s: this authorizer does not start without %s; add that",
                                   sasl->where, name);
         }

@@ -322,6 +322,24 @@ static void acls_that_are_off_go_when_they_return(void **state) {
         assert_has(part_of(sim, KAFKA, "status.verdict"), "Healthy");
 }
 
+static void the_approval_says_which_rights_a_certificate_keeps(void **state) {
+        Sim *sim = *state;
+
+        mr_tree_free(settle_teams(sim));
+        set_rules(sim, NULL);
+        assert_null(strstr(loss_of(sim, FORMER), "certificate"));
+        sim_put_entity(sim, "ACL", "User:*",
+                       tree_of("{rules: [{resource: topic, name: news, pattern: literal, "
+                               "operation: Read, type: allow, host: '*'}]}"));
+        sweep(sim);
+        assert_has(loss_of(sim, FORMER), "A certificate keeps the rights of User:*");
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {config: {allow.everyone.if.no.acl.found: true}}}");
+        sim_run(sim, 300 * SIM_SEC);
+        assert_has(loss_of(sim, FORMER), "is then open to everyone");
+        assert_has(loss_of(sim, FORMER), "A certificate keeps the rights of User:*");
+}
+
 static void a_declined_deletion_says_that_access_stays(void **state) {
         Sim *sim = *state;
 
@@ -352,6 +370,7 @@ int main(void) {
                 TENANT_TEST(an_approval_outlasts_failures_and_covers_no_further_user),
                 TENANT_TEST(a_password_that_only_the_controller_has_goes_too),
                 TENANT_TEST(acls_that_are_off_go_when_they_return),
+                TENANT_TEST(the_approval_says_which_rights_a_certificate_keeps),
                 TENANT_TEST(a_declined_deletion_says_that_access_stays),
         };
 

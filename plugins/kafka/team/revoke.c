@@ -10,7 +10,7 @@
 #include "sdk/approval.h"
 
 /* The text of an approval is bounded, and has three such lists. */
-#define LIST_MAX 500U
+#define LIST_MAX 450U
 
 static const char *const words[_OF_MAX] = {
         [OF_PASSWORD] = "passwords", [OF_ACLS] = "ACLs", [OF_QUOTAS] = "quotas"};
@@ -42,6 +42,22 @@ static const char *access_text(const Former *former) {
                 name_users(users_of(former, i), &text);
         }
         return mr_arena_strdup(former->cluster->arena, mr_buf_text(&text));
+}
+
+/* Kafka cannot revoke a certificate, so its holder keeps all that needs no ACL of its own. */
+static const char *kept_text(const Former *former) {
+        const KafkaCluster *cluster = former->cluster;
+
+        if (!cluster->acls->uses_acls)
+                return ". A certificate keeps all rights until ACLs are on";
+        return mr_arena_strf(cluster->arena, "%s%s",
+                             rights_in_spec(cluster->resource, "", NULL) == RIGHTS_UNLESS_ACL
+                                     ? ". With " EVERYONE_OPTION ", each topic or group without "
+                                       "another ACL is then open to everyone"
+                                     : "",
+                             team_listing_allows(former->listing, PRINCIPAL_PREFIX "*")
+                                     ? ". A certificate keeps the rights of User:*"
+                                     : "");
 }
 
 /* `found` NULL: only if the listing shows it. */
@@ -125,9 +141,7 @@ void former_revoke(const Former *former, MrTree *planned, MrDesired *out) {
                 cluster->arena,
                 "the namespace %s is no longer accepted, but its users keep their access, and "
                 "clients may rely on that. Its topics stay, and Kafka would lose %s%s",
-                former->ns, access_text(former),
-                cluster->acls->uses_acls ? ""
-                                         : ". A certificate keeps all rights until ACLs are on");
+                former->ns, access_text(former), kept_text(former));
         const char *waits =
                 mr_approval_wait(cluster->parts, cluster->facts,
                                  (MrApproval){MR_REASON_FORMER_TEAM, former->ns, identity, loss});

@@ -225,11 +225,15 @@ static void add_managed(const Survey *survey, MrEntityName lead, MrTree *users) 
                         mr_tree_set(mr_tree_get(users, one.ns), user_in(lead.kind, one.name), NULL);
 }
 
-static void note_rules_for(const Survey *survey, const char *principal) {
+bool team_listing_allows(const MrListing *listing, const char *principal) {
         _cleanup_(mr_tree_freep) MrTree *body =
-                mr_json_parse(team_listed(survey->listing, ACL_ENTITY, principal).json);
+                mr_json_parse(team_listed(listing, ACL_ENTITY, principal).json);
 
-        if (mr_tree_element(mr_tree_get(body, "rules"), "type", "allow"))
+        return mr_tree_element(mr_tree_get(body, "rules"), "type", "allow");
+}
+
+static void note_rules_for(const Survey *survey, const char *principal) {
+        if (team_listing_allows(survey->listing, principal))
                 mr_tree_set_bool(survey->result, principal, true);
 }
 

@@ -118,6 +118,8 @@ typedef struct TeamCursor {
 } TeamCursor;
 
 MrListed team_listed(const MrListing *listing, const char *kind, const char *name);
+/* Whether an ACL allows the principal anything. */
+bool team_listing_allows(const MrListing *listing, const char *principal);
 /* Iterates over the topics with the team's names that exist or are planned. */
 bool team_next_topic(const Team *team, const MrListing *listing, TeamCursor *cursor, MrListed *ret);
 /* A new set of the users with the team's names that have access or are planned. */

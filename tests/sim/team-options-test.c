@@ -78,6 +78,12 @@ static void a_rule_replaces_only_the_bounds_that_it_names(void **state) {
         assert_refused(TOPIC_A, "9 or less");
         configure(sim, TOPIC_A, "compression.zstd.level: -5, segment.bytes: 1048576");
         assert_accepted(TOPIC_A);
+        set_rules(sim, SHOP("topicOptions: {min.insync.replicas: {max: 2}, segment.ms: "
+                            "{min: 86400000}}"));
+        configure(sim, TOPIC_A, "min.insync.replicas: 3");
+        assert_refused(TOPIC_A, "2 or less");
+        configure(sim, TOPIC_A, "segment.ms: 600000");
+        assert_refused(TOPIC_A, "86400000 or more");
 }
 
 static void the_brokers_bound_the_size_of_messages(void **state) {

@@ -79,6 +79,7 @@ static void the_last_team_is_revoked_although_nothing_else_lists_users(void **st
         put_password(sim, "shop.a");
         set_rules(sim, "{" SHOP_RULES "}");
         set_rules(sim, NULL);
+        assert_string_equal(part_of(sim, "ConfigMap/shop/millrace-team", "kind"), "");
         sim_crash(sim);
         sweep(sim);
         approve(sim, FORMER);

@@ -8,6 +8,7 @@
 . "$worlds/../stack/teams.sh"
 . "$worlds/../stack/applications.sh"
 
+[ "$world" != installed ] || at_exit 'daemon_never_crashed || in_millrace logs --previous --tail 20 deployment/millrace'
 page=$MILLRACE_REPOSITORY/packaging/doc/teams.md
 without_shop='/^      shop:/,/^        quotas:/d'
 with_older_names='s/^        prefixes: \[shop.\]/&\n        users: [legacy]\n        topics: [orders]/'
@@ -41,7 +42,7 @@ hand_over() {
         fi
         as shop create secret generic legacy-password "--from-file=password=$scratch/legacy/password" && block legacy.yaml | as shop apply -f - &&
                 as kafka annotate kafkauser legacy millrace.io/confirm-deletion=false && as kafka delete --timeout 2m kafkauser legacy &&
-                as kafka delete secret legacy
+                as kafka delete secret legacy && ready shop kafkauser/legacy
 }
 
 remove_team() {
@@ -50,8 +51,8 @@ remove_team() {
                         typed remove-team "$(approval FormerTeam token)"
                 return
         fi
-        approve FormerTeam && kubectl delete --timeout 3m namespace shop && millctl kafka topics delete -n kafka orders shop.orders --yes &&
-                millctl kafka groups delete -n kafka shop.readers --yes
+        approve FormerTeam && kubectl delete --timeout 3m namespace shop && wait_for 30 "the approval to be used" lists_none &&
+                millctl kafka topics delete -n kafka orders shop.orders --yes && millctl kafka groups delete -n kafka shop.readers --yes
 }
 
 # --- the owner has an application, and a user that it has left in Kafka
@@ -83,8 +84,7 @@ check "the old password works until the owner approves" gets "done" shop.batch w
 must "the owner approves" eval 'approve ExistingPassword && ready shop kafkauser/shop.batch'
 check "the generated password replaces the old one" eval 'soon $no_login shop.batch topics && connect shop shop.batch && soon "done" shop.batch write orders new'
 
-check "the owner hands the application's user over" hand_over
-must "the team has that user" ready shop kafkauser/legacy
+must "the owner hands the application's user over" hand_over
 check "the application logs in with its old password" gets "done" legacy write orders second
 writers_noticed_nothing "while its user is handed over" legacy
 
@@ -106,12 +106,13 @@ check "an approval names the passwords and ACLs of its users" lists FormerTeam \
 check "a user says that its deletion changes nothing" reports shop kafkauser/shop.signed "leaves the cluster unchanged"
 ! on_hosts || check "delete says that access stays" says "revokes nothing: CN=shop.signed keeps" millctl delete -n shop kafkauser shop.signed --dry-run
 must "the team deletes two of its users" as shop delete --timeout 2m kafkauser shop.{signed,batch}
-must "the daemon restarts" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared'
+must "the daemon restarts" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared &&
+        wait_for 30 "the daemon to reach Kafka" in_kafka'
 check "the approval still names the deleted users" lists FormerTeam "shop.batch; the ACLs of CN=shop.signed,"
 check "the clients keep their access without the approval" has_access
 writers_noticed_nothing "until the approval" legacy
 
-check "the owner removes the team with all that it leaves behind" remove_team
+must "the owner removes the team with all that it leaves behind" remove_team
 check "the approval is used up" wait_for 30 "the status" lists_none
 check "Kafka has nothing of the team" lacks -e shop -e legacy -e orders -- in_kafka
 check "the Kafka has no warning about the team" wait_for 30 "the status" lacks shop -- conditions kafka kafka/shared

@@ -99,10 +99,10 @@ step() { jq -cn --arg op "$1" "{\$op, instance: \"frozen\", class: \"kafka\"} + 
 abandon() { protocol=6 apply "{\"op\":\"claim.remove\",\"claim\":\"data-$1\",\"cluster_id\":\"$id\",\"abandon\":true}"; } # NODE
 crash() { h1 systemctl kill -s KILL millrace-hostd && h1 systemctl restart millrace-hostd; }
 is_stuck() { same deactivating "$(h1 systemctl show -P ActiveState kafka@frozen)"; }
-sed -i "s|signal.pause()|open('$data/data-frozen/data/log', 'w').write('x'); __import__('time').sleep(.1)|" "$root/opt/fake/bin/java"
+sed -i "s|signal.pause()|open('$data/data-frozen/data/log', 'a').write('x'); __import__('time').sleep(.1)|" "$root/opt/fake/bin/java"
 must "a node writes to its disk" eval 'apply "$(unit frozen directory | jq -c ".properties.arguments = [\"9000\"]")" "$(step start)" &&
         comes_to .instances.frozen.state running'
-must "its disk is frozen" eval 'disk_freeze frozen && comes_to "$silent" "[\"frozen\"]" 60'
+must "its disk is frozen" eval 'h1 cp /etc/hostname $data/data-frozen/data/kept && disk_freeze frozen && comes_to "$silent" "[\"frozen\"]" 60'
 check "the host names the silent disk" observes '.host.silent | tojson' "[\"$data/data-frozen\"]"
 check "a stop that hangs is no kill" eval 'ends_early 1 "$(step stop)" && observes .instances.frozen.state stopping'
 check "a killed node counts as stopped" eval 'protocol=6 apply "$(step stop "kill: true")" && is_stuck && observes .instances.frozen.state stopped'

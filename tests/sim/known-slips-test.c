@@ -316,6 +316,8 @@ static const Case cases[] = {
          "watch; restore; refuse RestoreDiffers"},
         {"an old state that has a deleted user can be declined",
          "hosts-dual; go-back; refuse RestoreDiffers"},
+        {"a request that a review holds can be declined",
+         "hosts-pool; go-back & wait 0.5 & discard c-zookeeper-2; refuse RestoreDiffers"},
         {"a recreated cluster whose pods are refused pages",
          "pods-zookeeper; delete Kafka/c; daemon; quota; set Kafka/c; wait 370"},
 };

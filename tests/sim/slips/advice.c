@@ -52,13 +52,14 @@ static char *advice_of_commands(const char *text, const MrTree *taken, bool decl
         for (size_t i = 0; i < MR_ELEMENTS(commands); i++)
                 for (const char *at = text; (at = strstr(at, commands[i].command));) {
                         at += strlen(commands[i].command);
+                        const char *verb =
+                                declines && mr_matches(commands[i].step, "accept|approve .*")
+                                        ? "decline"
+                                        : commands[i].step;
                         _cleanup_free_ char *subject = subject_of(text, at),
-                                            *step = mr_strf(
-                                                    "%s%s%s", commands[i].step,
-                                                    mr_ends_with(commands[i].step, "/") ? "" : " ",
-                                                    subject);
-                        if (declines && mr_starts_with(step, "approve "))
-                                memcpy(step, "decline", strlen("decline"));
+                                            *step = mr_strf("%s%s%s", verb,
+                                                            mr_ends_with(verb, "/") ? "" : " ",
+                                                            subject);
                         if (!mr_tree_get(taken, step))
                                 return TAKE(step);
                 }
@@ -197,45 +198,66 @@ char *advice_for_good(const char *text, const MrTree *taken, const Slip *slip) {
 
 /* The words with which `millctl explain` sends the user to the documents. */
 #define EDIT                                                                                       \
-        "[Tt]ake the change back|put its pool back|Apply (the present|a) spec|Check "              \
-        "(replicas|the "                                                                           \
-        "storage) in the spec|[Ww]rite .* into (the resource|spec)|raise replicas"
+        "[Tt]ake the change back|put its pool back|Apply (the present|a) spec|raise replicas|"     \
+        "Check (replicas|the storage) in the spec|[Ww]rite .* into (the resource|spec)"
 #define DELETE_AGAIN "delete its resource again|Delete a user only if you had deleted it"
 
-/* \1 is an option of a topic, and \2 the value that Kafka has. */
-#define PRESENT_VALUE "\\(([a-z.]+): (not set|[0-9]+) → .*put Kafka's values in the spec"
+/* \1 is a field or an option of a topic, and \2 the value that Kafka has. */
+#define PRESENT_VALUE "[( ]([a-z.]+): (not set|[0-9]+) → "
 
-static char *step_of_present_value(const char *key, const char *loss) {
+static char *step_of_present_values(const char *key, const char *loss) {
+        MrBuf step = {};
         regmatch_t matches[6];
 
-        if (!search(loss, PRESENT_VALUE, matches))
-                return NULL;
-        _cleanup_free_ char *option = text_of(loss, matches[1]), *value = text_of(loss, matches[2]);
-        return mr_streq(value, "not set")
-                       ? mr_strf("set %s spec.config[\"%s\"]", key, option)
-                       : mr_strf("set %s spec.config[\"%s\"]=%s", key, option, value);
+        mr_buf_printf(&step, "set %s", key);
+        for (const char *at = loss; search(at, PRESENT_VALUE, matches); at += matches[0].rm_eo) {
+                _cleanup_free_ char *name = text_of(at, matches[1]),
+                                    *value = text_of(at, matches[2]);
+                mr_buf_printf(&step, strchr(name, '.') ? " spec.config[\"%s\"]" : " spec.%s", name);
+                if (!mr_streq(value, "not set"))
+                        mr_buf_printf(&step, "=%s", value);
+        }
+        return mr_buf_take(&step);
+}
+
+/* \1 is a node whose request a review holds. */
+#define HELD_REQUEST "stop ([^ ]+) \\(its data is discarded"
+
+/* The simulated user does not know the password that Kafka has. And the review of a node that is
+ * down needs a decision, also after the hold that it names. */
+static bool has_way(const char *loss) {
+        return !strstr(loss, "spec.authentication.password") && !strstr(loss, "keeps it down");
+}
+
+static char *way_to_decline(const char *text, const MrTree *approval, size_t n_taken,
+                            const Slip *slip) {
+        const char *key = mr_tree_get_string(approval, "resource"),
+                   *loss = mr_tree_get_string(approval, "loss");
+        regmatch_t matches[6];
+
+        if (strstr(loss, "put Kafka's values in the spec"))
+                return step_of_present_values(key, loss);
+        if (!mr_tree_get(slip->documents, key) && search(text, DELETE_AGAIN, matches))
+                return mr_strf("delete %s", key);
+        if (strstr(text, "annotate the resource with millrace.io/confirm-deletion=false"))
+                return mr_strf("keep %s", key);
+        if (strstr(text, "millctl withdraw NODE"))
+                return mr_strf("withdraw %s", mr_tree_get_string(approval, "subject"));
+        if (strstr(text, "'millctl withdraw' takes") && search(loss, HELD_REQUEST, matches))
+                return mr_strf("withdraw %.*s", (int) (matches[1].rm_eo - matches[1].rm_so),
+                               loss + matches[1].rm_so);
+        return search(text, EDIT, matches) && n_taken <= mr_tree_size(slip->edits)
+                       ? mr_strf("put-back %zu", mr_tree_size(slip->edits) - n_taken)
+                       : NULL;
 }
 
 char *advice_to_decline(const char *text, const MrTree *approval, const MrTree *taken,
                         const Slip *slip) {
-        const char *key = mr_tree_get_string(approval, "resource");
         _cleanup_free_ char *step =
-                step_of_present_value(key, mr_tree_get_string(approval, "loss"));
-        regmatch_t matches[6];
+                has_way(mr_tree_get_string(approval, "loss"))
+                        ? way_to_decline(text, approval, mr_tree_size(taken), slip)
+                        : NULL;
 
-        /* The simulated user does not know the password that Kafka has. */
-        if (strstr(mr_tree_get_string(approval, "loss"), "spec.authentication.password"))
-                return NULL;
-        if (step)
-                return mr_tree_get(taken, step) ? NULL : TAKE(step);
-        if (!mr_tree_get(slip->documents, key) && search(text, DELETE_AGAIN, matches))
-                step = mr_strf("delete %s", key);
-        else if (strstr(text, "annotate the resource with millrace.io/confirm-deletion=false"))
-                step = mr_strf("keep %s", key);
-        else if (strstr(text, "millctl withdraw NODE"))
-                step = mr_strf("withdraw %s", mr_tree_get_string(approval, "subject"));
-        else if (search(text, EDIT, matches) && mr_tree_size(taken) <= mr_tree_size(slip->edits))
-                step = mr_strf("put-back %zu", mr_tree_size(slip->edits) - mr_tree_size(taken));
         return step && !mr_tree_get(taken, step) ? TAKE(step) : NULL;
 }
 

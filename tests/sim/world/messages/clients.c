@@ -122,9 +122,11 @@ MrTree *sim_clients_served(const Sim *sim, const MrTree *status) {
         bool is_reached = tree_count(status, "listeners") == 0;
         MrTree *served = mr_tree_new_list();
 
-        TREE_EACH_IN (listener, status, "listeners")
-                is_reached |= can_bootstrap(kafka, cluster,
-                                            mr_tree_get_string(listener, "bootstrapServers"));
+        /* While a listener waits for a new address, its clients keep the former one. */
+        TREE_EACH_IN (listener, status, "listeners") {
+                const char *servers = mr_tree_get_string(listener, "bootstrapServers");
+                is_reached |= mr_is_empty(servers) || can_bootstrap(kafka, cluster, servers);
+        }
         PARTITION_EACH (partition, cluster) {
                 _cleanup_free_ char *name =
                         mr_strf("%s-%d", partition->topic->name, partition->index);
@@ -157,9 +159,11 @@ static bool is_behind_bootstrap(const SimKafka *kafka, const SimProcess *process
                      *service = mr_tree_get(services, "c-kafka-plain-bootstrap")
                                         ?: mr_tree_get(services, "c-kafka-bootstrap");
         const char *own = strstr(mr_tree_get_string(process->file, "listeners"), "PLAIN-");
+        /* A listener keeps the number in its name when its port changes. */
+        const int number = atoi(strchr(strstr(own, "://") + strlen("://"), ':') + 1);
 
         TREE_EACH (port, mr_tree_find(service, "spec.ports", false))
-                if (mr_tree_get_int(port, "port", 0) == atoi(own + strlen("PLAIN-")))
+                if (mr_tree_get_int(port, "port", 0) == number)
                         return is_endpoint(service, pod_of(kafka, process->name));
         return false;
 }

@@ -310,7 +310,8 @@ void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation)
 /* pods.c: the user deletes a pod, and so gives up its claims that are being deleted. */
 void sim_kubernetes_delete_pod(Sim *sim, const char *name);
 void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
-/* A neighbour begins to act on a node, or with NULL on all. sim_kafka_heal() ends that.
+/* kubernetes.c. A neighbour begins to act on a node, or with NULL on all. sim_kafka_heal() ends
+ * that.
  *
  *      sidecar   another container of the pod crashes
  *      gate      a readiness gate of the pod is not met

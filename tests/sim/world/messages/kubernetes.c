@@ -164,6 +164,23 @@ void sim_kubernetes_prune(Sim *sim) {
         }
 }
 
+/* --- neighbours */
+
+void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node) {
+        if (!sim->kafka->kubernetes)
+                return;
+        mr_tree_set_bool(mr_tree_need_map(sim->kafka->kubernetes->neighbours, node ?: ""),
+                         neighbour, true);
+        model_fault(sim->kafka, "a %s acts on %s", neighbour, node ?: "all nodes");
+}
+
+bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour) {
+        const MrTree *all = kafka->kubernetes->neighbours;
+
+        return mr_tree_get(mr_tree_get(all, ""), neighbour) ||
+               (node && mr_tree_get(mr_tree_get(all, node), neighbour));
+}
+
 /* --- steps */
 
 static MrTree *fields_of(const MrTree *map) {

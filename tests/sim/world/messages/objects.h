@@ -59,6 +59,8 @@ bool files_pass_probe(const SimKafka *kafka, const SimProcess *process);
 MrTree *quotas_list(const SimKafka *kafka, const char *node);
 char *quotas_refuse_pod(const SimKafka *kafka, const char *node, const MrTree *pod);
 char *quotas_refuse_memory(const SimKafka *kafka, const MrTree *pod, const MrTree *former);
+bool quotas_admit(SimKafka *kafka, const MrTree *set,
+                  const MrTree *pod); /* or an Event says why not */
 
 /* routers.c */
 void routers_generate_host(MrTree *route); /* as the API server does at a write */

@@ -38,21 +38,6 @@ static SimDisk *disk_of(const SimKafka *kafka, const MrTree *holder, const char 
 
 /* --- neighbours */
 
-void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node) {
-        if (!sim->kafka->kubernetes)
-                return;
-        mr_tree_set_bool(mr_tree_need_map(sim->kafka->kubernetes->neighbours, node ?: ""),
-                         neighbour, true);
-        model_fault(sim->kafka, "a %s acts on %s", neighbour, node ?: "all nodes");
-}
-
-bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour) {
-        const MrTree *all = kafka->kubernetes->neighbours;
-
-        return mr_tree_get(mr_tree_get(all, ""), neighbour) ||
-               (node && mr_tree_get(mr_tree_get(all, node), neighbour));
-}
-
 /* Returns whether the neighbours let the pod be ready. */
 static bool report_neighbours(const SimKafka *kafka, const MrTree *pod, MrTree *status) {
         const bool has_sidecar = has_neighbour(kafka, node_of(pod), "sidecar");
@@ -105,19 +90,6 @@ static void review_claim(SimKafka *kafka, MrTree *claim) {
 
 /* --- sets */
 
-static void report_refusal(SimKafka *kafka, const MrTree *set, const char *why) {
-        _cleanup_free_ char *name = mr_strf("%s.1", object_name(set));
-
-        if (mr_streq(mr_tree_get_string(mr_tree_get(objects_of(kafka, "Event"), name), "note"),
-                     why))
-                return;
-        MrTree *event = mr_json_parse("{\"metadata\": {\"namespace\": \"default\"}}");
-        mr_tree_set_string(mr_tree_get(event, "metadata"), "name", name);
-        mr_tree_set_string(mr_tree_need_map(event, "regarding"), "name", object_name(set));
-        mr_tree_set_string(event, "note", why);
-        object_changed(kafka, "Event", object_add(kafka, "Event", event), NULL);
-}
-
 static void create_pod(SimKafka *kafka, const MrTree *set) {
         MrTree *pod = mr_tree_copy(find(set, "spec.template")),
                *metadata = mr_tree_get(pod, "metadata"),
@@ -137,13 +109,10 @@ static void create_pod(SimKafka *kafka, const MrTree *set) {
         if (kafka->kubernetes->tells_zone)
                 mr_tree_set_string(mr_tree_get(metadata, "labels"), ZONE_LABEL, "a");
         server_admit(kafka, object_name(set), pod);
-
-        _cleanup_free_ char *why = quotas_refuse_memory(kafka, pod, NULL);
-        if (why) {
-                report_refusal(kafka, set, why);
-                mr_tree_free(pod);
-        } else
+        if (quotas_admit(kafka, set, pod))
                 object_changed(kafka, POD, object_add(kafka, POD, pod), NULL);
+        else
+                mr_tree_free(pod);
 }
 
 bool kubernetes_wants_pod(const SimKafka *kafka, const char *node) {
@@ -253,20 +222,6 @@ static void report_unscheduled(SimKafka *kafka, MrTree *pod, const char *message
         set_status(kafka, pod, status);
 }
 
-/* Why the scheduler places no pod with this claim, or NULL. */
-static char *refusal_of_claim(const SimKafka *kafka, const char *name) {
-        const MrTree *claim = mr_tree_get(objects_of(kafka, CLAIM), name);
-        const SimDisk *disk = disk_of(kafka, find(claim, "sim"), "disk");
-
-        if (!claim || object_is_deleted(claim))
-                return mr_strf("persistentvolumeclaim \"%s\" %s", name,
-                               claim ? "is being deleted" : "not found");
-        return disk && disk->lacks_room
-                       ? mr_strdup("0/4 nodes are available: 1 Insufficient memory, 3 node(s) "
-                                   "didn't match PersistentVolume's node affinity.")
-                       : NULL;
-}
-
 /* Gives the pod its disks, by the names of its volumes. */
 static bool schedule(SimKafka *kafka, MrTree *pod) {
         _cleanup_(mr_tree_freep) MrTree *disks = mr_tree_new_map();
@@ -280,7 +235,7 @@ static bool schedule(SimKafka *kafka, MrTree *pod) {
         TREE_EACH (volume, find(pod, "spec.volumes")) {
                 const char *name = mr_tree_string(find(volume, "persistentVolumeClaim.claimName"));
                 const MrTree *claim = name ? mr_tree_get(objects_of(kafka, CLAIM), name) : NULL;
-                _cleanup_free_ char *why = name ? refusal_of_claim(kafka, name) : NULL;
+                _cleanup_free_ char *why = name ? sizes_refuse_claim(kafka, name) : NULL;
                 if (why) {
                         report_unscheduled(kafka, pod, why);
                         return false;

@@ -92,6 +92,27 @@ char *quotas_refuse_pod(const SimKafka *kafka, const char *node, const MrTree *p
                        : quotas_refuse_memory(kafka, pod, NULL);
 }
 
+static void report_refusal(SimKafka *kafka, const MrTree *set, const char *why) {
+        _cleanup_free_ char *name = mr_strf("%s.1", object_name(set));
+
+        if (mr_streq(mr_tree_get_string(mr_tree_get(objects_of(kafka, "Event"), name), "note"),
+                     why))
+                return;
+        MrTree *event = mr_json_parse("{\"metadata\": {\"namespace\": \"default\"}}");
+        mr_tree_set_string(mr_tree_get(event, "metadata"), "name", name);
+        mr_tree_set_string(mr_tree_need_map(event, "regarding"), "name", object_name(set));
+        mr_tree_set_string(event, "note", why);
+        object_changed(kafka, "Event", object_add(kafka, "Event", event), NULL);
+}
+
+bool quotas_admit(SimKafka *kafka, const MrTree *set, const MrTree *pod) {
+        _cleanup_free_ char *why = quotas_refuse_memory(kafka, pod, NULL);
+
+        if (why)
+                report_refusal(kafka, set, why);
+        return !why;
+}
+
 static void try_pods(Sim *sim, void *data _unused_) {
         if (sim->is_ending)
                 return;

@@ -56,6 +56,19 @@ bool sizes_fit(const SimKafka *kafka, const MrTree *pod) {
                           "nodeSelectorTerms[0].matchFields");
 }
 
+char *sizes_refuse_claim(const SimKafka *kafka, const char *name) {
+        const MrTree *claim = mr_tree_get(objects_of(kafka, CLAIM), name);
+        const int64_t disk = mr_tree_int(find(claim, "sim.disk"), -1);
+
+        if (!claim || object_is_deleted(claim))
+                return mr_strf("persistentvolumeclaim \"%s\" %s", name,
+                               claim ? "is being deleted" : "not found");
+        return disk >= 0 && kafka->disks.items[disk]->lacks_room
+                       ? mr_strdup("0/4 nodes are available: 1 Insufficient memory, 3 node(s) "
+                                   "didn't match PersistentVolume's node affinity.")
+                       : NULL;
+}
+
 const MrTree *sizes_grant(const SimKafka *kafka, MrTree *pod) {
         MrTree *own = mr_tree_need_map(pod, "sim");
         const MrTree *asked = find(pod, "spec.containers[0].resources");

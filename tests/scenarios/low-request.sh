@@ -39,13 +39,14 @@ check "the restart waits, and advises a higher quota" ready_says "raise that quo
 check "no advice is to delete a pod" lacks "delete the pod" -- messages
 check "all nodes keep running under the quota" still_run "$before"
 check "a way out needs no higher quota" says "'millctl stop kafka NAME'" millctl explain RestartFreesRoom
-must "a stop and a start replace all pods under that quota" eval 'millctl stop kafka my-cluster --timeout 8m && millctl start kafka my-cluster &&
-        settled && has_restarted "$before"'
+must "the cluster stops under that quota" eval 'annotate kafka my-cluster millrace.io/stop=default/my-cluster &&
+        kubectl wait kafka/my-cluster --for=condition=Stopped --timeout=3m'
+must "its start replaces all pods" eval 'settle annotate kafka my-cluster millrace.io/stop- && has_restarted "$before"'
 check "the restart has freed the room" wait_for 60 "the quota" quota_uses 768Mi
 check "the warnings about room have ended" wait_for 60 "the status" lacks -e RestartFreesRoom -e CannotStart -- messages
 
 must "a fourth node is added under the full quota" res scale kafkanodepool dual --replicas 4
-check "the status names the quota and the way back" ready_says "if you cannot, take the change back"
+check "the plan names the quota and the way back" wait_for 30 "the plan" says "if you cannot, take the change back" millctl plan
 must "the cluster settles without that node" settle res scale kafkanodepool dual --replicas 3
 
 must "the cluster gets safe drains" eval 'annotate kafka my-cluster millrace.io/safe-drain=true && drainable True'

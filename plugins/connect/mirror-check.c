@@ -8,6 +8,7 @@
 #include "spelling.h"
 
 #define POLICY "replication.policy.class"
+#define PACKAGE "org.apache.kafka.connect.mirror."
 #define SYNCS_GROUPS "sync.group.offsets.enabled"
 #define OF_PRODUCER                                                                                \
         "acks|batch.size|buffer.memory|compression.type|delivery.timeout.ms|linger.ms|max."        \
@@ -80,6 +81,16 @@ static void check_option(MrParts *parts, const char *where, const MrPair *pair) 
                                   where, pair->key, forms[i].words);
 }
 
+/* Connect knows short names only for its plugins, and a policy is none. */
+static void check_policy(MrParts *parts, const char *where, const char *class) {
+        if (mr_matches(class, " *([A-Za-z]+|org\\.apache\\.kafka\\..*) *") &&
+            !mr_matches(class, " *" PACKAGE "(Default|Identity)ReplicationPolicy *"))
+                java_warn(parts, "InvalidOption",
+                          "%s.config: Kafka has no class %.200s; set " POLICY " to " PACKAGE
+                          "IdentityReplicationPolicy, or remove it",
+                          where, class);
+}
+
 /* Connect's producer writes the copies, and MirrorMaker's own consumer reads them. The prefix
  * "producer." reaches only the producer of offset syncs. Returns the key that works, or NULL. */
 static const char *working_key(MrArena *arena, const char *key, bool is_of_source) {
@@ -126,6 +137,7 @@ void mirror_check_connector(MrParts *parts, const char *where, const char *class
                                 parts, mr_arena_strf(mr_parts_arena(parts), "%s.config", where),
                                 config->items[i].value);
         }
+        check_policy(parts, where, mr_pairs_get(config, POLICY) ?: "");
         if (strstr(class, "MirrorSource"))
                 check_clients(parts, where, config, config);
         if (strstr(class, "MirrorCheckpoint") &&
@@ -141,11 +153,10 @@ void mirror_check_connector(MrParts *parts, const char *where, const char *class
 /* With other values, checkpoints name topics that do not exist, or look for syncs elsewhere. */
 static void check_agreement(MrParts *parts, const MrPairs *source, const MrPairs *checkpoint,
                             size_t i) {
-        static const MrPair shared[] = {
-                {POLICY, "org.apache.kafka.connect.mirror.DefaultReplicationPolicy"},
-                {"replication.policy.separator", "."},
-                {"offset-syncs.topic.location", "source"},
-                {"emit.offset-syncs.enabled", "true"}};
+        static const MrPair shared[] = {{POLICY, PACKAGE "DefaultReplicationPolicy"},
+                                        {"replication.policy.separator", "."},
+                                        {"offset-syncs.topic.location", "source"},
+                                        {"emit.offset-syncs.enabled", "true"}};
 
         for (size_t k = 0; k < MR_ELEMENTS(shared); k++)
                 if (!mr_streq(class_current(mr_pairs_get(source, shared[k].key) ?: shared[k].value),

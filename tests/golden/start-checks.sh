@@ -143,6 +143,11 @@ address fails '127.0.0.2 does not end with a port' 127.0.0.1:9092,127.0.0.2
 address fails port 127.0.0.1:90920
 address fails port http://127.0.0.1:9092/
 
+advertises() { warns "$1" "a listener with $2" < <(kafka "tls: false, configuration: {$2}"); }
+advertises - 'advertisedHostTemplate: "2001:db8::{nodeId}"'
+advertises 'k-0.example.com:9094; .* without a port' 'advertisedHostTemplate: "k-{nodeId}.example.com:9094"'
+advertises 'broker 1 at the host 0.0.0.0' 'brokers: [{broker: 1, advertisedHost: 0.0.0.0}]'
+
 # --- authorizers
 
 authorizer() { # starts|fails PATTERN CLASS OPTION...
@@ -231,6 +236,10 @@ mirror 'set consumer.auto.offset.reset' 'consumer.override.auto.offset.reset: la
 mirror 'source.config: .* set consumer.fetch.max.bytes' '' '' 'consumer.fetch.max.bytes: 9'
 mirror 'only the checkpointConnector' 'sync.group.offsets.enabled: true'
 mirror 'did you mean sync.topic.acls.enabled' 'sync.topic.acl.enable: false'
+policy() { mirror "$1" "replication.policy.class: $2" "replication.policy.class: $2"; }
+policy - org.apache.kafka.connect.mirror.IdentityReplicationPolicy
+policy 'no class' IdentityReplicationPolicy
+policy 'no class' org.apache.kafka.connect.mirror.IdentityPolicy
 mirror 'whole number' 'refresh.topics.interval.seconds: 1m'
 mirror 'differ in offset-syncs.topic.location' 'offset-syncs.topic.location: target'
 mirror 'differ in replication.policy.separator' '' 'replication.policy.separator: _'

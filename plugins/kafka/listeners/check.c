@@ -287,6 +287,23 @@ static void warn_of_same_address(const KafkaCluster *cluster, size_t i, MrParts 
         }
 }
 
+/* A template may hold colons for IPv6, so only its result shows a port. */
+static void warn_of_host(const KafkaCluster *cluster, size_t i, MrParts *parts) {
+        for (size_t k = 0; k < cluster->n_nodes; k++) {
+                const KafkaNode *node = &cluster->nodes[k];
+                const char *host = node->is_broker ? listener_host(cluster->arena,
+                                                                   listener_at(cluster, i), node)
+                                                   : "";
+                if (!has_reference(host) && mr_matches(host, "[^:]*:[0-9]+|0\\.0\\.0\\.0"))
+                        return mr_parts_warn(
+                                parts, "AdvertisedAddress",
+                                "spec.kafka.listeners[%zu].configuration: no client can reach "
+                                "broker %" PRId64 " at the host %s; write its own name or "
+                                "address, without a port",
+                                i, node->id, host);
+        }
+}
+
 static void warn_of_bootstrap(const KafkaCluster *cluster, size_t i, MrParts *parts) {
         const Listener *listener = listener_at(cluster, i);
         const ListenerBootstrap *bootstrap =
@@ -374,6 +391,7 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < n_listeners(cluster); i++) {
                 warn_of_brokers(cluster, i, parts);
                 warn_of_same_address(cluster, i, parts);
+                warn_of_host(cluster, i, parts);
                 warn_of_bootstrap(cluster, i, parts);
                 warn_of_authentication(cluster, i, parts);
                 warn_of_anonymous(cluster, i, parts);

@@ -3,6 +3,7 @@
 
 #include "appliers.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 #include "alloc.h"
@@ -19,6 +20,7 @@
 #define ARGO_SOURCES "source|sources"
 #define IN_CLUSTER "in-cluster|https://kubernetes\\.default\\.svc(\\.cluster\\.local)?(:443)?/?"
 #define TARGETS_MAX 1000
+#define GLOB_MAX 4096
 
 static bool is_of(const MrTree *document, const char *group, const char *kinds) {
         return mr_starts_with(mr_tree_get_string(document, "apiVersion") ?: "", group) &&
@@ -202,6 +204,33 @@ MrTree *applier_targets(const MrTree *applier) {
         else
                 add_argo(spec, NULL, false, targets);
         return targets;
+}
+
+/* In a glob of Argo CD, * also matches a slash, and {a,b} is either. */
+static bool matches_glob(const char *glob, const char *file) {
+        _cleanup_buf_ MrBuf pattern = {};
+        int depth = 0;
+
+        for (const char *c = glob; *c && pattern.size < GLOB_MAX; c++) {
+                depth += (*c == '{') - (*c == '}');
+                if (*c == '{')
+                        mr_buf_putc(&pattern, '@');
+                mr_buf_putc(&pattern, *c == '{'                ? '('
+                                      : *c == '}'              ? ')'
+                                      : *c == ',' && depth > 0 ? '|'
+                                                               : *c);
+        }
+        return fnmatch(mr_buf_text(&pattern), file, FNM_EXTMATCH) == 0;
+}
+
+bool applier_reads(const MrTree *applier, const MrTree *target, const char *file) {
+        const MrTree *directory = mr_tree_get(target, "directory");
+        const char *include = mr_tree_get_string(directory, "include");
+
+        return is_flux(applier) || mr_tree_get(target, "plugin") ||
+               ((!strchr(file, '/') || mr_tree_get_bool(directory, "recurse", false)) &&
+                (mr_is_empty(include) || matches_glob(include, file)) &&
+                !matches_glob(mr_tree_get_string(directory, "exclude") ?: "", file));
 }
 
 /* With force, both tools delete and create a resource whose update is refused. Argo CD prunes all

@@ -11,5 +11,7 @@ bool applier_is_source(const MrTree *document);
 /* A list with a map for each path. The map has `path`, in which * stands for a placeholder, and
  * each field that can change what is applied from there. The caller frees the list. */
 MrTree *applier_targets(const MrTree *applier);
+/* Whether the tool reads this file of a target's folder, if that has no kustomization. */
+bool applier_reads(const MrTree *applier, const MrTree *target, const char *file);
 /* The set of the settings with which the tool deletes more. The caller frees it. */
 MrTree *applier_hazards(const MrTree *applier);

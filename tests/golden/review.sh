@@ -405,6 +405,15 @@ edit "flux: also in a ConfigMap, another passes" settings.yaml 's/red/blue/' 0 -
 sed -i 's/"${SIZE}"/10Gi/' old/apps/shop/kafka.yaml
 edit "flux: with postBuild, a first placeholder passes" apps/shop/t.yaml "\$a$(topic u 'partitions: "${N}"')" 0 '^create +topic u'
 edit "flux: so does one in a ConfigMap or Secret" settings.yaml "\$a$(data ConfigMap '"${APP}-a"' b)\n$(data Secret b '"${KEY}"')" 0 '^create +ConfigMap app-a'
+sed -i 's/86400000/"${KEEP}"/' old/apps/shop/t.yaml
+edit "flux: a variable in an option gets no warning" cluster/web.yaml s/10m/1h/ 0 '^Nothing to do' 'KEEP'
+edit "flux: nor in an edited topic" apps/shop/t.yaml 's/partitions: 3/partitions: 4/' 0 '^update' 'KEEP|placeholder'
+edit "flux: without postBuild, it gets one" cluster/shop.yaml 's/postBuild.*}}}}/}}/' 0 '^warning .*KEEP'
+repository flux && mkdir old/apps/shop/more && echo 'resources: []' >old/apps/shop/more/kustomization.yaml
+again && mv new/apps/shop/{,more/}t.yaml
+verdict "flux: a move to a subfolder that does not list the file is unknown" "$(gives 1 '^unknown .*no longer applies KafkaTopic' -)"
+echo 'resources: [t.yaml]' >new/apps/shop/more/kustomization.yaml
+verdict "flux: it passes once the file is listed" "$(gives 0 - -)"
 repository argo
 field() { edit "$1" cluster/shop.yaml "$2" "$3" "${4:--}"; }
 field "argo: a project and a sync policy pass" 's/project: default/project: a, syncPolicy: {automated: {selfHeal: true}, syncOptions: [ServerSideApply=true]}/' 0
@@ -416,6 +425,20 @@ field "argo: another revision is unknown" 's/HEAD/v1/' 1 '^unknown .*targetRevis
 field "argo: another cluster is unknown" 's/in-cluster/far/' 1 '^unknown .*destination'
 field "argo: an excluded file is unknown" 's/HEAD/&, directory: {exclude: t.yaml}/' 1 '^unknown .*directory'
 field "argo: a patch is unknown" "s|HEAD|&, kustomize: {$(patch 'kind: Kafka')}|" 1 '^unknown .*patches'
+for value in 'argocd.argoproj.io/hook: PreSync' 'argocd.argoproj.io/sync-options: "Force=true,Replace=true"' 'kustomize.toolkit.fluxcd.io/force: enabled'; do
+        edit "a topic that gets $value is unknown" apps/shop/t.yaml "s|labels:|annotations: {$value}, &|" 1 '^unknown .*create it again'
+done
+edit "another sync option of a topic passes" apps/shop/t.yaml 's|labels:|annotations: {argocd.argoproj.io/sync-options: Prune=false}, &|' 0 -
+moved() { # DIRECTORY-FIELDS NEW-FILE CODE
+        repository argo && sed -i "s/HEAD/&, directory: {$1}/" old/cluster/shop.yaml && again
+        mkdir new/apps/shop/more && mv new/apps/shop/t.yaml "new/apps/shop/$2"
+        verdict "argo: with {$1}, a move to $2 gives $3" "$(gives "$3" 'Nothing to do|no longer applies KafkaTopic/default/t,' -)"
+}
+moved '' more/t.yaml 1
+moved 'recurse: true' more/t.yaml 0
+moved 'recurse: true, exclude: "{a,*-old}.yaml"' more/t-old.yaml 1
+moved 'include: "{kafka,t*}.yaml"' topic.yaml 0
+moved 'include: "{kafka,t*}.yaml"' orders.yaml 1
 set_of() { argo set "'$1'" | sed "s|Application|&Set|; s|spec: \(.*\)}\$|spec: {generators: [$2], template: {spec: \1}}}|" >old/cluster/shop.yaml; }
 set_of 'apps/{{ .app }}' '{list: {elements: [{app: shop}, {app: web}]}}'
 field "argo: a set that loses our element is unknown" 's/{app: shop}, //' 1 '^unknown .*ApplicationSet.* no longer applies'

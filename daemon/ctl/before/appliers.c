@@ -147,6 +147,11 @@ static void compare_hazards(const Sides *sides, const char *key, const MrTree *o
                                    mr_tree_key(to, i));
 }
 
+static bool lacks(const MrTree *other, const MrTree *applier, const char *set, const char *key) {
+        return mr_tree_get(mr_tree_get(applier, set), key) &&
+               !mr_tree_get(mr_tree_get(other, set), key);
+}
+
 /* What `applier` holds and `other` does not, although that one's side has it. A resource that comes
  * or goes with its file has its own lines. NULL: nothing. */
 static const char *held_only_by(const Sides *sides, const MrTree *applier, const MrTree *other,
@@ -156,7 +161,8 @@ static const char *held_only_by(const Sides *sides, const MrTree *applier, const
 
         for (size_t i = 0; i < mr_tree_size(builds); i++) {
                 const char *key = mr_tree_key(builds, i);
-                if (survey_has(its_side, key) && !mr_tree_get(mr_tree_get(other, "builds"), key) &&
+                if (survey_has(its_side, key) &&
+                    (lacks(other, applier, "builds", key) || lacks(other, applier, "reads", key)) &&
                     !mr_tree_get(sides->dropped, key))
                         mr_tree_set(keys, key, NULL);
         }
@@ -164,8 +170,7 @@ static const char *held_only_by(const Sides *sides, const MrTree *applier, const
                 before_note_edit(sides->report, keys, NULL);
                 return mr_names_text(arena, keys);
         }
-        return mr_tree_get(applier, "unread") && !other ? "what is in its path, which is not read"
-                                                        : NULL;
+        return mr_tree_get(applier, "unread") && !other ? "the files in its path (not read)" : NULL;
 }
 
 static void compare(const Sides *sides, const char *key) {

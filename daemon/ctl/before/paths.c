@@ -59,24 +59,53 @@ static void locate(const Survey *survey, const char *source, MrTree *target, MrT
                 match_end(survey, path, found);
 }
 
-static void add_folder(const MrTree *folder, MrTree *place) {
-        const MrTree *builds = mr_tree_get(folder, "builds");
+static void add_keys(const MrTree *keys, MrTree *set) {
+        for (size_t i = 0; i < mr_tree_size(keys); i++)
+                mr_tree_set(set, mr_tree_key(keys, i), NULL);
+}
 
-        for (size_t i = 0; i < mr_tree_size(builds); i++)
-                mr_tree_set(mr_tree_need_map(place, "builds"), mr_tree_key(builds, i), NULL);
+static void add_folder(const MrTree *folder, MrTree *place) {
+        add_keys(mr_tree_get(folder, "builds"), mr_tree_need_map(place, "builds"));
         if (mr_tree_get_bool(folder, "may_hold_more", false))
                 mr_tree_set_bool(place, "unread", true);
 }
 
+/* The first subfolder on the way to a file that has a kustomization, or NULL. */
+static const MrTree *kustomization_above(const Survey *survey, const char *root, const char *file) {
+        for (const char *end = file; (end = strchr(end, '/')); end++) {
+                _cleanup_free_ char *path = mr_strf("%s/%.*s", root, (int) (end - file), file);
+                if (mr_tree_get_bool(survey_folder(survey, path), "exists", false))
+                        return survey_folder(survey, path);
+        }
+        return NULL;
+}
+
+/* A chart or a plugin may read more, so `builds` keeps the other files of the folder. */
+static void add_reads(const Survey *survey, const char *root, const MrTree *target,
+                      MrTree *applier) {
+        const MrTree *folder = survey_folder(survey, root), *files = mr_tree_get(folder, "files");
+        MrTree *reads = mr_tree_need_map(applier, "reads");
+
+        if (!files)
+                add_keys(mr_tree_get(folder, "builds"), reads);
+        for (size_t i = 0; i < mr_tree_size(files); i++) {
+                const MrTree *above = kustomization_above(survey, root, mr_tree_key(files, i));
+                if (applier_reads(mr_tree_get(applier, "tree"), target, mr_tree_key(files, i)))
+                        add_keys(mr_tree_get(above, "builds") ?: mr_tree_at(files, i), reads);
+        }
+}
+
 /* Returns whether the path is here. */
-static bool add_place(const Survey *survey, const MrTree *applier, MrTree *target, MrTree *places) {
+static bool add_place(const Survey *survey, MrTree *applier, MrTree *target, MrTree *places) {
         MrTree *place = mr_tree_append(places, mr_tree_new_map());
 
         mr_tree_set(place, "target", mr_tree_share(target));
         locate(survey, mr_tree_get_string(applier, "source"), target, place);
         const MrTree *found = mr_tree_get(place, "folders");
-        for (size_t i = 0; i < mr_tree_size(found); i++)
+        for (size_t i = 0; i < mr_tree_size(found); i++) {
                 add_folder(survey_folder(survey, mr_tree_key(found, i)), place);
+                add_reads(survey, mr_tree_key(found, i), target, applier);
+        }
         return mr_tree_size(found) > 0 || mr_tree_get(place, "unread");
 }
 

@@ -16,12 +16,14 @@ typedef struct Survey {
          * real paths that it reaches, builds: key → whether its file is below the folder, unread:
          * input → whether it is remote, may_hold_more: in those, missing: the set of its own inputs
          * that do not exist, fields, applied: those that the reader applies unless is_overlay,
-         * is_component, is_used: as one, by our resources} */
+         * is_component, is_used: as one, by our resources, files: without a kustomization, path
+         * below the folder → its keys} */
         MrTree *folders;
         MrTree *names; /* real path of a folder → its key in `folders` */
         /* The key of each applier whose path may hold our resources → {tree, source, is_here: its
-         * path exists, builds, unread: it may hold some that are not read, places: list of {target,
-         * folders, builds, unread}}. The `builds` of both maps have such keys too. */
+         * path exists, builds, reads: those that it surely reads, unread: it may hold some that are
+         * not read, places: list of {target, folders, builds, unread}}. The `builds` of both maps
+         * have such keys too. */
         MrTree *appliers;
         const char *used; /* the old resources as one text, to look for variables */
 } Survey;

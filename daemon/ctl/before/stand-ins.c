@@ -16,6 +16,7 @@ typedef struct Review {
         const Documents *old, *next;
         MrTree *choices; /* as from placeholders_choose() */
         MrTree *files;
+        bool is_filled; /* as in BeforeInput */
 } Review;
 
 /* A file that is not read may also set postBuild, but then the old files show it. */
@@ -32,7 +33,7 @@ static bool has_post_build(const Documents *documents) {
 static void choose(const Review *review) {
         for (int of_data = 0; of_data <= 1; of_data++) {
                 placeholders_choose(review->args.registry, review->old, of_data, review->choices);
-                if (mr_tree_size(review->choices) > 0 || has_post_build(review->next))
+                if (mr_tree_size(review->choices) > 0 || review->is_filled)
                         placeholders_choose(review->args.registry, review->next, of_data,
                                             review->choices);
         }
@@ -126,12 +127,16 @@ static MrTree *values_of(const MrTree *choices, size_t group, size_t n) {
         return is_new ? TAKE(values) : NULL;
 }
 
-static MrTree *plan_of(OfflineArgs args, const Documents *old, const Documents *next,
+static MrTree *plan_of(const Review *review, const Documents *old, const Documents *next,
                        MrTree *warnings) {
+        OfflineArgs args = review->args;
+
         args.documents = next->items;
         args.n_documents = next->n;
-        return before_plan(&args, &(BeforeInput){old->items, old->n, old->flaws, next->flaws},
-                           warnings);
+        return before_plan(
+                &args,
+                &(BeforeInput){old->items, old->n, old->flaws, next->flaws, review->is_filled},
+                warnings);
 }
 
 static MrTree *plan_with(const Review *review, MrTree *const written[2], const MrTree *values,
@@ -141,7 +146,7 @@ static MrTree *plan_with(const Review *review, MrTree *const written[2], const M
                                       next = placeholders_fill(review->args.registry, written[1],
                                                                values);
 
-        return plan_of(review->args, &old, &next, warnings);
+        return plan_of(review, &old, &next, warnings);
 }
 
 static size_t count_losses(const MrTree *report) {
@@ -190,11 +195,11 @@ static void vary(const Review *review, MrTree *const written[2], MrTree *reports
 MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *next, MrTree *files,
                        MrTree *warnings) {
         _cleanup_(mr_tree_freep) MrTree *choices = mr_tree_new_map();
-        const Review review = {args, old, next, choices, files};
+        const Review review = {args, old, next, choices, files, has_post_build(next)};
 
         choose(&review);
         if (mr_tree_size(choices) == 0)
-                return plan_of(args, old, next, warnings);
+                return plan_of(&review, old, next, warnings);
         _cleanup_(mr_tree_freep) MrTree *from = placeholders_written(old),
                                         *to = placeholders_written(next),
                                         *values = values_of(choices, 0, 0);

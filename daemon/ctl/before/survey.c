@@ -106,6 +106,9 @@ static void follow(const Search *search, const char *path) {
                 for (size_t k = 0; strchr("/", file[strlen(path)]) && k < mr_tree_size(keys); k++)
                         mr_tree_set_bool(mr_tree_get(search->folder, "builds"),
                                          mr_tree_key(keys, k), mr_below(file, search->root));
+                if (mr_streq(path, search->root) && file[strlen(path)] == '/')
+                        mr_tree_set(mr_tree_need_map(search->folder, "files"),
+                                    file + strlen(path) + 1, mr_tree_copy(keys));
         }
 }
 

@@ -268,7 +268,16 @@ static void check_homeless(World *world, Item *item, MrTree *report) {
                            item->home.key);
 }
 
-static void compare(World *world, Item *item, MrTree *reports) {
+/* An option takes any text, so its placeholder gets no stand-in, but a warning about that text. */
+static void drop_unfilled(MrTree *warnings) {
+        for (size_t i = mr_tree_size(warnings); i-- > 0;)
+                if (mr_matches(mr_tree_get_string(mr_tree_at(warnings, i), "message") ?: "",
+                               ".*(, is \"\\$\\{[A-Za-z0-9_]+(\\}|:[-=])|a placeholder of a "
+                               "template).*"))
+                        mr_tree_remove_at(warnings, i);
+}
+
+static void compare(World *world, Item *item, bool is_filled, MrTree *reports) {
         _cleanup_(mr_tree_freep) MrTree *report = is_planned(world, item) && !item->home.why_not
                                                           ? plan_item(world, item)
                                                           : describe_item(world, item);
@@ -280,6 +289,8 @@ static void compare(World *world, Item *item, MrTree *reports) {
                            item->corrected);
                 refusals_of_warnings(item, item->faults, report);
         }
+        if (is_filled)
+                drop_unfilled(mr_tree_get(report, "warnings"));
         findings_of_annotations(world, item, report);
         findings_of_successor(world, item, report);
         findings_of_namespace(world, item, report);
@@ -327,10 +338,12 @@ MrTree *before_plan(const OfflineArgs *args, const BeforeInput *input, MrTree *w
                 settle(&world, item);
         }
         for (size_t i = 0; (item = next_item(&world, &i));) {
-                compare(&world, item, sorted);
+                compare(&world, item, input->is_filled, sorted);
                 if (item->next && item_is_edited(item))
                         offline_add_warnings(args, item->next, warnings);
         }
+        if (input->is_filled)
+                drop_unfilled(warnings);
         for (size_t i = 0; i < mr_tree_size(world.flawed); i++)
                 mr_tree_set(sorted, mr_tree_key(world.flawed, i),
                             mr_tree_copy(mr_tree_at(world.flawed, i)));

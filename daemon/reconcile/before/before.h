@@ -13,6 +13,7 @@ typedef struct BeforeInput {
         Document *const *old;
         size_t n_old;
         const MrTree *old_flaws, *flaws; /* as in io/documents.h; may be NULL */
+        bool is_filled;                  /* the files show that a tool fills their variables */
 } BeforeInput;
 
 /* `args` has the new files. Warnings about those that differ go to `warnings`, as in

@@ -361,6 +361,16 @@ static bool is_harmless(const World *world, const Item *item, const char *key, c
         return mr_matches(key, planned);
 }
 
+/* With these, Argo CD, Helm or Flux may delete a resource and create it again. */
+static bool is_replaced(const MrPairs *annotations) {
+        return mr_pairs_get(annotations, "argocd.argoproj.io/hook") ||
+               mr_pairs_get(annotations, "helm.sh/hook") ||
+               mr_matches(mr_pairs_get(annotations, "argocd.argoproj.io/sync-options") ?: "",
+                          ".*(Force|Replace)=true.*") ||
+               mr_matches(mr_pairs_get(annotations, "kustomize.toolkit.fluxcd.io/force") ?: "",
+                          "[Ee]nabled");
+}
+
 /* Most annotations steer the engine or a procedure, and neither runs here. On a new resource, only
  * one that confirms something or renews a Secret can touch what exists. */
 void findings_of_annotations(const World *world, const Item *item, MrTree *report) {
@@ -370,6 +380,10 @@ void findings_of_annotations(const World *world, const Item *item, MrTree *repor
                                      : "millrace.io/confirm-first-sync|" ANNOTATION_RENEW
                                        "|" ANNOTATION_REPLACE;
 
+        if (item->old && !item->any->kind->is_data && is_replaced(next) && !is_replaced(old))
+                before_add(report, MR_UNKNOWN, NULL,
+                           "its annotations make it a hook, or turn on Replace or Force, so your "
+                           "tool may delete it and create it again");
         for (size_t i = 0; i < old->n + next->n; i++) {
                 const char *key = i < old->n ? old->items[i].key : next->items[i - old->n].key;
                 if (mr_streq(mr_pairs_get(old, key), mr_pairs_get(next, key)) ||

@@ -67,7 +67,7 @@ expectations() ( # SET...
         while read -ra application; do
                 # shellcheck disable=SC2086
                 for words; do choose_set $words && set_gives "${application[@]}"; done | awk -v sets=$# -v name="${application[*]}" '
-                        ++count[$1] == sets { print name, $1 == "served" ? "yes" : "no"; exit }'
+                        $1 != "address" && ++count[$1] == sets { print name, $1 == "served" ? "yes" : "no"; exit }'
         done <"$applications/list"
 )
 

@@ -14,14 +14,12 @@ typedef struct Key {
         bool may_be_null;
 } Key;
 
-#define NAME_LISTS "(include|exclude|whitelist|blacklist)ObjectNames"
-
 /* The agent casts each value, and ignores other keys. */
 static const Key top_keys[] = {
         {"startDelaySeconds", MR_TREE_INT, "a number"},
-        {"lowercaseOutputName|lowercaseOutputLabelNames", MR_TREE_BOOL,
+        {"lowercaseOutputName|lowercaseOutputLabelNames|ssl", MR_TREE_BOOL,
          "true or false, without quotes"},
-        {"rules|" NAME_LISTS, MR_TREE_LIST, "a list"},
+        {"rules", MR_TREE_LIST, "a list"},
         {},
 };
 static const Key rule_keys[] = {
@@ -84,29 +82,32 @@ static const char *rule_fault(MrArena *arena, const MrTree *rule, unsigned *ret_
         return name && !mr_tree_get(rule, "pattern") ? "name needs a pattern; add one" : NULL;
 }
 
-static const char *wrong_name(MrArena *arena, const MrTree *map) {
-        for (size_t i = 0; i < mr_tree_size(map); i++) {
-                const MrTree *list = mr_tree_at(map, i);
-                for (size_t k = 0;
-                     mr_ends_with(mr_tree_key(map, i), "ObjectNames") && k < mr_tree_size(list);
-                     k++)
-                        if (mr_matches(mr_tree_key(map, i), NAME_LISTS) &&
-                            !mr_matches(mr_tree_string(mr_tree_at(list, k)) ?: "-",
-                                        "|[^:]*:(\\*|.+=.*)"))
-                                return mr_arena_strf(
-                                        arena, "%s[%zu] must be a name such as kafka.server:*",
-                                        mr_tree_key(map, i), k);
-        }
+/* The agent reads the list with the former name only if the other is missing. */
+static const char *wrong_name(MrArena *arena, const MrTree *map, const char *key,
+                              const char *former) {
+        key = mr_tree_get(map, key) ? key : former;
+        const MrTree *list = mr_tree_get(map, key);
+
+        if (list && mr_tree_type(list) != MR_TREE_LIST)
+                return mr_arena_strf(arena, "%s must be a list", key);
+        for (size_t i = 0; i < mr_tree_size(list); i++)
+                if (!mr_matches(mr_tree_string(mr_tree_at(list, i)) ?: "-", "|[^:]*:(\\*|.+=.*)"))
+                        return mr_arena_strf(arena, "%s[%zu] must be a name such as kafka.server:*",
+                                             key, i);
         return NULL;
 }
 
-const char *metrics_rules_fault(MrArena *arena, const MrTree *rules, const char **ret_scrape) {
-        const MrTree *list = mr_tree_get(rules, "rules");
-        const char *fault = wrong_type(arena, rules, top_keys) ?: wrong_name(arena, rules);
+const char *metrics_rules_fault(MrArena *arena, const MrTree *documents, const char **ret_scrape) {
+        const MrTree *rules = mr_tree_at(documents, 0), *list = mr_tree_get(rules, "rules");
+        const char *fault = wrong_type(arena, rules, top_keys);
 
         *ret_scrape = NULL;
-        if (!fault && mr_tree_get(rules, "hostPort") && mr_tree_get(rules, "jmxUrl"))
-                return "hostPort and jmxUrl exclude each other; the agent needs neither";
+        if (mr_tree_size(documents) > 1)
+                return "the agent reads only one document; remove the line ---";
+        if (mr_tree_get(rules, "hostPort") || !mr_is_empty(mr_tree_get_string(rules, "jmxUrl")))
+                return "an agent reads its own JVM; remove hostPort and jmxUrl";
+        fault = fault ?: wrong_name(arena, rules, "includeObjectNames", "whitelistObjectNames");
+        fault = fault ?: wrong_name(arena, rules, "excludeObjectNames", "blacklistObjectNames");
         for (size_t i = 0; !fault && i < mr_tree_size(list); i++) {
                 const MrTree *rule = mr_tree_at(list, i);
                 unsigned groups = 0;

@@ -77,10 +77,10 @@ int metrics_exporter_rule(const void *object, MrError *err) {
 
 /* Earlier releases accepted such rules, so they are no error. A running agent would keep its former
  * rules, but no node could start again. */
-static void replace_faulty(MrParts *parts, const MetricsRequest *request, const MrTree *rules,
+static void replace_faulty(MrParts *parts, const MetricsRequest *request, const MrTree *documents,
                            const char **text) {
         const ConfigMapKey *key = request->metrics->source->config_map;
-        const char *scrape, *fault = metrics_rules_fault(mr_parts_arena(parts), rules, &scrape);
+        const char *scrape, *fault = metrics_rules_fault(mr_parts_arena(parts), documents, &scrape);
 
         if (fault || scrape)
                 mr_parts_warn(parts, "MetricsUnavailable", "%s %s: in %s of the ConfigMap %s, %s",
@@ -91,17 +91,26 @@ static void replace_faulty(MrParts *parts, const MetricsRequest *request, const 
                 *text = ONLY_JVM;
 }
 
+/* kubectl reads a plain y or n as a boolean, and the agent as a text. */
+static bool reads_otherwise(const MrTree *booleans) {
+        for (size_t i = 0; i < mr_tree_size(booleans); i++)
+                if (mr_matches(mr_tree_get_string(mr_tree_at(booleans, i), "message"), "[YyNn] .*"))
+                        return true;
+        return false;
+}
+
 /* The agent exits the JVM if it cannot parse its rules. */
 static int check_rules(MrParts *parts, const MetricsRequest *request, const char **text,
                        MrError *err) {
         const ConfigMapKey *key = request->metrics->source->config_map;
-        _cleanup_(mr_tree_freep) MrTree *documents = NULL;
+        _cleanup_(mr_tree_freep) MrTree *documents = NULL, *booleans = mr_tree_new_list();
         _cleanup_error_ MrError local = {};
 
-        int r = mr_yaml_read(*text, strlen(*text), NULL, &documents, NULL, &local);
+        int r = mr_yaml_read(*text, strlen(*text), NULL, &documents, booleans, &local);
         const MrTree *rules = mr_tree_at(documents, 0);
         if (r >= 0 && (!rules || mr_tree_type(rules) == MR_TREE_MAP)) {
-                replace_faulty(parts, request, rules, text);
+                if (!reads_otherwise(booleans))
+                        replace_faulty(parts, request, documents, text);
                 return 0;
         }
         _cleanup_free_ char *path = mr_strf("%s.valueFrom.configMapKeyRef", request->where);

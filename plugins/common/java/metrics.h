@@ -54,6 +54,6 @@ void metrics_add_endpoint(MrParts *parts, const char *node, const char *group);
  * named, and in older releases an option can do the same. `metrics` and `list` may be NULL. */
 const char *metrics_reporters(MrArena *arena, const Metrics *metrics, const char *list);
 
-/* metrics-rules.c: why the agent ends the JVM with this map of rules, or NULL. `ret_scrape` gets
- * why each scrape would fail, or NULL. */
-const char *metrics_rules_fault(MrArena *arena, const MrTree *rules, const char **ret_scrape);
+/* metrics-rules.c: why the agent ends the JVM with a file of these documents, or NULL.
+ * `ret_scrape` gets why each scrape would fail, or NULL. */
+const char *metrics_rules_fault(MrArena *arena, const MrTree *documents, const char **ret_scrape);

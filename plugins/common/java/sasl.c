@@ -97,19 +97,37 @@ static void check_options(const Sasl *sasl, const SaslLogin *login, const MrPair
                 WARN(sasl, "%s needs both username and password; add the other", login->jaas_key);
 }
 
-/* A third party may have its own module for a mechanism. */
+static bool is_module(const char *name) {
+        for (size_t i = 0; i < MR_ELEMENTS(mechanisms); i++)
+                if (mr_streq(name, mechanisms[i].module))
+                        return true;
+        return false;
+}
+
+/* Java has its own client for PLAIN, which takes the password from either module. */
+static bool fits(const Sasl *sasl, const struct Mechanism *known, const char *module) {
+        return mr_streq(module, known->module) ||
+               (!sasl->is_broker && mr_streq(known->name, "PLAIN") &&
+                mr_streq(module, MODULES "scram.ScramLoginModule"));
+}
+
+/* A broker starts with the module of another mechanism. A third party may have its own module for a
+ * mechanism. */
 static void check_module(const Sasl *sasl, const SaslLogin *login, const struct Mechanism *known,
                          const JaasEntry *entry) {
         if (mr_streq(entry->module, "com.sun.security.auth.module.JndiLoginModule") &&
             !sasl_setting(sasl, "org.apache.kafka.disallowed.login.modules") &&
             !sasl_setting(sasl, "org.apache.kafka.allowed.login.modules"))
                 WARN(sasl, "Kafka forbids JndiLoginModule, and does not start; use another module");
-        else if (known && mr_streq(entry->module, known->module))
+        else if (known && fits(sasl, known, entry->module))
                 check_options(sasl, login, &entry->options);
         else if (known && (mr_starts_with(entry->module, "org.apache.kafka.") ||
                            !strchr(entry->module, '.')))
-                WARN(sasl, "%s has no login module for %s; write %s", login->jaas_key, known->name,
-                     known->module);
+                java_warn(sasl->parts,
+                          sasl->is_broker && is_module(entry->module) ? "RiskyOption"
+                                                                      : "InvalidOption",
+                          "%s: %s has no login module for %s; write %s", sasl->where,
+                          login->jaas_key, known->name, known->module);
 }
 
 void sasl_check_login(const Sasl *sasl, const SaslLogin *login) {

@@ -76,7 +76,8 @@ const char *syntax_check_regex(const char *text, unsigned *ret_groups) {
 /* --- JAAS, as Kafka's JaasConfig reads it */
 
 typedef struct Token {
-        char kind; /* 'w' for a word or a quoted text, NUL at the end, or else the character */
+        char kind; /* 'w' for a word or a quoted text, NUL at the end, or else its first character
+                    */
         const char *text;
 } Token;
 
@@ -110,8 +111,10 @@ static Token next_token(MrArena *arena, const char **cursor) {
                 return (Token){'w', mr_arena_strndup(arena, start + 1, (size_t) (end - start - 1))};
         }
         *cursor = end > start ? end : start + (*start != '\0');
-        return end > start ? (Token){'w', mr_arena_strndup(arena, start, (size_t) (end - start))}
-                           : (Token){*start};
+        /* Java reads a number there, which Kafka takes for no text. */
+        return end > start && !isdigit((unsigned char) *start)
+                       ? (Token){'w', mr_arena_strndup(arena, start, (size_t) (end - start))}
+                       : (Token){*start};
 }
 
 static const char *read_options(MrArena *arena, const char *at, MrPairs *options) {

@@ -22,8 +22,9 @@ static const struct {
         bool is_url;
 } needs[] = {
         {KEYCLOAK, BUILDER, NULL, "a listener of the type oauth"},
-        {KEYCLOAK, "strimzi.authorization.token.endpoint.uri", NULL, "tokenEndpointUri", true},
-        {KEYCLOAK, "strimzi.authorization.client.id", NULL, "clientId"},
+        {KEYCLOAK, "strimzi.authorization.token.endpoint.uri", "oauth.token.endpoint.uri",
+         "tokenEndpointUri", true},
+        {KEYCLOAK, "strimzi.authorization.client.id", "oauth.client.id", "clientId"},
         {OAUTH "OAuthSessionAuthorizer", "strimzi.authorizer.delegate.class.name",
          "strimzi.authorizer.grant.when.no.delegate"},
         {"org.openpolicyagent.kafka.", "opa.authorizer.url", NULL, "url", true},

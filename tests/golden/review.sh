@@ -342,6 +342,10 @@ for tool in flux argo; do
         edit "$tool: its code covers no third one" cluster/shop.yaml 's/: one/: three/' 1 - '^accepted' "${accept[@]}"
         edit "$tool: a second applier of existing resources is unknown" root.yaml "\$a$($tool more apps/shop)" 1 '^unknown .*/more begins to apply'
         edit "$tool: a patch of the applier is unknown" cluster/kustomization.yaml "\$a$(patch 'kind: "Kustomization|Application"')" 1 '^unknown .*patches'
+        for change in '$patch: delete' 'spec: {targetNamespace: null, source: null}' 'spec: {generators: [{list: {elements: [{a: b}]}}]}'; do
+                edit "$tool: so is one with $change" cluster/kustomization.yaml \
+                        "\$apatches: [{patch: '$($tool shop a | sed "s/^--- //; s/spec: .*/$change}/")'}]" 1 '^unknown .*patches'
+        done
         edit "$tool: a patch of the other applier passes" cluster/kustomization.yaml "\$a$(patch 'kind: Kustomization, name: web')" 0 -
         edit "$tool: the other application changes freely" cluster/web.yaml 's/: one/: two/' 0 '^Nothing to do'
         edit "$tool: and goes freely" cluster/kustomization.yaml 's/, web.yaml//' 0 '^Nothing to do'
@@ -387,15 +391,20 @@ field "flux: checks, dependencies and foreign labels pass" 'wait: true, timeout:
 field "flux: a patch of another kind passes" "$(patch 'kind: Deployment')" 0
 field "flux: variables that nothing uses pass" 'postBuild: {substitute: {A: b}}' 0
 for value in "$(patch 'kind: KafkaTopic')" 'namePrefix: a-' 'components: [../c]' 'force: true' 'kubeConfig: {secretRef: {name: a}}' \
-        'commonMetadata: {annotations: {strimzi.io/managed: "false"}}' 'future: 1'; do
+        'commonMetadata: {annotations: {strimzi.io/managed: "false"}}' 'future: 1' \
+        'commonMetadata: {annotations: {kustomize.toolkit.fluxcd.io/force: enabled}}'; do
         field "flux: ${value%%:*} is unknown" "$value" 1 "^unknown .*${value%%:*}"
 done
-echo '--- {apiVersion: source.toolkit.fluxcd.io/v1, kind: GitRepository, metadata: {name: git}, spec: {ref: {branch: main}}}' >>old/root.yaml
+echo '--- {apiVersion: source.toolkit.fluxcd.io/v1, kind: GitRepository, metadata: {name: git}, spec: {url: "https://a/b", ref: {branch: main}}}' >>old/root.yaml
+edit "flux: another repository is unknown" root.yaml 's|a/b|a/c|' 1 '^unknown +the field url'
+edit "flux: so are files that the source leaves out" root.yaml 's|url: |ignore: /apps/shop, &|' 1 '^unknown +the field ignore'
+edit "flux: another way to that repository passes" root.yaml 's|url: "https://a/b|interval: 1m, secretRef: {name: a}, url: "ssh://git@a/b.git|' 0 -
 edit "flux: another branch is unknown" root.yaml 's/main/next/' 1 '^unknown +the field ref'
 for name in dev prod; do mkdir old/$name && echo "{resources: [../apps/shop], namePrefix: $name-}" >old/$name/kustomization.yaml; done
 sed -i 's|apps/shop|prod|' old/cluster/shop.yaml
 edit "flux: a path to another overlay is unknown" cluster/shop.yaml 's/prod/dev/' 1 '^unknown +the path of'
 repository flux 's/10Gi/"${SIZE}"/'
+field "flux: a first variable is unknown, because it empties all other placeholders" 'postBuild: {substitute: {A: b}}' 1 '^unknown +the field postBuild'
 flux shop apps/shop 'postBuild: {substitute: {SIZE: 5Gi, SIZES: 1}}' >old/cluster/shop.yaml
 data ConfigMap settings a | sed 's/{a: a}/{SIZE: 5Gi, COLOR: red}/' >old/settings.yaml
 edit "flux: another value of a variable is unknown" cluster/shop.yaml 's/5Gi/1Gi/' 1 '^unknown +the field postBuild'
@@ -443,6 +452,8 @@ set_of() { argo set "'$1'" | sed "s|Application|&Set|; s|spec: \(.*\)}\$|spec: {
 set_of 'apps/{{ .app }}' '{list: {elements: [{app: shop}, {app: web}]}}'
 field "argo: a set that loses our element is unknown" 's/{app: shop}, //' 1 '^unknown .*ApplicationSet.* no longer applies'
 field "argo: one that loses another passes" 's/, {app: web}//' 0
+sed -i 's/generators:/syncPolicy: {applicationsSync: create-update}, &/' old/cluster/shop.yaml
+field "argo: a set that may now delete applications is unknown" 's/create-update/sync/' 1 '^unknown .*gets applicationsSync'
 set_of '{{path}}' '{git: {directories: [{path: "apps/*"}]}}'
 field "argo: a set that excludes our folder is unknown" 's|"apps/\*"}|&, {path: apps/shop, exclude: true}|' 1 '^unknown .*generators'
 field "argo: one that excludes another passes" 's|"apps/\*"}|&, {path: apps/web, exclude: true}|' 0

@@ -12,7 +12,7 @@ kafka() { # LISTENER-FIELDS [FIELDS]
         resource Kafka c "kafka: {version: 4.3.2, listeners: [{name: apps, port: 9093, type: internal, $1}], ${2:-}}"
 }
 connect() { resource KafkaConnect c "version: 4.3.2, replicas: 1, bootstrapServers: '${servers:-a:9092}', $1" 'annotations: {strimzi.io/use-connector-resources: "true"}'; }
-map_of() { jq -cn '[$ARGS.positional[] | capture("(?<key>[^=]*)=(?<value>.*)")] | from_entries' --args "$@"; } # KEY=VALUE...
+map_of() { jq -cn '[$ARGS.positional[] | capture("(?<key>[^=]*)=(?<value>.*)"; "p")] | from_entries' --args "$@"; } # KEY=VALUE...
 plan() { "$build/millctl" plan --platform kubernetes -f - "$@" 2>&1; }
 
 warns() { # PATTERN|- WHAT: of the spec on the standard input
@@ -45,6 +45,8 @@ plain fails semicolon "$module required user_a=\"secret-1\""
 plain fails 'word required' "$module user_a=\"secret-1\";"
 plain fails 'name="value"' "$module required user_a=\"secret-1\" user_b;"
 plain fails 'name="value"' "$module required user_a=a:b;"
+plain fails 'name="value"' "$module required user_a=1234;"
+plain starts "write $module" "$modules.scram.ScramLoginModule required;"
 plain fails 'follows' "$module required user_a=\"a\"; $module required;"
 plain fails "write $module" "$modules.PlainLoginModule required user_a=\"a\";"
 plain fails JndiLoginModule 'com.sun.security.auth.module.JndiLoginModule required;'
@@ -112,6 +114,7 @@ client() { # starts|fails PATTERN OPTION...
 }
 scram="sasl.jaas.config=$modules.scram.ScramLoginModule required username=\"a\""
 client starts - sasl.mechanism=SCRAM-SHA-512 "$scram password=\"secret-1\";"
+client starts - sasl.mechanism=PLAIN "$scram password=\"secret-1\";"
 client fails semicolon sasl.mechanism=SCRAM-SHA-512 "$scram password=\"secret-1\""
 client starts 'username and password' sasl.mechanism=SCRAM-SHA-512 "$scram;"
 client fails 'set sasl.jaas.config' sasl.mechanism=PLAIN
@@ -162,6 +165,7 @@ authorizer starts - org.apache.kafka.metadata.authorizer.StandardAuthorizer
 authorizer fails 'no class' kafka.security.auth.SimpleAclAuthorizer
 authorizer fails 'no class' StandardAuthorizer
 authorizer starts - "${keycloak[@]}"
+authorizer starts - "${keycloak[@]:0:2}" "oauth.token.endpoint.uri=$server/t" oauth.client.id=k
 authorizer fails principal.builder.class "${keycloak[0]}" "${keycloak[@]:2}"
 authorizer fails token.endpoint.uri "${keycloak[@]:0:2}" "${keycloak[3]}"
 authorizer fails client.id "${keycloak[@]:0:3}"
@@ -211,7 +215,12 @@ rules fails 'must be a map' '{rules: [a]}'
 rules fails 'without quotes' '{lowercaseOutputName: "true"}'
 rules fails 'a number' '{startDelaySeconds: 5s}'
 rules fails 'includeObjectNames\[0\]' '{includeObjectNames: ["kafka.server.*"]}'
-rules fails jmxUrl '{hostPort: "a:1", jmxUrl: b}'
+rules fails hostPort '{hostPort: "127.0.0.1:9999"}'
+rules fails jmxUrl '{jmxUrl: b}'
+rules starts - '{jmxUrl: "", includeObjectNames: ["a:*"], whitelistObjectNames: }'
+rules starts - '{rules: [{pattern: a, name: n, labels: {a: y}}]}'
+rules fails 'without quotes' '{ssl: "false"}'
+rules fails 'one document' $'{}\n---\n{}'
 for pattern in 'a(b' '[a' '*' 'a{b}' 'a\\y'; do rules fails 'not a regular expression' "{rules: [{pattern: \"$pattern\"}]}"; done
 rules starts 'uses \$2' '{rules: [{pattern: "(a)", name: b_$2}]}'
 verdict "a node gets no rules that end its JVM" "$(with_rules '{rules: [ruin]}' kafka 'tls: false' "$exporter" | plan -o manifests | grep -e '\[ruin\]' -e ^error)"
@@ -244,6 +253,22 @@ mirror 'whole number' 'refresh.topics.interval.seconds: 1m'
 mirror 'differ in offset-syncs.topic.location' 'offset-syncs.topic.location: target'
 mirror 'differ in replication.policy.separator' '' 'replication.policy.separator: _'
 mirror 'false emit.checkpoints.enabled' '' 'emit.checkpoints.enabled: false'
+connector() { # starts|fails PATTERN Source|Checkpoint OPTION...
+        local class=org.apache.kafka.connect.mirror.Mirror$3Connector
+        warns "$2" "connector ${*:3}" < <(connect '' && resource KafkaConnector m "class: $class, config: $(map_of "${@:4}")")
+        for_real connector "$1" "connector.class=$class" "${@:4}"
+}
+connector starts - Source replication.factor=-1 emit.offset-syncs.enabled=false sync.topic.acls.enabled=False
+connector starts - Checkpoint offset-syncs.topic.location=target emit.checkpoints.interval.seconds=-1
+connector fails 'whole number' Source refresh.topics.interval.seconds=1m
+connector fails 'true or false' Checkpoint sync.group.offsets.enabled=yes
+connector fails 'source or target' Source offset-syncs.topic.location=Target
+connector fails 'false emit.checkpoints.enabled' Checkpoint emit.checkpoints.enabled=false
+connector fails 'false emit.offset-syncs.enabled' Checkpoint emit.offset-syncs.enabled=false
+connector fails 'false emit.offset-syncs.enabled' Source emit.offset-syncs.enabled=false offset-syncs.topic.replication.factor=1
+warns - "a pattern for groups that no connector reads" < <(resource KafkaMirrorMaker2 m "version: 4.3.2, replicas: 1,
+        target: {alias: b, bootstrapServers: 'b:9092', groupId: m, configStorageTopic: a, offsetStorageTopic: b, statusStorageTopic: c},
+        mirrors: [{source: {alias: a, bootstrapServers: 'a:9092'}, sourceConnector: {}, groupsPattern: '*'}]")
 mirror 'a \( has no \)' '' '' '' 'topicsPattern: "(a|b"'
 warns 'set producer.override.batch.size' "a mirror as a KafkaConnector" < <(connect '' &&
         resource KafkaConnector m 'class: org.apache.kafka.connect.mirror.MirrorSourceConnector, config: {producer.batch.size: 9}')

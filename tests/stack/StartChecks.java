@@ -1,5 +1,5 @@
 // StartChecks FILE...: prints "FILE starts" or "FILE fails WHY" for each. The name's ending says what reads the file: a broker's
-// listener, a client, an authorizer, or Prometheus' agent. An authorization server is imitated on 127.0.0.1:8080.
+// listener, a client, an authorizer, a connector, or Prometheus' agent. An authorization server is imitated on 127.0.0.1:8080.
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.network.ChannelBuilders;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 public class StartChecks {
@@ -32,6 +34,12 @@ public class StartChecks {
         return options;
     }
 
+    static Object field(Object object, String name) throws Exception {
+        java.lang.reflect.Field field = object.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(object);
+    }
+
     static void start(Path file) throws Exception {
         switch (file.toString().replaceAll(".*\\.", "")) {
         case "listener" -> ChannelBuilders.serverChannelBuilder(new ListenerName("APPS"), false, SecurityProtocol.SASL_PLAINTEXT,
@@ -46,7 +54,19 @@ public class StartChecks {
             Map<String, Object> options = broker(read(file, ""));
             Utils.newInstance((String) options.get("authorizer.class.name"), Authorizer.class).configure(options);
         }
-        default -> new io.prometheus.jmx.JmxCollector(file.toFile());
+        case "connector" -> {
+            Map<String, String> options = new HashMap<>(Map.of("name", "m", "source.cluster.alias", "a"));
+            read(file, "").forEach((key, value) -> options.put(key, (String) value));
+            for (ConfigValue value : Utils.newInstance(options.get("connector.class"), Connector.class).validate(options).configValues())
+                if (!value.errorMessages().isEmpty())
+                    throw new IllegalArgumentException(value.errorMessages().toString());
+        }
+        default -> {
+            // As an agent, the collector would exit this JVM for an address.
+            Object config = field(new io.prometheus.jmx.JmxCollector(file.toFile()), "config");
+            if (!field(config, "jmxUrl").equals(""))
+                throw new IllegalArgumentException("an agent takes no address");
+        }
         }
     }
 

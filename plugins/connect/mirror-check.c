@@ -125,6 +125,27 @@ static void check_clients(MrParts *parts, const char *where, const MrPairs *conf
         }
 }
 
+static void check_switches(MrParts *parts, const char *where, const char *class,
+                           const MrPairs *config) {
+        const bool is_checkpoint = strstr(class, "MirrorCheckpoint");
+        bool needs_syncs = is_checkpoint;
+
+        for (size_t i = 0; strstr(class, "MirrorSource") && i < config->n; i++)
+                needs_syncs |= mr_matches(config->items[i].key, "offset-syncs(-|\\.topic\\.).*");
+        for (size_t i = 0; i < config->n; i++) {
+                const MrPair *pair = &config->items[i];
+                if (mr_streq(pair->value, "false") &&
+                    ((is_checkpoint && mr_streq(pair->key, "emit.checkpoints.enabled")) ||
+                     (needs_syncs && mr_streq(pair->key, "emit.offset-syncs.enabled"))))
+                        java_warn(parts, "InvalidOption",
+                                  "%s.config: Connect refuses this connector with a false %s; "
+                                  "remove that option, or %s",
+                                  where, pair->key,
+                                  is_checkpoint ? "the connector"
+                                                : "those that begin with offset-syncs");
+        }
+}
+
 void mirror_check_connector(MrParts *parts, const char *where, const char *class,
                             const MrPairs *config) {
         if (!mr_matches(class ?: "", "(org\\.apache\\.kafka\\..*\\.)?Mirror(Source|Checkpoint|"
@@ -140,12 +161,7 @@ void mirror_check_connector(MrParts *parts, const char *where, const char *class
         check_policy(parts, where, mr_pairs_get(config, POLICY) ?: "");
         if (strstr(class, "MirrorSource"))
                 check_clients(parts, where, config, config);
-        if (strstr(class, "MirrorCheckpoint") &&
-            mr_streq(mr_pairs_get(config, "emit.checkpoints.enabled"), "false"))
-                java_warn(parts, "InvalidOption",
-                          "%s.config: Connect refuses this connector with a false "
-                          "emit.checkpoints.enabled; remove one of them",
-                          where);
+        check_switches(parts, where, class, config);
 }
 
 /* --- one mirror */
@@ -176,17 +192,20 @@ static void check_patterns(MrParts *parts, const MrTree *mirror, size_t i) {
                            *text = mr_tree_string(mr_tree_at(mirror, k));
                 if (!text || !mr_ends_with(field, "Pattern") || syntax_has_reference(text))
                         continue;
+                const char *problem = syntax_check_regex(text, NULL);
+                const bool is_read = !mr_starts_with(field, "groups") ||
+                                     mr_tree_get(mirror, "checkpointConnector");
+                const char *reason = problem && is_read ? "InvalidOption" : "RiskyOption";
                 if (mr_matches(text, "^([^[\\]*[-_,|(])? *\\*.*"))
-                        java_warn(parts,
-                                  syntax_check_regex(text, NULL) ? "InvalidOption" : "RiskyOption",
+                        java_warn(parts, reason,
                                   "spec.mirrors[%zu].%s: this is a regular expression, where * "
                                   "only repeats the character before it; write .* for any text",
                                   i, field);
-                else if (syntax_check_regex(text, NULL))
-                        java_warn(parts, "InvalidOption",
+                else if (problem)
+                        java_warn(parts, reason,
                                   "spec.mirrors[%zu].%s: this is not a regular expression, because "
                                   "%s; correct it",
-                                  i, field, syntax_check_regex(text, NULL));
+                                  i, field, problem);
         }
 }
 

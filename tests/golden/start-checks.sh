@@ -266,9 +266,10 @@ connector fails 'source or target' Source offset-syncs.topic.location=Target
 connector fails 'false emit.checkpoints.enabled' Checkpoint emit.checkpoints.enabled=false
 connector fails 'false emit.offset-syncs.enabled' Checkpoint emit.offset-syncs.enabled=false
 connector fails 'false emit.offset-syncs.enabled' Source emit.offset-syncs.enabled=false offset-syncs.topic.replication.factor=1
-warns - "a pattern for groups that no connector reads" < <(resource KafkaMirrorMaker2 m "version: 4.3.2, replicas: 1,
+verdict "a pattern for groups that no connector reads fails no review" "$(resource KafkaMirrorMaker2 m "version: 4.3.2, replicas: 1,
         target: {alias: b, bootstrapServers: 'b:9092', groupId: m, configStorageTopic: a, offsetStorageTopic: b, statusStorageTopic: c},
-        mirrors: [{source: {alias: a, bootstrapServers: 'a:9092'}, sourceConnector: {}, groupsPattern: '*'}]")
+        mirrors: [{source: {alias: a, bootstrapServers: 'a:9092'}, sourceConnector: {}, groupsPattern: '*'}]" |
+        plan --before /dev/null | errors_of grep '^warning .*groupsPattern')"
 mirror 'a \( has no \)' '' '' '' 'topicsPattern: "(a|b"'
 warns 'set producer.override.batch.size' "a mirror as a KafkaConnector" < <(connect '' &&
         resource KafkaConnector m 'class: org.apache.kafka.connect.mirror.MirrorSourceConnector, config: {producer.batch.size: 9}')

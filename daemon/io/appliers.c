@@ -15,6 +15,9 @@
         "buildMetadata|decryption|deletionPolicy|dependsOn|force|healthCheckExprs|healthChecks|"   \
         "ignore|ignoreMissingComponents|images|interval|prune|retryInterval|serviceAccountName|"   \
         "suspend|timeout|wait"
+#define SOURCE_HARMLESS                                                                            \
+        "(certS|proxyS|s)ecretRef|insecure|interval|provider|serviceAccountName|suspend|timeout|"  \
+        "verify"
 #define ARGO_HARMLESS                                                                              \
         "ignoreDifferences|ignoreDuplicateResources|info|project|revisionHistoryLimit|syncPolicy"
 #define ARGO_SOURCES "source|sources"
@@ -99,10 +102,9 @@ static void add_flux(const MrTree *applier, MrTree *targets) {
                 mr_tree_remove(source, "namespace");
 }
 
-/* One repository has several addresses, and the cluster of Argo CD itself has two names. */
-static void drop_spellings(MrTree *target) {
-        const char *url = mr_tree_get_string(target, "repoURL") ?: "";
-        MrTree *destination = mr_tree_get(target, "destination");
+/* One repository has several addresses. */
+static void simplify_url(MrTree *fields, const char *key) {
+        const char *url = mr_tree_get_string(fields, key) ?: "";
         _cleanup_free_ char *plain = mr_strdup(strchr(url, '@')     ? strchr(url, '@') + 1
                                                : strstr(url, "://") ? strstr(url, "://") + 3
                                                                     : url);
@@ -111,7 +113,22 @@ static void drop_spellings(MrTree *target) {
                 *colon = '/';
         while (mr_ends_with(plain, "/") || mr_ends_with(plain, ".git"))
                 plain[strlen(plain) - (mr_ends_with(plain, "/") ? 1 : strlen(".git"))] = '\0';
-        mr_tree_set_string(target, "repoURL", plain);
+        mr_tree_set_string(fields, key, plain);
+}
+
+MrTree *applier_source_fields(const MrTree *source) {
+        MrTree *fields = mr_tree_new_map();
+
+        copy_fields(mr_tree_get(source, "spec"), SOURCE_HARMLESS, fields);
+        simplify_url(fields, "url");
+        return fields;
+}
+
+/* The cluster of Argo CD itself has two names. */
+static void drop_spellings(MrTree *target) {
+        MrTree *destination = mr_tree_get(target, "destination");
+
+        simplify_url(target, "repoURL");
         if (mr_streq(mr_tree_get_string(target, "targetRevision"), "HEAD"))
                 mr_tree_remove(target, "targetRevision");
         for (size_t i = mr_tree_size(destination); i-- > 0;)
@@ -234,14 +251,19 @@ bool applier_reads(const MrTree *applier, const MrTree *target, const char *file
 }
 
 /* With force, both tools delete and create a resource whose update is refused. Argo CD prunes all
- * that it has ever applied and Git now lacks. */
+ * that it has ever applied and Git now lacks, and a set does so with its Applications. */
 MrTree *applier_hazards(const MrTree *applier) {
         const MrTree *spec = mr_tree_find(applier, "spec.template.spec", false)
                                      ?: mr_tree_get(applier, "spec"),
                      *automated = mr_tree_find(spec, "syncPolicy.automated", false),
                      *options = mr_tree_find(spec, "syncPolicy.syncOptions", false);
+        const char *policy =
+                mr_tree_string(mr_tree_find(applier, "spec.syncPolicy.applicationsSync", false));
         MrTree *set = mr_tree_new_map();
 
+        if (mr_tree_find(applier, "spec.generators", false) &&
+            mr_matches(policy ?: "sync", "sync|create-delete"))
+                mr_tree_set(set, "applicationsSync", NULL);
         if (mr_tree_get_bool(spec, "force", false))
                 mr_tree_set(set, "force", NULL);
         if (mr_tree_get_bool(automated, "prune", false) &&

@@ -8,6 +8,8 @@
 bool applier_is(const MrTree *document);
 /* Whether the `sourceRef` of an applier can name this document. */
 bool applier_is_source(const MrTree *document);
+/* The fields that decide which files such a source has. The caller frees the map. */
+MrTree *applier_source_fields(const MrTree *source);
 /* A list with a map for each path. The map has `path`, in which * stands for a placeholder, and
  * each field that can change what is applied from there. The caller frees the list. */
 MrTree *applier_targets(const MrTree *applier);

@@ -53,17 +53,20 @@ MrTree *appliers_of(const Documents *documents, const Documents *other) {
         return all;
 }
 
-/* Another branch or tag has other files. */
-static void add_revision(const Survey *survey, const MrTree *source, MrTree *fields) {
+/* Another repository, branch or filter has other files. */
+static void add_source(const Survey *survey, const MrTree *source, MrTree *fields) {
         const MrTree *all = survey->documents->appliers;
 
         for (size_t i = 0; source && i < mr_tree_size(all); i++) {
                 const MrTree *tree = mr_tree_get(mr_tree_at(all, i), "tree");
-                if (mr_tree_equal(mr_tree_get(tree, "kind"), mr_tree_get(source, "kind")) &&
-                    mr_tree_equal(mr_tree_find(tree, "metadata.name", false),
-                                  mr_tree_get(source, "name")))
-                        mr_tree_append(mr_tree_need_list(fields, "ref"),
-                                       mr_tree_copy(mr_tree_find(tree, "spec.ref", false)));
+                if (!mr_tree_equal(mr_tree_get(tree, "kind"), mr_tree_get(source, "kind")) ||
+                    !mr_tree_equal(mr_tree_find(tree, "metadata.name", false),
+                                   mr_tree_get(source, "name")))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *own = applier_source_fields(tree);
+                for (size_t k = 0; k < mr_tree_size(own); k++)
+                        mr_tree_append(mr_tree_need_list(fields, mr_tree_key(own, k)),
+                                       mr_tree_copy(mr_tree_at(own, k)));
         }
 }
 
@@ -103,7 +106,7 @@ static MrTree *describe(const Survey *survey, const MrTree *applier) {
                                 survey_add_field(survey, mr_tree_key(folders, 0),
                                                  mr_tree_key(target, k), mr_tree_at(target, k),
                                                  fields);
-                add_revision(survey, mr_tree_get(target, "sourceRef"), fields);
+                add_source(survey, mr_tree_get(target, "sourceRef"), fields);
         }
         return all;
 }

@@ -14,6 +14,7 @@
         "apiVersion|kind|metadata|resources|bases|images|sortOptions|generatorOptions|"            \
         "(configMap|secret)Generator"
 #define REMOTE ".*(:|//|\\?).*|github\\.com/.*"
+#define STEERING "(strimzi|millrace)\\.io|fluxcd\\.io/force|argoproj\\.io/hook|(Force|Replace)=true"
 #define APPLIED "namespace|labels|commonLabels"
 
 /* The search from one folder. */
@@ -130,9 +131,23 @@ static bool is_foreign(const Survey *survey, const MrTree *tree) {
         return true;
 }
 
+/* Whether a patch deletes or replaces something. */
+static bool removes(const MrTree *patch) {
+        for (size_t i = 0; i < mr_tree_size(patch); i++)
+                if (mr_streq(mr_tree_key(patch, i), "$patch") ||
+                    mr_tree_type(mr_tree_at(patch, i)) == MR_TREE_NULL ||
+                    removes(mr_tree_at(patch, i)))
+                        return true;
+        return false;
+}
+
 /* A patch of an applier counts with the fields that would count in the applier itself. */
 static void add_document(const Survey *survey, const MrTree *document, MrTree *list) {
-        if (!applier_is(document))
+        static const char *const without_path[] = {
+                "spec.destination", "spec.generators", "spec.template.metadata.name",
+                "spec.template.spec.destination", "spec.templatePatch"};
+
+        if (!applier_is(document) || removes(document))
                 return (void) mr_tree_append(list, mr_tree_copy(document));
         _cleanup_(mr_tree_freep) MrTree *targets = applier_targets(document),
                                         *fields = applier_hazards(document);
@@ -143,9 +158,9 @@ static void add_document(const Survey *survey, const MrTree *document, MrTree *l
                                 survey_add_field(survey, NULL, mr_tree_key(target, k),
                                                  mr_tree_at(target, k), fields);
         }
-        if (mr_tree_size(targets) == 0)
-                survey_add_field(survey, NULL, "destination",
-                                 mr_tree_find(document, "spec.destination", false), fields);
+        for (size_t i = 0; mr_tree_size(targets) == 0 && i < MR_ELEMENTS(without_path); i++)
+                survey_add_field(survey, NULL, without_path[i],
+                                 mr_tree_find(document, without_path[i], false), fields);
         if (mr_tree_size(fields) > 0)
                 mr_tree_append(list, TAKE(fields));
 }
@@ -183,14 +198,14 @@ static void flatten(const Survey *survey, const char *root, const MrTree *tree, 
                         add_document(survey, mr_tree_at(documents, i), list);
 }
 
-/* Only our own labels and annotations steer a resource. */
+/* Our own labels and annotations steer a resource. Some of the tools' make them recreate it. */
 static bool is_foreign_metadata(const char *key, const MrTree *value) {
         _cleanup_buf_ MrBuf text = {};
 
         if (!mr_matches(key, "labels|commonLabels|commonAnnotations|commonMetadata"))
                 return false;
         mr_json_write(value, 0, &text);
-        return !strstr(text.data, "strimzi.io") && !strstr(text.data, "millrace.io");
+        return !mr_matches(text.data, ".*(" STEERING ").*");
 }
 
 void survey_add_field(const Survey *survey, const char *root, const char *key, const MrTree *value,

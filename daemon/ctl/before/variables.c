@@ -38,6 +38,9 @@ MrTree *variables_used(const MrTree *post_build, const char *text) {
         if (!strstr(text, "${"))
                 return NULL;
         MrTree *copy = mr_tree_copy(post_build), *values = mr_tree_get(copy, "substitute");
+        /* With any variable, Flux also replaces the placeholders that have no value. */
+        if (mr_tree_size(values) + mr_tree_size(mr_tree_get(copy, "substituteFrom")) > 0)
+                mr_tree_set_bool(copy, "is_on", true);
         for (size_t i = mr_tree_size(values); i-- > 0;)
                 if (!is_used(text, mr_tree_key(values, i) ?: ""))
                         mr_tree_remove_at(values, i);

@@ -50,7 +50,7 @@ static void an_approval_revokes_a_removed_team_and_leaves_its_topics(void **stat
 }
 
 static void a_team_that_returns_has_lost_nothing(void **state) {
-        static const char *const rules[] = {NULL, "shop: [", ONLY_PAY, "", "{shpo: {}}"};
+        static const char *const rules[] = {NULL, "shop: [", (ONLY_PAY), "", "{shpo: {}}"};
         Sim *sim = *state;
         _cleanup_(mr_tree_freep) MrTree *before = settle_teams(sim);
 

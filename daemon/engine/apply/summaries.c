@@ -78,9 +78,7 @@ static void want(Summaries *summaries, const MrResource *cluster, const MrTree *
                         free(summary->text);
                         summary->text = mr_strdup(text);
                         summary->due = deadline_in(0);
-                } else if (!summary->due.usec && !summary->is_busy &&
-                           !mr_tree_get(lists[1], summary->ns))
-                        summary_free(summary);
+                }
         }
         for (size_t k = 0; k < MR_ELEMENTS(lists); k++)
                 for (size_t i = 0; i < mr_tree_size(lists[k]); i++) {
@@ -89,6 +87,10 @@ static void want(Summaries *summaries, const MrResource *cluster, const MrTree *
                                 summary_add(summaries, ns, key, mr_tree_get_string(texts, ns));
                         mr_tree_set(known, ns, NULL);
                 }
+        LIST_EACH (Summary, summary, &summaries->all)
+                if (mr_streq(summary->key, key) && !summary->due.usec && !summary->is_busy &&
+                    !mr_tree_get(lists[1], summary->ns))
+                        summary_free(summary);
 }
 
 void summaries_follow(Summaries *summaries, const Tracked *cluster, const Desire *desire) {

@@ -17,6 +17,7 @@
 #include "model/annotations.h"
 #include "ports.h"
 #include "racks.h"
+#include "rhel-baremetal/fleet/batch.h"
 #include "sdk/str.h"
 #include "serial.h"
 #include "sim.h"

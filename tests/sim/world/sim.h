@@ -295,9 +295,6 @@ uint64_t sim_knowledge_usec(const Sim *sim);
 /* machine.c, wire.c */
 void sim_machines_free(Sim *sim);
 void sim_wire_signal(Sim *sim, SimMachine *machine);
-/* batch.c, observation.c: the platform's own translations. */
-MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);
-int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;
 
 /* What tests do to the store and the engine. They call these and nothing of the core itself,
  * because the linker takes each symbol where it finds it first: the parts of this folder that

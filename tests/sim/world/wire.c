@@ -8,6 +8,7 @@
 #include "hung.h"
 #include "large.h"
 #include "machines.h"
+#include "rhel-baremetal/fleet/batch.h"
 
 #include "fleet.h"
 #include "host/common/batch.h"

@@ -136,6 +136,49 @@ static void a_password_that_was_set_later_is_not_the_teams_own(void **state) {
         assert_password("shop.a", published(sim, "shop.a"));
 }
 
+static void a_certificate_follows_the_owners_password_of_that_name(void **state) {
+        Sim *sim = *state;
+
+        set_rules(sim, BOTH);
+        write_resource(sim, "KafkaUser/default/legacy", DECLINED, SCRAM OWN_TOPICS);
+        pass_time(sim);
+        apply(sim, U("legacy"), TLS OWN_TOPICS);
+        assert_refused(U("legacy"), "to hand the user over");
+        remove_resource(sim, "KafkaUser/default/legacy");
+        pass_time(sim);
+        assert_accepted(U("legacy"));
+}
+
+static void a_user_goes_on_when_its_namesake_loses_an_excess_right(void **state) {
+        Sim *sim = *state;
+
+        set_rules(sim, BOTH);
+        write_resource(sim, "KafkaUser/default/legacy", DECLINED, SCRAM READS("secrets"));
+        pass_time(sim);
+        remove_resource(sim, "KafkaUser/default/legacy");
+        apply(sim, U("legacy"), TLS OWN_TOPICS);
+        assert_refused(U("legacy"), "in Kafka allow Read");
+        approve(sim, "TeamRule");
+        pass_time(sim);
+        assert_accepted(U("legacy"));
+}
+
+static void a_renamed_team_learns_which_resource_is_in_its_way(void **state) {
+        Sim *sim = *state;
+
+        set_rules(sim, BOTH);
+        put_secret(sim, "shop", "by-hand");
+        put_secret(sim, "store", "by-hand");
+        apply(sim, U("shop.a"), FROM("s"));
+        set_rules(sim, "{store: {prefixes: [shop.]}}");
+        apply(sim, "KafkaUser/store/shop.a", FROM("s"));
+        assert_refused("KafkaUser/store/shop.a", "to delete that KafkaUser");
+        remove_resource(sim, U("shop.a"));
+        pass_time(sim);
+        assert_accepted("KafkaUser/store/shop.a");
+        assert_password("shop.a", "by-hand");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(an_existing_password_stays_until_the_team_names_one),
@@ -145,6 +188,9 @@ int main(void) {
                 TENANT_TEST(a_user_that_waits_for_a_roll_takes_no_password_over),
                 TENANT_TEST(a_team_changes_its_own_password_unasked),
                 TENANT_TEST(a_password_that_was_set_later_is_not_the_teams_own),
+                TENANT_TEST(a_certificate_follows_the_owners_password_of_that_name),
+                TENANT_TEST(a_user_goes_on_when_its_namesake_loses_an_excess_right),
+                TENANT_TEST(a_renamed_team_learns_which_resource_is_in_its_way),
         };
 
         return cmocka_run_group_tests_name("team-arrives", tests, NULL, NULL);

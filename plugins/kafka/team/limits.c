@@ -224,9 +224,13 @@ void team_refuse(MrDesired *out, const char *why) {
         desired_lacks(out, MR_REASON_TEAM_RULE, why);
 }
 
+void team_ask_again(MrDesired *out) {
+        out->recheck_sec = RECHECK_SEC;
+}
+
 void team_refuse_for_now(MrDesired *out, const char *why) {
         team_refuse(out, why);
-        out->recheck_sec = RECHECK_SEC;
+        team_ask_again(out);
 }
 
 bool team_awaits_listing(const MrFacts *facts, const char *kind, MrDesired *out) {
@@ -235,6 +239,6 @@ bool team_awaits_listing(const MrFacts *facts, const char *kind, MrDesired *out)
         if (!listing || listing->is_complete(listing->source, kind))
                 return false;
         desired_lacks(out, NULL, "the team's usage has not been read from the cluster yet");
-        out->recheck_sec = RECHECK_SEC;
+        team_ask_again(out);
         return true;
 }

@@ -106,7 +106,9 @@ double team_exceeded_quota(const MrResource *kafka, const Team *team, size_t i, 
 int64_t team_retention_ms(const MrPairs *brokers, const char *policy, const char *retention,
                           MrArena *arena);
 void team_refuse(MrDesired *out, const char *why);
-/* Refuses, and asks again when the team's usage changes. */
+/* A refused resource gets another pass when the team's usage changes, or after two minutes. */
+void team_ask_again(MrDesired *out);
+/* Refuses, and asks again. */
 void team_refuse_for_now(MrDesired *out, const char *why);
 /* Whether the pass must wait until all entities of the kind are known. It then says so. */
 bool team_awaits_listing(const MrFacts *facts, const char *kind, MrDesired *out);

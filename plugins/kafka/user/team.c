@@ -11,6 +11,7 @@
 
 /* A key of status.manages: the name that the clients CA has signed. */
 #define CERTIFICATE_KEY "certificate"
+#define ADVICE "; use another name, or ask the owner of the Kafka"
 
 const UserEntity user_entities[_OF_MAX] = {
         [OF_PASSWORD] = {PASSWORD_ENTITY, "scram", ""},
@@ -117,38 +118,47 @@ static MrListed listed_twin(const User *user, size_t i) {
                                                  : bare);
 }
 
-/* Why the name is not the team's alone, or NULL. */
+/* Another namespace that manages something of the user's name, or NULL. */
+static const char *other_namespace(const User *user) {
+        for (size_t i = 0; i < 2 * _OF_MAX; i++) {
+                const char *ns =
+                        (i % 2 ? listed_twin(user, i / 2) : listed(user, i / 2, user->name)).ns;
+                if (ns && !mr_streq(ns, user->policy.team->ns))
+                        return ns;
+        }
+        return NULL;
+}
+
+/* Why the name is not the team's alone, and what to do; or NULL. */
 static const char *why_foreign(const User *user) {
         const Team *team = user->policy.team;
+        const MrResource *kafka = user->policy.kafka;
 
         if (team->frozen)
                 return team->frozen;
         if (!team_has_user(team, user->name))
-                return mr_arena_strf(user->arena, "the user is named %s, but %s", user->name,
+                return mr_arena_strf(user->arena, "the user is named %s, but %s" ADVICE, user->name,
                                      team_names_text(team, "users", &team->users, user->arena));
-        if (team_is_super_user(user->policy.kafka, &user->brokers, user->name))
-                return mr_arena_strf(user->arena, "%s is a super user, and no team may be one",
+        if (team_is_super_user(kafka, &user->brokers, user->name))
+                return mr_arena_strf(user->arena,
+                                     "%s is a super user, and no team may be one" ADVICE,
                                      user->name);
-        for (size_t i = 0; i < 2 * _OF_MAX; i++) {
-                const char *ns =
-                        (i % 2 ? listed_twin(user, i / 2) : listed(user, i / 2, user->name)).ns;
-                if (ns && !mr_streq(ns, team->ns))
-                        return mr_arena_strf(user->arena,
-                                             "the namespace %s manages the user %s, and each name "
-                                             "belongs to one namespace",
-                                             ns, team_bare_name(user->name));
-        }
-        return NULL;
+        const char *ns = other_namespace(user);
+        if (!ns)
+                return NULL;
+        return mr_arena_strf(user->arena,
+                             "the namespace %s manages the user %s, and each name belongs to one "
+                             "namespace" ADVICE " %s",
+                             ns, team_bare_name(user->name),
+                             mr_streq(ns, kafka->ns) || policy_serves(kafka, &user_kind, ns)
+                                     ? "to hand the user over, as in teams.md"
+                                     : "to delete that KafkaUser, once its password is copied");
 }
 
 void user_join_team(User *user) {
         user->brokers =
                 team_brokers(user->policy.kafka, mr_facts_listing(user->facts), user->arena);
         user->foreign = why_foreign(user);
-        if (user->foreign && !user->policy.team->frozen)
-                user->foreign = mr_arena_strf(user->arena,
-                                              "%s; use another name, or ask the owner of the Kafka",
-                                              user->foreign);
         if (!mr_tree_get(user->old, "manages") || record_in(user->policy.kafka, user->resource))
                 return;
         MrResource *resource = mr_arena_new_array(user->arena, MrResource, 1);
@@ -187,6 +197,9 @@ static bool may_begin(const User *user, const MrTree *record) {
         _cleanup_(mr_tree_freep) MrTree *twin = mr_json_parse(listed_twin(user, OF_ACLS).json);
 
         team_refuse(user->out, user->foreign);
+        /* A change to the twin's entities does not start a pass of this user. */
+        if (other_namespace(user) || user_why_rights_exceed(user, twin))
+                team_ask_again(user->out);
         for (size_t i = 0; i < _OF_MAX; i++)
                 desired_lacks(user->out, NULL,
                               mr_facts_entity(user->facts, user_entities[i].kind,

@@ -67,6 +67,16 @@ static void each_refusal_prints_the_rule_that_ends_it(void **state) {
         }
 }
 
+static void a_malformed_value_asks_for_no_rule(void **state) {
+        Sim *sim = *state;
+
+        set_rules(sim, SHOP(""));
+        configure(sim, TOPIC_A, "segment.bytes: 100Mi");
+        assert_refused(TOPIC_A, "must be an integer");
+        assert_null(strstr(part_of(sim, TOPIC_A, "status"), "topicOptions"));
+        assert_null(sim_entity(sim, "Topic", "shop.a"));
+}
+
 static void a_rule_replaces_only_the_bounds_that_it_names(void **state) {
         Sim *sim = *state;
 
@@ -209,6 +219,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(ordinary_options_need_no_rule),
                 TENANT_TEST(each_refusal_prints_the_rule_that_ends_it),
+                TENANT_TEST(a_malformed_value_asks_for_no_rule),
                 TENANT_TEST(a_rule_replaces_only_the_bounds_that_it_names),
                 TENANT_TEST(the_brokers_bound_the_size_of_messages),
                 TENANT_TEST(an_applied_value_stays_and_cannot_grow),

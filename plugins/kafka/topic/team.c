@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/team/options.h"
 
 #define RETENTION "retention.ms"
@@ -97,6 +98,18 @@ static bool has_had(const TopicChange *change, const MrTree *record, const TeamO
         return false;
 }
 
+/* The rule that allows a value such as "1Mi" would lift all bounds of its option. */
+static bool refuse_malformed(MrPair option, MrDesired *out) {
+        const Option *row = topic_option_find(option.key, NULL);
+        _cleanup_error_ MrError err = {};
+
+        if (!row || option_check_value(row, option.value, &err) >= 0)
+                return false;
+        team_refuse(out, mr_arena_strf(mr_parts_arena(out->parts), "spec.config[\"%s\"]: %s",
+                                       option.key, err.message));
+        return true;
+}
+
 static bool keeps_options(const TopicChange *change, const MrResource *resource,
                           const MrPairs *brokers, MrDesired *out) {
         const TeamOptions options = {change->policy->team, *brokers, mr_parts_arena(out->parts)};
@@ -109,6 +122,8 @@ static bool keeps_options(const TopicChange *change, const MrResource *resource,
                     team_allows_option(&options, option, NULL))
                         continue;
                 const bool stays = has_had(change, record_of(change, resource), &options, option);
+                if (!stays && refuse_malformed(option, out))
+                        return false;
                 const char *text = mr_arena_strf(
                         options.arena,
                         "spec.config[\"%.100s\"] is %.100s, and %s; %schange or remove it, or ask "

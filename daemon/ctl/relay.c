@@ -161,13 +161,12 @@ int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *b
 
 /* --- logs */
 
-int relay_read_requests(const Ctl *ctl, const char *pod, int64_t sec,
-                        void (*add)(const char *line, void *userdata), void *userdata,
-                        MrError *err) {
+int relay_read_log(const Ctl *ctl, const char *what, const char *pod, int64_t sec,
+                   void (*add)(const char *line, void *userdata), void *userdata, MrError *err) {
         _cleanup_buf_ MrBuf line = {};
         char data[PIPE_BUF], answer = 0;
 
-        fprintf(stderr, "%s LOGS - %s %lld\n", ctl->relay.mark, pod, (long long) sec);
+        fprintf(stderr, "%s %s - %s %lld\n", ctl->relay.mark, what, pod, (long long) sec);
         for (ssize_t n; !answer && (n = read(ctl->relay.answers, data, sizeof(data))) > 0;)
                 for (const char *c = data; c < data + n; c++)
                         if (*c == '\n') {

@@ -11,7 +11,9 @@
  * no quoted message looks like a request.
  *
  * "MARK LOGS - POD SECONDS" asks for the deprecated requests that a broker has logged lately. Each
- * line of the answer begins with a space, and "y" or "n" follows them.
+ * line of the answer begins with a space, and "y" or "n" follows them. DENIALS in place of LOGS
+ * asks for the refusals of clients. Each then begins with its time, and a last line has the time at
+ * which the log begins and the number of lines that were read.
  *
  * MARK is "-" if standard input has data instead. For each -f, that is a name and a text for each
  * file, and then an empty name. All of these end with a null byte. For a bundle, the files are
@@ -36,10 +38,10 @@ bool relay_takes(const Ctl *ctl, const char *method, const char *target);
 int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *body, ApiReply *ret,
                MrError *err) _must_check_;
 
-/* Passes on the deprecated requests in the last `sec` seconds of a pod's log. */
-int relay_read_requests(const Ctl *ctl, const char *pod, int64_t sec,
-                        void (*add)(const char *line, void *userdata), void *userdata,
-                        MrError *err) _must_check_;
+/* Passes on some lines of the last `sec` seconds of a pod's log. `what` is LOGS or DENIALS. */
+int relay_read_log(const Ctl *ctl, const char *what, const char *pod, int64_t sec,
+                   void (*add)(const char *line, void *userdata), void *userdata,
+                   MrError *err) _must_check_;
 
 /* Returns 1 for a file, and 0 for the empty name. */
 int relay_read_file(MrBuf *name, MrBuf *text, MrError *err) _must_check_;

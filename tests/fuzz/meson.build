@@ -3,6 +3,7 @@ fuzzers = [
   'api-formats',
   'build-state',
   'connect-answer',
+  'denials',
   'documents',
   'fields',
   'host-batch',

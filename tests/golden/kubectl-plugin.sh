@@ -18,7 +18,7 @@ case " $* " in
         ;;
 *" get pod "*) [[ $3 == c-zone-1-0-0 || $4 == *=long ]] && echo c-zone-1-0-0 ;;
 *" get leases "*) printf 'other b' ;;
-*" logs "*) printf '%s\n' private '"requestApiVersionDeprecated":true' && [ -z "$denied" ] ;;
+*" logs "*) printf '%s\n' private '"requestApiVersionDeprecated":true' 'T a is Denied b' && [ -z "$denied" ] ;;
 *" patch "*) [ -z "$denied" ] ;;
 *" exec "*)
         [ -z "$killed" ] || exit 137
@@ -76,6 +76,12 @@ verdict "the pod gets only the deprecated requests of a log, and only for old-cl
         bytes=38 shows 'answer  "requestApi' kafka old-clients
         denied=yes shows 'answer n' kafka old-clients
         shows 'answer n' kafka topics
+)"
+verdict "the pod gets only the refusals of a log, and only for denied" "$(
+        export request='MARK DENIALS - p 10'
+        bytes=15 shows 'answer  T a is Denied' kafka denied
+        denied=yes shows 'answer n' kafka denied
+        shows 'answer n' kafka old-clients
 )"
 verdict "a line without the mark is only printed" "$(request='millrace.x PATCH kafkas c {}' shows 'x PATCH' pause; grep patch "$calls")"
 verdict "a local password file is refused with advice" "$(shows "with '--password-file -'" kafka topics --password-file mine)"

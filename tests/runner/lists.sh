@@ -43,6 +43,8 @@ release=(
         journeys/{frozen,dead}-disk hosts/hostd-silent-disk
         # The clients that Kafka 4 drops
         journeys/old-clients-{on-a-host,in-pods}
+        # Why a client cannot connect
+        journeys/denied-{on-a-host,zookeeper,in-pods}
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM
         journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.7 hosts/rpm-signed
         # What other machines have: Python 3.9, Java 11, the newest OpenSSH, and a proxy

@@ -150,4 +150,5 @@ int admin_consume(Admin *admin, MrError *err);
 int admin_brokers(Admin *admin, MrError *err);
 int admin_quorum(Admin *admin, MrError *err);
 int admin_log_dirs(Admin *admin, MrError *err);
+int admin_denied(Admin *admin, MrError *err);
 int admin_old_clients(Admin *admin, MrError *err);

@@ -7,6 +7,8 @@ ctl_sources += files(
   'configs.c',
   'connect.c',
   'consume.c',
+  'denials.c',
+  'denied.c',
   'groups.c',
   'losses.c',
   'offsets.c',

@@ -121,9 +121,8 @@ static void add_line(const char *line, void *log) {
 /* A pod's log has no cursor, so each read overlaps the last. */
 static int read_pod(Ctl *ctl, Broker *broker, MrError *err) {
         request_log_rewind(&broker->log);
-        return relay_read_requests(ctl, mr_pod_name(broker->name).text,
-                                   now_sec() - broker->read_sec + READ_SEC, add_line, &broker->log,
-                                   err);
+        return relay_read_log(ctl, "LOGS", mr_pod_name(broker->name).text,
+                              now_sec() - broker->read_sec + READ_SEC, add_line, &broker->log, err);
 }
 
 static void read_log(Watch *watch, Broker *broker) {

@@ -10,6 +10,7 @@ unit_tests += [
   'ctl/ctl-cluster',
   'ctl/ctl-create',
   'ctl/ctl-data',
+  'ctl/denials',
   'ctl/ctl-edit',
   'ctl/ctl-help',
   'ctl/ctl-hosts',

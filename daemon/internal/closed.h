@@ -11,3 +11,5 @@
 #define MR_STRICT_PORTS_ANNOTATION "millrace.io/strict-ports"
 #define MR_STRICT_OLD ":old"
 #define MR_STRICT_NEW ":new"
+/* On a Service, as the last entry: it targets the port's number, because old pods lack its name. */
+#define MR_STRICT_NUMBER ":number"

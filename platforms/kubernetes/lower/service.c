@@ -1,6 +1,7 @@
 /* Services, Ingresses, TLSRoutes and Routes. */
 
 #include "aliases.h"
+#include "internal/closed.h"
 #include "reserved.h"
 #include "routing.h"
 
@@ -15,6 +16,7 @@ static const char *type_of(MrReach reach) {
 }
 
 static void set_ports(MrTree *spec, const MrService *service) {
+        const char *strict = mr_pairs_get(&service->tags.annotations, MR_STRICT_PORTS_ANNOTATION);
         MrTree *ports = mr_tree_need_list(spec, "ports");
 
         for (size_t i = 0; i < service->n_ports; i++) {
@@ -23,7 +25,10 @@ static void set_ports(MrTree *spec, const MrService *service) {
                 mr_tree_set_string(entry, "name", port->name);
                 mr_tree_set_string(entry, "protocol", "TCP");
                 mr_tree_set_int(entry, "port", port->port);
-                mr_tree_set_string(entry, "targetPort", port->name);
+                if (mr_ends_with(strict ?: "", MR_STRICT_NUMBER))
+                        mr_tree_set_int(entry, "targetPort", port->port);
+                else
+                        mr_tree_set_string(entry, "targetPort", port->name);
                 if (port->node_port > 0)
                         mr_tree_set_int(entry, "nodePort", port->node_port);
         }

@@ -47,7 +47,7 @@ static bool allows_more(const MrTree *one, const MrTree *other) {
 
 /* What the brokers of a listener have yet to get. */
 typedef struct Lag {
-        bool login;
+        bool login, name;
         bool narrows, widens; /* the rights of its clients */
         bool loses_authorizer;
 } Lag;
@@ -70,6 +70,7 @@ static Lag lag_of(const KafkaCluster *cluster, const Listener *listener, const K
                                     : !mr_streq(running[i].name, listener->name))
                                 continue;
                         lag.login |= !has_login(cluster, &one, &running[i], listener, wanted);
+                        lag.name |= !mr_streq(running[i].name, listener->name);
                         lag.narrows |= allows_more(one.settings, next);
                         lag.widens |= allows_more(next, one.settings);
                         lag.loses_authorizer |=
@@ -91,6 +92,20 @@ const char *logins_strict_port(const KafkaCluster *cluster, const Listener *list
                                          : NULL;
 
         return side ? mr_arena_strf(cluster->arena, "%" PRId64 "%s", listener->port, side) : NULL;
+}
+
+/* A new Service may take over the node port or the host of the old one before the first restart. */
+const char *logins_service_ports(const KafkaCluster *cluster, const Listener *listener) {
+        const char *strict =
+                listener->type == LISTENER_LOAD_BALANCER || listener->type == LISTENER_NODE_PORT
+                        ? logins_strict_port(cluster, listener, false)
+                        : NULL;
+        const Lag lag = lag_of(cluster, listener, NULL, true);
+
+        if (!lag.name || lag.login || lag.narrows || !listener_is_outside(listener))
+                return strict;
+        return mr_arena_strf(cluster->arena, "%s%s%" PRId64 MR_STRICT_NUMBER, strict ?: "",
+                             strict ? "," : "", listener->port);
 }
 
 bool logins_close_service(const KafkaCluster *cluster, const Listener *listener,

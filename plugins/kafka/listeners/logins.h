@@ -11,6 +11,8 @@
  * authentication and authorization. A policy asks `by_port`, and a Service by the listener's name.
  */
 const char *logins_strict_port(const KafkaCluster *cluster, const Listener *listener, bool by_port);
+/* The value of that annotation for its bootstrap Service, or NULL. */
+const char *logins_service_ports(const KafkaCluster *cluster, const Listener *listener);
 /* Whether the listener's own Service for this broker must lead nowhere. NULL asks for the bootstrap
  * Service, which a listener may still have from its former type. */
 bool logins_close_service(const KafkaCluster *cluster, const Listener *listener,

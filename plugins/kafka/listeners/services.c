@@ -222,8 +222,8 @@ static void add_first_contact(ServiceMaker *maker, const ListenerView *view) {
                         kafka_template(maker->cluster, NULL, bootstrap_templates[service.routing]);
         set_port(maker, view, &service);
         close_if_needed(maker, listener, NULL, &service);
-        const char *strict = logins_strict_port(maker->cluster, listener, false);
-        if (strict && service.reach != MR_REACH_INSIDE)
+        const char *strict = logins_service_ports(maker->cluster, listener);
+        if (strict)
                 tags_annotate(maker->arena, &service.tags, MR_STRICT_PORTS_ANNOTATION, strict);
         set_asked(maker, mr_tree_get(service.own, "labels"),
                   mr_tree_get(service.own, "annotations"), &service);

@@ -236,6 +236,27 @@ static void a_new_certificate_has_the_address_that_clients_are_told(void **state
         assert_keeps_host(ONLY(TLS("loadbalancer")), LISTENER("b", "9300", TLS("loadbalancer")));
 }
 
+static const char *bootstrap_ports(const Cluster *cluster) {
+        PART_EACH (part, cluster->parts, MR_PART_SERVICE)
+                if (mr_streq(part->service.name, "c-kafka-b-bootstrap"))
+                        return mr_pairs_get(&part->service.tags.annotations,
+                                            MR_STRICT_PORTS_ANNOTATION)
+                                       ?: "";
+        return "no Service";
+}
+
+static void the_service_of_a_renamed_listener_reaches_old_pods(void **state _unused_) {
+        _cleanup_(cluster_done) Cluster cluster = cluster_with(ONLY(OPEN("nodeport")));
+        _cleanup_(cluster_done) Cluster anonymous = cluster_with(ONLY(OPEN("internal")));
+
+        roll(&cluster, LISTENER("b", "9300", OPEN("nodeport")), 0);
+        assert_string_equal(bootstrap_ports(&cluster), "9300:number");
+        roll(&cluster, LISTENER("b", "9300", OPEN("nodeport")), BROKERS);
+        assert_string_equal(bootstrap_ports(&cluster), "");
+        roll(&anonymous, LISTENER("b", "9300", SCRAM("nodeport")), 0);
+        assert_string_equal(bootstrap_ports(&anonymous), "");
+}
+
 /* --- a new authentication */
 
 /* `expected` has the closed Services, and then the policy's strict ports. */
@@ -372,6 +393,7 @@ int main(void) {
                 cmocka_unit_test(a_value_that_names_a_listener_gets_the_kept_name),
                 cmocka_unit_test(clients_get_a_new_address_when_the_certificates_have_it),
                 cmocka_unit_test(a_new_certificate_has_the_address_that_clients_are_told),
+                cmocka_unit_test(the_service_of_a_renamed_listener_reaches_old_pods),
                 cmocka_unit_test(a_new_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(an_old_service_does_not_expose_an_anonymous_broker),
                 cmocka_unit_test(a_new_type_or_authentication_alone_closes_no_service),

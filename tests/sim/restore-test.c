@@ -144,6 +144,18 @@ static void a_missing_file_ends_no_review_even_without_a_grace_time(void **state
         assert_non_null(sim_entity(sim, "Topic", "t"));
 }
 
+/* Otherwise "accept all" would end its review, and the file would return with the old retention. */
+static void a_topic_whose_file_is_missing_is_not_fully_compared(void **state) {
+        Sim *sim = *state;
+
+        restore(sim, back_up_short_retention(sim));
+        assert_true(store_begin_grace(sim->store, TOPIC "/default/t", now_realtime_sec() + 86400,
+                                      true, NULL) >= 0);
+        sweep(sim);
+        assert_string_equal(reviewed(sim, "items[0].resource"), TOPIC "/default/t");
+        assert_has(reviewed(sim, "items[0].unknown"), "its file is missing");
+}
+
 static void a_review_has_a_token_that_only_a_new_spec_changes(void **state) {
         Sim *sim = *state;
         Store *backup = back_up(sim);
@@ -574,6 +586,7 @@ int main(void) {
                 TENANT_TEST(a_topic_that_only_waits_for_its_own_approval_leaves_the_review),
                 TENANT_TEST(a_review_shows_another_approval_and_does_not_give_it),
                 TENANT_TEST(a_missing_file_ends_no_review_even_without_a_grace_time),
+                TENANT_TEST(a_topic_whose_file_is_missing_is_not_fully_compared),
                 TENANT_TEST(a_review_has_a_token_that_only_a_new_spec_changes),
                 TENANT_TEST(a_cluster_that_does_not_answer_ends_no_review),
                 TENANT_TEST(revoked_access_stays_revoked_and_a_correction_ends_the_review),

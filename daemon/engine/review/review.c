@@ -209,11 +209,12 @@ static const char *why_unknown(const Tracked *tracked, const Desire *desire, con
                                Plan *plan) {
         const MrNodeHealth *lack = desire_health_of(desire, NULL);
 
+        /* The file may come back with another plan, also that of a deleted topic or user. */
+        if (file_grace_end(tracked->document->tree))
+                return "its file is missing";
         if (tracked->document->resource.is_deleted)
                 return changes_anything(plan) || plan_size(plan) == 0 ? NULL
                                                                       : plan_at(plan, 0)->waits;
-        if (is_leaving(tracked))
-                return "its file is missing";
         if (lack && !lack->is_ready)
                 return lack->waits;
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {

@@ -154,8 +154,10 @@ static int own_nodes_check(const Newcomer *one, const MrTree *hosts, const char 
                             mr_tree_has_string(mr_tree_find(other, "status.nodes", false), node))
                                 return mr_fail(
                                         err, MR_INVALID, NULL,
-                                        "%s has the node %s, which is on host %s, so it is a "
-                                        "clone or was replaced; " POWER_OFF,
+                                        "%s has the node %s, which is on host %s. If the node "
+                                        "moved here after a backup that you have restored, add "
+                                        "--with-nodes. Otherwise this machine is a clone or was "
+                                        "replaced; " POWER_OFF,
                                         host, node, mr_tree_key(hosts, other_at));
         }
         if (nodes && replaces)

@@ -88,11 +88,25 @@ static bool changes_trust(const MrTree *review) {
         return false;
 }
 
+static bool has_cluster(const MrTree *review) {
+        const MrTree *items = mr_tree_get(review, "items");
+
+        for (size_t i = 0; i < mr_tree_size(items); i++)
+                if (mr_starts_with(mr_tree_get_string(mr_tree_at(items, i), "resource") ?: "",
+                                   "Kafka/"))
+                        return true;
+        return false;
+}
+
 static void print_advice(Ctl *ctl, const MrTree *review) {
         char code[MR_DIGEST_MAX];
         _cleanup_(mr_tree_freep) MrTree *keys = complete_plans(review, code);
 
         fputs("\nTo keep what runs, apply a spec that matches it.\n", ctl->out);
+        if (has_cluster(review))
+                fputs("If you have added hosts since, run 'millctl host add' for them before you "
+                      "accept.\n",
+                      ctl->out);
         if (mr_tree_get(review, "wentBack"))
                 fprintf(ctl->out,
                         "%sTo go on with a newer state, stop millraced. Then run 'millctl host "

@@ -241,17 +241,24 @@ static void advise_leaving(const Merge *merge, const char *key, MrTree *node) {
 }
 
 /* Neither copy is touched until an administrator has removed one. */
-static void note_twin(const Merge *merge, const char *key) {
+static void note_twin(const Merge *merge, const char *key, MrNodeState state) {
         MrObservedNode first = mr_node_read(mr_tree_get(merge->out->nodes, key));
+        const bool runs = state == MR_NODE_RUNNING;
 
         mr_tree_set_bool(merge->twins, key, true);
         if (!first.is_seen || merge->machine->offline || merge->known.replaced_by)
                 return;
+        const char *hint = runs == (first.fact.state == MR_NODE_RUNNING)
+                                   ? ""
+                                   : mr_arena_strf(merge->arena, ", and runs on %s",
+                                                   runs ? merge->machine->name : first.fact.host);
         set_unknown(&first.fact, 0,
                     mr_arena_strf(merge->arena,
-                                  "it exists on the hosts %s and %s; remove its unit and "
-                                  "storage from one of them",
-                                  first.fact.host, merge->machine->name));
+                                  "it exists on the hosts %s and %s%s; on the host that lacks its "
+                                  "current data, disable and stop its unit, and move "
+                                  "/etc/millrace/nodes/%s and any storage of it away",
+                                  first.fact.host, merge->machine->name, hint,
+                                  strchr(key, '/') + 1));
         mr_tree_set(merge->out->nodes, key, mr_node_write(&first));
 }
 
@@ -263,8 +270,10 @@ static void note_twins_of_claims(const Merge *merge) {
                 const char *key = mr_tree_key(claims, i),
                            *node = mr_claim_read(mr_tree_at(claims, i)).node;
                 if (node && mr_tree_get(merge->out->claims, key))
-                        note_twin(merge, mr_arena_strf(merge->arena, "%.*s/%s",
-                                                       (int) strcspn(key, "/"), key, node));
+                        note_twin(merge,
+                                  mr_arena_strf(merge->arena, "%.*s/%s", (int) strcspn(key, "/"),
+                                                key, node),
+                                  MR_NODE_ABSENT);
         }
 }
 
@@ -277,7 +286,7 @@ static void add_nodes(const Merge *merge) {
         note_twins_of_claims(merge);
         for (size_t i = 0; (key = answer_node(merge->arena, answer, i, &node)); i++) {
                 if (mr_tree_get(merge->out->nodes, key))
-                        note_twin(merge, key);
+                        note_twin(merge, key, node.fact.state);
                 if (!mr_tree_get(merge->twins, key))
                         advise_leaving(merge, key,
                                        answer_node_extras(

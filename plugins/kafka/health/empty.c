@@ -16,6 +16,7 @@
 #include "sdk/empty.h"
 #include "sessions.h"
 #include "stop.h"
+#include "twins.h"
 
 #include <inttypes.h>
 
@@ -79,6 +80,21 @@ static const char *name_others(const Gate *gate, bool only_down) {
 
 /* --- what a view shows */
 
+/* A restored state may lack the host that the broker has moved to. It then never seems down. */
+static const char *why_listed(const Gate *gate) {
+        const KafkaCluster *cluster = gate->cluster;
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, gate->node->name);
+        const char *why = "the cluster does not know yet that it is down",
+                   *listed = twins_listed_host(cluster, gate->node);
+
+        if (!listed || !fact || !fact->host || mr_streq(listed, fact->address))
+                return why;
+        return mr_arena_strf(cluster->arena,
+                             "%s; Kafka lists it at %s. If it runs there, add that host with "
+                             "'millctl host add'",
+                             why, listed);
+}
+
 /* Kafka keeps a broker that died in the in-sync sets until it notices, and may still elect it. */
 static const char *why_unknown(const Gate *gate) {
         const KafkaCluster *cluster = gate->cluster;
@@ -90,7 +106,7 @@ static const char *why_unknown(const Gate *gate) {
         if (state == MR_NODE_RUNNING || (state == MR_NODE_STARTING && !gate->is_lost))
                 return NULL;
         return view_lists_broker(cluster->view, gate->node->id)
-                       ? "the cluster does not know yet that it is down"
+                       ? why_listed(gate)
                        : stop_uncounted_loss(cluster, gate->node);
 }
 

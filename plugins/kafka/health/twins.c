@@ -32,10 +32,15 @@ static int64_t grace_sec(const KafkaCluster *cluster) {
         return ms / 1000 + MARGIN_SEC;
 }
 
+const char *twins_listed_host(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *brokers = mr_tree_get(mr_facts_view(cluster->facts, KAFKA_PROBE), "brokers");
+
+        return mr_tree_get_string(mr_tree_get(brokers, ID_KEY(node->id)), "host");
+}
+
 /* The host of the id's registration if it is not the node's, or else NULL. */
 static const char *other_host(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *brokers = mr_tree_get(mr_facts_view(cluster->facts, KAFKA_PROBE), "brokers");
-        const char *host = mr_tree_get_string(mr_tree_get(brokers, ID_KEY(node->id)), "host"), *own;
+        const char *host = twins_listed_host(cluster, node), *own;
         int64_t port;
 
         if (cluster->traffic != TRAFFIC_OWN || !mr_facts_node(cluster->facts, node->name) ||

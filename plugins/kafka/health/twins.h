@@ -5,5 +5,7 @@
 
 #include "look.h"
 
+/* The host in Kafka's registration of the node's id, or NULL. */
+const char *twins_listed_host(const KafkaCluster *cluster, const KafkaNode *node);
 /* Names each such broker in a warning and in the verdict. */
 void twins_report(const KafkaCluster *cluster, MrDesired *out);

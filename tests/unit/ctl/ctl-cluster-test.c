@@ -280,6 +280,9 @@ static void review_begins_with_the_worst(void **state) {
         assert_int_equal(type(fixture, "review"), CTL_OK);
         assert_says(fixture->out, "# grave\n" WORST_LINES "# mild\n");
         assert_says(fixture->out, "apply a spec that matches it.\nTo carry out one plan");
+        put(fixture, "review", "items: [{resource: Kafka/default/c}]");
+        assert_int_equal(type(fixture, "review"), CTL_OK);
+        assert_says(fixture->out, "'millctl host add' for them before you accept");
 }
 
 static void review_says_how_to_keep_a_newer_ca(void **state) {

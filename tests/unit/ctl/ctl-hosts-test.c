@@ -123,6 +123,7 @@ static void a_host_that_a_backup_lacks_is_told_from_a_clone(void **state _unused
                 {NINE("h9"), "Offline", "h2", "run 'millctl host add root@h9'", NULL, OURS(ID_9)},
                 {NINE("h9"), "Offline", NULL, "clone, power it off", NULL, OURS(ID_2)},
                 {NINE("h9"), "Online", NULL, "default/a, which is on host h2", NULL, OURS(ID_9)},
+                {NINE("h9"), "Online", NULL, "restored, add --with-nodes", NULL, OURS(ID_9)},
                 {NINE("h1"), "Offline", NULL, "or was replaced", NULL, OURS(ID_9)},
                 {NINE("h9"), "Offline", NULL, "new h9.", NULL, OF_0_7("the key", "4")},
                 {NINE("h9"), "Online", NULL, "which is on host h2", NULL, OF_0_7("the key", "4")},

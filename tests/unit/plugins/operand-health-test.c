@@ -39,6 +39,19 @@ static void a_broker_that_is_down_but_still_listed_keeps_its_data(void **state _
         assert_says(of(c, "c-kafka-1")->only_here, "does not know yet that it is down");
 }
 
+static void a_broker_that_kafka_lists_on_another_host_names_that_host(void **state _unused_) {
+        _cleanup_(case_freep) Case *c =
+                judge(ZOOKEEPER_CLUSTER("3", "3"),
+                      "{\"c-kafka-0\": " RUNNING ", \"c-kafka-2\": " RUNNING
+                      ", \"c-kafka-1\": {\"state\": \"failed\", \"host\": \"h3\", "
+                      "\"address\": \"h3\"}, " THREE_MEMBERS "}",
+                      "{\"controller\": 0, \"brokers\": {\"0\": {}, \"1\": {\"host\": \"h4\"}, "
+                      "\"2\": {}}, \"partitions\": {\"only_here\": {}}}",
+                      NULL);
+
+        assert_says(of(c, "c-kafka-1")->only_here, "Kafka lists it at h4");
+}
+
 static void healthy_brokers_are_ready_and_can_be_spared(void **state _unused_) {
         _cleanup_(case_freep) Case *c = judge(
                 ZOOKEEPER_CLUSTER("3", "1"), "{" THREE_BROKERS "}",
@@ -269,6 +282,7 @@ int main(void) {
                 cmocka_unit_test(a_silent_broker_with_a_cached_state_blocks_restarts),
                 cmocka_unit_test(data_that_is_only_there_stays),
                 cmocka_unit_test(a_broker_that_is_down_but_still_listed_keeps_its_data),
+                cmocka_unit_test(a_broker_that_kafka_lists_on_another_host_names_that_host),
                 cmocka_unit_test(healthy_brokers_are_ready_and_can_be_spared),
                 cmocka_unit_test(a_topic_without_a_spare_replica_is_named_for_its_broker),
                 cmocka_unit_test(without_a_view_no_broker_is_stopped),

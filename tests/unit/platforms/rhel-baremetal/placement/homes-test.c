@@ -357,7 +357,11 @@ static void a_node_on_two_hosts_is_left_alone(void **state) {
         answer(w, 2, NODE("b"));
         run_on_two_hosts(w);
         assert_int_equal(mr_facts_node(w->bare.facts, "b")->state, MR_NODE_UNKNOWN);
-        assert_has(mr_facts_node(w->bare.facts, "b")->message, "exists on the hosts h2 and h3");
+        assert_has(mr_facts_node(w->bare.facts, "b")->message, "exists on the hosts h2 and h3;");
+        answer(w, 1,
+               "instances: {b: {class: fish, state: failed, unit: {volumes: []}}}, claims: {}");
+        pass(w);
+        assert_has(mr_facts_node(w->bare.facts, "b")->message, "h2 and h3, and runs on h3;");
 }
 
 static void times_of_a_host_are_corrected_by_its_clock(void **state) {

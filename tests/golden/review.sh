@@ -417,23 +417,23 @@ edit "flux: so does one in a ConfigMap or Secret" settings.yaml "\$a$(data Confi
 sed -i 's/86400000/"${KEEP}"/' old/apps/shop/t.yaml
 edit "flux: a variable in an option gets no warning" cluster/web.yaml s/10m/1h/ 0 '^Nothing to do' 'KEEP'
 edit "flux: nor in an edited topic" apps/shop/t.yaml 's/partitions: 3/partitions: 4/' 0 '^update' 'KEEP|placeholder'
-edit "flux: without postBuild, it gets one" cluster/shop.yaml 's/postBuild.*}}}}/}}/' 0 '^warning .*KEEP'
+edit "flux: without postBuild, it gets one" cluster/shop.yaml 's/postBuild.*}}}}/}}/' 1 '^warning .*KEEP'
 repository flux && mkdir old/apps/shop/more && echo 'resources: []' >old/apps/shop/more/kustomization.yaml
 again && mv new/apps/shop/{,more/}t.yaml
 verdict "flux: a move to a subfolder that does not list the file is unknown" "$(gives 1 '^unknown .*no longer applies KafkaTopic' -)"
 echo 'resources: [t.yaml]' >new/apps/shop/more/kustomization.yaml
 verdict "flux: it passes once the file is listed" "$(gives 0 - -)"
 repository argo
-field() { edit "$1" cluster/shop.yaml "$2" "$3" "${4:--}"; }
-field "argo: a project and a sync policy pass" 's/project: default/project: a, syncPolicy: {automated: {selfHeal: true}, syncOptions: [ServerSideApply=true]}/' 0
-field "argo: other spellings pass" "s|name: in-cluster|server: 'https://kubernetes.default.svc'|; s|'https://git.example/a.git'|'git@git.example:a'|; s/, targetRevision: HEAD//" 0
-field "argo: a chart beside the path passes" 's/source: \(.*\)}}$/sources: [\1, {chart: a, targetRevision: 1.0.0}]}}/' 0
-field "argo: pruning is unknown" 's/project: default/syncPolicy: {automated: {prune: true}}/' 1 '^unknown .*gets prune'
-field "argo: replacing is unknown" 's/project: default/syncPolicy: {syncOptions: [Replace=true]}/' 1 '^unknown .*gets Replace'
-field "argo: another revision is unknown" 's/HEAD/v1/' 1 '^unknown .*targetRevision'
-field "argo: another cluster is unknown" 's/in-cluster/far/' 1 '^unknown .*destination'
-field "argo: an excluded file is unknown" 's/HEAD/&, directory: {exclude: t.yaml}/' 1 '^unknown .*directory'
-field "argo: a patch is unknown" "s|HEAD|&, kustomize: {$(patch 'kind: Kafka')}|" 1 '^unknown .*patches'
+argo_edit() { edit "$1" cluster/shop.yaml "$2" "$3" "${4:--}"; }
+argo_edit "argo: a project and a sync policy pass" 's/project: default/project: a, syncPolicy: {automated: {selfHeal: true}, syncOptions: [ServerSideApply=true]}/' 0
+argo_edit "argo: other spellings pass" "s|name: in-cluster|server: 'https://kubernetes.default.svc'|; s|'https://git.example/a.git'|'git@git.example:a'|; s/, targetRevision: HEAD//" 0
+argo_edit "argo: a chart beside the path passes" 's/source: \(.*\)}}$/sources: [\1, {chart: a, targetRevision: 1.0.0}]}}/' 0
+argo_edit "argo: pruning is unknown" 's/project: default/syncPolicy: {automated: {prune: true}}/' 1 '^unknown .*gets prune'
+argo_edit "argo: replacing is unknown" 's/project: default/syncPolicy: {syncOptions: [Replace=true]}/' 1 '^unknown .*gets Replace'
+argo_edit "argo: another revision is unknown" 's/HEAD/v1/' 1 '^unknown .*targetRevision'
+argo_edit "argo: another cluster is unknown" 's/in-cluster/far/' 1 '^unknown .*destination'
+argo_edit "argo: an excluded file is unknown" 's/HEAD/&, directory: {exclude: t.yaml}/' 1 '^unknown .*directory'
+argo_edit "argo: a patch is unknown" "s|HEAD|&, kustomize: {$(patch 'kind: Kafka')}|" 1 '^unknown .*patches'
 for value in 'argocd.argoproj.io/hook: PreSync' 'argocd.argoproj.io/sync-options: "Force=true,Replace=true"' 'kustomize.toolkit.fluxcd.io/force: enabled'; do
         edit "a topic that gets $value is unknown" apps/shop/t.yaml "s|labels:|annotations: {$value}, &|" 1 '^unknown .*create it again'
 done
@@ -450,13 +450,13 @@ moved 'include: "{kafka,t*}.yaml"' topic.yaml 0
 moved 'include: "{kafka,t*}.yaml"' orders.yaml 1
 set_of() { argo set "'$1'" | sed "s|Application|&Set|; s|spec: \(.*\)}\$|spec: {generators: [$2], template: {spec: \1}}}|" >old/cluster/shop.yaml; }
 set_of 'apps/{{ .app }}' '{list: {elements: [{app: shop}, {app: web}]}}'
-field "argo: a set that loses our element is unknown" 's/{app: shop}, //' 1 '^unknown .*ApplicationSet.* no longer applies'
-field "argo: one that loses another passes" 's/, {app: web}//' 0
+argo_edit "argo: a set that loses our element is unknown" 's/{app: shop}, //' 1 '^unknown .*ApplicationSet.* no longer applies'
+argo_edit "argo: one that loses another passes" 's/, {app: web}//' 0
 sed -i 's/generators:/syncPolicy: {applicationsSync: create-update}, &/' old/cluster/shop.yaml
-field "argo: a set that may now delete applications is unknown" 's/create-update/sync/' 1 '^unknown .*gets applicationsSync'
+argo_edit "argo: a set that may now delete applications is unknown" 's/create-update/sync/' 1 '^unknown .*gets applicationsSync'
 set_of '{{path}}' '{git: {directories: [{path: "apps/*"}]}}'
-field "argo: a set that excludes our folder is unknown" 's|"apps/\*"}|&, {path: apps/shop, exclude: true}|' 1 '^unknown .*generators'
-field "argo: one that excludes another passes" 's|"apps/\*"}|&, {path: apps/web, exclude: true}|' 0
+argo_edit "argo: a set that excludes our folder is unknown" 's|"apps/\*"}|&, {path: apps/shop, exclude: true}|' 1 '^unknown .*generators'
+argo_edit "argo: one that excludes another passes" 's|"apps/\*"}|&, {path: apps/web, exclude: true}|' 0
 
 rm -r old && cp -r "$cases/08-renamed-connector/old" old
 edit "a connector of another class is no successor" kafka.yaml 's/name: reader/name: writer/; s/Source/Sink/' 0 -

@@ -104,7 +104,9 @@ const char *in_force_listener_waits(MrArena *arena, const MrFacts *facts, const 
         bool is_anywhere = false;
 
         IN_FORCE_EACH (one, facts, client.follows_port ? kafka : NULL)
-                moved = moved ?: in_force_listener_id(arena, one.settings, client.port);
+                if (!client.needs_port ||
+                    (one.settings == one.node->settings && one.node->state == MR_NODE_RUNNING))
+                        moved = moved ?: in_force_listener_id(arena, one.settings, client.port);
         IN_FORCE_EACH (one, facts, kafka) {
                 if (!one.is_broker)
                         continue;

@@ -50,6 +50,7 @@ typedef struct InForceClient {
         bool has_certificate;
         /* Its address also leads to brokers that have the same listener on its former port. */
         bool follows_port;
+        bool needs_port; /* but its first request goes to a broker that runs with the new one */
 } InForceClient;
 
 /* Why the client must not move to the listener yet: a broker does not accept it there before its

@@ -118,7 +118,9 @@ static void await_listener(Workers *workers, const NamedKafka *named, const Offe
         const char *waits = in_force_listener_waits(
                 workers->arena, workers->facts, named->kafka,
                 (InForceClient){named->port, protocol, mechanism, offer->has_certificate,
-                                .follows_port = java_is_in_container(workers->facts)});
+                                .follows_port =
+                                        java_is_in_container(workers->facts) || named->is_listed,
+                                .needs_port = named->is_listed});
 
         if (waits)
                 mr_arrives_first(workers->parts, workers->facts, named->kafka, workers->resource,

@@ -253,7 +253,8 @@ NamedKafka client_next_kafka(const Workers *workers, const char **list) {
                                                    mr_arena_strf(workers->arena, "Kafka/%s", ns))
                                         : NULL;
         bool has_services = java_is_in_container(workers->facts);
-        NamedKafka named = {.is_internal = has_services && server.cluster};
+        NamedKafka named = {.is_internal = has_services && server.cluster,
+                            .is_listed = !has_services && server.is_local};
 
         if (name && (has_services || server.is_local) &&
             mr_parse_int(server.port, &named.port) == 0)

@@ -91,6 +91,7 @@ typedef struct NamedKafka {
         const MrResource *kafka; /* NULL: the server belongs to no Kafka of this namespace */
         int64_t port;
         bool is_internal; /* the service has only the ports of internal listeners */
+        bool is_listed;   /* the addresses of all brokers take the place of the server */
 } NamedKafka;
 
 /* The servers as the workers reach them. Fails while a cluster of ours has no brokers. */

@@ -5,6 +5,8 @@
 #include "base/clock.h"
 #include "kafka/trees.h"
 #include "several-hosts.h"
+#include "sim/slips/slips.h"
+#include "sim/world/messages/objects.h"
 #include "sim/world/replicas.h"
 #include "sim/world/tls.h"
 #include "unit/crypto/pki.h"
@@ -192,6 +194,78 @@ static void a_worker_moves_to_a_new_listener_when_all_brokers_have_it(void **sta
         assert_string_equal(setting_of(worker, "bootstrap.servers"), "c-kafka-bootstrap:9097");
 }
 
+#define MAIN(port) "{name: main, port: " port ", type: internal, tls: false}"
+
+static int count_brokers_with(const Sim *sim, const char *port) {
+        int n = 0;
+
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                n += !!strstr(setting_of(sim->nodes[i], "listeners"), port);
+        if (!sim->kafka)
+                return n;
+        RUNNING_EACH (process, sim->kafka)
+                n += !!strstr(mr_tree_get_string(process->file, "listeners") ?: "", port);
+        return n;
+}
+
+/* Names the worker's process or pod. "": there is none. */
+static const char *worker_of(Sim *sim, MrArena *arena) {
+        const SimNode *node = sim_node(sim, "w-connect-0");
+
+        if (node)
+                return node->running ? mr_arena_strf(arena, "%d", node->pid) : "";
+        TREE_EACH (pod, objects_of(sim->kafka, POD))
+                if (mr_starts_with(text_at(pod, "metadata.name"), "w-connect-"))
+                        return mr_arena_strdup(arena, text_at(pod, "metadata.uid"));
+        return "";
+}
+
+static void rest(Sim *sim) {
+        if (sim->kafka)
+                (void) slip_calm(sim, false);
+        else
+                settle(sim);
+}
+
+/* One commit removes the worker's listener, and gives its next one another port. */
+static void follow_to_new_port(Sim *sim) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+
+        sim->has_cause_to_restart = true;
+        sim->n_muted++; /* the rules would count the worker as a node of the Kafka */
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [" PLAIN("9096") ", " MAIN("9097") "]}}");
+        rest(sim);
+        sim_apply(sim, CONNECT("9096"));
+        rest(sim);
+        const char *first = worker_of(sim, arena), *next = first;
+        assert_string_not_equal(first, "");
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {listeners: [" MAIN("9098") "]}}");
+        sim_apply(sim, CONNECT("9098"));
+        for (int i = 0; !*next || mr_streq(next, first); i++) {
+                sim_run(sim, 100 * SIM_MSEC);
+                next = worker_of(sim, arena);
+                assert_true(i < 9000);
+        }
+        assert_true(count_brokers_with(sim, "P9096-") > 0);
+        assert_true(sim->kafka || count_brokers_with(sim, "P9096-") < 3);
+        rest(sim);
+        assert_string_equal(worker_of(sim, arena), next);
+}
+
+static void a_worker_on_a_host_follows_a_listener_to_its_new_port(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = start_with("{}");
+
+        follow_to_new_port(sim);
+}
+
+static void a_worker_in_a_pod_follows_a_listener_to_its_new_port(void **state _unused_) {
+        Slip slip = slip_set_up(slip_cluster("pods-dual"), 1);
+
+        follow_to_new_port(slip.sim);
+        slip_done(&slip);
+}
+
 /* The keytab has only its version and the hosts h1 to h3.example.com. */
 static void a_host_that_the_keytab_lacks_is_named(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = start_with("{}");
@@ -217,6 +291,8 @@ int main(void) {
                 cmocka_unit_test(a_broker_gets_a_certificate_for_new_names_with_those_names),
                 cmocka_unit_test(a_restart_on_request_loads_a_certificate_without_the_name),
                 cmocka_unit_test(a_worker_moves_to_a_new_listener_when_all_brokers_have_it),
+                cmocka_unit_test(a_worker_on_a_host_follows_a_listener_to_its_new_port),
+                cmocka_unit_test(a_worker_in_a_pod_follows_a_listener_to_its_new_port),
                 cmocka_unit_test(a_host_that_the_keytab_lacks_is_named),
         };
 

@@ -303,6 +303,48 @@ static void a_user_has_no_access_before_its_quota(void **state) {
         assert_int_equal(count_rules(sim, "User:CN=shop.a"), 0);
 }
 
+#define READER(type) "authentication: {type: " type "}" ACLS(MAY("Read", "shop.t"))
+
+/* A topic without ACLs is open to everyone here. */
+static void rename_on_lenient_nodes(Sim *sim, const char *rules) {
+        sim->has_cause_to_restart = true;
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {config: {allow.everyone.if.no.acl.found: true}}}");
+        set_rules(sim, rules);
+        assert_true(sim_settle(sim, 300));
+        apply(sim, U("shop.a"), READER("tls"));
+        write_resource(sim, U("shop.a"), "", READER("scram-sha-512"));
+        for (int i = 0; i < 2000; i++) {
+                assert_true(count_rules(sim, "User:CN=shop.a") + count_rules(sim, "User:shop.a"));
+                sim_run(sim, 10 * SIM_MSEC);
+        }
+}
+
+static void assert_renamed(Sim *sim) {
+        assert_accepted(U("shop.a"));
+        assert_int_equal(count_rules(sim, "User:shop.a"), 1);
+        assert_null(sim_entity(sim, "ACL", "User:CN=shop.a"));
+        assert_null(sim_entity(sim, "Quota", "CN=shop.a"));
+        assert_string_equal(part_of(sim, U("shop.a"), "status.manages.formerAcls"), "");
+}
+
+static void a_renamed_user_opens_no_topic(void **state) {
+        rename_on_lenient_nodes(*state, SHOP("maxUsers: 1"));
+        assert_renamed(*state);
+}
+
+static void a_former_name_has_no_right_while_the_new_one_waits_for_its_quota(void **state) {
+        Sim *sim = *state;
+
+        set_rules(sim, SHOP("quotas: {producerByteRate: 100}"));
+        write_resource(sim, U("shop.b"), NAMED("shop.a"), "quotas: {producerByteRate: 50}");
+        rename_on_lenient_nodes(sim, SHOP("quotas: {producerByteRate: 100}"));
+        assert_null(strstr(json_text(sim_entity(sim, "ACL", "User:CN=shop.a")), "allow"));
+        remove_resource(sim, U("shop.b"));
+        pass_time(sim);
+        assert_renamed(sim);
+}
+
 static void a_team_becomes_no_other_principal(void **state) {
         static const MrPair attempts[] = {
                 {NAMED("admin"), "only the prefixes"},
@@ -621,6 +663,8 @@ int main(void) {
                 TENANT_TEST(a_team_cannot_lift_the_default_quota_of_the_cluster),
                 TENANT_TEST(two_resources_for_one_user_do_not_shed_its_quota),
                 TENANT_TEST(a_user_has_no_access_before_its_quota),
+                TENANT_TEST(a_renamed_user_opens_no_topic),
+                TENANT_TEST(a_former_name_has_no_right_while_the_new_one_waits_for_its_quota),
                 TENANT_TEST(a_team_becomes_no_other_principal),
                 TENANT_TEST(the_clients_ca_signs_only_the_names_of_the_team),
                 TENANT_TEST(a_certificate_is_renewed_while_its_namespace_is_accepted),

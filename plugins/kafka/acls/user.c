@@ -72,6 +72,12 @@ bool user_await_node(const User *user) {
         return false;
 }
 
+bool user_awaits_new_name(const User *user) {
+        return user->policy.team && !user->resource->is_deleted && user->spec->authorization &&
+               mr_tree_find(user->out->status, "manages." FORMER_ACLS_KEY, false) &&
+               user_quotas_wait(user);
+}
+
 const char *user_why_closed(const User *user) {
         if (!user->policy.has_acls)
                 return NULL;
@@ -79,6 +85,8 @@ const char *user_why_closed(const User *user) {
 
         if (awaited)
                 return mr_arena_strf(user->arena, "all nodes have restarted %s", awaited);
+        if (user_awaits_new_name(user))
+                return "Kafka has the ACLs of its new name";
         return mr_tree_get_bool(notice_of(user), NOTICE_CLOSING, false)
                        ? "Kafka has the new ACLs of the other users"
                        : NULL;

@@ -39,17 +39,30 @@ static const MrTree *record_in(const MrResource *kafka, const MrResource *user) 
         return cluster && mr_streq(mr_below(cluster, kafka->ns), kafka->name) ? record : NULL;
 }
 
-static const char *recorded_user(const MrTree *record, size_t i) {
-        const char *entity = mr_tree_get_string(record, user_entities[i].key);
+static const char *user_at(const MrTree *record, size_t i, const char *key) {
+        const char *entity = mr_tree_get_string(record, key);
 
         return entity && mr_starts_with(entity, user_entities[i].prefix)
                        ? entity + strlen(user_entities[i].prefix)
                        : NULL;
 }
 
+static const char *recorded_user(const MrTree *record, size_t i) {
+        return user_at(record, i, user_entities[i].key);
+}
+
+static const char *former_user(const MrTree *record) {
+        return user_at(record, OF_ACLS, FORMER_ACLS_KEY);
+}
+
+static bool manages(const MrTree *record, size_t i, const char *name) {
+        return mr_streq(recorded_user(record, i), name) ||
+               (i == OF_ACLS && mr_streq(former_user(record), name));
+}
+
 static bool is_recorded(const MrTree *record, const char *name) {
         for (size_t i = 0; i < _OF_MAX; i++)
-                if (mr_streq(recorded_user(record, i), name))
+                if (manages(record, i, name))
                         return true;
         return mr_streq(mr_tree_get_string(record, CERTIFICATE_KEY), name);
 }
@@ -92,13 +105,15 @@ void user_limit(const MrResource *kafka, const Team *team, const MrResource *res
         for (size_t i = 0; i < _OF_MAX; i++) {
                 const char *managed = recorded_user(record, i);
                 /* A cluster without an authorizer answers no question about ACLs. */
-                if (is_named && !mr_streq(managed, name) &&
+                if (is_named && !manages(record, i, name) &&
                     (i != OF_ACLS || policy_of(kafka, NULL, arena).has_acls))
                         *(is_own && asks[i] ? &ret->unmanaged : &ret->only_read) |=
                                 own(&ret->owned, i, name, arena);
                 if (managed)
                         ret->recorded |= own(&ret->owned, i, managed, arena);
         }
+        if (former_user(record))
+                ret->recorded |= own(&ret->owned, OF_ACLS, former_user(record), arena);
         if (mr_streq(signed_name, name)) {
                 ret->recorded |= 1;
         } else if (signed_name && !mr_streq(signed_name, recorded_user(record, OF_PASSWORD))) {
@@ -240,7 +255,7 @@ bool user_is_admitted(const User *user) {
 bool user_leaves_access(const User *user, const char *name) {
         for (size_t i = 0; i < _OF_MAX; i++)
                 if (i != OF_QUOTAS && listed(user, i, name).json &&
-                    (!mr_streq(recorded_user(mr_tree_get(user->old, "manages"), i), name) ||
+                    (!manages(mr_tree_get(user->old, "manages"), i, name) ||
                      mr_facts_entity(user->facts, user_entities[i].kind,
                                      user_entity_name(i, name, user->arena))
                              .owner))

@@ -119,7 +119,7 @@ typedef struct Section {
 static const Section sections[] = {
         {ACL_ENTITY, "acls", PRINCIPAL_PREFIX, asks_for_acls, user_want_acls, user_why_no_acls,
          user_why_acls_refused},
-        {ACL_ENTITY, "formerAcls", PRINCIPAL_PREFIX, asks_for_nothing}, /* see move_acls() */
+        {ACL_ENTITY, FORMER_ACLS_KEY, PRINCIPAL_PREFIX, asks_for_nothing},
         {PASSWORD_ENTITY, "scram", "", asks_for_password, want_password},
         {QUOTA_ENTITY, "quotas", "", asks_for_quotas, user_want_quotas, NULL,
          user_why_quotas_refused},
@@ -239,7 +239,7 @@ static bool withdraw(User *user, const Section *section, const char *name) {
                 return user_leave_acls(user, name);
         if (is_acls(section) && fact.found && !fact.owner &&
             !(fact.found = user_close_acls(user, fact.found)))
-                return user_leave_acls(user, name);
+                return user_awaits_new_name(user) || user_leave_acls(user, name);
         if (fact.owner || (!fact.found && !fact.unknown))
                 return false;
         /* A certificate or a password may outlast the resource, and must not outlast its quotas. */
@@ -301,20 +301,20 @@ static void grant(const User *user, const Section *section, const char *name) {
 }
 
 /* On lenient nodes, the ACLs of the old name may be all that closes a resource. So they go in the
- * write that brings those of the new name. The rules of a team know only one name. */
+ * write that brings those of the new name. */
 static bool move_acls(User *user, const char *from, const char *to) {
         const char *former = managed_entity(former_acls, user->resource);
         MrTree *record = mr_tree_get(user->out->status, "manages");
 
-        if (user->resource->is_deleted || user->policy.team || (former && !mr_streq(former, to)) ||
+        if (user->resource->is_deleted || (former && !mr_streq(former, to)) ||
             !leniency_of(user->facts, user->policy.kafka).is_everywhere)
                 return false;
         mr_tree_set_string(record, acls->key, to);
         user_note_seen(user, acls->key, false);
         grant(user, acls, to);
-        mr_tree_remove(record, former_acls->key);
-        if (withdraw(user, former_acls, from))
-                mr_tree_set_string(record, former_acls->key, from);
+        mr_tree_set_string(record, former_acls->key, from);
+        if (!withdraw(user, former_acls, from))
+                mr_tree_remove(record, former_acls->key);
         return true;
 }
 

@@ -9,6 +9,7 @@
 #define PASSWORD_ENTITY "Password"
 #define QUOTA_ENTITY "Quota"
 #define PRINCIPAL_PREFIX "User:"
+#define FORMER_ACLS_KEY "formerAcls" /* in status.manages; see move_acls() */
 #define PASSWORD_KEY "password"
 #define ITERATIONS_KEY "iterations"         /* in the body of a password */
 #define ONLY_IF_STORED_KEY "only_if_stored" /* likewise */
@@ -219,6 +220,8 @@ bool user_gets_all_rights(const User *user); /* by the cluster's spec */
 bool user_await_node(const User *user);
 /* Likewise, or its removed ACLs must still keep their resources closed on lenient nodes. */
 bool user_await_opening(const User *user);
+/* Whether a team's user has ACLs under a former name, while those of its new name must wait. */
+bool user_awaits_new_name(const User *user);
 /* What must happen before a resource may lose its last ACL, or NULL. */
 const char *user_why_closed(const User *user);
 /* Whether a broker would give a new user more rights than the spec does. It then says so. */

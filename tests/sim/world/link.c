@@ -130,7 +130,8 @@ static void alter(MrTree *entity, const MrTree *from, const MrTree *to) {
 static MrTree *apply(Sim *sim, const MrTree *change) {
         const char *kind = mr_tree_get_string(change, "kind"),
                    *name = mr_tree_get_string(change, "name");
-        const MrTree *found = mr_tree_get(change, "found"), *wanted = mr_tree_get(change, "wanted");
+        const MrTree *found = mr_tree_get(change, "found"),
+                     *wanted = mr_tree_get(change, "wanted") ?: mr_tree_get(found, "remainder");
         MrTree *entity = sim_entity(sim, kind, name);
 
         if (mr_streq(name, sim->refuses)) {

@@ -126,6 +126,16 @@ static const struct {
          "9094=- 9093=login/scram; commit 9093=- 9092=login/scram"},
         {"a new user gets no credentials while the last old broker stops",
          "pods-dual" LISTENERS "acls=on super=cat; commit super=- cat=scram/orders pause=2m"},
+        {"a new user gets its password after the rules that close its topics",
+         "hosts-dual" LISTENERS "acls=on everyone=true; commit ann=scram/all+deny"},
+        {"a new user gets its certificate after the rules that close its topics",
+         "pods-zookeeper" LISTENERS "acls=on everyone=true; commit ann=tls/read"},
+        {"a new user gets its credentials after another user's first rules",
+         "hosts-dual" LISTENERS "acls=on everyone=true bob=tls; commit ann=scram cat=tls "
+         "bob=tls/orders"},
+        {"a new user gets no credentials while first rules wait for a super user",
+         "hosts-dual" LISTENERS "acls=on everyone=true bob=tls cat=scram; commit ann=scram "
+         "super=cat bob=tls/orders window=closed"},
 };
 
 static void passes(void **state) {

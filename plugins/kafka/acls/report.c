@@ -253,6 +253,8 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         const MrTree *left = leftovers_desire(cluster, out, notice);
         const bool is_closing = is_about_to_close(cluster);
         mr_tree_set_bool(notice, NOTICE_CLOSING, is_closing);
+        mr_tree_set_bool(notice, NOTICE_DEFERRED,
+                         is_closing && mr_tree_size(rollout->users[ACLS_DEFERRED]) > 0);
         const Demotion demotion = hold_demotions(cluster, &out->health);
         warn_of_demotion(cluster, demotion);
         notes->needs_all =

@@ -83,4 +83,5 @@ extern const char *const acl_states[_ACLS_MAX];
 #define NOTICE_NO_ACLS "noAcls"      /* true: Kafka cannot write ACLs now */
 #define NOTICE_RECORDED "recorded"   /* the set of leaving principals that its status has */
 #define NOTICE_CLOSING "closing"     /* true: a resource must not lose its last ACL yet */
+#define NOTICE_DEFERRED "deferred"   /* true: the first ACLs of some users wait for a roll */
 #define NOTICE_REPLACING "replacing" /* {KEY OF A USER: principal}, once that is approved */

@@ -8,6 +8,8 @@
 
 /* The cluster's notice queues the user sooner. */
 #define RECHECK_SEC 600
+/* Longer than the core gathers the ACLs of one commit; see MR_TOGETHER. */
+#define COMMIT_SEC 5
 #define REFUSED "clients of that user may be refused"
 
 static const MrTree *notice_of(const User *user) {
@@ -124,15 +126,37 @@ static const char *broker_giving_more(const User *user) {
         return NULL;
 }
 
+/* On lenient nodes, only ACLs limit a user, and the first ones of other users count too. A plan
+ * shows all in one pass. */
+static bool lacks_limits(const User *user) {
+        if (mr_assumed(user->facts) || rights_of(user) != RIGHTS_UNLESS_ACL ||
+            !leniency_of(user->facts, user->policy.kafka).is_everywhere)
+                return false;
+        const MrEntityFact fact = mr_facts_entity(user->facts, ACL_ENTITY, user_principal(user));
+        const int64_t left = mr_arrival(user->facts).seconds - (MR_ARRIVAL_SEC - COMMIT_SEC);
+
+        if (left > 0)
+                user->out->recheck_sec = left;
+        return left > 0 || mr_tree_get_bool(notice_of(user), NOTICE_DEFERRED, false) ||
+               (user->spec->authorization && !fact.owner &&
+                (user_check_acls(user->resource, NULL) < 0 || user_lacks_rules(user, fact.found)));
+}
+
 bool user_await_limits(const User *user) {
         const char *broker = broker_giving_more(user);
 
-        if (!broker)
+        if (!broker && !lacks_limits(user))
                 return false;
-        const char *why = mr_arena_strf(user->arena,
-                                        "the new user %s gets its credentials after the roll, "
-                                        "because %s would give it more rights than its rules",
-                                        user->name, broker);
+        const char *why =
+                broker ? mr_arena_strf(user->arena,
+                                       "the new user %s gets its credentials after the roll, "
+                                       "because %s would give it more rights than its rules",
+                                       user->name, broker)
+                       : mr_arena_strf(
+                                 user->arena,
+                                 "the new user %s gets its credentials when Kafka has the "
+                                 "new ACLs, because a resource without ACLs is open to everyone",
+                                 user->name);
 
         mr_remark(user->facts, MR_LATER, "%s", why);
         if (mr_assumed(user->facts))

@@ -15,8 +15,8 @@
  *     the start, and only the running broker shows that.
  *   - A KafkaAccess needs one listener that all sets have. Otherwise no address leads to all
  *     brokers in the middle of a roll.
- *   - For REPAIR_USEC after a commit, a user that comes or goes may have the rights of the other
- *     set. Its deletion is a request of its own, and its password cannot share a write with ACLs.
+ *   - For REPAIR_USEC after a commit, a user that goes may have the rights of a set without it.
+ *     Its deletion is a request of its own, and its password cannot share a write with ACLs.
  *   - A user may log in at the listener of any set. Its credentials and its right must come from
  *     one set. Otherwise no user could get a right while a removed listener waits for its roll. */
 
@@ -43,7 +43,7 @@ typedef struct Trial {
         const Address *address; /* NULL: the Secret of the KafkaAccess has it */
         const Credentials *credentials;
         bool is_served;    /* by all sets; otherwise by none */
-        bool is_mixed;     /* one set has its credentials, and another its right */
+        bool is_mixed;     /* its user goes, and only a set without that has its right */
         bool is_too_large; /* only its message keeps it out */
 } Trial;
 
@@ -87,6 +87,17 @@ static bool any_has_credentials(const Oracle *o, Login login) {
                 if (set_has_user(set, login))
                         return true;
         return !login.is_scram;
+}
+
+static bool goes(const Oracle *o, Login login) {
+        bool was_there = false;
+
+        TREE_EACH (set, o->sets) {
+                if (was_there && !set_has_user(set, login))
+                        return true;
+                was_there = set_has_user(set, login);
+        }
+        return false;
 }
 
 static bool admits_anonymous(const MrTree *set) {
@@ -188,7 +199,8 @@ static void add_trials(Oracle *o, const Credentials *credentials, size_t topic, 
                         continue;
                 trial.application.protocol = address->endpoint.protocol;
                 trial.is_served = all_serve(o, address->endpoint, login, &a);
-                trial.is_mixed = any_serves(o, address->endpoint, credentials, &a, false);
+                trial.is_mixed =
+                        goes(o, login) && any_serves(o, address->endpoint, credentials, &a, false);
                 if (trial.is_served || !any_serves(o, address->endpoint, credentials, &a, true))
                         *SIM_APPEND(o->trials, Trial) = trial;
                 trial.application.bytes = o->most_bytes[topic] + 1;

@@ -293,10 +293,10 @@ static void warn_of_unaccepted(const KafkaCluster *cluster) {
         if (mr_tree_size(counts) > 0)
                 mr_parts_warn(cluster->parts, "NotAccepted",
                               "these namespaces have topics or users of this cluster, but are not "
-                              "accepted, "
-                              "so nothing is changed or renewed: %s; add them to " TEAMS_ANNOTATION
-                              " or millrace.io/namespaces, or delete those resources, which leaves "
-                              "Kafka unchanged",
+                              "accepted, so nothing is changed or renewed: %s; add them "
+                              "to " TEAMS_ANNOTATION
+                              ", or without any limits to millrace.io/namespaces. Deleting those "
+                              "resources leaves Kafka unchanged",
                               mr_names_text(cluster->arena, counts));
 }
 

@@ -121,4 +121,4 @@ check "it has restarted no node" still_run "$before"
 logger=log4j.logger.kafka.authorizer.logger
 [[ $release == 3.* ]] || logger=logger.authorizer.level
 must "a logger becomes quiet" apply cluster_guarded "$logger: WARN"
-check "it names a logger that is too quiet" wait_for 90 "the note" says "logs no denied requests" as_user kafka denied
+check "it names a logger that is too quiet" wait_for 90 "the note" says "logs no denials" as_user kafka denied

@@ -4,6 +4,7 @@
  * have records. One world at a time can use it. */
 
 #include "base/clock.h"
+#include "rhel-baremetal/fleet/batch.h"
 #include "sdk/aside.h"
 #include "sdk/str.h"
 #include "sim/world/sim.h"

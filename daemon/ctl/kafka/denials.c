@@ -152,7 +152,7 @@ static void add_request(Denials *denials, const char *line) {
         mr_tree_set_string(row, "name", name);
         /* With ZooKeeper, the line does not say which rule has decided. */
         mr_tree_set_string(row, "by",
-                           strstr(at, " rule MatchingAcl") ? "deny rule"
+                           strstr(at, " rule MatchingAcl") ? "rule"
                            : strstr(at, " rule Default")   ? "default"
                                                            : "unknown");
         set_rule(row, operation, type, name, request);

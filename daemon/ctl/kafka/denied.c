@@ -151,7 +151,7 @@ static void read_log(Admin *admin, Log *log, bool is_first) {
 /* Controllers have the same spec for logging, and answer no such request through a broker. */
 static void check_levels(Admin *admin, const Log *log) {
         static const MrPair needed[] = {
-                {"kafka.authorizer.logger", "denied requests"},
+                {"kafka.authorizer.logger", "denials"},
                 {"org.apache.kafka.common.network.Selector", "failed logins"}};
         const char *id = strrchr(name_of(log), '-');
         _cleanup_(mr_tree_freep) MrTree *response = NULL;
@@ -243,7 +243,7 @@ static void advise(const Admin *admin, const MrTree *users, const MrTree *acls, 
 
         mr_tree_set_string(row, "kafkaUser", resource);
         mr_buf_printf(&advice, "%s%s: ", resource ? "KafkaUser " : "no KafkaUser", resource ?: "");
-        if (mr_streq(by, "deny rule") || (mr_streq(by, "unknown") && has_deny_rule(acls, row))) {
+        if (mr_streq(by, "rule") || (mr_streq(by, "unknown") && has_deny_rule(acls, row))) {
                 mr_tree_remove(row, "rule");
                 mr_buf_puts(&advice, "a deny rule matches");
         } else if (mr_tree_get(row, "rule"))

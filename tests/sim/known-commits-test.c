@@ -136,6 +136,9 @@ static const struct {
         {"a new user gets no credentials while first rules wait for a super user",
          "hosts-dual" LISTENERS "acls=on everyone=true bob=tls cat=scram; commit ann=scram "
          "super=cat bob=tls/orders window=closed"},
+        {"a new user gets no credentials between a roll and the rules that waited for it",
+         "hosts-dual" LISTENERS "acls=on everyone=true bob=tls cat=scram; commit ann=scram "
+         "super=cat bob=tls/orders"},
 };
 
 static void passes(void **state) {

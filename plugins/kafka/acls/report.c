@@ -3,11 +3,13 @@
 #include "rollout.h"
 
 #include "internal/assumed.h"
+#include "internal/clocks.h"
 #include "internal/tenant-notes.h"
 #include "plugins/kafka/user/user.h"
 #include "sdk/restart.h"
 #include "sdk/spelling.h"
 
+#define AFTER_ROLL_SEC 60
 #define NAMED_MAX 20U
 
 const char *rollout_names(MrArena *arena, const MrTree *principals) {
@@ -233,6 +235,20 @@ static bool is_about_to_close(const KafkaCluster *cluster) {
                 leniency_awaits(cluster->facts, cluster->resource, cluster->arena));
 }
 
+/* ACLs that have waited for a roll are written just after its last restart. The limit keeps a user
+ * whose ACLs are stuck from delaying all new users. */
+static bool writes_after_roll(const KafkaCluster *cluster) {
+        const AclRollout *rollout = cluster->acls;
+
+        if (!rollout->leniency.is_everywhere || mr_tree_size(rollout->users[ACLS_WAITING]) == 0)
+                return false;
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource)
+                if (one.node->state != MR_NODE_RUNNING ||
+                    mr_facts_age(cluster->facts, one.node->since) < AFTER_ROLL_SEC)
+                        return true;
+        return false;
+}
+
 void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         const AclRollout *rollout = cluster->acls;
         MrNotes *notes = mr_parts_notes(cluster->parts);
@@ -253,15 +269,17 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         const MrTree *left = leftovers_desire(cluster, out, notice);
         const bool is_closing = is_about_to_close(cluster);
         mr_tree_set_bool(notice, NOTICE_CLOSING, is_closing);
-        mr_tree_set_bool(notice, NOTICE_DEFERRED,
-                         is_closing && mr_tree_size(rollout->users[ACLS_DEFERRED]) > 0);
+        const bool is_deferred = (is_closing && mr_tree_size(rollout->users[ACLS_DEFERRED]) > 0) ||
+                                 writes_after_roll(cluster);
+        mr_tree_set_bool(notice, NOTICE_DEFERRED, is_deferred);
         const Demotion demotion = hold_demotions(cluster, &out->health);
         warn_of_demotion(cluster, demotion);
         notes->needs_all =
                 rollout->is_starting || (rollout->leniency.ends && rollout->leniency.is_everywhere);
         notes->follows = !rollout->can_store || rollout->has_open || rollout->in_files ||
                          notes->watched_kind || demotion.users || rollout->leniency.ends ||
-                         is_closing || mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
+                         is_closing || is_deferred ||
+                         mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
         if (!rollout->uses_acls)
                 return;
         const char *waits = wait_text(cluster, rollout->awaited, left);

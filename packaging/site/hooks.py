@@ -9,6 +9,16 @@ from typing import Any
 # What search.js reads: the address, page title, heading and text of each section, and the names that begin the rows of its tables.
 sections: list[tuple[str, str, str, str, list[str]]] = []
 
+SETTINGS = {"The daemon's settings: millraced.yaml": "etc/millraced.yaml", "A host's settings: hostd.yaml": "etc/hostd.yaml",
+            "Helm's values: values.yaml": "packaging/helm/millrace/values.yaml"}
+
+
+def shipped_file(title: str, path: Path) -> dict[str, str]:
+    """One section of files.html, which the search finds too."""
+    anchor, text = re.sub(r"\W+", "-", title.split(": ")[1]), path.read_text(encoding="utf-8")
+    sections.append((f"files.html#{anchor}", "Examples and settings", title, " ".join(text.split()), []))
+    return {"id": anchor, "title": title, "text": text}
+
 
 def on_config(config: Any) -> None:
     """Each table of the index is a section of the menu, so a new page needs no entry here."""
@@ -16,6 +26,10 @@ def on_config(config: Any) -> None:
     config["nav"] = [{title: re.findall(r"\]\(([\w/-]+\.md)\)", rows)}
                      for title, rows in re.findall(r"(?m)^## (.*)\n\n((?:\|.*\n)+)", index)]
     sections.clear()
+    root = Path(config["docs_dir"]).parents[1]
+    config["extra"]["version"] = re.findall(r"(?m)^  version: '(.*)'", (root / "meson.build").read_text(encoding="utf-8"))[0]
+    config["extra"]["files"] = [shipped_file(title, root / path) for title, path in SETTINGS.items()] + [
+        shipped_file(f"Example: {path.relative_to(root / 'etc/examples')}", path) for path in sorted(root.glob("etc/examples/**/*.yaml"))]
 
 
 def on_page_markdown(markdown: str, **_: Any) -> str:

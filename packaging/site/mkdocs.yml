@@ -6,7 +6,7 @@ strict: true
 # PAGE.html works on any web server and in a bucket. The chart's manualUrl relies on it.
 use_directory_urls: false
 # The themes of MkDocs use a CDN by default, and Debian 12 ships readthedocs without its scripts.
-theme: {name: null, custom_dir: theme, locale: en, static_templates: [search.html]}
+theme: {name: null, custom_dir: theme, locale: en, static_templates: [search.html, files.html]}
 hooks: [hooks.py]
 # The search of MkDocs reads - and : as operators, so the theme has its own.
 plugins: []

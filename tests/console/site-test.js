@@ -20,10 +20,13 @@ const FIRST = {
   "How do I remove brokers?": "scaling.html#removing-brokers",
   "add user password": "users.html#adding-a-user-with-a-password",
   "rate limit": "users.html#rate-limits-and-quotas-of-a-user",
+  "SSL handshake failed": "troubleshooting.html#a-client-cannot-connect",
+  "my producer gets Topic authorization failed": "troubleshooting.html#a-client-cannot-connect",
+  "helm values": "files.html#values-yaml",
   '"upgrade kafka"': "upgrades.html#upgrading-kafka",
 };
 const LITERAL = ["--dry-run", "strimzi.io/force-renew", "*", "(", "[option…]", "\\", "acks=all", "type: tls"];
-const ABSENT = ["xyzzy~2^", "<xyzzy>&amp;%", "日本語"];
+const ABSENT = ["xyzzy~2^", "<xyzzy>&amp;%", "日本語", "nstallation"];
 const problems = [];
 
 async function search(page, text) {
@@ -59,6 +62,31 @@ try {
   await shoot("site");
   await page.goto(`${site}listeners.html`);
   assert.ok(await page.getByRole("img").evaluate(image => image.naturalWidth) > 0, "a diagram is shown");
+
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.goto(`${site}troubleshooting.html`);
+  await page.getByRole("button", { name: "Copy" }).first().click();
+  await page.getByRole("button", { name: "Copied" }).waitFor();
+  assert.equal(await page.evaluate("navigator.clipboard.readText()"), "millctl kafka denied --since 10m");
+  await page.locator("#a-client-cannot-connect .anchor").click();
+  assert.equal(page.url(), `${site}troubleshooting.html#a-client-cannot-connect`);
+  await shoot("copy");
+  await page.goto(`${site}recovery.html`);
+  assert.ok(await page.locator(".loss").count() > 0, "a loss has a box");
+  assert.match(await page.getByRole("banner").innerText(), /^millrace \d+\.\d+/);
+
+  await page.goto(`${site}reference/kafka.html`);
+  await page.getByRole("link", { name: "spec.kafka.listeners", exact: true }).waitFor();
+  await shoot("reference");
+  const ignored = page.locator("details.ignored h3").first();
+  assert.ok(!await ignored.isVisible(), "an ignored field is folded");
+  await page.goto(`${site}reference/kafka.html#${await ignored.getAttribute("id")}`);
+  await ignored.waitFor();
+
+  const phone = await browser.newPage({ viewport: { width: 390, height: 800 } });
+  await phone.goto(`${site}recovery.html`);
+  await phone.getByRole("link", { name: "Menu" }).click();
+  assert.ok((await phone.getByRole("navigation").boundingBox()).y < 800, "a phone reaches the menu");
 
   for (const [text, first] of Object.entries(FIRST)) {
     await (await search(page, text)).first().getByRole("link").click();

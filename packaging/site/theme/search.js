@@ -2,8 +2,8 @@
 /* global SECTIONS */
 "use strict";
 
-const RESULTS_MAX = 50, WORDS_MAX = 40, EXCERPT = 240;
-const FILLERS = new Set("a an and are can do does for how i in is it my of on the to what why with".split(" "));
+const RESULTS_MAX = 50, WORDS_MAX = 40, EXCERPT = 240, WORDS_SCORE = 14;
+const FILLERS = new Set("a an and are can do does for get gets how i in is it my of on the to what why with".split(" "));
 
 // Drops the punctuation of a sentence, and the endings of English: "remove" finds "Removing".
 function stem(word) {
@@ -16,9 +16,16 @@ function wordsOf(phrase) {
   return [...new Set((telling.length ? telling : all).map(stem))].slice(0, WORDS_MAX);
 }
 
+// Neighbors in the query, as in a quoted error.
+function pairsOf(phrase) {
+  const all = phrase.split(" ").slice(0, WORDS_MAX);
+  return all.slice(1).map((word, i) => [all[i], word])
+    .filter(pair => !pair.some(word => FILLERS.has(word))).map(pair => pair.join(" "));
+}
+
 // How often a word of the text begins with this one: "install" is not in "uninstall".
 function count(text, word) {
-  return text.split(word).slice(0, -1).filter(before => !/[a-z]$/.test(before)).length;
+  return text.split(word).slice(0, -1).filter(before => !/[a-z][a-z]/.test(before.slice(-1) + word[0])).length;
 }
 
 // A heading counts by how much of it the words cover, and a text by its rarest word.
@@ -29,10 +36,11 @@ function rate([url, page, heading, text, names], phrase, words) {
   const score = 6 * inTitle.length / words.length * (1 + inTitle.join("").length / title.length)
     + (title === phrase ? 10 : names.includes(phrase) ? 5 : 0)
     + (all.includes(phrase) ? (/[^\w ]/.test(phrase) ? 12 : 2) : 0)
+    + 2 * Math.min(3, pairsOf(phrase).filter(pair => all.includes(pair)).length)
     + Math.min(3, ...words.map(word => count(all, word)))
     + (url.startsWith("reference/") ? 0 : 4)
     + (words.some(word => page.toLowerCase().includes(word)) ? 1 : 0);
-  return { url, page, heading, text, score, found: words.filter(word => all.includes(word)).length };
+  return { url, page, heading, text, score, found: words.filter(word => count(all, word)) };
 }
 
 function element(name, ...children) {
@@ -49,18 +57,25 @@ function excerpt(text, needles) {
     text.slice(end, start + EXCERPT), start + EXCERPT < text.length ? " …" : "");
 }
 
-// Returns the line of status. A pasted message has names that no page has, so the sections with the most words count.
+// A pasted message has names that no page has, so a section may lack some words. A rare word counts for more.
+function rank(rated, words) {
+  const rarity = word => Math.log(rated.length / (rated.filter(one => one.found.includes(word)).length || rated.length));
+  const weights = new Map(words.map(word => [word, rarity(word)]));
+  const weight = some => some.reduce((sum, word) => sum + weights.get(word), 0), all = weight(words) || 1;
+  return rated.filter(one => one.found.length).map(one => ({ ...one, score: one.score + WORDS_SCORE * weight(one.found) / all }))
+    .sort((a, b) => b.score - a.score);
+}
+
+// Returns the line of status.
 function show(query) {
   const phrase = query.toLowerCase().split(/\s+/).join(" "), words = wordsOf(phrase);
-  const rated = SECTIONS.map(section => rate(section, phrase, words));
-  const most = Math.max(1, ...rated.map(one => one.found));
-  const results = rated.filter(one => one.found === most).sort((a, b) => b.score - a.score);
+  const results = rank(SECTIONS.map(section => rate(section, phrase, words)), words);
   for (const { url, page, heading, text } of results.slice(0, RESULTS_MAX)) {
     const link = Object.assign(element("a", heading === page ? page : `${page} › ${heading}`), { href: url });
     document.querySelector("main").append(element("article", link, excerpt(text, [phrase, ...words])));
   }
   if (!results.length) return `No page has “${query}”.`;
-  return `Sections with ${most < words.length ? "some of the words of " : ""}“${query}”: ${results.length}.`
+  return `Sections with ${words.length > 1 ? "words of " : ""}“${query}”: ${results.length}.`
     + (results.length > RESULTS_MAX ? ` These are the best ${RESULTS_MAX}.` : "");
 }
 

@@ -65,9 +65,10 @@ try {
 
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.goto(`${site}troubleshooting.html`);
-  await page.getByRole("button", { name: "Copy" }).first().click();
+  await page.getByRole("button", { name: "Copy" }).last().click();
   await page.getByRole("button", { name: "Copied" }).waitFor();
-  assert.equal(await page.evaluate("navigator.clipboard.readText()"), "millctl kafka denied --since 10m");
+  assert.equal(await page.evaluate("navigator.clipboard.readText()"),
+    "millctl bundle /root/bundle.tar.gz\ntar -tzf /root/bundle.tar.gz");
   await page.locator("#a-client-cannot-connect .anchor").click();
   assert.equal(page.url(), `${site}troubleshooting.html#a-client-cannot-connect`);
   await shoot("copy");

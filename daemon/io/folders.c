@@ -82,7 +82,7 @@ static bool holds_unread(const Folders *folders, const char *path, unsigned *bud
 }
 
 bool folders_text_has_ours(const char *text) {
-        return strstr(text, "kafka.strimzi.io/v") || strstr(text, "millrace.io/v");
+        return strstr(text, "kafka.strimzi.io/v") || strstr(text, "millrace.io/v1");
 }
 
 static bool file_has_ours(const char *path, bool or_appliers) {

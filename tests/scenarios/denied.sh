@@ -22,7 +22,7 @@ cluster_guarded() { # [LOGGERS]
         with_rules eve scram-sha-512 '{type: deny, resource: {type: topic, name: ord, patternType: prefix}, operations: [All]}'
 }
 as_user() { if on_hosts; then millctl "$@"; else "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" "$@"; fi; }
-denied() { as_user kafka denied -o json "$@" 2>"$scratch/notes" | tee "$scratch/denied"; }
+denied() { as_user kafka denied -o json 2>"$scratch/notes" | tee "$scratch/denied"; }
 java_clients() { # NAME:VERB...
         client java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlog4j2.level=WARN -cp "$MILLRACE_TEST_CACHE/dist/kafka-4.3.1/libs/*" \
                 "$MILLRACE_REPOSITORY/tests/stack/Refused.java" "$applications" "$@" 2>&1 | tee -a "$scratch/errors"

@@ -103,7 +103,7 @@ h1 systemctl stop millraced
 h1 sh -c "cd $state && mv state.db damaged && rm -f state.db-wal && cp -p state.db.backup state.db"
 h1 systemctl start millraced
 check "the cluster is ready after the database is restored from its backup" wait_for 30 "the cluster" is_ready my-cluster
-check "the restored database has the last spec" spec_has 3600000
+check "the restored database has the last spec" spec_has 9000000000
 sleep 2
 check "the daemon starts on the restored database, and no node restarts" daemon_says "is ready, on rhel-baremetal"
 check "the daemon logs no create step after the database is restored" lacks "create " -- said

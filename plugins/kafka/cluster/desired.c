@@ -343,9 +343,14 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
         warn_of_notes(cluster, parts);
         certificates_add(cluster, parts);
         ClusterExposure exposure = {};
-        for (size_t i = 0; i < cluster->n_nodes; i++) {
+        for (size_t i = 0, brokers = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 ServerProperties properties = kafka_properties(cluster, node, parts);
+                /* All brokers have the same options for authentication and authorization. */
+                if (node->is_broker && brokers++ == 0 && !cluster->resource->is_deleted) {
+                        exposure_check_logins(cluster, node, &properties.all);
+                        authorization_warn(cluster, node, &properties.all);
+                }
                 r = providers_add(cluster, node, &properties, err);
                 if (r < 0)
                         return r;

@@ -6,10 +6,7 @@
 #include <string.h>
 
 #include "environment.h"
-#include "exposure.h"
 #include "internal/certificates.h"
-#include "plugins/kafka/config/authorization.h"
-#include "plugins/kafka/config/properties.h"
 #include "spelling.h"
 #include "template.h"
 
@@ -374,19 +371,6 @@ static void warn_of_anonymous(const KafkaCluster *cluster, size_t i, MrParts *pa
                         i, listener_at(cluster, i)->name);
 }
 
-/* All brokers have the same options for authentication and authorization. */
-static void warn_of_logins(const KafkaCluster *cluster) {
-        _cleanup_(mr_parts_freep) MrParts *scratch = mr_parts_new();
-
-        for (size_t i = 0; i < cluster->n_nodes && !cluster->resource->is_deleted; i++) {
-                if (!cluster->nodes[i].is_broker)
-                        continue;
-                const MrPairs options = kafka_properties(cluster, &cluster->nodes[i], scratch).all;
-                exposure_check_logins(cluster, &cluster->nodes[i], &options);
-                return authorization_warn(cluster, &cluster->nodes[i], &options);
-        }
-}
-
 void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < n_listeners(cluster); i++) {
                 warn_of_brokers(cluster, i, parts);
@@ -396,5 +380,4 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_of_authentication(cluster, i, parts);
                 warn_of_anonymous(cluster, i, parts);
         }
-        warn_of_logins(cluster);
 }

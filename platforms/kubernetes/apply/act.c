@@ -255,7 +255,7 @@ static int write_object(Act *act, const MrTree *present, MrError *err) {
         set_target(act, manifest->kind, manifest->name);
         if (!act->kind)
                 return mr_fail(err, MR_BUG, NULL, "a %s cannot be written", manifest->kind);
-        const Watched *watched = resource_of(act, manifest->body);
+        Watched *watched = resource_of(act, manifest->body);
         if (watched && !watched_has_our_finalizer(watched)) {
                 act->request = watched_add_finalizer(watched, on_held, act);
                 return 1;

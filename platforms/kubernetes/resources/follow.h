@@ -50,6 +50,7 @@ typedef struct Watched {
         /* The pending status write; see status.c. */
         char *wanted; /* JSON, which is smaller than a tree; NULL: there is nothing to write */
         uint64_t wanted_digest, sent, became; /* 0: none */
+        uint64_t race_usec; /* until then, a deletion may miss the finalizer that we have added */
         bool needs_finalizer, is_released;
         bool is_creating, is_ready; /* what the wanted status of a tenant says */
         bool has_record;            /* it has STATUS_MANAGES */
@@ -227,7 +228,9 @@ bool watched_is_collected(const Watched *watched);
 bool watched_has_our_finalizer(const Watched *watched);
 bool watched_has_finalizer(const Watched *watched, const char *name);
 /* Adds our finalizer. The caller handles the response. */
-Request *watched_add_finalizer(const Watched *watched, ClientDone done, void *userdata);
+Request *watched_add_finalizer(Watched *watched, ClientDone done, void *userdata);
+/* Takes the last state of a resource that a watch reports as deleted. */
+void watched_take_deleted(Watched *watched, const MrTree *resource);
 
 /* Appends one operation to a JSON patch. */
 #define PATCH_TYPE "application/json-patch+json"

@@ -12,6 +12,8 @@
 #include "str.h"
 
 #define TIMEOUT_SEC 30
+/* By default, an API server ends each request within this time. */
+#define SERVER_TIMEOUT_USEC (60 * SEC)
 #define INTERVAL_USEC (SEC / 2)
 /* The write interval while another controller keeps overwriting the status. */
 #define OVERWRITTEN_USEC (60 * SEC)
@@ -269,12 +271,13 @@ static MrTree *finalizers_patch(const Watched *watched, MrTree *take_finalizers)
         return patch;
 }
 
-Request *watched_add_finalizer(const Watched *watched, ClientDone done, void *userdata) {
+Request *watched_add_finalizer(Watched *watched, ClientDone done, void *userdata) {
         MrTree *finalizers =
                 watched->finalizers ? mr_tree_copy(watched->finalizers) : mr_tree_new_list();
 
         mr_tree_append(finalizers, mr_tree_new_string(finalizer_of(watched)));
         _cleanup_(mr_tree_freep) MrTree *patch = finalizers_patch(watched, finalizers);
+        watched->race_usec = moment(watched) + SERVER_TIMEOUT_USEC;
         return send_patch(watched, "", patch, done, userdata);
 }
 
@@ -286,6 +289,16 @@ static MrTree *without_ours(const Watched *watched) {
                 if (!mr_streq(mr_tree_string(mr_tree_at(finalizers, i)), finalizer_of(watched)))
                         mr_tree_append(rest, mr_tree_copy(mr_tree_at(finalizers, i)));
         return rest;
+}
+
+/* The API server reads the finalizers first, and deletes the resource later. It ignores one that
+ * arrives in between. The core must not see that one, or it takes the deletion for a loss. */
+void watched_take_deleted(Watched *watched, const MrTree *resource) {
+        if (watched->is_deleting || moment(watched) >= watched->race_usec)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *last = mr_tree_copy(resource);
+        mr_tree_set(mr_tree_get(last, "metadata"), "finalizers", without_ours(watched));
+        follow_take(watched, last);
 }
 
 static void report_failure(const Watched *watched, int r, const MrError *err) {

@@ -460,6 +460,7 @@ static void on_remove(void *userdata, const MrTree *resource) {
                 return;
         /* Only a watch can tell this. A list may have missed that the objects were orphaned. */
         tell_collection(kind->items[i]);
+        watched_take_deleted(kind->items[i], resource);
         drop_at(kind, i);
 }
 

@@ -192,6 +192,41 @@ static void a_finalizer_goes_before_ready_and_after_a_failure(void **state) {
         assert_true(fake_api_heard(w->fake.api, "/c2/status?") > 0);
 }
 
+static void note_finalizers(void *userdata, const MrKind *kind _unused_, const MrTree *resource) {
+        mr_buf_printf(userdata, "%zu finalizers\n",
+                      mr_tree_size(mr_tree_find(resource, "metadata.finalizers", false)));
+}
+
+/* Returns what the core is told when a tenant gets our finalizer, and then is gone. */
+static const char *vanish(World *w, Watched *watched, const char *more_metadata) {
+        _cleanup_free_ char *json =
+                mr_strf("{\"metadata\": {\"namespace\": \"sea\", \"name\": \"%s\", \"uid\": \"u\", "
+                        "\"resourceVersion\": \"4\", \"finalizers\": [\"" FINALIZER "\"]%s}}",
+                        watched->name, more_metadata);
+        _cleanup_(mr_tree_freep) MrTree *resource = mr_json_parse(json);
+
+        mr_buf_done(&w->told);
+        follow_take(watched, resource);
+        mr_tree_set_string(mr_tree_get(resource, "metadata"), "resourceVersion", "5");
+        watched_sink.remove(watched->of, resource);
+        return mr_buf_text(&w->told);
+}
+
+static void only_a_new_finalizer_can_be_missed_by_a_deletion(void **state) {
+        World *w = *state;
+
+        w->following.seen = note_finalizers;
+        begin_with_crabs(w);
+        for (unsigned i = 1; i <= 2; i++)
+                crab(w, i)->request = watched_add_finalizer(crab(w, i), on_held, NULL);
+        assert_string_equal(vanish(w, crab(w, 1), ""), "1 finalizers\n0 finalizers\ngone sea/c1\n");
+        /* This one was removed by hand. */
+        assert_string_equal(
+                vanish(w, crab(w, 2), ", \"deletionTimestamp\": \"2026-01-02T00:00:00Z\""),
+                "1 finalizers\ngone sea/c2\n");
+        assert_string_equal(vanish(w, crab(w, 3), ""), "1 finalizers\ngone sea/c3\n");
+}
+
 static void an_awaited_status_is_written_at_once(void **state) {
         World *w = *state;
 
@@ -248,6 +283,7 @@ int main(void) {
                 TEST(the_progress_of_clusters_has_a_common_rate),
                 TEST(few_of_many_new_tenants_report_their_progress),
                 TEST(a_finalizer_goes_before_ready_and_after_a_failure),
+                TEST(only_a_new_finalizer_can_be_missed_by_a_deletion),
                 TEST(an_awaited_status_is_written_at_once),
                 TEST(tenants_are_written_in_the_stored_version_while_it_is_served),
         };

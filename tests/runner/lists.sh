@@ -11,7 +11,7 @@ ci=(
         hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.7
         hosts/{hostd,isolation,hardened,backup,hostile-users,plugin}
         # An API server without nodes
-        cluster/{running,resources,first-pass,lists,place,refusals}
+        cluster/{running,resources,first-pass,lists,place,refusals} journeys/churn
 )
 
 release=(
@@ -57,8 +57,6 @@ release=(
         journeys/{applications,applications-zookeeper,acls-off}
         # The example of a platform
         hosts/processes
-        # Resources that come and go leave nothing behind
-        journeys/churn
         # Teams with only their own role, and Kafka Streams
         journeys/teams-{on-a-host,in-pods} journeys/team-{limits,summary} journeys/team-leaves-{a-host,pods}
         # gcc 11, arm64, and the newest Kubernetes

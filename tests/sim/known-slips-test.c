@@ -331,6 +331,8 @@ static const Case cases[] = {
          "create-topic fresh 1; go-back; refuse EmptyBroker"},
         {"a request that a review holds can be declined",
          "hosts-pool; go-back & wait 0.5 & discard c-zookeeper-2; refuse RestoreDiffers"},
+        {"a restart that a review holds can be declined",
+         "hosts-dual; go-back & wait 0.5 & restart c-dual-2"},
         {"a start in which the pods fail pages",
          "pods-jbod; stop-cluster; down c-brokers-2 & down c-brokers-1 & down c-brokers-0; "
          "start-cluster; wait 370"},

@@ -232,7 +232,7 @@ static char *step_of_present_values(const char *key, const char *loss) {
 }
 
 /* \1 is a node whose request a review holds. */
-#define HELD_REQUEST "stop ([^ ]+) \\(its data is discarded"
+#define HELD_REQUEST "[a-z]+ ([^ ]+) \\((its data is discarded|asked for)"
 
 /* All that differs is the key of a node that is newer than the state. No spec brings it back. */
 #define ONLY_A_NEW_KEY                                                                             \

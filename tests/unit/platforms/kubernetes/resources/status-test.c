@@ -197,7 +197,7 @@ static void note_finalizers(void *userdata, const MrKind *kind _unused_, const M
                       mr_tree_size(mr_tree_find(resource, "metadata.finalizers", false)));
 }
 
-/* Returns what the core is told when a tenant gets our finalizer, and then is gone. */
+/* Deletes a tenant that has our finalizer. Returns the reports that the core receives. */
 static const char *vanish(World *w, Watched *watched, const char *more_metadata) {
         _cleanup_free_ char *json =
                 mr_strf("{\"metadata\": {\"namespace\": \"sea\", \"name\": \"%s\", \"uid\": \"u\", "

@@ -7,6 +7,7 @@
 
 export MILLRACE_VERSIONS=3.9.1
 nodes="zookeeper@my-cluster-zookeeper-0 kafka@my-cluster-kafka-0"
+current_protocol=6
 
 lintian_clean() {
         lintian --allow-root --fail-on error,warning --tag-display-limit 0 "$package"
@@ -18,8 +19,8 @@ previous_package() {
         local tree=$scratch/elsewhere/millrace
         sed -i 's/^#define STORE_SCHEMA 2$/#define STORE_SCHEMA 1/' "$tree/daemon/store/private.h"
         sed -i '/r = store_note_program(/s/store_note_program(store, err)/0/' "$tree/daemon/store/store.c"
-        sed -i 's/^#define HOST_PROTOCOL 6 /#define HOST_PROTOCOL 1 /' "$tree/daemon/host/common/batch.h"
-        sed -i 's/^#define PROTOCOL 6$/#define PROTOCOL 1/' "$tree/platforms/rhel-baremetal/fleet/batch.h"
+        sed -i "s/^#define HOST_PROTOCOL $current_protocol /#define HOST_PROTOCOL 1 /" "$tree/daemon/host/common/batch.h"
+        sed -i "s/^#define PROTOCOL $current_protocol\$/#define PROTOCOL 1/" "$tree/platforms/rhel-baremetal/fleet/batch.h"
         sed -i "s/^  version: '.*',/  version: '0.0.9',/" "$tree/meson.build"
         sed -i '1s/(.*)/(0.0.9)/' "$tree/packaging/debian/changelog"
         "$tree/packaging/build" "$scratch/previous"
@@ -112,7 +113,7 @@ check "the upgrade from the previous version restarts the daemon" wait_for 20 "m
 check "the cluster is ready after the upgrade from the previous version" ready
 check "the daemon finds nothing to do after the upgrade from the previous version" nothing_to_do
 check "the upgrade from the previous version restarts no node" same "$before" "$(node_pids)"
-check "the upgraded host service speaks the newer protocol" same 5 "$(protocol)"
+check "the upgraded host service speaks the newer protocol" same "$current_protocol" "$(protocol)"
 h1 systemctl stop millraced
 check "the upgraded state has the newer schema" same 2 "$(h1 sqlite3 /var/lib/millrace/state.db 'PRAGMA user_version')"
 check "the daemon starts with a host service that is one version older" daemon_meets_old_service

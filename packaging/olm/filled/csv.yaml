@@ -160,15 +160,7 @@ metadata:
           "spec": {
             "version": "4.3.2",
             "replicas": 1,
-            "bootstrapServers": "my-cluster-kafka-bootstrap:9093",
-            "tls": {
-              "trustedCertificates": [
-                {
-                  "secretName": "my-cluster-cluster-ca-cert",
-                  "pattern": "*.crt"
-                }
-              ]
-            },
+            "bootstrapServers": "my-cluster-kafka-bootstrap:9092",
             "groupId": "my-connect",
             "configStorageTopic": "my-connect-configs",
             "offsetStorageTopic": "my-connect-offsets",
@@ -235,7 +227,8 @@ metadata:
                 "sourceConnector": {
                   "config": {
                     "replication.factor": -1,
-                    "offset-syncs.topic.replication.factor": -1
+                    "offset-syncs.topic.replication.factor": -1,
+                    "sync.topic.configs.enabled": false
                   }
                 },
                 "checkpointConnector": {

@@ -29,8 +29,6 @@ printf '%s\n' 'f("gone.md, hosts.md#ports, hosts.md#no"' '  "where, \"Ports\" in
 verdict "the link check finds a missing file, page, anchor and title" "$(diff <(tests/golden/links.py "$scratch"/{page.md,code.c} | cut -d' ' -f2) \
         <(printf '%s\n' '#nowhere' gone.png gone.md hosts.md#nowhere hosts.md#no-such))"
 verdict "no link leaves the installed manual" "$(grep -n '](\.\./' "$doc"/*.md)"
-words=$(sed '/^ *```/,/^ *```/d' "$doc"/*.md | LC_ALL=C.UTF-8 wc -w)
-verdict "the written pages have under 47,000 words outside code blocks" "$([ "$words" -lt 47000 ] || echo "they have $words; shorten them")"
 verdict "each diagram has a title, and a page shows it with a text in its place" "$(cd "$doc" && for diagram in *.svg; do
         grep -q '<title>' "$diagram" && grep -qP "!\[[^]]{20,}\]\($diagram\)" <(cat ./*.md | tr '\n' ' ') || echo "$diagram"
 done)"

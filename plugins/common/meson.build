@@ -11,6 +11,7 @@ operand_common_sources += effect_sources + files(
   'in-force.c',
   'mirrored.c',
   'probe.c',
+  'safe-defaults.c',
   'secret-keys.c',
   'tags.c',
   'template-spec.c',

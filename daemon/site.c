@@ -305,6 +305,7 @@ static int open_servers(Site *site, MrError *err) {
                 r = open_tls(site, err);
         if (r < 0 || !config->http)
                 return r;
+        api_set_metrics_port(site->api, config->http->address, (unsigned) config->http->port);
         _cleanup_free_ char *address =
                 mr_strf("%s:%lld", config->http->address, (long long) config->http->port);
         fd = http_listen_tcp(address, err);

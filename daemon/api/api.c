@@ -51,7 +51,20 @@ static void authorize(Call *call) {
         call->is_authorized = true;
 }
 
+/* Nobody would carry out a write that a deposed daemon stores. */
+static bool is_in_vain(const Call *call, MrError *err) {
+        const Api *api = call->api;
+
+        return !call_is(call, "GET") && !call_is(call, "HEAD") &&
+               !(call->route->flags & (ROUTE_READS | ROUTE_DEPOSED)) && api->ops->health &&
+               api->ops->health(api->engine, true, err) == -EOWNERDEAD;
+}
+
 static void dispatch(Call *call) {
+        _cleanup_error_ MrError err = {};
+
+        if (is_in_vain(call, &err))
+                return call_fail(call, 403, "this millraced takes no changes: %s", err.message);
         if (call->caller.role != ROLE_NONE && !call_is(call, "GET") &&
             !(call->route->flags & ROUTE_DRY_RUN) &&
             http_request_parameter(call->request, "dryRun"))

@@ -93,7 +93,8 @@ typedef struct ApiOps {
         int (*logs)(void *userdata, const MrTree *request, MrAnswered done, void *done_userdata,
                     MrError *err);
         /* Returns 0 if the daemon is alive, or an error with the reason. With `ready`, every
-         * resource must also have had its first pass. */
+         * resource must also have had its first pass, and -EOWNERDEAD says that another daemon
+         * manages the platform. */
         int (*health)(Engine *engine, bool ready, MrError *err);
         void (*metrics)(void *userdata, MrBuf *out);         /* Prometheus text format */
         void (*traffic_metrics)(Engine *engine, MrBuf *out); /* those that start readings */
@@ -112,6 +113,9 @@ DEFINE_CLEANUP(Api *, api_free);
 
 /* Borrows the loop. The TLS listener and the timers of watches need it. */
 void api_attach_event(Api *api, sd_event *event);
+
+/* Says where the metrics are served over TCP. /targets then has that port of each standby. */
+void api_set_metrics_port(Api *api, const char *address, unsigned port);
 
 typedef struct ApiListener {
         const char *address;

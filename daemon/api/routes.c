@@ -36,7 +36,7 @@ const Route api_routes[] = {
         {"GET", OWN "/distributions", ROLE_VIEW, 0, api_handle_distributions},
         {"GET", OWN "/fileerrors", ROLE_EDIT, 0, api_handle_file_errors},
         {"POST", OWN "/inspections", ROLE_LOCAL, ROUTE_SECRETS, api_handle_inspections},
-        {"POST", OWN "/backups", ROLE_LOCAL, ROUTE_SECRETS, api_handle_backups},
+        {"POST", OWN "/backups", ROLE_LOCAL, ROUTE_SECRETS | ROUTE_DEPOSED, api_handle_backups},
         {"GET POST", OWN "/reviews", ROLE_LOCAL, 0, api_handle_reviews},
         {"GET", OWN "/{ns}/{plural}/{name}/plan", ROLE_VIEW, ROUTE_TEAM, api_handle_view},
         {"GET", OWN "/{ns}/{plural}/{name}/describe", ROLE_VIEW, ROUTE_TEAM, api_handle_view},
@@ -55,7 +55,7 @@ const Route api_routes[] = {
 
         /* Access. */
         {"GET POST", OWN "/kubeconfigs", ROLE_LOCAL, 0, api_handle_kubeconfigs},
-        {"DELETE", OWN "/kubeconfigs/{name}", ROLE_LOCAL, 0, api_handle_kubeconfigs},
+        {"DELETE", OWN "/kubeconfigs/{name}", ROLE_LOCAL, ROUTE_DEPOSED, api_handle_kubeconfigs},
         {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", ROLE_VIEW,
          ROUTE_STATIC | ROUTE_READS, api_handle_access_review},
         {"POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", ROLE_VIEW,

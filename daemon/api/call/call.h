@@ -27,6 +27,7 @@ struct Api {
         sd_event *event; /* may be NULL */
         Remote *remote;  /* NULL: the TLS listener is off */
         StoreSubscription *subscription;
+        unsigned metrics_port;   /* 0: other machines cannot scrape this daemon */
         int64_t secrets_version; /* no Secret has changed since */
 };
 

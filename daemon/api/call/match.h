@@ -33,6 +33,8 @@ typedef enum RouteFlags {
         ROUTE_TEAM = 1U << 6,
         /* It hands out secrets other than as objects, so the log counts it as a read of them. */
         ROUTE_SECRETS = 1U << 7,
+        /* The write needs no engine, so a deposed daemon takes it too. */
+        ROUTE_DEPOSED = 1U << 8,
 } RouteFlags;
 
 typedef struct Route {

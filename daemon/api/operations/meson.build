@@ -6,4 +6,5 @@ core_sources += files(
   'logs.c',
   'operations.c',
   'previews.c',
+  'targets.c',
 )

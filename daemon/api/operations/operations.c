@@ -342,17 +342,6 @@ static void answer_health(Call *call, bool ready) {
 }
 
 /* Prometheus keeps its targets after an error. An empty list would drop them. */
-void api_handle_targets(Call *call) {
-        if (!call->api->ops->targets)
-                return call_fail(call, 501, "scrape targets cannot be listed here");
-        _cleanup_(mr_tree_freep) MrTree *targets = call->api->ops->targets(call->api->engine);
-        if (!targets)
-                return call_fail(call, 503, "the first pass over all resources is not done yet");
-        call->response->status = 200;
-        call->response->content_type = "application/json";
-        mr_json_write(targets, 0, &call->response->body);
-}
-
 void api_handle_health(Call *call) {
         if (!mr_streq(call->segments[0], "metrics"))
                 return answer_health(call, mr_streq(call->segments[0], "readyz"));

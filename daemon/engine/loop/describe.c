@@ -221,8 +221,10 @@ int engine_health(Engine *engine, bool ready, MrError *err) {
         /* A standby replica is ready while it observes. Earlier failures do not count. */
         if (observer_waits_for(engine->observer) && observer_is_busy(engine->observer))
                 return 0;
-        if (observer_error(engine->observer))
-                return mr_fail(err, MR_TRANSIENT, NULL, "%s", observer_error(engine->observer));
+        if (observer_error(engine->observer)) {
+                int r = mr_fail(err, MR_TRANSIENT, NULL, "%s", observer_error(engine->observer));
+                return observer_is_deposed(engine->observer) ? -EOWNERDEAD : r;
+        }
         if (!engine->first_round_done)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the first pass over all resources is not done yet");
@@ -244,6 +246,9 @@ void engine_metrics(Engine *engine, MrBuf *out) {
                emitter_counts(engine->emitter).steps);
         metric(out, "millrace_failures_total", "counter", "Steps and passes that failed.",
                emitter_counts(engine->emitter).failures);
+        /* Its figures are old. They would also end the alert that no daemon is scraped. */
+        if (observer_is_deposed(engine->observer))
+                return;
         metric(out, "millrace_resources", "gauge", "Managed resources.", counts.resources);
         metric(out, "millrace_resources_settled", "gauge",
                "Resources for which nothing is left to do.", counts.settled);
@@ -256,7 +261,8 @@ void engine_metrics(Engine *engine, MrBuf *out) {
 }
 
 void engine_traffic_metrics(Engine *engine, MrBuf *out) {
-        monitor_export(&engine->monitor, out);
+        if (!observer_is_deposed(engine->observer))
+                monitor_export(&engine->monitor, out);
 }
 
 int engine_traffic(Engine *engine, const char *kind, const char *ns, const char *name, MrTree **ret,
@@ -276,7 +282,9 @@ int engine_traffic(Engine *engine, const char *kind, const char *ns, const char 
 }
 
 MrTree *engine_targets(Engine *engine) {
-        return engine->first_round_done ? meter_targets(engine->meter) : NULL;
+        return engine->first_round_done && !observer_is_deposed(engine->observer)
+                       ? meter_targets(engine->meter)
+                       : NULL;
 }
 
 int engine_fresh(Engine *engine, const char *kind, const char *ns, const char *name, uint64_t since,

@@ -1,4 +1,5 @@
 #include <assert.h>
+#include <errno.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -23,7 +24,7 @@ struct Observer {
         uint64_t begun, seen;      /* the last observation that began, and the last complete one */
         uint64_t begun_usec, observed_usec; /* when these two began */
         uint64_t wanted;                    /* see observer_want() */
-        bool is_observing;
+        bool is_observing, is_deposed;
         unsigned failures;
         uint64_t retry_usec;
         char *platform_error, *logged_error;
@@ -177,6 +178,7 @@ static void on_observed(void *userdata, int r, const MrError *err, MrObservation
         bool is_first = observer->seen == 0;
 
         observer->is_observing = false;
+        observer->is_deposed = r == -EOWNERDEAD;
         if (r < 0) {
                 note_unobserved(observer, err && err->message ? err->message : strerror(-r));
                 observer->retry_usec = now_usec() + backoff_usec(++observer->failures);
@@ -315,6 +317,10 @@ bool observer_next_claim(const Observer *observer, const char *owner, size_t *cu
 
 const char *observer_error(const Observer *observer) {
         return observer->platform_error;
+}
+
+bool observer_is_deposed(const Observer *observer) {
+        return observer->is_deposed;
 }
 
 const char *observer_trouble(const Observer *observer) {

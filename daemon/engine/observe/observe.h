@@ -66,6 +66,8 @@ bool observer_next_claim(const Observer *observer, const char *owner, size_t *cu
                          MrClaimFact *ret);
 /* Why the last observation failed, or NULL. */
 const char *observer_error(const Observer *observer);
+/* Whether it failed with -EOWNERDEAD: another daemon manages the platform. */
+bool observer_is_deposed(const Observer *observer);
 /* Why no current observation exists, or NULL. */
 const char *observer_trouble(const Observer *observer);
 /* The leader that this replica stands by for, or NULL. */

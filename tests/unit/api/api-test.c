@@ -1,5 +1,6 @@
 /* What the local API says about itself, and that it is open over its socket alone. */
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -12,6 +13,7 @@
 
 #include <cmocka.h>
 
+#include "api/call/call.h"
 #include "fixture.h"
 
 static void discovery_is_derived_from_the_kinds(void **state) {
@@ -73,6 +75,25 @@ static void health_and_metrics_are_open_and_nothing_else_is(void **state) {
         assert_int_equal(ask_as(fixture, false, "GET", "/version", NULL, NULL), 403);
 }
 
+static int deposed(Engine *engine _unused_, bool ready _unused_, MrError *err) {
+        (void) mr_fail(err, MR_TRANSIENT, NULL, "h2 manages the hosts");
+        return -EOWNERDEAD;
+}
+
+static void only_a_deposed_daemon_refuses_writes(void **state) {
+        ApiFixture *fixture = *state;
+        ApiOps ops = api_fixture_ops;
+
+        fixture->is_sick = true;
+        assert_int_equal(ask(fixture, "POST", KAFKAS, KAFKA), 201);
+        ops.health = deposed;
+        fixture->api->ops = &ops;
+        assert_int_equal(ask(fixture, "DELETE", KAFKAS "/a", NULL), 403);
+        assert_non_null(strstr(answer(fixture, "message"), "h2 manages the hosts"));
+        assert_int_equal(ask(fixture, "GET", KAFKAS "/a", NULL), 200);
+        fixture->api->ops = &api_fixture_ops;
+}
+
 static int connect_to(const char *path) {
         struct sockaddr_un address = {.sun_family = AF_UNIX};
         int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -118,6 +139,7 @@ int main(void) {
                 API_TEST(discovery_is_derived_from_the_kinds),
                 API_TEST(paths_that_lead_nowhere_are_not_found),
                 API_TEST(health_and_metrics_are_open_and_nothing_else_is),
+                API_TEST(only_a_deposed_daemon_refuses_writes),
                 API_TEST(the_socket_answers_like_the_function),
         };
 

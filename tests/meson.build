@@ -32,6 +32,7 @@ sim_libraries = [static_library('sim', sim_sources, kwargs: test_build)]
 sim_libraries += static_library('sim-fleet', files(
   '../platforms/rhel-baremetal/fleet/apply.c',
   '../platforms/rhel-baremetal/fleet/contest.c',
+  '../platforms/rhel-baremetal/fleet/restored.c',
   '../platforms/rhel-baremetal/fleet/observe.c',
   '../platforms/rhel-baremetal/fleet/fleet.c',
   '../platforms/rhel-baremetal/fleet/machines.c',

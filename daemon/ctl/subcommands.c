@@ -103,7 +103,7 @@ const Verb host_subcommands[] = {
          .examples = "host leave --standby", .where = WHERE_THAT_HOST},
         {"promote", "timeout", "[FILE]", "on a standby: become the control host",
          "It restores the latest copy, or the earlier one in FILE. Hosts then refuse the old "
-         "daemon.\n",
+         "daemon.\nAfter a restore, it takes the hosts from a control host that still answers.\n",
          .examples = "host promote", .where = WHERE_THAT_HOST},
         {"upgrade", "package user timeout", "[NAME…]",
          "install this host's millrace package on the others, one by one",

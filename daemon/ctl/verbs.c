@@ -227,9 +227,14 @@ static const Verb recovery[] = {
          "save resources, CAs and identities to an encrypted file",
          "A restore needs the passphrase, or with --host-key the same host.\n", verb_backup,
          .examples = "backup /root/millrace.backup", .where = WHERE_CONTROL_HOST},
-        {"restore", "passphrase-file", "FILE", "restore a backup, while the daemon is stopped",
-         "Existing files are left unchanged.\n", verb_restore,
-         .examples = "restore /root/millrace.backup", .where = WHERE_CONTROL_HOST},
+        {"restore", "passphrase-file dry-run", "FILE",
+         "restore a backup, while the daemon is stopped",
+         "Existing files are left unchanged. --dry-run checks the backup, also while the daemon "
+         "runs.\n",
+         verb_restore,
+         .examples = "restore /root/millrace.backup --dry-run\n"
+                     "restore /root/millrace.backup",
+         .where = WHERE_CONTROL_HOST},
         {"review", "namespace timeout", "[accept KIND/NAME… | accept CODE]",
          "show or accept what a restore would change",
          "A restored resource that differs from what runs does nothing until you accept its "

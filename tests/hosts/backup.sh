@@ -67,6 +67,7 @@ check "a second backup to the same file succeeds" ctl backup /root/backup --pass
 check "the backup shows no key, resource or database in plain text" lacks -qE "PRIVATE KEY|kind: Kafka|SQLite" -- h1 cat /root/backup
 check "an unprivileged user cannot make a backup" refused "Permission denied" h1 setpriv --reuid nobody --regid nogroup --clear-groups millctl backup /tmp/b --passphrase-file /dev/null
 check "millctl backup writes a backup with the host's key" ctl backup /root/backup.host --host-key
+check "a backup is checked while the daemon runs" eval 'ctl restore --dry-run /root/backup --passphrase-file /root/phrase | contains "It is intact"'
 check "a restore is refused while the daemon runs" refused "systemctl stop millraced" ctl restore /root/backup --passphrase-file /root/phrase
 
 # --- the state is lost, the files are not

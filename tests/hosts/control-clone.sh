@@ -54,7 +54,7 @@ check "the clone's cluster says what to do" says "shut that one down" on twin mi
 check "the clone's hosts say so too" host_is_down twin h2 "shut that one down"
 
 check "the retention grows on the original" eval 'ctl apply -f - < <(topic orders -1) && ctl wait kafkatopic/orders'
-check "the clone takes an edit" on twin millctl apply -f - < <(topic orders 1000)
+check "the clone refuses an edit" refuses "another millraced" on twin millctl apply -f - < <(topic orders 1000)
 check "waiting on the clone fails with the reason" refuses "another millraced" on twin millctl wait kafkatopic/orders --timeout 2s
 batch=$(jq -c '{version: 5, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
 check "hostd refuses a batch of this identity from another connection" refuses "holds this host" \
@@ -77,7 +77,7 @@ cut_ssh h1
 start=$(seconds)
 check "the clone takes over from a dead link" wait_for 20 "the takeover" acts twin
 note "it took $(since "$start") s"
-check "the takeover opens the review" wait_for 30 "the review" says "retention.ms: -1 → 1000" on twin millctl review
+check "the takeover opens the review" wait_for 30 "the review" says "retention.ms: -1 → 86400000" on twin millctl review
 link_filter h1 delete
 check "the original names the clone when its link is back" wait_for 30 "the refusal" waits_for h1 twin
 check "the retention stays under the clone" retention_is orders -1
@@ -111,7 +111,7 @@ h1 sh -c "echo $id >/etc/machine-id && systemctl restart millraced"
 check "the standby's copy is current" wait_for 60 "the copy" eval 'same Current "$(host_field h1 h2 .status.standby)"'
 check "the standby takes over from a daemon that still runs" says "Nothing waits for a review" on h2 millctl host promote --timeout 2m
 check "the former daemon stops acting" wait_for 30 "the refusal" host_is_down h1 h1 "it is left alone"
-check "the former daemon takes an edit" ctl apply -f - < <(topic orders 1000)
-check "the former daemon does not carry it out" refuses "the millraced on h2" ctl wait kafkatopic/orders --timeout 5s
+check "the former daemon refuses an edit" refuses "the millraced on h2" ctl apply -f - < <(topic orders 1000)
+check "waiting on the former daemon fails with the reason" refuses "the millraced on h2" ctl wait kafkatopic/orders --timeout 5s
 brain=h2
 check "the retention stays to the end" retention_is orders -1

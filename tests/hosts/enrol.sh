@@ -147,6 +147,8 @@ h1 millctl backup --passphrase-file /root/phrase /root/backup >/dev/null
 cp "$(root_of h1)/root/backup" "$(root_of h2)/root/"
 check "a restore on h2 begins a new term" says "Term " on h2 millctl restore --passphrase-file /root/phrase /root/backup
 h2 systemctl start millraced
+check "the restored daemon leaves the hosts to h1" wait_for 30 "the refusal" host_is_down h2 h3 "millctl host promote"
+check "the restored daemon is promoted" h2 millctl host promote
 for name in h1 h2 h3; do
         check "$name is ready and managed from h2 after the restore" wait_for 30 "$name" eval "host_is_ready h2 $name && follows $name h2"
         check "a host refuses the old daemon on h1 after the restore on h2" wait_for 30 "$name" host_is_down h1 "$name" "the millraced on h2"

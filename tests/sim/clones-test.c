@@ -3,6 +3,7 @@
 
 #include "tenant-cluster.h"
 
+#include "base/file.h"
 #include "host/hostd/holder.h"
 #include "several-hosts.h"
 #include "sim/world/hold.h"
@@ -27,6 +28,7 @@ typedef struct Hostd {
 static struct {
         Hostd hostds[N_MACHINES];
         Fleet *fleet;
+        MrTree *config; /* names the folder with the mark of a restore; may be NULL */
         bool is_observing, acts;
         size_t n_acts; /* its observations that succeeded */
         uint64_t n_lives;
@@ -48,7 +50,7 @@ static int hold(const Contender *process, const SimMachine *machine, MrTree **re
         mr_tree_set_string(request, "token", process->token);
         mr_tree_set_string(request, "name", process->userdata == &rival ? "rival" : "engine");
         mr_tree_set_int(request, "started", process->started);
-        mr_tree_set_bool(request, "yields", process->yields);
+        mr_tree_set_bool(request, "yields", process->yields || process->is_restored);
         const int r = machine->index == 0 || hostd->is_older || hostd->follows_successor
                               ? 0
                               : ask(hostd, request);
@@ -57,7 +59,7 @@ static int hold(const Contender *process, const SimMachine *machine, MrTree **re
                 *ret_other = mr_tree_copy(hostd->holder.daemon);
                 assert_true(!hostd->request || ask(hostd, hostd->request) == 0);
         }
-        if (r > 0 || process->yields)
+        if (r > 0 || process->yields || process->is_restored)
                 return LINK_NOT_HELD;
         mr_tree_free(hostd->request);
         hostd->request = TAKE(request);
@@ -115,12 +117,28 @@ static void rival_start(Sim *sim) {
                 mr_tree_append(hosts, tree_of(text));
                 wires[i] = sim->machines[i]->wire;
         }
-        rival.fleet = fleet_new(&(MrPlatformArgs){.changed = rival_changed, .userdata = &rival});
+        rival.fleet = fleet_new(&(MrPlatformArgs){
+                .config = rival.config, .changed = rival_changed, .userdata = &rival});
         fleet_set_machines(rival.fleet, hosts);
         for (size_t i = 0; i < N_MACHINES; i++)
                 sim->machines[i]->wire = wires[i];
         if (rival.n_lives++ == 0)
                 rival_observe(sim, NULL);
+}
+
+static char *mark_path(void) {
+        return mr_strf("%s/restored", mr_tree_get_string(rival.config, "brain"));
+}
+
+static void rival_restore(Sim *sim) {
+        char folder[] = "/tmp/clones-test-XXXXXX";
+
+        assert_non_null(mkdtemp(folder));
+        rival.config = mr_tree_new_map();
+        mr_tree_set_string(rival.config, "brain", folder);
+        _cleanup_free_ char *mark = mark_path();
+        assert_int_equal(write_file_atomic(mark, "1\n", 2, 0600, NULL), 0);
+        rival_start(sim);
 }
 
 static void rival_stop(bool is_power_cut) {
@@ -186,6 +204,12 @@ static int begin(void **state) {
 
 static int end(void **state) {
         fleet_free(rival.fleet);
+        if (rival.config) {
+                _cleanup_free_ char *mark = mark_path();
+                (void) unlink(mark);
+                (void) rmdir(mr_tree_get_string(rival.config, "brain"));
+                mr_tree_free(rival.config);
+        }
         for (size_t i = 0; i < N_MACHINES; i++) {
                 host_holder_drop(&rival.hostds[i].holder);
                 mr_tree_free(rival.hostds[i].request);
@@ -358,6 +382,53 @@ static void a_daemon_of_an_older_term_writes_nothing(void **state) {
         run_sec(sim, 1);
         assert_writes_nothing(sim);
         assert_true(status_says(sim, "Host", sim->machines[0]->name, "it is left alone"));
+        assert_int_equal(engine_health(sim->engine, true, NULL), -EOWNERDEAD);
+}
+
+static void a_drill_gets_no_host_even_when_the_control_host_reboots(void **state) {
+        Sim *sim = *state;
+
+        rival_restore(sim);
+        run_sec(sim, 60);
+        assert_true(acts(sim));
+        stop(sim, true);
+        run_sec(sim, 60);
+        rival_stop(false);
+        rival_start(sim);
+        run_sec(sim, 60);
+        sim_start(sim);
+        run_sec(sim, 20);
+        assert_true(acts(sim));
+        assert_int_equal(rival.n_acts, 0);
+}
+
+static void a_drill_waits_until_a_host_answers(void **state) {
+        Sim *sim = *state;
+
+        for (size_t i = 0; i < N_MACHINES; i++)
+                rival.hostds[i].hides_from_rival = true;
+        rival_restore(sim);
+        run_sec(sim, 120);
+        rival.hostds[0].hides_from_rival = rival.hostds[2].hides_from_rival = false;
+        run_sec(sim, 60);
+        assert_int_equal(rival.n_acts, 0);
+}
+
+static void a_restore_after_a_power_cut_takes_over_for_good(void **state) {
+        Sim *sim = *state;
+
+        stop(sim, true);
+        rival.hostds[2].hides_from_rival = true;
+        rival_restore(sim);
+        run_sec(sim, 20);
+        assert_true(rival.acts);
+        assert_string_equal(holder_of(1), "rival");
+        rival_stop(false);
+        rival_start(sim);
+        run_sec(sim, 2);
+        assert_true(rival.acts);
+        rival_stop(false);
+        sim_start(sim);
 }
 
 #define CLONE_TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -375,6 +446,9 @@ int main(void) {
                 CLONE_TEST(a_refused_daemon_stays_so_while_no_host_answers),
                 CLONE_TEST(a_clone_whose_logins_are_slow_waits_for_them),
                 CLONE_TEST(a_daemon_of_an_older_term_writes_nothing),
+                CLONE_TEST(a_drill_gets_no_host_even_when_the_control_host_reboots),
+                CLONE_TEST(a_drill_waits_until_a_host_answers),
+                CLONE_TEST(a_restore_after_a_power_cut_takes_over_for_good),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

@@ -246,7 +246,7 @@ scenario_new_brain() { # HOST ALL...
         old_brain=$brain
         brain=$1
         check "the backup is restored on $1" ctl restore --passphrase-file /root/pass /root/state
-        check "the daemon starts on the new control host" h1 systemctl enable -q --now millraced
+        check "the daemon starts on the new control host, and takes over" says "This is the control host now" ctl host promote
         calm "the cluster settles under the new control host"
         check "the move to a new control host restarts no node" same "$before" "$(pids_on "${@:2}")"
         check "the former control host's daemon sees the new control host as not ready" wait_for 30 "the refusal" eval "same False \"\$(host_ready $old_brain $1)\""

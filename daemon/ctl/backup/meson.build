@@ -1,4 +1,5 @@
 ctl_sources += files(
   'backup.c',
+  'metrics-port.c',
   'verb.c',
 )

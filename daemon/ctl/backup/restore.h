@@ -17,5 +17,10 @@ int restore_all(Ctl *ctl, const Backup *all, bool is_takeover, MrError *err) _mu
  * records a backup. Does nothing if the daemon is stopped. */
 int backup_notify(Ctl *ctl, bool is_saved, MrError *err) _must_check_;
 
+/* metrics-port.c: adds the section `http` of the backup's settings to this host's, if they have
+ * none. It says what it has done. A failure must not prevent a takeover, so that is only a warning.
+ */
+void restore_metrics_port(Ctl *ctl, const Backup *all);
+
 /* verbs/review.c: waits for the comparison with what runs, and prints the differences. */
 int review_show(Ctl *ctl, MrError *err) _must_check_;

@@ -2,6 +2,7 @@
  * Both work on the files directly, because the API never returns a CA key. */
 
 #include <errno.h>
+#include <ftw.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
@@ -269,15 +270,15 @@ static int restore_files(Ctl *ctl, const Config *config, const Backup *all, MrEr
         return r;
 }
 
-static int restore_brain(Ctl *ctl, const Backup *all, MrError *err) {
+static int restore_brain(Ctl *ctl, const Backup *all, bool is_takeover, MrError *err) {
         int64_t term = 0;
 
-        int r = brain_restore(all, &term, err);
+        int r = brain_restore(all, is_takeover, &term, err);
         if (r >= 0 && term > 0)
-                fprintf(ctl->out,
-                        "Term %lld begins: each host that this daemon reaches refuses the former "
-                        "one.\n",
-                        (long long) term);
+                fprintf(ctl->out, "Term %lld begins: %s.\n", (long long) term,
+                        is_takeover ? "each host that this daemon reaches refuses the former one"
+                                    : "this daemon takes the hosts, unless their control host "
+                                      "still answers");
         return r;
 }
 
@@ -324,10 +325,13 @@ int restore_all(Ctl *ctl, const Backup *all, bool is_takeover, MrError *err) {
         /* Files first: a daemon that finds its state without them would take clusters down. */
         if (r >= 0)
                 r = restore_files(ctl, config, all, err);
+        /* A machine that has had a state of its own may have closed the port on purpose. */
+        if (r >= 0 && (is_takeover || access(config->site.state, F_OK) < 0))
+                restore_metrics_port(ctl, all);
         if (r >= 0)
                 r = restore_state(ctl, config->site.state, all, err);
         /* Last: a new term must not give the hosts to a daemon without their state. */
-        return r < 0 ? r : restore_brain(ctl, all, err);
+        return r < 0 ? r : restore_brain(ctl, all, is_takeover, err);
 }
 
 void restore_print_age(Ctl *ctl, const char *what, int64_t created) {
@@ -337,6 +341,41 @@ void restore_print_age(Ctl *ctl, const char *what, int64_t created) {
 
         time_text(created, time);
         fprintf(ctl->out, "%s is %s old: it was saved at %s.\n", what, age, time);
+}
+
+static int remove_entry(const char *path, const struct stat *st _unused_, int type _unused_,
+                        struct FTW *place _unused_) {
+        return remove(path);
+}
+
+/* Opens the state as a restore would, in a folder that only the caller can read. */
+static int check_state(const Backup *all, MrError *err) {
+        const MrBuf *state = &backup_find(all, BACKUP_STATE)->content;
+        char folder[] = "/tmp/millctl-XXXXXX";
+
+        if (!mkdtemp(folder))
+                return mr_fail_errno(err, errno, NULL, "cannot create a directory in /tmp");
+        _cleanup_free_ char *path = mr_strf("%s/" BACKUP_STATE, folder);
+        int r = write_file_atomic(path, mr_buf_text(state), state->size, 0600, err);
+        if (r >= 0)
+                r = mark_state(path, all->created, err);
+        (void) nftw(folder, remove_entry, 2, FTW_DEPTH | FTW_PHYS);
+        return r;
+}
+
+static int check(Ctl *ctl, const char *path, MrError *err) {
+        _cleanup_(backup_done) Backup all = {};
+
+        int r = open_backup(ctl, path, &all, err);
+        if (r >= 0)
+                r = check_state(&all, err);
+        if (r < 0)
+                return r;
+        restore_print_age(ctl, "The backup", all.created);
+        for (size_t i = 0; i < all.n; i++)
+                fprintf(ctl->out, "  %s\n", all.items[i].name);
+        fputs("It is intact, and this version can restore it.\n", ctl->out);
+        return ctl_end_preview(ctl);
 }
 
 static int restore(Ctl *ctl, const char *path, MrError *err) {
@@ -370,5 +409,5 @@ int verb_backup(Ctl *ctl) {
 }
 
 int verb_restore(Ctl *ctl) {
-        return run(ctl, restore);
+        return run(ctl, ctl->options.dry_run ? check : restore);
 }

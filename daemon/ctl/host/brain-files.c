@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -20,6 +21,8 @@
 #include "sdk/str.h"
 
 #define IN_BACKUP BACKUP_CONTROL "/"
+/* Its first line is the time of the backup. The platform's fleet/restored.c reads it. */
+#define RESTORED "restored"
 #define FILE_MAX 16384U
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
@@ -234,13 +237,56 @@ static int64_t term_after(const MrBuf *identity, int64_t at_least) {
         return term >= at_least && term < INT64_MAX ? term + 1 : at_least;
 }
 
-int brain_restore(const Backup *backup, int64_t *ret_term, MrError *err) {
+/* A backup does not know of later restores. The time makes the latest one win. */
+static int64_t term_next(const Folder *folder) {
+        _cleanup_buf_ MrBuf own = {}, followed = {};
+
+        (void) !folder_read(folder, CONTROL_IDENTITY, &own, NULL);
+        (void) !read_file_capped(HOST_STATE_DIRECTORY "/" HOST_BRAIN_FILE, FILE_MAX, &followed,
+                                 NULL);
+        return term_after(&own, term_after(&followed, now_realtime_sec()));
+}
+
+static int mark_write(const Folder *folder, int64_t created, MrError *err) {
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_buf_printf(&text, "%lld\n", (long long) created);
+        return folder_write(folder, RESTORED, &text, err);
+}
+
+static int mark_remove(const Folder *folder, MrError *err) {
+        return unlinkat(folder->lock, RESTORED, 0) < 0 && errno != ENOENT
+                       ? mr_fail_errno(err, errno, NULL, "cannot remove %s/" RESTORED, folder->path)
+                       : 0;
+}
+
+int brain_is_waiting(int64_t *ret_created, MrError *err) {
+        _cleanup_folder_ Folder folder = FOLDER_INIT;
+        _cleanup_buf_ MrBuf text = {};
+
+        int r = folder_enter(&folder, false, err);
+        if (r <= 0 || folder_read(&folder, RESTORED, &text, NULL) < 0)
+                return r < 0 ? r : 0;
+        *ret_created = strtoll(mr_buf_text(&text), NULL, 10);
+        return 1;
+}
+
+/* The term is new, because another host may have been promoted since the restore. */
+int brain_take_over(MrError *err) {
+        _cleanup_folder_ Folder folder = FOLDER_INIT;
+
+        int r = folder_enter(&folder, true, err);
+        if (r >= 0)
+                r = identity_write(&folder, term_next(&folder), err);
+        return r < 0 ? r : mark_remove(&folder, err);
+}
+
+int brain_restore(const Backup *backup, bool is_takeover, int64_t *ret_term, MrError *err) {
         const BackupFile *private = backup_find(backup, IN_BACKUP "key"),
                          *public = backup_find(backup, IN_BACKUP "key.pub"),
                          *identity = backup_find(backup, IN_BACKUP CONTROL_IDENTITY),
                          *standbys = backup_find(backup, IN_BACKUP CONTROL_STANDBYS);
         _cleanup_folder_ Folder folder = FOLDER_INIT;
-        _cleanup_buf_ MrBuf own = {}, followed = {};
 
         *ret_term = 0;
         if (!private || !public || !identity)
@@ -252,13 +298,11 @@ int brain_restore(const Backup *backup, int64_t *ret_term, MrError *err) {
                 r = folder_write(&folder, "key.pub", &public->content, err);
         if (r >= 0 && standbys)
                 r = folder_write(&folder, CONTROL_STANDBYS, &standbys->content, err);
+        if (r >= 0)
+                r = is_takeover ? mark_remove(&folder, err)
+                                : mark_write(&folder, backup->created, err);
         if (r < 0)
                 return r;
-        /* A backup does not know of later restores. The time makes the latest one win. */
-        (void) !folder_read(&folder, CONTROL_IDENTITY, &own, NULL);
-        (void) !read_file_capped(HOST_STATE_DIRECTORY "/" HOST_BRAIN_FILE, FILE_MAX, &followed,
-                                 NULL);
-        *ret_term = term_after(&identity->content,
-                               term_after(&own, term_after(&followed, now_realtime_sec())));
+        *ret_term = term_after(&identity->content, term_next(&folder));
         return identity_write(&folder, *ret_term, err);
 }

@@ -15,8 +15,13 @@ bool brain_has_file(const BackupFile *file);
 /* Adds nothing if no host was ever added. */
 int brain_back_up(Backup *backup, MrError *err) _must_check_;
 /* Restores the key and begins a new term under a new id. `ret_term` is 0 if the backup has no
- * brain. */
-int brain_restore(const Backup *backup, int64_t *ret_term, MrError *err) _must_check_;
+ * brain. Unless it `is_takeover`, the daemon leaves the hosts to a control host that answers. */
+int brain_restore(const Backup *backup, bool is_takeover, int64_t *ret_term,
+                  MrError *err) _must_check_;
+/* Returns 1 if a restored daemon has not taken the hosts yet, and gives the time of its backup. */
+int brain_is_waiting(int64_t *ret_created, MrError *err) _must_check_;
+/* Lets that daemon take them at its next start. */
+int brain_take_over(MrError *err) _must_check_;
 
 /* The key for the copy on the machine with this id, or a new one if it is not a standby. The caller
  * frees it with secret_text_free(). */

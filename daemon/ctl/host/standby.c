@@ -47,22 +47,41 @@ static int copy_open(Ctl *ctl, const char *path, Backup *ret, MrError *err) {
         return 0;
 }
 
-int host_promote(Ctl *ctl, char **words, size_t n, MrError *err) {
-        char command[][12] = {"systemctl", "enable", "--now", "millraced"};
-        char *argv[] = {command[0], command[1], command[2], command[3], NULL};
-        _cleanup_(backup_done) Backup all = {};
+static int daemon_switch(bool is_on, MrError *err) {
+        char words[][12] = {"systemctl", "enable", "disable", "--now", "millraced"};
+        char *argv[] = {words[0], words[is_on ? 1 : 2], words[3], words[4], NULL};
         _cleanup_buf_ MrBuf said = {};
 
-        int r = restore_check_stopped(ctl, err);
-        if (r >= 0)
-                r = copy_open(ctl, n > 0 ? words[0] : COPY, &all, err);
-        if (r >= 0)
-                r = restore_all(ctl, &all, true, err);
+        return filter_run(argv, "", 0, &said, err);
+}
+
+/* A drill may have left a restored backup on a standby. The newer of the two states counts. */
+static int state_take(Ctl *ctl, const char *file, MrError *err) {
+        _cleanup_(backup_done) Backup all = {};
+        int64_t restored = 0;
+
+        const bool is_waiting = brain_is_waiting(&restored, NULL) > 0,
+                   wants_copy = file || !is_waiting || access(COPY, F_OK) == 0;
+        int r = is_waiting ? 0 : restore_check_stopped(ctl, err);
+        if (r >= 0 && wants_copy)
+                r = copy_open(ctl, file ?: COPY, &all, err);
+        if (r >= 0 && is_waiting)
+                r = daemon_switch(false, err);
+        if (r < 0)
+                return r;
+        if (wants_copy && (file || all.created >= restored))
+                return restore_all(ctl, &all, true, err);
+        restore_print_age(ctl, "The restored backup", restored);
+        return brain_take_over(err);
+}
+
+int host_promote(Ctl *ctl, char **words, size_t n, MrError *err) {
+        int r = state_take(ctl, n > 0 ? words[0] : NULL, err);
         if (r < 0)
                 return r;
         /* The copy ages from now on. A repeated command must not bring it back. */
         (void) rename(COPY, HOST_STATE_DIRECTORY "/" HOST_STANDBY_PREVIOUS);
-        r = filter_run(argv, "", 0, &said, err);
+        r = daemon_switch(true, err);
         if (r < 0)
                 return r;
         fputs("This is the control host now.\n", ctl->out);

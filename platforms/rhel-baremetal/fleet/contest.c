@@ -15,9 +15,6 @@
 #include "private.h"
 #include "str.h"
 
-/* The hosts must be free for so long. A restart of the rival or of hostd then changes nothing, and
- * the rival's retry reaches a host that has returned. */
-#define QUIET_USEC (10 * SEC)
 /* At the start, the network may be missing, and a host may not have noticed a power cut here. */
 #define LOGIN_USEC (15 * SEC)
 #define EXPIRY_USEC (30 * SEC)
@@ -49,6 +46,7 @@ void contest_begin(Fleet *fleet, const MrPlatformArgs *args) {
         (void) sd_id128_to_string(token, self->token);
         name_self(self, NULL);
         fleet->started_usec = fleet_now_usec();
+        restored_begin(fleet);
 }
 
 /* Whether another machine has answered its last call, or there is none. */
@@ -101,7 +99,7 @@ void contest_note(Member *member, int r, const MrTree *answer) {
                            !mr_tree_equal(before, answer);
 
         /* Hosts that are offline or silent do not show that the rival is gone. */
-        if (lives || !sees_others(fleet))
+        if (!fleet->self.is_restored && (lives || !sees_others(fleet)))
                 fleet->quiet_usec = fleet_now_usec() + QUIET_USEC;
         member->is_reached = r >= 0 || r == LINK_NOT_HELD || r == -EOWNERDEAD;
         fleet->has_seen_others |= member->is_reached && !member->is_local;
@@ -109,6 +107,8 @@ void contest_note(Member *member, int r, const MrTree *answer) {
                 member->other = answer ? mr_tree_copy(answer) : mr_tree_new_map();
         if (r >= 0 && member->is_local)
                 name_self(&fleet->self, mr_tree_find(answer, "host.addresses", false));
+        if (fleet->self.is_restored)
+                return restored_note(member, lives ? mr_tree_get_string(answer, "name") : NULL);
         if (lives) {
                 free(fleet->rival);
                 fleet->rival = mr_strf("%.200s", mr_tree_get_string(answer, "name"));
@@ -123,10 +123,11 @@ void contest_note(Member *member, int r, const MrTree *answer) {
 bool contest_is_open(const Fleet *fleet) {
         const uint64_t usec = fleet_now_usec() - fleet->started_usec;
 
-        if (fleet->has_observed || fleet->rival)
+        if (fleet->has_observed || fleet->rival || fleet->predecessor)
                 return false;
-        return first_refusing(fleet) ? usec < EXPIRY_USEC
-                                     : usec < LOGIN_USEC && fleet->n > 1 && !fleet->has_seen_others;
+        return first_refusing(fleet) || fleet->self.is_restored
+                       ? usec < EXPIRY_USEC
+                       : usec < LOGIN_USEC && fleet->n > 1 && !fleet->has_seen_others;
 }
 
 int contest_check(const Fleet *fleet, MrError *err) {
@@ -137,18 +138,20 @@ int contest_check(const Fleet *fleet, MrError *err) {
         for (size_t i = 0; i < fleet->n; i++) {
                 const Member *member = fleet->members[i];
                 if (member->outranked && member->link && !member->is_local)
-                        return mr_fail(err, MR_TRANSIENT, NULL,
-                                       "it is left alone, because %s reports: %s", member->name,
-                                       member->outranked);
+                        return contest_fail_deposed(err, "it is left alone, because %s reports: %s",
+                                                    member->name, member->outranked);
         }
+        if (fleet->self.is_restored)
+                return restored_fail(fleet, err);
         if (fleet->rival)
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "another millraced with this identity, on %s, manages the hosts, so "
-                               "this one, on %s, changes nothing; " CLONE_ADVICE "%s",
-                               fleet->rival, fleet->self.name,
-                               sees_others(fleet) ? ""
-                                                  : "; no other host answers now, so restart this "
-                                                    "millraced if the other is gone");
+                return contest_fail_deposed(
+                        err,
+                        "another millraced with this identity, on %s, manages the hosts, so "
+                        "this one, on %s, changes nothing; " CLONE_ADVICE "%s",
+                        fleet->rival, fleet->self.name,
+                        sees_others(fleet) ? ""
+                                           : "; no other host answers now, so restart this "
+                                             "millraced if the other is gone");
         if (refusing)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "host %s still has a connection of another millraced process, and "

@@ -242,6 +242,7 @@ Fleet *fleet_free(Fleet *fleet) {
         sd_event_unref(fleet->event);
         mr_tree_free(fleet->config);
         free(fleet->rival);
+        free(fleet->predecessor);
         free(fleet);
         return NULL;
 }

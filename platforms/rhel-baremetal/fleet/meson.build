@@ -8,5 +8,6 @@ rhel_baremetal_sources += files(
   'machines.c',
   'observation.c',
   'observe.c',
+  'restored.c',
   'signer.c',
 )

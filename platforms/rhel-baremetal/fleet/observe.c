@@ -230,6 +230,8 @@ static bool note_result(Member *member, int r, const MrError *err, MrTree *take_
         return true;
 }
 
+static int observe_all(Fleet *fleet, MrError *err);
+
 static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
         _cleanup_error_ MrError before = {}, after = {};
         Member *member = userdata;
@@ -240,6 +242,11 @@ static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_an
         (void) !contest_check(fleet, &before);
         contest_note(member, r, take_answer);
         bool is_news = note_result(member, r, err, take_answer);
+        if (restored_may_end(fleet)) {
+                restored_end(fleet);
+                if (fleet->observed && observe_all(fleet, NULL) >= 0)
+                        return;
+        }
         (void) !contest_check(fleet, &after);
         is_news |= !mr_streq(before.message, after.message);
         if (r < 0 || member->offline || fleet->self.yields)
@@ -267,10 +274,18 @@ static bool has_current_answer(const Member *member) {
                !member->is_late;
 }
 
+/* A restored process is refused from its start, so it has members that no retry would ask. */
+static bool needs_first_call(const Fleet *fleet) {
+        for (size_t i = 0; fleet->self.is_restored && i < fleet->n; i++)
+                if (!fleet->members[i]->offline && !fleet->members[i]->is_asked)
+                        return true;
+        return false;
+}
+
 static int observe_all(Fleet *fleet, MrError *err) {
         /* Retries find out when a refusal has ended. */
         int r = contest_check(fleet, err);
-        if (r < 0) {
+        if (r < 0 && !needs_first_call(fleet)) {
                 fleet_schedule_retry(fleet);
                 return r;
         }
@@ -319,6 +334,8 @@ static void on_single_answer(void *userdata, int r, const MrError *failure, MrTr
 int fleet_observe(Fleet *fleet, MrObserved done, void *userdata, MrError *err) {
         if (fleet->observed)
                 return mr_fail(err, MR_BUG, NULL, "an observation is under way already");
+        if (fleet->self.is_restored && fleet_is_single(fleet))
+                restored_end(fleet);
         int r = fleet_is_single(fleet)
                         ? link_observe(fleet->members[0]->link, on_single_answer, fleet, err)
                         : observe_all(fleet, err);

@@ -45,6 +45,7 @@ struct Fleet {
         char *rival;         /* the name of a living process that a host admits; NULL: none */
         uint64_t quiet_usec; /* this process yields until then */
         uint64_t started_usec;
+        char *predecessor;    /* see restored.c; NULL: none was seen to live */
         bool has_observed;    /* the first observation has ended */
         bool has_seen_others; /* another machine has answered since the start */
         /* The pending observation. */
@@ -85,5 +86,21 @@ void contest_begin(Fleet *fleet, const MrPlatformArgs *args);
 void contest_note(Member *member, int r, const MrTree *answer);
 /* Whether the first observation should wait, because it is not known yet who may act. */
 bool contest_is_open(const Fleet *fleet);
-/* Fails if this process must not act. */
+/* Fails if this process must not act, with -EOWNERDEAD if another is known to. */
 int contest_check(const Fleet *fleet, MrError *err) _must_check_;
+/* Sets the message, and returns -EOWNERDEAD. */
+#define contest_fail_deposed(err, ...)                                                             \
+        ((void) mr_fail(err, MR_TRANSIENT, NULL, __VA_ARGS__), -EOWNERDEAD)
+
+/* The hosts must be free for so long. A restart of the rival or of hostd then changes nothing, and
+ * the rival's retry reaches a host that has returned. */
+#define QUIET_USEC (10 * SEC)
+
+void restored_begin(Fleet *fleet);
+/* As contest_note(), while `is_restored`. `living` names a holder that has answered, or is NULL. */
+void restored_note(Member *member, const char *living);
+bool restored_may_end(const Fleet *fleet);
+/* The next observation claims the hosts, and waits for them. */
+void restored_end(Fleet *fleet);
+/* Says why a process that `is_restored` does not act. */
+int restored_fail(const Fleet *fleet, MrError *err) _must_check_;

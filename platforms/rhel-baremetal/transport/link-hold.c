@@ -1,5 +1,7 @@
 /* Holds a host for this process, and answers hostd when another process asks for it. */
 
+#include <string.h>
+
 #include "alloc.h"
 #include "brain.h"
 #include "link-private.h"
@@ -7,23 +9,38 @@
 #define FIRST_WARNING_USEC UINT64_C(3000000)
 #define NEXT_WARNING_USEC UINT64_C(3600000000)
 
-int link_hold(Link *link, sd_bus_slot **slot, sd_bus_message_handler_t handler, MrError *err) {
+static int call_hold(Link *link, sd_bus_slot **slot, const MrTree *brain, bool yields,
+                     sd_bus_message_handler_t handler, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *request = mr_tree_new_map();
         const Contender *self = link->self;
-        MrTree *brain = NULL;
+        _cleanup_free_ char *name = self->is_restored
+                                            ? mr_strf("%.170s" RESTORED_SUFFIX, self->name)
+                                            : mr_strdup(self->name);
 
-        int r = brain_read(link->brain_directory, &brain, err);
-        if (r < 0 || (!brain && !self->yields))
-                return r;
-        mr_tree_set(request, "brain", brain);
+        mr_tree_set(request, "brain", brain ? mr_tree_copy(brain) : NULL);
         mr_tree_set_string(request, "machine_id", link->target ? link->target->machine_id : NULL);
         mr_tree_set_string(request, "token", self->token);
         mr_tree_set_int(request, "started", self->started);
-        mr_tree_set_string(request, "name", self->name);
-        mr_tree_set_bool(request, "yields", self->yields);
-        link->has_yielded = self->yields;
-        r = link_call(link, slot, "Hold", request, handler, err);
+        mr_tree_set_string(request, "name", name);
+        mr_tree_set_bool(request, "yields", yields);
+        link->has_yielded = yields;
+        int r = link_call(link, slot, "Hold", request, handler, err);
         return r < 0 ? r : 1;
+}
+
+int link_hold(Link *link, sd_bus_slot **slot, sd_bus_message_handler_t handler, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *brain = NULL;
+
+        int r = brain_read(link->brain_directory, &brain, err);
+        if (r < 0 || (!brain && !link->self->yields))
+                return r;
+        return call_hold(link, slot, brain, link->self->yields, handler, err);
+}
+
+int link_ask_holder(Link *link, const MrTree *brain, sd_bus_message_handler_t handler,
+                    MrError *err) {
+        link->is_held = false;
+        return call_hold(link, &link->observe_slot, brain, true, handler, err);
 }
 
 int link_hold_read(Link *link, sd_bus_message *reply, MrTree **ret_other, MrError *err) {
@@ -63,10 +80,18 @@ static void warn_of(const Link *link, const char *rival) {
         if (now < self->warn_usec || !self->warned)
                 return;
         self->warn_usec = now + NEXT_WARNING_USEC;
-        (void) mr_fail(&warning, MR_TRANSIENT, NULL,
-                       "Another millraced with this identity, on %.200s, waits to take over from "
-                       "this one, on %s; " CLONE_ADVICE,
-                       rival, self->name);
+        if (strstr(rival, RESTORED_SUFFIX))
+                (void) mr_fail(
+                        &warning, MR_TRANSIENT, NULL,
+                        "The millraced on %.200s has asked for the hosts, and changes nothing; "
+                        "stop it, or run 'millctl host promote' there to replace this one",
+                        rival);
+        else
+                (void) mr_fail(
+                        &warning, MR_TRANSIENT, NULL,
+                        "Another millraced with this identity, on %.200s, waits to take over from "
+                        "this one, on %s; " CLONE_ADVICE,
+                        rival, self->name);
         self->warned(self->userdata, &warning);
 }
 

@@ -55,6 +55,9 @@ int link_call(Link *link, sd_bus_slot **slot, const char *member, const MrTree *
               sd_bus_message_handler_t handler, MrError *err);
 /* Calls Hold and returns 1. Returns 0 for a daemon without an identity, which shares no host. */
 int link_hold(Link *link, sd_bus_slot **slot, sd_bus_message_handler_t handler, MrError *err);
+/* Calls Hold for the `brain` that the host follows, which may be NULL, and takes nothing. */
+int link_ask_holder(Link *link, const MrTree *brain, sd_bus_message_handler_t handler,
+                    MrError *err);
 /* Fails unless the reply admits this process. Free `*ret_other` in any case. */
 int link_hold_read(Link *link, sd_bus_message *reply, MrTree **ret_other, MrError *err);
 int link_on_contested(sd_bus_message *message, void *userdata, sd_bus_error *error);

@@ -192,7 +192,7 @@ static int on_outranked(sd_bus_message *message, void *userdata, sd_bus_error *e
         return 0;
 }
 
-/* Returns 1 if the host does not follow this brain, and a claim is under way. A daemon that hostd
+/* Returns 1 if the host does not follow this brain, and a call is under way. A daemon that hostd
  * refuses gets no observation, so it does not act through other ways either. */
 static int claim(Link *link, const MrTree *observed, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *ours = NULL;
@@ -203,11 +203,12 @@ static int claim(Link *link, const MrTree *observed, MrError *err) {
                 return r;
         if (!ours)
                 ours = mr_tree_new_null();
+        const bool is_outranked =
+                mr_tree_get_int(theirs, "term", 0) > mr_tree_get_int(ours, "term", 0);
+        if (link->self->is_restored && !is_outranked)
+                return link_ask_holder(link, theirs, on_held, err);
         r = link_call(link, &link->observe_slot, "Claim", ours,
-                      mr_tree_get_int(theirs, "term", 0) > mr_tree_get_int(ours, "term", 0)
-                              ? on_outranked
-                              : on_claimed,
-                      err);
+                      is_outranked ? on_outranked : on_claimed, err);
         return r < 0 ? r : 1;
 }
 

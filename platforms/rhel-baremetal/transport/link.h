@@ -20,23 +20,25 @@ typedef struct LinkTarget {
 typedef struct Contender {
         char token[33], name[201];
         int64_t started;
-        bool yields;     /* it frees each host that it asks */
-        MrWarned warned; /* called when another daemon asks for a host; may be NULL */
+        bool yields;      /* it frees each host that it asks */
+        bool is_restored; /* it claims no host, and only asks who holds it */
+        MrWarned warned;  /* called when another daemon asks for a host; may be NULL */
         void *userdata;
         uint64_t warn_usec; /* not before this */
 } Contender;
 
+/* Follows the name of a restored process, so that the holder does not take it for a clone. */
+#define RESTORED_SUFFIX " (restored from a backup)"
 #define LINK_NOT_HELD (-EUSERS)
 #define CLONE_ADVICE                                                                               \
-        "either machine may be the clone, so find it by its new address, shut that one down, "     \
-        "and delete no resource there"
+        "either machine may be the clone, so find it by its new address, and shut that one down"
 
 /* hostd signalled a change, or the link came up or went down. A failed attempt to connect is not a
  * change. */
 typedef void (*LinkChanged)(void *userdata);
 /* `take_observed` is hostd's parsed answer, or NULL after a failure. `r` is -EOWNERDEAD if a daemon
- * with a newer term manages the host. It is LINK_NOT_HELD if this process yields, or another holds
- * the host. `take_observed` is then the answer to Hold, if there is one. */
+ * with a newer term manages the host. It is LINK_NOT_HELD if this process yields or is restored, or
+ * another holds the host. `take_observed` is then the answer to Hold, if there is one. */
 typedef void (*LinkObserved)(void *userdata, int r, const MrError *err, MrTree *take_observed);
 
 /* `target` NULL: this machine's system bus, or the "bus" of `config`. `config` is the platform's

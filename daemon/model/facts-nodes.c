@@ -221,6 +221,15 @@ void facts_count_node_as(MrFacts *facts, const char *node, MrNodeState state, in
         fact->since = since;
 }
 
+MrNodeState facts_node_shown(const MrFacts *facts, const char *node, const char **ret_message) {
+        const MrNodeFact *fact = mr_facts_node(facts, node) ?: &(MrNodeFact){};
+        const bool is_silent = fact->state == MR_NODE_RUNNING && fact->object && fact->is_cached;
+        const char *message = is_silent ? mr_observed_node(facts, node)->unready : fact->message;
+
+        *ret_message = mr_is_empty(message) ? NULL : message;
+        return is_silent ? MR_NODE_UNKNOWN : fact->state;
+}
+
 const char *facts_node_unready(const MrFacts *facts, const char *node) {
         const NodeFact *seen = mr_observed_node(facts, node);
 

@@ -17,6 +17,7 @@ check "start-empty advises no replacement for a node that runs" start_empty_advi
 
 must "the second machine loses its power" node kill 2
 check "start-empty names the machine that does not report" start_empty_advises "'kubectl delete node node2'; only if its volume is tied to a machine"
+check "its node is not shown as running" eval 'millctl describe kafka my-cluster | grep "$broker  unknown"'
 must "the machine is deleted" kubectl delete node node2
 check "the status has the command that replaces the volume" ready_says "delete-pod-and-pvc=true'; the scheduler says"
 note "$(ready_message)"

@@ -5,6 +5,7 @@
 #include "environment.h"
 #include "internal/effects.h"
 #include "internal/sharing.h"
+#include "model/facts-unready.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/adoption.h"
@@ -42,12 +43,14 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         MrTree *node = mr_tree_append(list, mr_tree_new_map());
         const MrNodeHealth *health = desire_health_of(desire, wanted->node);
         const MrNodeFact *fact = mr_facts_node(facts, wanted->node);
+        const char *message;
+        const MrNodeState state = facts_node_shown(facts, wanted->node, &message);
 
         mr_tree_set_string(node, "name", wanted->node);
         mr_tree_set_string(node, "group", wanted->group);
         mr_tree_set_string(node, "role", wanted->role);
         mr_tree_set_string(node, "host", wanted->machine);
-        mr_tree_set_string(node, "state", mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
+        mr_tree_set_string(node, "state", mr_node_state_name(state));
         mr_tree_set_bool(node, "ready", desire_node_is_ready(desire, facts, wanted->node));
         mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
         mr_tree_set_string(node, "interrupts", health ? health->interrupts : NULL);
@@ -58,9 +61,8 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         if (fact) {
                 mr_tree_set_string(node, "unit", fact->where);
                 mr_tree_set_string(node, "address", fact->address);
-                mr_tree_set_string(node, "message",
-                                   mr_is_empty(fact->message) ? NULL : fact->message);
-                mr_tree_set_int(node, "since", fact->since);
+                mr_tree_set_string(node, "message", message);
+                mr_tree_set_int(node, "since", state == fact->state ? fact->since : 0);
                 mr_tree_set_int(node, "restarts", fact->restarts);
                 mr_tree_set_int(node, "pid", fact->pid);
         }

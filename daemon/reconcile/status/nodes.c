@@ -12,14 +12,15 @@ static void add(NodeStates *nodes, const Desire *desire, const MrFacts *facts, c
         const MrNodeHealth *health = desire_health_of(desire, name);
         const bool is_ready = desire_node_is_ready(desire, facts, name),
                    has_lasted = fact->since > 0 && mr_facts_now(facts) - fact->since >= QUICK_SEC;
+        const char *message;
+        const MrNodeState state = facts_node_shown(facts, name, &message);
         MrArena *arena = nodes->arena;
 
         nodes->items[nodes->n_all++] = (NodeState){
                 .name = mr_arena_strdup(arena, name),
                 .group = mr_arena_strdup(arena, group),
-                .state = fact->state,
-                .message =
-                        mr_is_empty(fact->message) ? NULL : mr_arena_strdup(arena, fact->message),
+                .state = state,
+                .message = mr_arena_strdup(arena, message),
                 .where = mr_arena_strdup(arena, fact->where),
                 .address = mr_arena_strdup(arena, fact->address),
                 .since = fact->since,

@@ -7,7 +7,7 @@
 
 typedef struct NodeState {
         const char *name, *group;
-        /* As in MrNodeFact. An empty message is NULL. */
+        /* As in MrNodeFact, but see facts_node_shown(). */
         MrNodeState state;
         const char *message, *where, *address;
         int64_t since, restarts;

@@ -3,9 +3,31 @@
 /* A guard covers the nodes of its group. One whose selector extends that of another is a part of
  * that other guard: it takes over the nodes that have its additional label, and is judged apart. */
 
+#include "annotation.h"
 #include "facts.h"
 #include "part.h"
 #include "str.h"
+#include "take-over.h"
+
+/* "false": guards limit only the number of nodes that are down; see sdk/drain.h. */
+#define SAFE_DRAIN_ANNOTATION "millrace.io/safe-drain"
+/* For MrGuard.max_unavailable: the operand lets no node go for now. Only a spec asks for 0. */
+#define GUARD_SHUT (-1)
+/* A group for mr_parts_drain(). Its verdict waits only while a node of any guard is not ready. */
+#define GUARD_ALL_NODES ""
+
+/* An annotation of the guard's cluster, or NULL. */
+static inline const char *guard_annotation(const MrGuard *guard, const char *key) {
+        const MrResource *cluster = guard->tags.whole ?: guard->tags.owner;
+
+        return cluster ? mr_pairs_get(&cluster->annotations, key) : NULL;
+}
+
+/* During an adoption, that annotation pauses only the other supervisor. */
+static inline bool guard_is_paused(const MrGuard *guard) {
+        return mr_streq(guard_annotation(guard, MR_PAUSE_ANNOTATION), "true") &&
+               !mr_streq(guard_annotation(guard, MR_FOREIGN_ANNOTATION), MR_FOREIGN_ADOPTING);
+}
 
 /* The label by which `part` takes nodes from `whole`, or NULL if it is no part of that. */
 static inline const MrPair *guard_label_within(const MrGuard *part, const MrGuard *whole) {
@@ -44,9 +66,14 @@ static inline bool guard_node_has(const MrParts *parts, const MrFacts *facts, co
                                                  label->key));
 }
 
-/* For a node of guard_whole_group(): whether it falls to this guard. */
+/* For a node of guard_whole_group(): whether it falls to this guard. No node is added during a
+ * pause, so none is waited for. */
 static inline bool guard_takes(const MrParts *parts, const MrFacts *facts, const MrGuard *guard,
                                const char *node) {
+        const MrNodeFact *fact = mr_facts_node(facts, node);
+
+        if (guard_is_paused(guard) && (!fact || fact->state == MR_NODE_ABSENT))
+                return false;
         PART_EACH (part, parts, MR_PART_GUARD) {
                 const MrPair *ours = guard_label_within(guard, &part->guard),
                              *theirs = guard_label_within(&part->guard, guard);

@@ -1,7 +1,7 @@
 #pragma once
 
 /* On some platforms, other clients may stop nodes to empty a machine: a drain. A guard limits only
- * how many nodes are down. On request, it also follows the rules for a restart.
+ * how many nodes are down. It can also follow the rules for a restart.
  *
  * The operand asks for that, the core judges the health of each guard's nodes, and the platform
  * lowers the verdict. */

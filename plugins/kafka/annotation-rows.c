@@ -38,9 +38,9 @@ const MrAnnotation kafka_annotations[] = {
         {"millrace.io/unchecked-listeners", .kinds = "Kafka",
          .doc = "the daemon does not [check](listeners.md#checks) these listeners: "
                 "`plain,external`"},
-        {"millrace.io/safe-drain", .value = "true", .kinds = "Kafka",
-         .doc = "a drain of pods [waits for the replicas](troubleshooting.md#a-drain-waits), as "
-                "that of a host always does"},
+        {"millrace.io/safe-drain", .value = "false", .kinds = "Kafka",
+         .doc = "a drain of pods does not "
+                "[wait for the replicas](troubleshooting.md#a-drain-waits)"},
         {"millrace.io/scale-down", .kinds = "Kafka",
          .doc = "`manual` leaves the emptying of [brokers](scaling.md) and "
                 "[volumes](scaling.md#disks) to "

@@ -48,8 +48,8 @@ check "a new launcher changes the StatefulSet" eval 'down all; up all MILLRACE_L
 check "the rollout ends with the same pod" eval 'wait_for 30 "the rollout" lacks NotRolledOut -- eval "echo alerts; stock_alerts" && prints "$uid" uid_of "pod/$node-0"'
 
 returning=pdb/my-cluster-kafka-returning
-check "a budget keeps the pod that has not caught up" eval 'kubectl annotate kafka/my-cluster millrace.io/safe-drain=true &&
-        gets $returning ".status | .expectedPods == 1 and .disruptionsAllowed == 0"'
+check "a budget allows no eviction of a pod that has not caught up" eval 'kubectl annotate kafka/my-cluster millrace.io/safe-drain=true &&
+        gets $returning ".status | .observedGeneration > 0 and .disruptionsAllowed == 0"'
 check "that budget needs no pod once this one has left it" eval 'kubectl label "pod/$node-0" millrace.io/caught-up=true &&
         gets $returning ".status | [.expectedPods, .desiredHealthy, .disruptionsAllowed] == [0, 0, 0]"'
 

@@ -11,7 +11,7 @@ ci=(
         hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.7
         hosts/{hostd,isolation,hardened,backup,hostile-users,plugin}
         # An API server without nodes
-        cluster/{running,resources,first-pass,lists,place,refusals} journeys/churn
+        cluster/{running,resources,first-pass,lists,place,refusals,budgets} journeys/churn
 )
 
 release=(

@@ -15,7 +15,7 @@ drainable() { status_becomes 'conditions[] | select(.type == "Drainable").status
 must "three brokers and three controllers become ready" settle apply separate
 find_bootstrap
 must "a topic with three replicas is created" new_topic counted 3 3
-must "the cluster gets safe drains" eval 'annotate kafka my-cluster millrace.io/safe-drain=true && drainable True'
+must "the cluster becomes drainable" drainable True
 must "the load starts" load_start counted
 
 must "the broker of the first machine is evicted, and finds no other" eval 'drain node1 120s kafka && drainable False'

@@ -29,7 +29,7 @@ must "a topic with throttled replication is created" kafka_tool org.apache.kafka
         --partitions 1 --config min.insync.replicas=2 --config 'leader.replication.throttled.replicas=*'
 must "a topic with one replica and one with no spare replica are created" eval 'new_topic single 3 1 && new_topic pairs 3 2 "min.insync.replicas: 2"'
 must "the brokers get a replication throttle" eval 'throttle_broker 0 && throttle_broker 1 && throttle_broker 2'
-must "the cluster gets the safe-drain annotation" annotate kafka my-cluster "millrace.io/safe-drain=${MILLRACE_SAFE_DRAIN:-true}"
+[ "${MILLRACE_SAFE_DRAIN:-}" != false ] || must "safe drains are turned off" annotate kafka my-cluster millrace.io/safe-drain=false
 [ "${MILLRACE_SAFE_DRAIN:-}" = false ] || must "the cluster's condition Drainable becomes True" drainable True
 must "the load starts" load_start counted -X message.timeout.ms=15000
 

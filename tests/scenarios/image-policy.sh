@@ -1,5 +1,5 @@
-# A policy that rewrites images to a mirror arrives after the pods. A new launcher then restarts nothing, and a label that the pods need
-# restarts them by turns.
+# A policy that rewrites images to a mirror arrives after the pods. A new launcher then restarts nothing, and neither do safe drains.
+# If the spec asks for those, their label restarts the pods by turns.
 # worlds: pods
 # needs: combined 3
 # leaves: changed
@@ -43,6 +43,7 @@ new_launcher() {
         image=mirror.test/$(pods '.items[0].spec.initContainers[-1].image')
         daemon_down && MILLRACE_LAUNCHER_IMAGE=$image daemon_up
 }
+is_plain() { same 1 "$(kubectl get pdb -o name | wc -l)"; }
 spares_all_pods() { same 3 "$(daemon_log | grep -c 'is not changed in place')"; }
 # From each change of a pod, as the API server has reported it: the most pods that were down at once, and the restarts of containers.
 worst() {
@@ -53,6 +54,8 @@ worst() {
 }
 
 must "the load starts" eval 'new_topic counted 3 3 "min.insync.replicas: 2" && load_start counted'
+must "the pods are as an earlier release has left them" eval 'annotate kafka my-cluster millrace.io/safe-drain=false &&
+        wait_for 60 "one budget" is_plain && kubectl label pods -l strimzi.io/cluster=my-cluster millrace.io/caught-up-'
 must "the policy arrives" eval 'fill_mirror && add_policy && wait_for 30 "the policy" rewrites'
 kubectl get pods -l strimzi.io/cluster=my-cluster --watch --output-watch-events -o json >"$scratch/pod-events" &
 watcher=$!
@@ -64,6 +67,10 @@ check "the log names each pod that is not written" wait_for 60 "the dry runs" sp
 check "the cluster is ready with nothing to do" settled 120
 check "the stock alert for a rollout fires" says KubeStatefulSetUpdateNotRolledOut stock_alerts
 check "no node has restarted for the launcher" eval 'load_goes_on && still_run "$before"'
+
+must "the spec says nothing about drains" kubectl annotate kafka my-cluster millrace.io/safe-drain-
+check "a warning says why drains do not wait" status_becomes 'conditions[] | select(.reason == "SafeDrainIgnored").type' Warning 60
+check "the plain budget stays, and no node restarts for its label" eval 'settled 120 && is_plain && still_run "$before"'
 
 must "the cluster gets the safe-drain annotation" annotate kafka my-cluster millrace.io/safe-drain=true
 check "each node restarts for the label of safe drains" wait_for 420 "the roll" has_restarted "$before"

@@ -49,7 +49,7 @@ must "a fourth node is added under the full quota" res scale kafkanodepool dual 
 check "the plan names the quota and the way back" wait_for 30 "the plan" says "if you cannot, take the change back" millctl plan
 must "the cluster settles without that node" settle res scale kafkanodepool dual --replicas 3
 
-must "the cluster gets safe drains" eval 'annotate kafka my-cluster millrace.io/safe-drain=true && drainable True'
+must "the cluster is drainable" drainable True
 must "a dead webhook refuses all new pods" dead_webhook
 check "drains wait under the dead webhook" drainable False
 check "the status names the webhook" says dead.example.com messages

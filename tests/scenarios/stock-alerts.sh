@@ -11,7 +11,6 @@ evict() { # [QUERY]
 is_kept() { { evict "?dryRun=All" || true; } | contains "disruption budget"; }
 is_calm() { wait_for 180 "an open budget" evict "?dryRun=All" && wait_for 30 "the end of all alerts" prints_nothing stock_alerts; }
 
-must "the cluster gets the safe-drain annotation" annotate kafka my-cluster millrace.io/safe-drain=true
 must "the cluster becomes drainable" status_becomes 'conditions[] | select(.type == "Drainable").status' True 180
 check "no stock alert fires on a drainable cluster" is_calm
 uid=$(uid_of "pod/$pod")

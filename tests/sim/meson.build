@@ -15,6 +15,7 @@ sim_tests += [
   'defaults',
   'deletions',
   'disks',
+  'drains',
   'drift',
   'drift-defaults',
   'effects',
@@ -126,7 +127,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
 # These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
 sim_long = ['acls', 'adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
   'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops',
-  'clones', 'guards', 'commits', 'known_commits']
+  'clones', 'drains', 'guards', 'commits', 'known_commits']
 sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',

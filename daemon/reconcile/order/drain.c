@@ -5,6 +5,7 @@
 #include "drain.h"
 
 #include "gates.h"
+#include "internal/certificates.h"
 #include "internal/effects.h"
 #include "internal/guards.h"
 #include "model/drains.h"
@@ -38,6 +39,9 @@ static MrHealth members_of(MrParts *parts, const MrFacts *facts, const MrHealth 
                 if (all->items[i].node && is_member(parts, facts, all->items[i].node, group) &&
                     guard_takes(parts, facts, guard, all->items[i].node))
                         members.items[members.n++] = all->items[i];
+        /* Without a whole plan, nothing would give a node its work back. */
+        for (size_t i = 0; mr_facts_renews_only(facts) && i < members.n; i++)
+                members.items[i].is_ready |= mr_streq(members.items[i].reason, MR_HEALTH_RESUMING);
         return members;
 }
 
@@ -45,12 +49,16 @@ static bool is_awaited(const MrNodeHealth *health) {
         return !health->is_ready && !mr_streq(health->reason, MR_HEALTH_IMPAIRED);
 }
 
+static bool holds_drains(const MrNodeHealth *health) {
+        return is_awaited(health) && !mr_streq(health->reason, MR_HEALTH_LAGGING);
+}
+
 static const char *waits_of(MrArena *arena, const MrHealth *members) {
         const char *waits = NULL;
 
         for (size_t i = 0; i < members->n; i++) {
                 const MrNodeHealth *health = &members->items[i];
-                if (is_awaited(health) && !mr_streq(health->reason, MR_HEALTH_LAGGING))
+                if (holds_drains(health))
                         return mr_arena_strf(arena, "%s is not ready: %s", health->node,
                                              health->waits ?: "it is starting");
                 if (!health->may_stop && !waits)
@@ -100,19 +108,36 @@ void drain_judge(MrParts *parts, const MrFacts *facts, const MrHealth *health) {
         /* The platform cannot guard the nodes of another supervisor. */
         if (!drains_are_guarded(parts) || mr_has_effect(facts, parts, MR_EFFECT_FOREIGN_NODES))
                 return;
+        MrDrain all = {};
+        for (size_t i = 0; i < health->n; i++)
+                if (health->items[i].node && holds_drains(&health->items[i]))
+                        all.waits = "a node is not ready";
+        drains_set(parts, GUARD_ALL_NODES, all);
         PART_EACH (part, parts, MR_PART_GUARD)
                 drains_set(
                         parts, part->guard.group,
                         verdict_of(parts, facts, members_of(parts, facts, health, &part->guard)));
 }
 
-/* Such a step is routine. It is no change of the spec, and needs no event. */
+static bool do_all_run(const PlanInput *input) {
+        for (size_t i = 0; i < mr_manifests_nodes(input->wanted); i++)
+                if (gates_state(input, mr_manifests_node_at(input->wanted, i)->node) !=
+                    MR_NODE_RUNNING)
+                        return false;
+        return true;
+}
+
+/* Such a step is routine. It is no change of the spec, and needs no event. That includes a guard
+ * that is added to a running cluster. */
 void drain_mark_steps(const PlanInput *input, Plan *plan) {
+        const bool runs = do_all_run(input);
+
         for (size_t i = 0; i < plan_size(plan); i++) {
                 Step *step = plan_step(plan, i);
-                const char *waits = step->verb == MR_VERB_UPDATE
-                                            ? drains_wait_at(input->wanted, step->manifest)
-                                            : NULL;
+                const char *waits =
+                        step->verb == MR_VERB_UPDATE || (step->verb == MR_VERB_CREATE && runs)
+                                ? drains_wait_at(input->wanted, step->manifest)
+                                : NULL;
                 if (!waits)
                         continue;
                 step->is_of_drain = step->is_repair = step->is_memory = true;
@@ -137,10 +162,7 @@ void drain_await_views(const MrProbes *probes, const PlanInput *input, Plan *pla
 
         for (size_t i = 0; i < probes->n; i++)
                 lacks_view |= !mr_facts_view(input->facts, probes->items[i].name);
-        for (size_t i = 0; i < mr_manifests_nodes(input->wanted); i++) {
-                const MrNodeWanted *wanted = mr_manifests_node_at(input->wanted, i);
-                lacks_view &= gates_state(input, wanted->node) == MR_NODE_RUNNING;
-        }
+        lacks_view &= do_all_run(input);
         for (size_t i = plan_size(plan); lacks_view && i-- > 0;)
                 if (plan_at(plan, i)->is_of_drain && !plan_at(plan, i)->is_gated) {
                         kind = plan_at(plan, i)->manifest->kind;

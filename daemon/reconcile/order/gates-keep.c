@@ -28,13 +28,15 @@ static bool protects_data(const PlanInput *input, const Step *step) {
         return found && !found->keep && mr_streq(found->owner, input->owner);
 }
 
+/* The budgets of drains stay up to date, because a closed one would keep drains waiting for good.
+ */
 void gates_keep_paused(const PlanInput *input, Plan *plan) {
         const Wait *waits = plan_wait(plan, (Wait){WAIT_HOLD, "Paused", .message = input->paused});
 
         if (!waits)
                 return;
         for (size_t i = 0; i < plan_size(plan); i++)
-                if (!protects_data(input, plan_at(plan, i)) &&
+                if (!protects_data(input, plan_at(plan, i)) && !plan_at(plan, i)->is_of_drain &&
                     !(input->parts && !input->is_deleted &&
                       withhold_removes_copy(input->parts, input->facts,
                                             plan_at(plan, i)->manifest)))

@@ -290,12 +290,13 @@ static bool is_for_certificates(const PlanInput *input, const Step *step) {
 }
 
 /* Each node lacks an input, so a restart for another reason waits already. */
+/* The budgets of drains stay up to date too, or a closed one would not open again. */
 void renew_hold_others(const PlanInput *input, Plan *plan) {
         const char *failure = mr_facts_renews_only(input->facts);
         const Wait *wait = plan_wait(plan, (Wait){WAIT_DEPENDENCY, "Pending", failure, failure});
 
         for (size_t i = 0; wait && i < plan_size(plan); i++)
-                if (plan_at(plan, i)->verb != MR_VERB_RESTART &&
+                if (plan_at(plan, i)->verb != MR_VERB_RESTART && !plan_at(plan, i)->is_of_drain &&
                     !is_for_certificates(input, plan_at(plan, i)))
                         plan_hold_step(plan, i, wait);
         if (wait)
@@ -315,6 +316,7 @@ bool renew_has_work(const PlanInput *input, Plan *plan) {
                 has_work |= renewal_of(&loading, node).file != NULL;
         }
         for (size_t i = 0; i < plan_size(plan); i++)
-                has_work |= is_for_certificates(input, plan_at(plan, i));
+                has_work |= plan_at(plan, i)->is_of_drain ||
+                            is_for_certificates(input, plan_at(plan, i));
         return runs && has_work;
 }

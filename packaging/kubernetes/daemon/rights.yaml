@@ -24,7 +24,7 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [get, list, watch, create, patch, delete]
-# The daemon creates the pods of builds. It only ends the pods of nodes, and changes their annotations.
+# The daemon creates the pods of builds. It only ends the pods of nodes, changes their labels and annotations, and tries their successors.
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, patch, delete]

@@ -89,6 +89,11 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
         } else if (!act->is_replaced && act_is_fixed_claim(act, err)) {
                 act_replace_claim(act);
                 return;
+        } else if (action_of(act)->manifest &&
+                   drain_refusal_note(cache_of(act), act->kind, action_of(act)->ns, act->name,
+                                      action_of(act)->manifest->body, status, err)) {
+                act_done(act, -EINPROGRESS, &(MrError){});
+                return;
         } else if (r == -ENOENT && is_of_unknown_kind(act)) {
                 look_for_kind(act);
                 finish_unknown(act);
@@ -443,6 +448,8 @@ static int change_pod(Act *act) {
 int act_begin(Act *act, MrError *err) {
         const MrManifest *manifest = action_of(act)->manifest;
 
+        if (act->batch->trials && manifest)
+                return drain_refusal_try(act);
         if (act->batch->trials) {
                 set_target(act, "Pod", mr_pod_name(action_of(act)->node).text);
                 return act_evict_if_admitted(act);

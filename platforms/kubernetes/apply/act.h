@@ -36,7 +36,7 @@ struct Batch {
         int r;
         MrError err;
         uint64_t place_usec; /* of its requests; see RequestArgs */
-        MrArena *trials;     /* it only tries the next pods, and this holds its actions */
+        MrArena *trials;     /* it has only dry runs, and this holds its actions */
         MrApplied done;
         void *userdata;
         sd_event_source *go;      /* starts the next steps, or ends the batch */
@@ -97,6 +97,13 @@ int act_evict_if_admitted(Act *act);
 void successors_note(const Act *act, const char *refusal);
 bool act_exceeds_quota(const MrError *err);
 bool act_is_denial(const char *message);
+/* drain-refusal.c: whether the server has decided against a request, so that a retry is useless. */
+bool act_is_refusal(unsigned status);
+/* Records the failure of a write, if that is a refusal of what only safe drains need. */
+bool drain_refusal_note(Cache *cache, const ApiKind *kind, const char *ns, const char *name,
+                        const MrTree *body, unsigned status, const MrError *err);
+/* Tries the refused write of the action's object again. Returns like act_begin(). */
+int drain_refusal_try(Act *act);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */
 int act_evict(Act *act);
 void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone done);

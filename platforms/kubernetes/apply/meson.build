@@ -11,6 +11,7 @@ kubernetes_sources += files(
   'admission.c',
   'annotate.c',
   'apply.c',
+  'drain-refusal.c',
   'evict.c',
   'kept-claims.c',
   'olm.c',

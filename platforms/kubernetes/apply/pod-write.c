@@ -106,8 +106,11 @@ static void mark(const PodWrite *write, const Object *pod, const MrTree *patch, 
         pod_mark(&platform->cache, pod, patch, why);
 }
 
-static bool is_refusal(unsigned status) {
-        return status >= 400 && status < 500 && status != 401 && status != 409 && status != 429;
+/* Whether the server has refused the label of safe drains, which the pod can do without. */
+static bool goes_without(const PodWrite *write, unsigned status, const MrError *err) {
+        return !write->is_at_sizes && pod_of(write) &&
+               drain_refusal_note(&write->platform->cache, api_kind_of_manifest("Pod"), write->ns,
+                                  write->name, write->tags, status, err);
 }
 
 /* --- the write */
@@ -144,7 +147,7 @@ static void fail_write(PodWrite *write, int r, const MrError *err, unsigned stat
                 write->sizes ? mr_tree_find(write->sizes, "spec.containers[0].resources", false)
                              : NULL;
 
-        if (write->is_at_sizes && is_refusal(status) &&
+        if (write->is_at_sizes && act_is_refusal(status) &&
             (!act_exceeds_quota(err) || sizes_are_ample(asked)))
                 refuse_sizes(write);
         /* So it is for a change of a field that is immutable. */
@@ -152,6 +155,8 @@ static void fail_write(PodWrite *write, int r, const MrError *err, unsigned stat
                 mark(write, pod, write->tags, err->message);
                 return finish(write, POD_UNWRITTEN, NULL, NULL);
         }
+        if (goes_without(write, status, err))
+                return finish(write, POD_UNWRITTEN, NULL, NULL);
         finish(write, r, err, NULL);
 }
 
@@ -284,7 +289,9 @@ static void on_tried(void *userdata, int r, const MrError *err, unsigned status,
         PodWrite *write = userdata;
 
         write->request = NULL;
-        if (is_refusal(status) && !write->is_trial) {
+        if (!write->is_trial && goes_without(write, status, err))
+                return finish(write, POD_UNWRITTEN, NULL, NULL);
+        if (act_is_refusal(status) && !write->is_trial) {
                 write->stage = WAITING;
                 return take_turns(write->platform);
         }

@@ -1,6 +1,6 @@
 /* A drain or a user may delete a pod at any time, and nothing announces that a quota, a policy or a
  * dead webhook would refuse the next one. So where that matters most, the dry run of admission.c is
- * repeated. Its result is Object.no_successor. */
+ * repeated. Its result is Object.no_successor. The writes of drain-refusal.c are tried with it. */
 
 #include "act.h"
 #include "kubernetes/client/pace.h"
@@ -21,6 +21,16 @@ static void ignore_end(void *userdata _unused_, int r _unused_, const MrError *e
                        MrResults results _unused_) {
 }
 
+static MrAction trial_of_refusal(MrArena *arena, const Object *object) {
+        MrManifest *manifest = mr_arena_new_array(arena, MrManifest, 1);
+
+        *manifest = (MrManifest){.kind = object->kind->manifest,
+                                 .name = mr_arena_strdup(arena, object->name)};
+        return (MrAction){.verb = MR_VERB_UPDATE,
+                          .ns = mr_arena_strdup(arena, object->ns),
+                          .manifest = manifest};
+}
+
 /* One batch tries one pod after the other, so a webhook that hangs takes only one request. */
 void successors_try(MrPlatform *platform) {
         const Cache *cache = &platform->cache;
@@ -32,14 +42,17 @@ void successors_try(MrPlatform *platform) {
                 if (batch->trials)
                         return;
         for (size_t i = 0; i < cache->n; i++) {
-                const Object *set = cache->items[i],
-                             *pod = set->revision ? cache_pod(cache, set->ns, set->name) : NULL;
-                if (!pod || !is_worth_trying(set, pod))
+                const Object *object = cache->items[i],
+                             *pod = object->revision ? cache_pod(cache, object->ns, object->name)
+                                                     : NULL;
+                if (!object->drain_refusal && (!pod || !is_worth_trying(object, pod)))
                         continue;
                 actions = actions ?: mr_arena_new_array(arena, MrAction, cache->n - i);
-                actions[n++] = (MrAction){.verb = MR_VERB_START,
-                                          .ns = mr_arena_strdup(arena, set->ns),
-                                          .node = mr_arena_strdup(arena, set->name)};
+                actions[n++] = object->drain_refusal
+                                       ? trial_of_refusal(arena, object)
+                                       : (MrAction){.verb = MR_VERB_START,
+                                                    .ns = mr_arena_strdup(arena, object->ns),
+                                                    .node = mr_arena_strdup(arena, object->name)};
         }
         if (n > 0 && kubernetes_apply(platform, actions, n, ignore_end, NULL, NULL) >= 0)
                 platform->batches->trials = TAKE(arena);
@@ -62,6 +75,7 @@ void successors_note(const Act *act, const char *refusal) {
                 return;
         free(pod->no_successor);
         pod->no_successor = refusal ? mr_strdup(refusal) : NULL;
+        pod->is_next_denied = refusal && act_is_denial(refusal);
         cache_touch(cache, pod);
         if (cache->changed)
                 cache->changed(cache->userdata, pod);

@@ -19,6 +19,7 @@ const MrFactField kube_environment_fields[] = {
         MR_FACT("preferred", KubeEnvironment, preferred),
         MR_FACT("tlsroutes", KubeEnvironment, tlsroutes),
         MR_FACT("streams", KubeEnvironment, streams),
+        MR_FACT("budgets", KubeEnvironment, budgets),
         MR_FACT("sets", KubeEnvironment, sets),
         MR_FACT("readers", KubeEnvironment, readers),
         MR_FACT("terminating", KubeEnvironment, terminating),

@@ -30,6 +30,7 @@ typedef struct KubeEnvironment {
         /* Of objects, each a map by "NS/NAME". */
         const MrTree *tlsroutes; /* see KubeService */
         const MrTree *streams;   /* ImageStream → {local, repository, tags: tag → image} */
+        const MrTree *budgets;   /* → null, or why the second budget of its group is refused */
         const MrTree *sets;      /* see lower_seen_set() */
         /* Claim without an identity → {uid, state, message}. The state is that of its reader's pod:
          * missing, running, failed, done, or stale if it must go. */

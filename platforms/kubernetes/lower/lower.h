@@ -31,6 +31,7 @@
 /* On a budget that keeps drains waiting, and on a pod that an open one counts; see guard.c. */
 #define CLOSED_ANNOTATION "millrace.io/closed"
 #define CAUGHT_UP_LABEL "millrace.io/caught-up"
+#define RETURNING_SUFFIX "-returning" /* of the budget for the pods without that label */
 #define ORDER_ANNOTATION "millrace.io/order"
 /* On a set: the grace period in seconds for restarts by the daemon. */
 #define STOP_ANNOTATION "millrace.io/stop-seconds"
@@ -324,7 +325,7 @@ void lower_service(Lowering *lowering, const MrService *service);
 void service_set_families(const Lowering *lowering, MrTree *spec, const MrService *service);
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall);
 void lower_guard(Lowering *lowering, const MrGuard *guard);
-/* Whether the node's pod needs CAUGHT_UP_LABEL before a drain may go on. */
+/* Whether the spec asks for safe drains, and the node's pod lacks CAUGHT_UP_LABEL. */
 bool guard_lacks_label(const Lowering *lowering, const MrWorkload *workload);
 void lower_account(Lowering *lowering, const MrAccount *account);
 void lower_volume(Lowering *lowering, const MrVolume *volume);
@@ -449,10 +450,10 @@ MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload);
 MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload);
 /* workload.c: of the observed set, its annotations as {without_scc, resolved, scc}, and {image,
  * fingerprint} if admission may have chosen that image. Of its pod, what dry runs have shown as
- * {unwritable, stays_unwritable, unpinned}. If the set or its pod has the place container,
- * {account} and its command as {set_place, pod_place}. The name of its pod's machine as
- * {placed_on}, {still_holds} after a lower request, {lacks_room} if no machine has any, and while
- * that pod does not serve, the set's constraints as {spread}. What a user can add to the set's init
- * containers as {init}, with the set's {fingerprint}. NULL if it has none of these. */
+ * {unwritable, stays_unwritable, unpinned, label_refused, next_denied}. If the set or its pod has
+ * the place container, {account} and its command as {set_place, pod_place}. The name of its pod's
+ * machine as {placed_on}, {still_holds} after a lower request, {lacks_room} if no machine has any,
+ * and while that pod does not serve, the set's constraints as {spread}. What a user can add to the
+ * set's init containers as {init}, with the set's {fingerprint}. NULL if it has none of these. */
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

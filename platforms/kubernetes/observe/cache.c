@@ -24,6 +24,7 @@ static Object *object_free(Object *object) {
         free(object->size_refusal);
         free(object->no_successor);
         mr_tree_free(object->unwritable);
+        mr_tree_free(object->drain_refusal);
         free(object->first_unwritable);
         free(object);
         return NULL;
@@ -305,6 +306,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
                 free(TAKE(object->size_refusal));
                 free(TAKE(object->no_successor));
                 object->unwritable = mr_tree_free(object->unwritable);
+                object->drain_refusal = mr_tree_free(object->drain_refusal);
                 is_changed = true;
         }
         return is_changed || was_deleting != object->is_deleting;

@@ -37,6 +37,8 @@ typedef struct Object {
         bool is_unpinned;       /* of a pod: its successor is admitted only under another SCC */
         char *size_refusal;     /* of a claim: why the server did not take the size last sent */
         char *no_successor;     /* of a pod: why the next one is refused; see apply/successors.c */
+        bool is_next_denied;    /* that was a policy, which may have looked only at who asked */
+        MrTree *drain_refusal;  /* of a pod or a budget; see apply/drain-refusal.c */
         Refusals refusals;
         char texts[]; /* of `ns` and `name` */
 } Object;

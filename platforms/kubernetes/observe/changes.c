@@ -114,6 +114,7 @@ static void renew_host(MrObservation *observation, const MrTree *host) {
                                     KUBE_KEY(terminating),
                                     KUBE_KEY(growths),
                                     KUBE_KEY(streams),
+                                    KUBE_KEY(budgets),
                                     KUBE_KEY(sets)};
         _cleanup_(mr_tree_freep) MrTree *old = observation->host;
 

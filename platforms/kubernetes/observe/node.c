@@ -253,6 +253,9 @@ static void note_pod(MrTree *entry, const Object *set, const Object *pod) {
         if (pod->unwritable && set && set->first_unwritable &&
             !mr_streq(set->first_unwritable, pod->uid))
                 mr_tree_set_bool(entry, "stays_unwritable", true);
+        copy_field(entry, "label_refused", pod->drain_refusal, "why");
+        if (pod->no_successor && pod->is_next_denied)
+                mr_tree_set_bool(entry, "next_denied", true);
         const char *rollout = set ? mr_tree_get_string(set->state, "rollout") : NULL;
         if (rollout && !pod->is_deleting &&
             !mr_streq(rollout, mr_tree_get_string(pod->state, "rollout")))

@@ -163,6 +163,15 @@ static MrTree *services_of(const Seen *seen, const ApiKind *kind) {
                        : NULL;
 }
 
+static void observe_budget(Seen *seen, const char *key, const Object *budget) {
+        MrTree *all = mr_tree_get(seen->out->host, KUBE_KEY(budgets));
+
+        if (!budget || budget->is_deleting)
+                return mr_tree_remove(all, key);
+        mr_tree_set(all, key, mr_tree_new_null());
+        copy_field(all, key, budget->drain_refusal, "why");
+}
+
 void observe_object(Seen *seen, const ApiKind *kind, const char *ns, const char *name) {
         const Object *object = cache_find(seen->cache, kind, ns, name);
         _cleanup_free_ char *key = mr_resource_key(kind->manifest, ns, name);
@@ -175,6 +184,8 @@ void observe_object(Seen *seen, const ApiKind *kind, const char *ns, const char 
                 mr_tree_remove(services, seen_key(seen, ns, name));
         if (mr_streq(kind->manifest, "PersistentVolumeClaim"))
                 observe_claim(seen, ns, name, object);
+        if (mr_streq(kind->manifest, "PodDisruptionBudget"))
+                observe_budget(seen, seen_key(seen, ns, name), object);
         if (mr_streq(kind->manifest, "ImageStream"))
                 observe_stream(seen, ns, name, object);
         if (observe_build(seen, kind, ns, name, object) ||

@@ -7,6 +7,7 @@
 #include "cluster.h"
 #include "dynamic.h"
 #include "findings.h"
+#include "internal/guards.h"
 #include "issuers.h"
 #include "losses.h"
 #include "objects.h"
@@ -373,7 +374,8 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                                     .kind = MR_PART_GUARD,
                                     .guard = {.group = kafka_group(cluster), .max_unavailable = 1},
                             });
-        if (kafka_guards_drains(cluster))
+        if (!mr_is_word(mr_pairs_get(&cluster->resource->annotations, SAFE_DRAIN_ANNOTATION),
+                        "false"))
                 mr_parts_guard_drains(parts);
         kafka_add_objects(cluster, parts);
         return kafka_names_check(cluster, parts, err);

@@ -15,12 +15,6 @@ void kafka_add_objects(const KafkaCluster *cluster, MrParts *parts);
 /* listeners/services.c */
 void kafka_add_services(const KafkaCluster *cluster, MrParts *parts);
 
-/* Whether drains follow the rules for a restart. */
-static inline bool kafka_guards_drains(const KafkaCluster *cluster) {
-        return mr_is_word(mr_pairs_get(&cluster->resource->annotations, "millrace.io/safe-drain"),
-                          "true");
-}
-
 /* The pool of a node, or NULL. */
 const MrResource *kafka_node_pool(const KafkaCluster *cluster, const KafkaNode *node);
 /* The template for one kind of object, from the pool or else the cluster. `node` may be NULL. */

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "desired.h"
+#include "internal/guards.h"
 #include "outer.h"
 #include "pass.h"
 #include "plugins/kafka/cluster/objects.h"
@@ -132,10 +133,9 @@ static void keep_objects(const Pass *p, bool keeps) {
                 MrTags *tags = mr_part_tags(part);
                 if (part->kind == MR_PART_VOLUME && p->core->mark)
                         part->volume.delete_claim = false;
-                /* The rules for a restart refuse a drain already. */
                 if (part->kind == MR_PART_GUARD && p->core->frozen &&
-                    !kafka_guards_drains(p->cluster))
-                        part->guard.max_unavailable = 0;
+                    part->guard.max_unavailable > 0)
+                        part->guard.max_unavailable = GUARD_SHUT;
                 if (part->kind == MR_PART_SERVICE)
                         part->service.route_tags.stays |= keeps;
                 if (tags)

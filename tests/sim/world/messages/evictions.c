@@ -40,19 +40,29 @@ size_t evictions_count_budgets(const SimKafka *kafka, const MrTree *pod) {
         return n;
 }
 
+int64_t evictions_count_pods(const SimKafka *kafka, const MrTree *budget) {
+        int64_t n = 0;
+
+        TREE_EACH (pod, objects_of(kafka, POD))
+                n += selects(budget, pod);
+        return n;
+}
+
 static bool is_healthy(const MrTree *pod) {
         return !object_is_deleted(pod) &&
                mr_streq(mr_tree_string(find(pod, "status.conditions[Ready].status")), "True");
 }
 
-/* A pod that does not run yet needs no budget. An unready one needs a budget that is met. */
+/* A pod that does not run yet needs no budget. An unready one needs a budget that is met. A budget
+ * without a bound expects no pods, and so allows nothing. */
 static bool evictions_allow(const SimKafka *kafka, const MrTree *pod) {
         const MrTree *budget = budget_of(kafka, pod);
         int64_t n_healthy = 0, n = 0;
 
         if (!budget || !find(pod, "status.phase"))
                 return true;
-        if (evictions_count_budgets(kafka, pod) > 1)
+        if (evictions_count_budgets(kafka, pod) > 1 ||
+            (!find(budget, "spec.minAvailable") && !find(budget, "spec.maxUnavailable")))
                 return false;
         TREE_EACH (other, objects_of(kafka, POD))
                 if (selects(budget, other)) {

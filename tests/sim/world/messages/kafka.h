@@ -318,6 +318,9 @@ void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
  *      quota     no new pod is admitted
  *      full-quota  a new pod is admitted only in place of another
  *      mirror    a policy rewrites the images of a pod at each write
+ *      no-create  a policy lets only the set create the pod
+ *      no-patch  the daemon may not patch the pod
+ *      silence   the kubelet does not report, and the node goes on
  *      webhook   the pod may not be evicted
  *      throttle  every second request about the node is refused
  *      noise     the node catches up with no partition

@@ -40,6 +40,7 @@ void set_time(MrTree *map, const char *key);
 /* evictions.c */
 bool evictions_refuse_restart(const SimKafka *kafka, const MrTree *pod);
 size_t evictions_count_budgets(const SimKafka *kafka, const MrTree *pod);
+int64_t evictions_count_pods(const SimKafka *kafka, const MrTree *budget);
 void evictions_review(SimKafka *kafka);
 
 /* clients.c: a node that does not run, or why a new client fails at the first listener that the

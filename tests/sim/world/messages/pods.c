@@ -49,6 +49,13 @@ static bool report_neighbours(const SimKafka *kafka, const MrTree *pod, MrTree *
                         mr_tree_need_map(mr_tree_need_map(container, "state"), "waiting"), "reason",
                         "CrashLoopBackOff");
         }
+        /* The control plane turns Ready off, and leaves the rest as the kubelet has reported it. */
+        if (has_neighbour(kafka, node_of(pod), "silence")) {
+                mr_tree_set_string(mr_tree_get(pod, "spec"), "nodeName", "silent");
+                mr_tree_set_string(tree_add_named(status, "conditions", "type", "ContainersReady"),
+                                   "status", "True");
+                return false;
+        }
         return !has_sidecar && !has_neighbour(kafka, node_of(pod), "gate");
 }
 

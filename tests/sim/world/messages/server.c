@@ -53,6 +53,8 @@ static unsigned try_pod(const ApiCall *call) {
 
         if (why)
                 return refuse(call, 403, why);
+        if (has_neighbour(call->kafka, node, "no-create"))
+                return refuse(call, 422, "the policy only-controllers denied request");
         if (mr_tree_get(objects_of(call->kafka, POD), object_name(pod) ?: ""))
                 return refuse(call, 409, "the pod already exists");
         server_admit(call->kafka, node, pod);
@@ -77,6 +79,9 @@ static unsigned patch(const ApiCall *call, const char *kind, const MrTree *forme
                      *version = find(call->content, "metadata.resourceVersion");
         _cleanup_(mr_tree_freep) MrTree *object = mr_tree_copy(former);
 
+        if (mr_streq(kind, POD) &&
+            has_neighbour(call->kafka, mr_tree_string(find(former, "sim.node")), "no-patch"))
+                return refuse(call, 403, "the user cannot patch resource \"pods\"");
         if ((uid && !mr_tree_equal(uid, find(former, "metadata.uid"))) ||
             (version && !mr_tree_equal(version, find(former, "metadata.resourceVersion"))))
                 return refuse(call, 409, "the object has been modified");

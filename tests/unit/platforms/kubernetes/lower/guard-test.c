@@ -8,29 +8,39 @@
 #include <cmocka.h>
 
 #include "fixture.h"
+#include "internal/guards.h"
 #include "model/drains.h"
 
 #define BUDGET "PodDisruptionBudget"
 
 static const MrKind kind = {.name = "Db"};
 static const MrResource resource = {.kind = &kind, .ns = "ns", .name = "c"};
+static const MrResource asking = {
+        .kind = &kind,
+        .ns = "ns",
+        .name = "c",
+        .annotations = {.items = (MrPair[]){{"millrace.io/safe-drain", "true"}}, .n = 1}};
 
-static void add_guard(KubeWorld *w, int64_t max_unavailable) {
+static void add_guard(KubeWorld *w, const MrResource *owner, int64_t max_unavailable) {
         mr_parts_add(w->parts, (MrPart){.kind = MR_PART_GUARD,
                                         .guard = {.group = "c-db",
                                                   .max_unavailable = max_unavailable,
-                                                  .tags = {.instance = "c", .owner = &resource}}});
+                                                  .tags = {.instance = "c", .owner = owner}}});
 }
 
 /* Three nodes of which `max_unavailable` may be missing. */
-static KubeWorld world_of_three(int64_t max_unavailable) {
+static KubeWorld world_of(const MrResource *owner, int64_t max_unavailable) {
         KubeWorld w = kube_world("kubernetes");
 
         kube_add_node(&w, "c-db-0");
         kube_add_node(&w, "c-db-1");
         kube_add_node(&w, "c-db-2");
-        add_guard(&w, max_unavailable);
+        add_guard(&w, owner, max_unavailable);
         return w;
+}
+
+static KubeWorld world_of_three(int64_t max_unavailable) {
+        return world_of(&resource, max_unavailable);
 }
 
 /* `seen`: a map of nodes, which must outlive the world. */
@@ -99,7 +109,7 @@ static void running_nodes_count_when_no_workload_is_left(void **state _unused_) 
                                    "db") "," NODE("c-db-1", "running", "Db/ns/c", "db") "}");
         _cleanup_world_ w = kube_world("kubernetes");
 
-        add_guard(&w, 1);
+        add_guard(&w, &resource, 1);
         see_nodes(&w, seen);
         assert_int_equal(least(&w), 1);
 }
@@ -133,32 +143,33 @@ static void a_budget_without_pods_needs_none_and_spares_none(void **state _unuse
         drains_set(w.parts, "c-db", (MrDrain){.waits = "data moves"});
         assert_int_equal(least(&w), 3);
         assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.minAvailable"), -1);
-        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.maxUnavailable"), 0);
+        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.maxUnavailable"), -1);
 }
 
 static void a_budget_stays_closed_until_each_pod_has_its_label(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
                 "c-db-1", "") "," POD("c-db-2", CAUGHT_UP) "}");
-        _cleanup_world_ w = world_of_three(1);
+        _cleanup_world_ w = world_of(&asking, 1);
 
         see_nodes(&w, seen);
         drains_set(w.parts, "c-db", (MrDrain){});
         assert_int_equal(least(&w), 3);
-        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.minAvailable"), 3);
+        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.minAvailable"), -1);
         assert_string_equal(
                 kube_text_at(&w, "Pod", "c-db-1-0", "labels[\"millrace.io/caught-up\"]"), "true");
         assert_null(kube_find(&w, "Pod", "c-db-0-0"));
 }
 
 static void a_closed_budget_leaves_out_the_exempt_pods(void **state _unused_) {
-        _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-1", "") "}");
-        _cleanup_world_ w = world_of_three(2);
+        _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
+                "c-db-1", CAUGHT_UP) "," POD("c-db-2", CAUGHT_UP) "}");
+        _cleanup_world_ w = world_of(&asking, 2);
         MrDrain drain = {.waits = "c-db-1 lags"};
 
         see_nodes(&w, seen);
         mr_strings_add(mr_parts_arena(w.parts), &drain.exempt, "c-db-1");
         drains_set(w.parts, "c-db", drain);
-        assert_int_equal(least(&w), 3);
+        assert_int_equal(least(&w), 2);
         assert_string_equal(
                 kube_text_at(&w, BUDGET, "c-db", "spec.selector.matchExpressions[0].values[0]"),
                 "c-db-1-0");
@@ -166,16 +177,41 @@ static void a_closed_budget_leaves_out_the_exempt_pods(void **state _unused_) {
 }
 
 static void a_budget_of_zero_follows_no_verdict(void **state _unused_) {
-        _cleanup_world_ w = world_of_three(0);
+        for (size_t asks = 0; asks < 2; asks++) {
+                _cleanup_world_ w = world_of(asks ? &asking : &resource, 0);
+                drains_set(w.parts, "c-db", (MrDrain){});
+                assert_int_equal(least(&w), -1);
+                assert_int_equal(kube_number_at(&w, BUDGET, "c-db", "spec.maxUnavailable"), 0);
+                assert_false(drains_are_gated(w.out));
+                assert_int_equal(mr_manifests_warnings(w.out), asks);
+        }
+}
 
-        drains_set(w.parts, "c-db", (MrDrain){});
+static void a_budget_that_the_operand_shuts_has_no_bound(void **state _unused_) {
+        _cleanup_world_ w = world_of_three(GUARD_SHUT);
+
         assert_int_equal(least(&w), -1);
-        assert_false(drains_are_gated(w.out));
-        assert_int_equal(mr_manifests_warnings(w.out), 1);
+        assert_int_equal(kube_number_at(&w, BUDGET, "c-db", "spec.maxUnavailable"), -1);
+        assert_non_null(kube_find(&w, BUDGET, "c-db"));
+}
+
+static void the_plain_budget_stays_until_a_ready_cluster_has_its_labels(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *seen = kube_json(
+                "{" POD("c-db-0", CAUGHT_UP) "," POD("c-db-1", "") "," POD("c-db-2", "") "}");
+        _cleanup_world_ w = world_of_three(1);
+
+        see_nodes(&w, seen);
+        drains_set(w.parts, "c-db", (MrDrain){.waits = "data moves"});
+        assert_int_equal(least(&w), 2);
+        assert_null(kube_find(&w, "Pod", "c-db-1-0"));
+        drains_set(w.parts, GUARD_ALL_NODES, (MrDrain){});
+        assert_int_equal(least(&w), 2);
+        assert_non_null(kube_find(&w, "Pod", "c-db-1-0"));
+        assert_null(kube_find(&w, BUDGET, "c-db-returning"));
 }
 
 static void a_printed_budget_follows_no_verdict(void **state _unused_) {
-        _cleanup_world_ w = world_of_three(1);
+        _cleanup_world_ w = world_of(&asking, 1);
 
         kube_see_host(&w, "{\"is_printed\": true}");
         drains_set(w.parts, "c-db", (MrDrain){.waits = "no node runs"});
@@ -194,6 +230,8 @@ int main(void) {
                 cmocka_unit_test(a_budget_stays_closed_until_each_pod_has_its_label),
                 cmocka_unit_test(a_closed_budget_leaves_out_the_exempt_pods),
                 cmocka_unit_test(a_budget_of_zero_follows_no_verdict),
+                cmocka_unit_test(a_budget_that_the_operand_shuts_has_no_bound),
+                cmocka_unit_test(the_plain_budget_stays_until_a_ready_cluster_has_its_labels),
                 cmocka_unit_test(a_printed_budget_follows_no_verdict),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@ library_sources += files(
   'alloc.c',
   'buf.c',
   'chain-check.c',
+  'chain-ends.c',
   'chain.c',
   'clock.c',
   'error.c',

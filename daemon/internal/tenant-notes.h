@@ -36,7 +36,8 @@ typedef struct MrNotes {
         /* Of a tenant: */
         const char *note;
         const char *kept_access; /* a deletion says this instead of a loss of rights; may be NULL */
-        MrStrings unwritten; /* subjects that its cluster must not change before it is written */
+        MrStrings unwritten;   /* subjects that its cluster must not change before it is written */
+        const MrTree *revoked; /* see MR_REVOKED in tenant-leaving.h; may be NULL */
 
         /* Of a cluster: */
         const MrTree *notice; /* a change queues the tenants that are not settled */

@@ -428,6 +428,7 @@ static void former_acls_go_before_the_last_broker_enforces_them(void **state) {
         sweep(sim);
         assert_int_equal(count_authorizers(sim), 1);
         sim->denied_kind = NULL;
+        assert_true(sim_approve(sim, USER, "heir", "RevokedCertificate"));
         await_authorizers(sim, 2);
         for (size_t i = 0; i < MR_ELEMENTS(gone); i++)
                 assert_null(sim_entity(sim, "ACL", gone[i]));

@@ -228,6 +228,12 @@ static void a_deleted_user_returns_only_after_an_approval(void **state) {
         Sim *sim = *state;
 
         for (size_t i = 0; i < 2 * MR_ELEMENTS(specs); i++) {
+                /* The last one has the name of the certificate before it. */
+                if (i + 1 == 2 * MR_ELEMENTS(specs)) {
+                        put(sim, USER, "ann", specs[i / 2]);
+                        sweep(sim);
+                        approve(sim, USER, "ann", "RevokedCertificate");
+                }
                 change(sim, USER, "ann", specs[i / 2]);
                 size_t n = count_entities(sim);
                 /* Release 0.6 has no such record. */

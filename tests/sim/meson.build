@@ -80,6 +80,7 @@ sim_tests += [
   'replay',
   'rest-tls',
   'restore',
+  'revoked',
   'rolls',
   'room',
   'rotation',

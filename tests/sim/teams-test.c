@@ -449,7 +449,7 @@ static void a_foreign_user_that_a_team_leaves_behind_stays_in_the_approval(void 
         assert_at_rest(sim);
 }
 
-static void a_user_with_another_label_still_holds_its_name(void **state) {
+static void a_user_with_another_label_frees_its_name_but_not_its_certificate(void **state) {
         Sim *sim = *state;
 
         set_rules(sim, SHOP("users: [old], maxUsers: 1"));
@@ -457,11 +457,11 @@ static void a_user_with_another_label_still_holds_its_name(void **state) {
         sim_apply(sim, "{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, spec: {}, metadata: "
                        "{name: old, namespace: shop, labels: {strimzi.io/cluster: none}}}");
         apply(sim, U("shop.a"), SCRAM);
-        assert_refused(U("shop.a"), "maxUsers");
+        pass_time(sim);
+        assert_non_null(sim_entity(sim, "Password", "shop.a"));
         set_rules(sim, "{shop: {}, pay: {users: [old]}}");
         apply(sim, "KafkaUser/pay/old", "authentication: {type: tls-external}" ACLS(""));
-        assert_refused("KafkaUser/pay/old", "the namespace shop manages");
-        assert_says(KAFKA, "not theirs: CN=old in shop");
+        assert_says("KafkaUser/pay/old", "former user CN=old may still be valid");
 }
 
 static void a_refused_namesake_does_not_keep_a_deleted_user_alive(void **state) {
@@ -670,7 +670,7 @@ int main(void) {
                 TENANT_TEST(a_certificate_is_renewed_while_its_namespace_is_accepted),
                 TENANT_TEST(a_refused_user_hides_no_stray),
                 TENANT_TEST(a_foreign_user_that_a_team_leaves_behind_stays_in_the_approval),
-                TENANT_TEST(a_user_with_another_label_still_holds_its_name),
+                TENANT_TEST(a_user_with_another_label_frees_its_name_but_not_its_certificate),
                 TENANT_TEST(a_refused_namesake_does_not_keep_a_deleted_user_alive),
                 TENANT_TEST(a_record_from_another_cluster_gives_no_right),
                 TENANT_TEST(excess_rights_stay_until_the_owner_approves),

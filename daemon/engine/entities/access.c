@@ -151,11 +151,15 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
 }
 
 /* A CRD without our fields keeps only STATUS_MANAGES. */
+const char *tenant_last_cluster(const MrResource *resource) {
+        return recorded_cluster(resource)
+                       ?: mr_tree_string(mr_tree_find(
+                                  resource->tree, "status." STATUS_MANAGES "." MR_TENANT_CLUSTER,
+                                  false));
+}
+
 System *system_of_former(Tenants *tenants, const MrResource *resource) {
-        const MrTree *status = mr_tree_get(resource->tree, "status");
-        const char *former = mr_tree_get_string(status, MR_TENANT_CLUSTER)
-                                     ?: mr_tree_get_string(mr_tree_get(status, STATUS_MANAGES),
-                                                           MR_TENANT_CLUSTER);
+        const char *former = tenant_last_cluster(resource);
         _cleanup_free_ char *key = mr_strf("%s/%s", resource->kind->about_kind, former ?: "");
         const MrTenantOps *ops = ops_of(tenants, resource);
         Tracked *cluster = former ? cache_get_key(tenants->cache, key) : NULL;

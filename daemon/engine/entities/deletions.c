@@ -155,7 +155,11 @@ static MrApproval approval_of(const Tenant *tenant, Plan *plan) {
                         "%s would be deleted, and %s; the annotation " ANNOTATION_CONFIRM
                         "=false leaves the cluster unchanged",
                         entities_removed(plan, arena),
-                        why_protected(tenant, arena) ?: "many resources were deleted at once")};
+                        why_protected(tenant, arena)
+                                ?: mr_tenant_is_leaving(&tenant->tracked->document->resource)
+                                   ? "many resources were deleted or got another cluster's label "
+                                     "at once"
+                                   : "many resources were deleted at once")};
 }
 
 /* Without a finalizer the resource is gone from the API server, and so is its status. */

@@ -24,8 +24,9 @@ static bool may_create(Tenant *tenant) {
 void tenant_keep_secrets(Tenant *tenant, const Desire *desire, const MrFacts *facts, Plan *plan) {
         const MrManifest *wanted;
 
-        for (size_t i = 0; tenant->is_deleted && (wanted = mr_manifests_at(desire->wanted, i));
-             i++) {
+        if (!tenant->is_deleted || mr_tenant_is_leaving(&tenant->tracked->document->resource))
+                return;
+        for (size_t i = 0; (wanted = mr_manifests_at(desire->wanted, i)); i++) {
                 if (!mr_streq(wanted->kind, MR_SECRET_COPY) || !wanted->keep || wanted->pending ||
                     !mr_streq(facts_annotation(facts, wanted->name, MR_OWNER_NOTE), desire->owner))
                         continue;

@@ -5,6 +5,7 @@ core_sources += files(
   'gather.c',
   'inventory.c',
   'kept-secrets.c',
+  'leaving.c',
   'needs.c',
   'notes.c',
   'own.c',

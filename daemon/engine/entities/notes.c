@@ -108,6 +108,8 @@ void system_add_notes(Tenants *tenants, System *system, MrFacts *facts) {
                 return;
         if (mr_tree_size(need_notes(system)) > 0)
                 facts_store(facts, MR_NOTES_FACT, system->notes);
+        if (mr_tree_size(system_revoked(system)) > 0)
+                facts_store(facts, MR_REVOKED, system->revoked);
         if (system->follows_notes &&
             !observer_has_status(tenants->observer, system_resource(system)))
                 facts_remember(facts, MR_UNSAVED_STATUS_FACT, "true");

@@ -40,6 +40,7 @@ static MrOwnership entries_of(System *system, const MrResource *resource, Entry 
 
 void tenant_unindex(Tenant *tenant) {
         tenant_set_note(tenant, NULL);
+        tenant_set_revoked(tenant, NULL);
         tenant->has_noted = false;
         if (tenant->needs)
                 tenant_tell_cluster(tenant);
@@ -62,6 +63,8 @@ static void note_rank(Tenant *tenant, const MrResource *resource) {
 
         (void) snprintf(tenant->created, sizeof(tenant->created), "%s", created ? created : "");
         tenant->has_status = mr_tree_get(resource->tree, "status");
+        tenant->is_certified =
+                mr_tree_find(resource->tree, "status." STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
         tenant->has_lost = mr_streq(resource_last_reason(resource), MR_REASON_CONFLICT);
         free(tenant->tracked->cluster);
         tenant->tracked->cluster =
@@ -132,6 +135,8 @@ static bool ranks_before(const Tenant *a, const Tenant *b, const Entry *entry) {
                           has_in_mask(a, a->unmanaged, entry) - has_in_mask(b, b->unmanaged, entry),
                   order = lateness ?: strcmp(a->created, b->created);
 
+        if (a->is_deleted != b->is_deleted && (a->is_deleted ? a : b)->is_certified)
+                return a->is_deleted;
         /* Data passes to a team, but a team must not keep a right from being revoked. */
         if (a->is_deleted != b->is_deleted &&
             (lateness == 0 || mr_streq(entry->kind, a->system->ops->data_entity)))
@@ -177,12 +182,14 @@ static const Tenant *heir_of(const Entry *entry, const Tenant *leaving) {
 static MrTree *why_deletion_waits(const System *system, const Tracked *tracked) {
         const MrAnnotation *row =
                 registry_annotation(system->tenants->args->registry, "strimzi.io/managed");
-        _cleanup_free_ char *text = mr_strf(
-                "%s, so the deletion waits; to delete only the resource, run 'millctl annotate -n "
-                "%s %s %s %s=false'",
-                system->down, tracked->ns, tracked->kind->plural, tracked->name,
-                row && registry_annotation_is_for(row, tracked->kind) ? row->key
-                                                                      : ANNOTATION_CONFIRM);
+        _cleanup_free_ char *text =
+                mr_strf("%s, so %s, run 'millctl annotate -n %s %s %s %s=false'", system->down,
+                        tracked->document && mr_tenant_is_leaving(&tracked->document->resource)
+                                ? "the change of the label waits; to leave the access there"
+                                : "the deletion waits; to delete only the resource",
+                        tracked->ns, tracked->kind->plural, tracked->name,
+                        row && registry_annotation_is_for(row, tracked->kind) ? row->key
+                                                                              : ANNOTATION_CONFIRM);
 
         return mr_tree_new_string(text);
 }
@@ -246,9 +253,8 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                         facts_remember(facts, MR_NO_CLUSTER_FACT, why);
                 return;
         }
-        size_t n = abandons_entities(system, resource, known)
-                           ? 0
-                           : entries_of(system, resource, entries).owned.n;
+        const bool abandons = abandons_entities(system, resource, known);
+        size_t n = abandons ? 0 : entries_of(system, resource, entries).owned.n;
         const MrResource *cluster = system_resource(system);
         _cleanup_free_ char *limited = cluster ? NULL : standalone_why_limited(tenants, resource);
         if (limited)
@@ -257,6 +263,10 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         mr_tree_set_string(view, "id", system->id);
         mr_tree_set_bool(view, "read_only", known && known->tenant->is_read_only);
         mr_tree_set_string(view, "common_name", standalone_common_name(system));
+        if (abandons)
+                mr_tree_set_bool(view, MR_ABANDONS, true);
+        if (!resource->is_deleted && mr_tree_size(system_revoked(system)) > 0)
+                mr_tree_set(view, MR_REVOKED, mr_tree_share(system->revoked));
         if (system->defaults)
                 mr_tree_set(view, MR_DEFAULTS, mr_tree_copy(system->defaults));
         if (system->notice)

@@ -4,6 +4,7 @@
 #include "entities.h"
 #include "internal/sharing.h"
 #include "inventory.h"
+#include "leaving.h"
 #include "protocols/table.h"
 
 /* More new tenants in one request are read and logged in bulk. */
@@ -31,8 +32,10 @@ struct Tenant {
         bool is_of_team;
         uint32_t reserved; /* see MrShared */
         bool awaits_budget;
-        MrTree *note;   /* a string; see internal/tenant-notes.h. May be NULL */
-        bool has_noted; /* it has had a pass since it was stored */
+        MrTree *note;      /* a string; see internal/tenant-notes.h. May be NULL */
+        MrTree *revoked;   /* see MR_REVOKED; may be NULL */
+        bool is_certified; /* see MR_CERTIFIED_NAME */
+        bool has_noted;    /* it has had a pass since it was stored */
         bool is_read_only, is_unreadable, is_of_platform;
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
@@ -101,6 +104,7 @@ struct System {
         MrTree *serving;  /* see starts.c; may be NULL */
         /* See internal/tenant-notes.h. `notes` is a cache, and `disabled` a set of kinds. */
         MrTree *notes, *notice, *watched, *disabled;
+        MrTree *revoked; /* a cache; see system_revoked() */
         char *watched_kind;
         uint64_t blind_usec; /* since when a watched entity is unknown, or 0 */
         bool follows_notes;
@@ -145,6 +149,10 @@ void tenant_written(Tenant *tenant, const char *error, bool is_invalid);
 
 /* Queues its cluster, whose verdict changes with this tenant. */
 void tenant_tell_cluster(const Tenant *tenant);
+
+/* See MR_REVOKED. `revoked` may be NULL. The system owns the map of all its tenants. */
+void tenant_set_revoked(Tenant *tenant, const MrTree *revoked);
+MrTree *system_revoked(System *system);
 
 /* Its write was invalid, so its cluster need not wait for it. */
 void tenant_note_stuck(Tenant *tenant);
@@ -201,6 +209,8 @@ void system_run(System *system);
 
 /* The system that a tenant lives in; NULL: there is none. */
 System *system_of_tenant(Tenants *tenants, const MrResource *resource);
+/* "NAMESPACE/NAME" by its status, or NULL. */
+const char *tenant_last_cluster(const MrResource *resource);
 /* The system that a tenant lived in until it lost that cluster of another namespace, or NULL. */
 System *system_of_former(Tenants *tenants, const MrResource *resource);
 /* Why no cluster with the name in its label may have it, or NULL. The caller frees it. */

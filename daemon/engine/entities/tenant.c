@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "internal/tenant-notes.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/take-over.h"
@@ -27,6 +28,8 @@ int tenant_load(Tracked *tracked, MrError *err) {
         if (r >= 0)
                 r = document_read(tenants->args->registry, TAKE(stored.tree), NULL,
                                   &tracked->document, err);
+        if (r >= 0)
+                tenant_keep_in_former(tenants, tracked->document);
         tenants->n_unreadable = tenants->n_unreadable - tenant->is_unreadable + (r < 0);
         tenant->is_unreadable = r < 0;
         tenant->is_read_only = stored.source && mr_starts_with(stored.source, "file:");
@@ -152,6 +155,7 @@ void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts)
         if (desire->recheck_sec > 0)
                 workqueue_add_after(tenant->tracked, (uint64_t) desire->recheck_sec * SEC);
         tenant_set_note(tenant, note_of(&tenant->tracked->document->resource, desire->parts));
+        tenant_set_revoked(tenant, mr_parts_notes(desire->parts)->revoked);
         retry_unknown(tenant, facts);
         tenant->awaits_budget =
                 tenant->is_of_team && desire->health.n > 0 && desire->recheck_sec > 0;

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/message-ids.h"
 #include "engine/entities/arrival.h"
+#include "engine/entities/leaving.h"
 #include "engine/entities/stalled.h"
 #include "engine/plan/guards.h"
 #include "engine/secrets/hand-over.h"
@@ -234,12 +235,24 @@ static const PassHooks cluster_hooks = {prepare_cluster, finalize_cluster, follo
 
 /* --- tenants */
 
+static int end_leaving(Engine *engine, Pass *pass, MrError *err) {
+        MrTree *status = NULL;
+
+        int r = tenant_end_leaving(pass->tracked->tenant, pass->desire, &status, err);
+        if (r < 0)
+                return r;
+        status_write(engine->writer, pass->tracked, status);
+        return PASS_WAITS;
+}
+
 /* The store reports the removal, which frees the tenant. */
 static int finalize_tenant(Engine *engine, Pass *pass, MrError *err) {
         _cleanup_free_ char *ns = mr_strdup(pass->tracked->ns),
                             *name = mr_strdup(pass->tracked->name);
         const char *kind = pass->tracked->kind->name;
 
+        if (pass->desire && mr_tenant_is_leaving(&pass->tracked->document->resource))
+                return end_leaving(engine, pass, err);
         int r = store_remove(engine->args.store, kind, ns, name, err);
         if (r < 0)
                 return r;

@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "base/clock.h"
+#include "engine/entities/leaving.h"
 #include "internal/effects.h"
 #include "internal/tenant-notes.h"
 #include "model/facts-stored.h"
@@ -347,6 +348,8 @@ int engine_preview(Engine *engine, const MrTree *resources, MrTree **ret, MrErro
                 Document *document = NULL;
                 r = document_read(engine->args.registry, mr_tree_copy(mr_tree_at(resources, i)),
                                   NULL, &document, err);
+                if (r >= 0)
+                        tenant_keep_in_former(engine->tenants, document);
                 if (r >= 0 && goes_with_cluster(&document->resource, resources))
                         document_free(document);
                 else if (r >= 0)

@@ -3,8 +3,6 @@
 #include "reconcile/status/judge.h"
 #include "status.h"
 
-void status_write(StatusWriter *writer, const Tracked *tracked, MrTree *take_status);
-
 /* The arguments are those of status_report_tenant(). */
 Standing status_tenant_standing(const Reporter *reporter, const Tracked *tracked,
                                 const Desire *desire, const Plan *plan, const MrFacts *facts,

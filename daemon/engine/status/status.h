@@ -25,6 +25,7 @@ void status_writer_free(StatusWriter *writer);
 /* Commits if the stored status of this resource is outdated. */
 void status_flush(StatusWriter *writer, const Tracked *tracked);
 void status_commit(StatusWriter *writer);
+void status_write(StatusWriter *writer, const Tracked *tracked, MrTree *take_status);
 /* While this is on, statuses of tenants reach the store with the next commit. */
 void status_gather(StatusWriter *writer, bool is_on);
 

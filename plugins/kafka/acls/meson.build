@@ -4,6 +4,7 @@ kafka_sources += files(
   'leftovers.c',
   'privileged.c',
   'report.c',
+  'revoked.c',
   'rights.c',
   'rollout.c',
   'user.c',

@@ -276,9 +276,9 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         warn_of_demotion(cluster, demotion);
         notes->needs_all =
                 rollout->is_starting || (rollout->leniency.ends && rollout->leniency.is_everywhere);
-        notes->follows = !rollout->can_store || rollout->has_open || rollout->in_files ||
-                         notes->watched_kind || demotion.users || rollout->leniency.ends ||
-                         is_closing || is_deferred ||
+        notes->follows = revoked_desire(cluster, out, notice) || !rollout->can_store ||
+                         rollout->has_open || rollout->in_files || notes->watched_kind ||
+                         demotion.users || rollout->leniency.ends || is_closing || is_deferred ||
                          mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
         if (!rollout->uses_acls)
                 return;

@@ -45,3 +45,6 @@ void leftovers_add(const KafkaCluster *cluster, const char *principal, MrDesired
 /* Records, removes and names ACLs without a resource. Returns the principals whose removal a roll
  * waits for. */
 MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice);
+
+/* revoked.c: keeps the record of revoked.h. Returns whether any user asks for an entry. */
+bool revoked_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice);

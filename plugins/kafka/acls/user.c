@@ -225,11 +225,21 @@ static const MrEntity *planned(const User *user, const char *kind) {
         return NULL;
 }
 
+/* Whether it has rights without ACLs, which a roll must not take before the approval. */
+static bool relies_on_nodes(const User *user) {
+        IN_FORCE_EACH (one, user->facts, user->policy.kafka)
+                if (rights_on_node(&one, user_principal(user)) == RIGHTS_ALL)
+                        return true;
+        return false;
+}
+
 /* Whether only a person can end the wait of its ACLs. */
 static bool is_refused(const User *user, bool has_ended) {
         const char *principal = user_principal(user);
         const MrEntity *entity = planned(user, ACL_ENTITY);
 
+        if (user->is_revoked && (user->policy.team || !relies_on_nodes(user)))
+                return true;
         if (user_check_acls(user->resource, NULL) < 0 ||
             (user->policy.team &&
              (user_why_acls_refused(user) ||

@@ -4,6 +4,7 @@ kafka_sources += files(
   'drift.c',
   'hand-over.c',
   'quota.c',
+  'revoked.c',
   'secret.c',
   'spec.c',
   'team.c',

@@ -7,6 +7,7 @@
 
 #include "internal/assumed.h"
 #include "internal/certificates.h"
+#include "internal/tenant-leaving.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/relocation/relocation.h"
@@ -469,7 +470,7 @@ int user_add_secret(User *user, MrError *err) {
                 else
                         desire_password(user);
                 /* The user then stays in Kafka, and a returning resource takes the Secret over. */
-                if (user_declines_deletion(user))
+                if (user_declines_deletion(user) || mr_tenant_is_leaving(user->resource))
                         keep_parts(user);
         }
         retire_secret(user);

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "internal/tenant-leaving.h"
 #include "plugins/kafka/team/team.h"
 
 /* A key of status.manages: the name that the clients CA has signed. */
@@ -263,7 +264,8 @@ bool user_leaves_access(const User *user, const char *name) {
         return false;
 }
 
-/* A namespace may become a team later, so each user outside its cluster's namespace has these. */
+/* A namespace may become a team later, so each user outside its cluster's namespace records its
+ * certificate. All record their cluster here, where a CRD without our fields keeps it. */
 void user_record_origin(const User *user) {
         MrTree *record = mr_tree_get(user->out->status, "manages");
         const MrResource *kafka = user->policy.kafka;
@@ -272,10 +274,11 @@ void user_record_origin(const User *user) {
                 return;
         mr_tree_remove(record, MR_TENANT_CLUSTER);
         mr_tree_remove(record, CERTIFICATE_KEY);
-        if (kafka ? mr_streq(kafka->ns, user->resource->ns) : !user->policy.unnamed)
-                return;
+        mr_tree_remove(record, MR_HAS_LEFT);
         mr_tree_set_string(record, MR_TENANT_CLUSTER,
                            mr_tree_get_string(user->out->status, MR_TENANT_CLUSTER));
+        if (kafka ? mr_streq(kafka->ns, user->resource->ns) : !user->policy.unnamed)
+                return;
         if (user_has_type(user->spec, USER_TLS) && !user->resource->is_deleted)
                 mr_tree_set_string(record, CERTIFICATE_KEY, user->name);
 }

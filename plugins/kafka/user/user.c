@@ -10,6 +10,7 @@
 
 #include "internal/assumed.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/kafka/acls/revoked.h"
 #include "plugins/kafka/acls/rights.h"
 #include "plugins/kafka/team/team.h"
 #include "sdk/adoption.h"
@@ -253,8 +254,11 @@ static bool withdraw(User *user, const Section *section, const char *name) {
         MrEntity entity = {.kind = section->kind,
                            .name = name,
                            .found = fact.found,
-                           .reason = user->resource->is_deleted ? "its KafkaUser was deleted"
-                                                                : "the spec no longer asks for it"};
+                           .reason = mr_tenant_is_leaving(user->resource)
+                                             ? "its label no longer names this cluster"
+                                     : user->resource->is_deleted
+                                             ? "its KafkaUser was deleted"
+                                             : "the spec no longer asks for it"};
         if (mr_streq(section->kind, PASSWORD_ENTITY) && user_awaits_confirmation(user))
                 repair_meanwhile(user, &entity);
         add(user, section, entity);
@@ -333,6 +337,8 @@ static void desire_section(User *user, const Section *section) {
                    *managed = managed_entity(section, user->resource);
         bool is_deleted = user->resource->is_deleted;
 
+        if (section == acls && asked && !is_deleted && user_await_revoked(user))
+                asked = NULL;
         if (!gives_access(section) && user_gets_default_quotas(user, managed))
                 asked = user->name;
         if (section == acls && managed && asked && !mr_streq(managed, asked) &&
@@ -352,6 +358,7 @@ static void desire_section(User *user, const Section *section) {
                 grant(user, section, asked);
         /* The status may not have reached an API server before the daemon restarted. */
         else if (asked && !user->policy.team && !user->foreign &&
+                 !mr_tenant_is_leaving(user->resource) &&
                  mr_facts_entity(user->facts, section->kind, asked).found)
                 (void) withdraw(user, section, asked);
 }
@@ -444,6 +451,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 return 0;
         }
         user_record_origin(&user);
+        user_record_certificate(&user);
         if (!resource->is_deleted)
                 compare_with_record(&user);
         for (const Section *section = sections; section->kind && !user.policy.missing; section++)
@@ -452,6 +460,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
         if (!asks_for_password(user.spec))
                 mr_tree_remove(ret->status, "scramRevision");
         user_keep_secret(&user);
+        user_revoke_certificate(&user);
         user_tell_cluster(&user, false);
         return 0;
 }

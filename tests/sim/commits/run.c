@@ -165,6 +165,17 @@ static void run_step(Case *c, char *step) {
 
 /* --- a case */
 
+/* A case may delete a user with a certificate, and create it again on purpose. */
+static void approve_returned_users(Case *c) {
+        _cleanup_(mr_tree_freep) MrTree *open = slip_open_approvals(&c->slip);
+
+        TREE_EACH (approval, open)
+                if (mr_streq(mr_tree_get_string(approval, "reason"), "RevokedCertificate"))
+                        (void) sim_give_approval(c->slip.sim, "KafkaUser",
+                                                 mr_tree_get_string(approval, "subject"),
+                                                 mr_tree_get_string(approval, "token"));
+}
+
 /* Returns whether the change has ended. In a closed window it may not. */
 static bool await_end(Case *c) {
         Sim *sim = c->slip.sim;
@@ -177,6 +188,7 @@ static bool await_end(Case *c) {
                         return false;
                 if (slip_is_ready(status) && tree_count(plan, "steps") == 0)
                         return true;
+                approve_returned_users(c);
         }
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
         sim_violated(sim, "Progress: the change does not end: %s",

@@ -1,0 +1,113 @@
+/* The cluster's record of revoked certificates. */
+
+#include "revoked.h"
+
+#include <string.h>
+
+#include "internal/tenant-notes.h"
+#include "node-notes.h"
+#include "plugins/common/nodes/cluster.h"
+#include "rollout.h"
+#include "sdk/stored.h"
+
+/* An entry takes about 70 bytes, and an API server stores about 1.5 MB for a resource. */
+#define NAMES_MAX 2000U
+/* Further names wait until the users before them have gone. */
+#define BATCH_MAX 500U
+
+static void add_key(MrTree *keys, const char *key) {
+        if (key && !mr_tree_has_string(keys, key))
+                mr_tree_append(keys, mr_tree_new_string(key));
+}
+
+/* A node that has not restarted yet still trusts a dropped CA. */
+static bool is_loaded(const KafkaCluster *cluster, const char *key) {
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource)
+                if (strstr(in_force_get(&one, MR_NODE_NOTE "certificates") ?: "",
+                           mr_arena_strf(cluster->arena, "%s,", key)))
+                        return true;
+        return false;
+}
+
+/* A bundle that cannot be read has dropped nothing. */
+static const MrTree *note_trust(const KafkaCluster *cluster, MrStrings present, MrTree *record) {
+        const MrTree *before = mr_tree_get(record, "trusted");
+        MrTree *keys = mr_tree_new_list();
+
+        for (size_t i = 0; i < mr_tree_size(before); i++) {
+                const char *key = mr_tree_string(mr_tree_at(before, i)) ?: "";
+                if (present.n == 0 || mr_strings_has(&present, key) || is_loaded(cluster, key))
+                        add_key(keys, key);
+        }
+        for (size_t i = 0; i < present.n; i++)
+                add_key(keys, present.items[i]);
+        return mr_tree_set(record, "trusted", keys);
+}
+
+static int64_t until_of(const MrTree *entry) {
+        return mr_tree_get_int(entry, "until", 0);
+}
+
+/* Returns whether the entry has changed. */
+static bool extend(MrTree *names, const char *name, int64_t until, const MrTree *keys) {
+        MrTree *entry = mr_tree_need_map(names, name), *own = mr_tree_need_list(entry, "keys");
+        const size_t n = mr_tree_size(own);
+        const bool is_later = until > until_of(entry);
+
+        if (is_later)
+                mr_tree_set_int(entry, "until", until);
+        for (size_t i = 0; i < mr_tree_size(keys); i++)
+                add_key(own, mr_tree_string(mr_tree_at(keys, i)));
+        return is_later || mr_tree_size(own) > n;
+}
+
+/* The name that ends first joins REVOKED_OTHERS. Usually it has long expired. */
+static void make_room(MrTree *names, const MrTree *asked) {
+        while (mr_tree_size(names) > NAMES_MAX) {
+                const MrTree *first = NULL;
+                const char *name = NULL;
+                for (size_t i = 0; i < mr_tree_size(names); i++)
+                        if ((!first || until_of(mr_tree_at(names, i)) < until_of(first)) &&
+                            !mr_streq(mr_tree_key(names, i), REVOKED_OTHERS) &&
+                            !mr_tree_get(asked, mr_tree_key(names, i))) {
+                                first = mr_tree_at(names, i);
+                                name = mr_tree_key(names, i);
+                        }
+                if (!first)
+                        return;
+                _cleanup_(mr_tree_freep) MrTree *entry = mr_tree_copy(first);
+                _cleanup_free_ char *gone = mr_strdup(name);
+                mr_tree_remove(names, gone);
+                (void) extend(names, REVOKED_OTHERS, until_of(entry), mr_tree_get(entry, "keys"));
+        }
+}
+
+bool revoked_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice) {
+        const MrTree *asked = mr_facts_stored(cluster->facts, MR_REVOKED),
+                     *last = mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
+                                          REVOKED_PATH, false);
+
+        if (!asked && !last)
+                return false;
+        const MrCertificateEnds bundle = mr_certificate_ends(
+                cluster->arena,
+                mr_facts_secret(cluster->facts, cluster_trust(cluster->arena, cluster->resource),
+                                CLIENTS_TRUST_KEY));
+        MrTree *record = mr_tree_set(mr_tree_need_map(out->status, EFFECT_RECORD), REVOKED_KEY,
+                                     last ? mr_tree_copy(last) : mr_tree_new_map());
+        const MrTree *trusted = note_trust(cluster, bundle.keys, record);
+        MrTree *names = mr_tree_need_map(record, "names");
+        for (size_t i = 0; i < mr_tree_size(asked); i++) {
+                const char *name = mr_tree_key(asked, i);
+                const int64_t until = mr_tree_int(mr_tree_at(asked, i), REVOKED_UNSEEN);
+                if (mr_tree_size(names) >= NAMES_MAX + BATCH_MAX && !mr_tree_get(names, name))
+                        continue;
+                if (extend(names, name, until == REVOKED_UNSEEN ? bundle.latest : until, trusted) ||
+                    mr_facts_remembered(cluster->facts, MR_UNSAVED_STATUS_FACT))
+                        out->recheck_sec = 1;
+                else
+                        mr_tree_set_int(mr_tree_need_map(notice, NOTICE_REVOKED), name, until);
+        }
+        make_room(names, asked);
+        return asked;
+}

@@ -1,0 +1,201 @@
+/* Users that leave their cluster by a label, and names that return while a certificate is valid. */
+
+#include "tenant-cluster.h"
+
+#define MAY                                                                                        \
+        ", authorization: {type: simple, acls: [{resource: {type: topic, name: t}, operations: "   \
+        "[Read]}]}"
+#define TLS "authentication: {type: tls}" MAY
+#define EXTERNAL "authentication: {type: tls-external}" MAY
+#define SCRAM "authentication: {type: scram-sha-512}" MAY
+
+static void make(Sim *sim, const char *name, const char *spec) {
+        put(sim, USER, name, spec);
+        sim_run(sim, 10 * SIM_SEC);
+}
+
+static void drop(Sim *sim, const char *name) {
+        sim_delete(sim, USER, name);
+        sim_run(sim, 10 * SIM_SEC);
+        assert_false(sim_is_stored(sim, USER, name));
+}
+
+static void label(Sim *sim, const char *kind, const char *name, const char *value) {
+        _cleanup_free_ char *patch = mr_strf("metadata: {labels: {strimzi.io/cluster: %s}}", value);
+
+        sim_patch(sim, kind, name, patch);
+}
+
+static void approve(Sim *sim, const char *name) {
+        assert_true(sim_give_approval(sim, USER, name,
+                                      stored(sim, USER, name, "status.approvals[0].token")) >= 0);
+        sim_run(sim, 10 * SIM_SEC);
+}
+
+static void assert_waits(Sim *sim, const char *name) {
+        assert_null(sim_entity(sim, "ACL", "User:CN=ann"));
+        assert_string_equal(stored(sim, USER, name, "status.approvals[0].reason"),
+                            "RevokedCertificate");
+        assert_unready(sim, USER, name, "may still be valid");
+}
+
+static void a_wrong_label_takes_the_access_and_the_right_one_returns_it(void **state) {
+        static const char *const labels[] = {"other", "null"};
+        Sim *sim = *state;
+
+        sim_patch(sim, "Kafka", "c", ANNOTATION("millrace.io/topic-sync", "one-way"));
+        put(sim, TOPIC, "t", "partitions: 1");
+        make(sim, "ann", TLS);
+        make(sim, "bob", SCRAM ", quotas: {producerByteRate: 1}");
+        _cleanup_free_ char *password = mr_strdup(in_kafka(sim, "Password", "bob", "password"));
+        for (size_t i = 0; i < MR_ELEMENTS(labels); i++) {
+                sim_stop(sim);
+                label(sim, USER, "ann", labels[i]);
+                label(sim, USER, "bob", labels[i]);
+                label(sim, TOPIC, "t", labels[i]);
+                sim_start(sim);
+                sim_run(sim, 45 * SIM_SEC);
+                assert_null(sim_entity(sim, "ACL", "User:CN=ann"));
+                assert_null(sim_entity(sim, "ACL", "User:bob"));
+                assert_null(sim_entity(sim, "Password", "bob"));
+                assert_null(sim_entity(sim, "Quota", "bob"));
+                assert_non_null(sim_entity(sim, "Topic", "t"));
+                label(sim, USER, "ann", "c");
+                label(sim, USER, "bob", "c");
+                label(sim, TOPIC, "t", "c");
+                sweep(sim);
+                assert_ready(sim, USER, "ann");
+                assert_non_null(sim_entity(sim, "ACL", "User:CN=ann"));
+                assert_string_equal(in_kafka(sim, "Password", "bob", "password"), password);
+        }
+        assert_at_rest(sim);
+}
+
+static void many_changed_labels_wait_like_deletions(void **state) {
+        static const char *const names[] = {"u1", "u2", "u3", "u4", "u5"};
+        Sim *sim = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                make(sim, names[i], SCRAM);
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                label(sim, USER, names[i], "other");
+        sim_run(sim, 20 * SIM_SEC);
+        sim_crash(sim);
+        sim_run(sim, 45 * SIM_SEC);
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                assert_non_null(sim_entity(sim, "Password", names[i]));
+        label(sim, USER, "u2", "c");
+        sim_patch(sim, USER, "u3", ANNOTATION("millrace.io/confirm-deletion", "false"));
+        approve(sim, "u1");
+        assert_null(sim_entity(sim, "Password", "u1"));
+        assert_true(sim_is_stored(sim, USER, "u1"));
+        assert_ready(sim, USER, "u2");
+        assert_unready(sim, USER, "u3", "other");
+        assert_non_null(sim_entity(sim, "Password", "u3"));
+        sim_patch(sim, USER, "u4", ANNOTATION("millrace.io/confirm-deletion", "true"));
+        drop(sim, "u4");
+        assert_null(sim_entity(sim, "Password", "u4"));
+}
+
+static void a_name_that_returns_waits_for_an_approval(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        drop(sim, "ann");
+        sim_crash(sim);
+        make(sim, "ann", EXTERNAL);
+        assert_waits(sim, "ann");
+        drop(sim, "ann");
+        make(sim, "eve", "");
+        sim_patch(sim, USER, "eve", ANNOTATION("millrace.io/username", "CN=ann"));
+        sim_patch(sim, USER, "eve", "spec: {" SCRAM "}");
+        sweep(sim);
+        assert_waits(sim, "eve");
+        drop(sim, "eve");
+        make(sim, "ann", TLS);
+        assert_waits(sim, "ann");
+        approve(sim, "ann");
+        assert_non_null(sim_entity(sim, "ACL", "User:CN=ann"));
+        assert_at_rest(sim);
+}
+
+static void another_authentication_revokes_the_certificate(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        make(sim, "ann", EXTERNAL);
+        assert_ready(sim, USER, "ann");
+        make(sim, "ann", SCRAM);
+        assert_ready(sim, USER, "ann");
+        make(sim, "ann", TLS);
+        assert_waits(sim, "ann");
+}
+
+static void a_second_resource_does_not_inherit_the_certificate(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        make(sim, "eve", "");
+        sim_patch(sim, USER, "eve", ANNOTATION("millrace.io/username", "CN=ann"));
+        sim_patch(sim, USER, "eve", "spec: {" EXTERNAL "}");
+        sim_run(sim, 10 * SIM_SEC);
+        drop(sim, "ann");
+        sweep(sim);
+        assert_waits(sim, "eve");
+}
+
+static void a_declined_deletion_revokes_nothing(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        sim_patch(sim, USER, "ann", ANNOTATION("millrace.io/confirm-deletion", "false"));
+        drop(sim, "ann");
+        make(sim, "ann", TLS);
+        assert_ready(sim, USER, "ann");
+}
+
+static void the_wait_ends_with_the_certificate(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", "authentication: {type: tls, validityDays: 2, renewalDays: 1}" MAY);
+        drop(sim, "ann");
+        make(sim, "ann", TLS);
+        sim_stop(sim);
+        sim_run(sim, 47 * 3600 * SIM_SEC);
+        sim_start(sim);
+        sweep(sim);
+        assert_waits(sim, "ann");
+        sim_run(sim, 2 * 3600 * SIM_SEC);
+        assert_non_null(sim_entity(sim, "ACL", "User:CN=ann"));
+}
+
+static void the_wait_ends_with_the_ca(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        drop(sim, "ann");
+        make(sim, "ann", TLS);
+        sim_apply(sim, "apiVersion: v1\nkind: Secret\nmetadata: {name: c-clients-ca, annotations: "
+                       "{strimzi.io/force-replace: 'true'}}\n");
+        sim_run(sim, 900 * SIM_SEC);
+        assert_waits(sim, "ann");
+        assert_true(sim_give_approval(sim, "Kafka", "c",
+                                      stored(sim, "Kafka", "c", "status.approvals[0].token")) >= 0);
+        sim_run(sim, 900 * SIM_SEC);
+        assert_non_null(sim_entity(sim, "ACL", "User:CN=ann"));
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                TENANT_TEST(a_wrong_label_takes_the_access_and_the_right_one_returns_it),
+                TENANT_TEST(many_changed_labels_wait_like_deletions),
+                TENANT_TEST(a_name_that_returns_waits_for_an_approval),
+                TENANT_TEST(another_authentication_revokes_the_certificate),
+                TENANT_TEST(a_second_resource_does_not_inherit_the_certificate),
+                TENANT_TEST(a_declined_deletion_revokes_nothing),
+                TENANT_TEST(the_wait_ends_with_the_ca),
+                TENANT_TEST(the_wait_ends_with_the_certificate),
+        };
+
+        return cmocka_run_group_tests_name("revoked", tests, NULL, NULL);
+}

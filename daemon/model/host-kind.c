@@ -54,6 +54,9 @@ static const MrField host_fields[] = {
 
 static const MrField status_fields[] = {
         {.name = "address", .type = MR_TYPE_STRING, .doc = "Address of its nodes."},
+        {.name = "addresses",
+         .type = MR_TYPE_STRINGS,
+         .doc = "Its IP addresses, which listeners without a login admit."},
         {.name = "zone", .type = MR_TYPE_STRING, .doc = "Its label topology.kubernetes.io/zone."},
         {.name = "nodes", .type = MR_TYPE_STRINGS, .doc = "Its nodes, as NAMESPACE/NODE."},
         {.name = "leaving",

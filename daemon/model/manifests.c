@@ -6,6 +6,7 @@
 
 #include "drains.h"
 #include "internal/certificates.h"
+#include "internal/peers.h"
 #include "logins.h"
 #include "reserved.h"
 #include "str.h"
@@ -37,6 +38,7 @@ struct MrManifests {
         MrPairs drains;    /* "KIND/NAME" → as drains_wait_at() */
         MrPairs lacks;     /* node → its missing input */
         MrPairs obstacles; /* node → why it must not restart */
+        MrPairs admitted;
         MrStrings hints;
         Note *notes;
         size_t n_notes, allocated_notes;
@@ -359,6 +361,16 @@ void mr_manifests_hint(MrManifests *manifests, const char *text) {
 
 const MrStrings *mr_manifests_hints(const MrManifests *manifests) {
         return &manifests->hints;
+}
+
+void mr_manifests_admit(MrManifests *manifests, const char *port, const char *who) {
+        mr_pairs_set(manifests->arena, &manifests->admitted,
+                     mr_arena_strdup(manifests->arena, port),
+                     mr_arena_strdup(manifests->arena, who));
+}
+
+const MrPairs *mr_manifests_admitted(const MrManifests *manifests) {
+        return &manifests->admitted;
 }
 
 void mr_manifests_note(MrManifests *manifests, bool blocks, const char *reason, const char *format,

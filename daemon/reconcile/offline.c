@@ -6,6 +6,7 @@
 
 #include "desire.h"
 #include "ignored.h"
+#include "internal/peers.h"
 #include "internal/sharing.h"
 #include "model/facts-bound.h"
 #include "model/facts.h"
@@ -135,6 +136,10 @@ static void print_result(const Desire *desire, MrBuf *out) {
                 mr_buf_printf(out, "clients  connect to the listener%s %s\n",
                               mr_tree_size(listeners) == 1 ? "" : "s",
                               mr_names_text(arena, listeners));
+        const MrPairs *admitted = mr_manifests_admitted(desire->wanted);
+        for (size_t i = 0; i < admitted->n; i++)
+                mr_buf_printf(out, "admits   %s: %s\n", admitted->items[i].key,
+                              admitted->items[i].value);
 }
 
 /* A wait for a secret that millrace makes asks nothing of the user. The certificate of a CA is in

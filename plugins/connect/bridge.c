@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "bridge-peers.h"
 #include "environment.h"
 
 #define SOFTWARE "kafka-bridge"
@@ -248,6 +249,7 @@ int bridge_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
                                     &workload);
                 workers_add(workers, &workload);
         }
+        bridge_peers_guard(workers);
         workers_end(workers, ret);
         return 0;
 }

@@ -136,6 +136,7 @@ int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) {
         rest_tls_add_secrets(&tls);
         for (int64_t i = 0; i < workers->spec->replicas; i++)
                 add_worker(cluster, &tls, i, &options, connect_servers(cluster, ret->status));
+        rest_tls_admit_holders(&tls);
         connect_look(&tls, ret);
         workers->is_https = rest_tls_is_served(&tls, workers_node(workers, 0));
         workers_end(workers, ret);

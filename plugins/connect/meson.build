@@ -1,5 +1,6 @@
 connect_sources += files(
   'annotation-rows.c',
+  'bridge-peers.c',
   'bridge-spec.c',
   'bridge.c',
   'build-spec.c',

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "internal/effects.h"
+#include "internal/peers.h"
 #include "sdk/environment.h"
 #include "sdk/login.h"
 #include "sdk/owner.h"
@@ -232,6 +233,20 @@ void rest_tls_configure(const RestTls *tls, const char *node, MrPairs *options, 
                                             : "http://:@{bind:" REST_ENDPOINT "}");
         if (tls->is_asked || tls->n_serving > (size_t) serves(fact))
                 add_stores(tls->workers, node, options, space);
+}
+
+/* The certificate then says who may call, so its holder needs no particular account. */
+void rest_tls_admit_holders(const RestTls *tls) {
+        const Workers *workers = tls->workers;
+        MrStrings peers = {};
+
+        if (!tls->is_asked || java_is_in_container(workers->facts))
+                return;
+        for (int64_t i = 0; i < workers->spec->replicas; i++)
+                if (!rest_tls_is_served(tls, workers_node(workers, i)))
+                        return;
+        mr_strings_add(workers->arena, &peers, MR_PEER_OWN_MACHINES);
+        workers_guard_api(workers, peers);
 }
 
 /* --- the probe */

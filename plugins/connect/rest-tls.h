@@ -26,5 +26,8 @@ void rest_tls_add_secrets(const RestTls *tls);
 void rest_tls_configure(const RestTls *tls, const char *node, MrPairs *options, Workspace *space);
 /* Whether the worker serves TLS now, or will at its first start. */
 bool rest_tls_is_served(const RestTls *tls, const char *node);
+/* Once all workers serve TLS, lets any account of their hosts connect. They must be in the parts.
+ */
+void rest_tls_admit_holders(const RestTls *tls);
 /* Gives the probe its certificate, and warns of a worker that is still open. */
 void rest_tls_look(const RestTls *tls, MrProbe *probe);

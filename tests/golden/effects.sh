@@ -49,7 +49,7 @@ edit "a shorter local retention is no loss" 0 options '' 'log.local.retention.by
 
 listener() { more=${1:+"{name: e, port: 9094, tls: true, type: $1}"} kafka ''; }
 ranges() { listener "loadbalancer, configuration: {loadBalancerSourceRanges: [$1]}"; }
-peers() { listener "internal, ${1:+networkPolicyPeers: [$1]}"; }
+peers() { listener "internal, $scram, ${1:+networkPolicyPeers: [$1]}"; }
 near='{ipBlock: {cidr: 10.0.0.0/8}}' far='{ipBlock: {cidr: 192.0.2.0/24}}'
 edit "a new node port lets clients in" 0 listener '' nodeport '^warning .*from outside, without authentication'
 edit "the first open listener lets clients in" 0 listener '' internal '^warning .*get in, without authentication'

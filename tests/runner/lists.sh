@@ -38,7 +38,7 @@ release=(
         # A full volume, a crash and a lost machine, with a real kubelet
         journeys/causes-in-pods
         # Firewalls and name servers between clients and brokers
-        journeys/reach-{on-hosts,in-pods}
+        journeys/reach-{on-hosts,in-pods} hosts/who-connects
         # Disks that do not answer
         journeys/{frozen,dead}-disk hosts/hostd-silent-disk
         # The clients that Kafka 4 drops

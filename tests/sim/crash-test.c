@@ -173,13 +173,14 @@ static void check_life(const Sim *whole) {
         for (MrVerb verb = 0; verb < _MR_VERB_MAX; verb++)
                 if (!happens(whole, mr_verb_name(verb), strlen(mr_verb_name(verb))))
                         fail_msg("nothing is there to %s in the life", mr_verb_name(verb));
-        /* Only workers of Connect have artifacts, and the simulation has none. Restores, purges and
-         * freed reserves are commands. Crashes of the first two are in aside-test.c, and those of
-         * an adoption in adoption-test.c. */
+        /* Only workers of Connect have artifacts and private ports, and the simulation has none.
+         * Restores, purges and freed reserves are commands. Crashes of the first two are in
+         * aside-test.c, and those of an adoption in adoption-test.c. */
         for (HostOp op = 0; op < _HOST_OP_MAX; op++)
                 if (op != HOST_ARTIFACTS_ENSURE && op != HOST_CLAIM_RESTORE &&
                     op != HOST_CLAIM_PURGE && op != HOST_RESERVE_FREE &&
-                    !mr_starts_with(host_op_name(op), "origin.") && !(whole->operations & 1U << op))
+                    op != HOST_PRIVATE_PORTS_SET && !mr_starts_with(host_op_name(op), "origin.") &&
+                    !(whole->operations & 1U << op))
                         fail_msg("%s is not in the life", host_op_name(op));
 }
 

@@ -303,6 +303,12 @@ static void print_listeners(Ctl *ctl, const MrTree *status) {
         }
 }
 
+static void print_admitted(Ctl *ctl, const MrTree *admits) {
+        for (size_t i = 0; i < mr_tree_size(admits); i++)
+                fprintf(ctl->out, "%s admits      %s: %s\n", branch(ctl)->line,
+                        mr_tree_key(admits, i), mr_tree_string(mr_tree_at(admits, i)));
+}
+
 static void print_warnings(Ctl *ctl, const MrTree *status) {
         const MrTree *conditions = mr_tree_get(status, "conditions");
         bool is_first = true;
@@ -376,6 +382,7 @@ static void print_all(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
 
         print_head(ctl, kind, answer);
         print_listeners(ctl, status);
+        print_admitted(ctl, mr_tree_get(answer, "admits"));
         _cleanup_free_ char *indent = mr_strf("%s ", branch(ctl)->line);
         procedures_print(ctl, answer, indent);
         _cleanup_(mr_tree_freep) MrTree *nodes = nodes_of(answer);

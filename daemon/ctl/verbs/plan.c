@@ -100,7 +100,8 @@ static void print_rest(Ctl *ctl, const char *label, const MrTree *list, const Mr
 static void print_steps(Ctl *ctl, const MrTree *answer) {
         const MrTree *steps = mr_tree_get(answer, "steps"),
                      *warnings = mr_tree_get(answer, "warnings"),
-                     *losses = mr_tree_get(answer, "losses"), *waits = mr_tree_get(answer, "waits");
+                     *losses = mr_tree_get(answer, "losses"), *waits = mr_tree_get(answer, "waits"),
+                     *admits = mr_tree_get(answer, "admits");
         const char *error = mr_tree_get_string(answer, "error"),
                    *procedure = mr_tree_get_string(answer, "procedure");
         _cleanup_buf_ MrBuf worst = {}, text = {};
@@ -112,6 +113,9 @@ static void print_steps(Ctl *ctl, const MrTree *answer) {
         else
                 summary_print(steps, "", &text);
         ctl_print(ctl, &text);
+        for (size_t i = 0; i < mr_tree_size(admits); i++)
+                fprintf(ctl->out, "admits   %s: %s\n", mr_tree_key(admits, i),
+                        mr_tree_string(mr_tree_at(admits, i)));
         print_rest(ctl, "warning", warnings, answer);
         print_rest(ctl, "waits", waits, answer);
         if (error)

@@ -123,6 +123,8 @@ static MrTree *status_of(MrMachine machine) {
                 mr_tree_append(names, mr_tree_new_string(mr_tree_key(nodes, i)));
         mr_tree_set_int(status, "nodeCount", (int64_t) mr_tree_size(nodes));
         mr_tree_set_string(status, "address", machine.address);
+        if (machine.addresses)
+                mr_tree_set(status, "addresses", mr_tree_copy(machine.addresses));
         mr_tree_set_string(status, "zone", mr_tree_get_string(machine.labels, MR_ZONE_LABEL));
         mr_tree_set_string(status, "clock", clock);
         mr_tree_set_string(status, "version", machine.package);

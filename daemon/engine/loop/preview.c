@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "engine/entities/leaving.h"
 #include "internal/effects.h"
+#include "internal/peers.h"
 #include "internal/tenant-notes.h"
 #include "model/facts-stored.h"
 #include "private.h"
@@ -163,6 +164,17 @@ static void add_notes(const MrTree *proposed, MrFacts *facts) {
         facts_store(facts, MR_NOTES_FACT, all);
 }
 
+/* Says who may connect, if a step changes that. */
+static void add_admitted(const Desire *desire, MrTree *preview) {
+        const MrTree *steps = mr_tree_get(preview, "steps");
+
+        for (size_t i = 0; i < mr_tree_size(steps); i++)
+                if (mr_ends_with(mr_tree_get_string(mr_tree_at(steps, i), "subject") ?: "",
+                                 "/" MR_PEERS_FILE))
+                        mr_tree_set(preview, "admits",
+                                    mr_pairs_tree(mr_manifests_admitted(desire->wanted)));
+}
+
 /* `trial` is a temporary stand-in for the tracked resource. Returns 1, or 0 while newly referenced
  * data is loading. */
 static int plan_trial(Engine *engine, Tracked *trial, MrTree *notes, MrTree *preview,
@@ -184,6 +196,7 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *notes, MrTree *pre
         if (desire->procedure.lacks_view && !look_again(engine, known, &desire->probes))
                 return 0;
         mr_tree_set(preview, "steps", plan_to_tree(plan));
+        add_admitted(desire, preview);
         mr_tree_set(preview, "warnings", warnings_of(engine, trial->document, desire));
         _cleanup_(mr_tree_freep) MrTree *approvals = planner_asked(desire, plan);
         status_add_approvals(approvals, preview);

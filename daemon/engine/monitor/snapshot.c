@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "environment.h"
 #include "internal/effects.h"
+#include "internal/peers.h"
 #include "internal/sharing.h"
 #include "model/facts-unready.h"
 #include "private.h"
@@ -195,6 +196,8 @@ void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
         add_duties(nodes, desire);
         add_unspecified(tree, desire, facts);
         add_placement(tree, desire, facts);
+        if (mr_manifests_admitted(desire->wanted)->n > 0)
+                mr_tree_set(tree, "admits", mr_pairs_tree(mr_manifests_admitted(desire->wanted)));
         if (mr_parts_shared(desire->parts)->privileged)
                 mr_tree_set(tree, MR_PRIVILEGED_KEY,
                             mr_tree_copy(mr_parts_shared(desire->parts)->privileged));

@@ -189,6 +189,15 @@ static const MrField prepare_fields[] = {
         {},
 };
 
+static const MrField private_ports_fields[] = {
+        INSTANCE_FIELD,
+        MR_STRING("owner", HostStep, owner, .pattern = HOST_OWNER_PATTERN,
+                  .doc = "KIND/NAMESPACE/NAME of the resource."),
+        MR_STRING("content", HostStep, content,
+                  .doc = "Lines of PORT ADDRESS; none to remove them."),
+        {},
+};
+
 static const MrField origin_fields[] = {INSTANCE_FIELD, {}};
 
 static const struct {
@@ -218,6 +227,7 @@ static const struct {
         [HOST_PERMISSIONS_REPAIR] = {"permissions.repair", repair_fields},
         [HOST_UNIT_ENABLE] = {"unit.enable", unit_fields},
         [HOST_UNIT_DISABLE] = {"unit.disable", unit_fields},
+        [HOST_PRIVATE_PORTS_SET] = {"private-ports.set", private_ports_fields},
 };
 
 typedef struct Document {

@@ -47,6 +47,7 @@ typedef enum HostOp {
         HOST_PERMISSIONS_REPAIR,
         HOST_UNIT_ENABLE,
         HOST_UNIT_DISABLE,
+        HOST_PRIVATE_PORTS_SET,
         _HOST_OP_MAX,
 } HostOp;
 

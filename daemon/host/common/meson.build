@@ -22,6 +22,7 @@ host_sources += files(
   'peers-news.c',
   'peers.c',
   'permissions.c',
+  'private-ports.c',
   'properties.c',
   'records.c',
   'render.c',

@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,8 @@
 #include "sdk/alloc.h"
 
 #define FILE_MAX (1024U * 1024)
+/* A client then fails at once, and not after its timeout. */
+#define REJECT "reject with tcp reset"
 
 typedef struct Peer {
         int64_t port;
@@ -73,6 +76,8 @@ static int read_peers(const char *path, Peers *peers, MrError *err) {
         for (char *line = strtok_r(copy, "\n", &state); line; line = strtok_r(NULL, "\n", &state)) {
                 Peer peer = {};
                 n++;
+                if (line[0] == '#')
+                        continue;
                 r = read_line(line, &peer, err);
                 if (r < 0)
                         return mr_error_at(err, r, path, n, 1);
@@ -86,8 +91,10 @@ static int is_node(const struct dirent *entry) {
         return entry->d_name[0] != '.';
 }
 
-static int read_all(const char *root, Peers *peers, MrError *err) {
-        _cleanup_free_ char *nodes = mr_strf("%s" HOST_NODES_DIRECTORY, root);
+/* Reads ENTRY`suffix` for each entry of the directory. */
+static int read_all(const char *root, const char *directory, const char *suffix, Peers *peers,
+                    MrError *err) {
+        _cleanup_free_ char *nodes = mr_strf("%s%s", root, directory);
         struct dirent **entries;
         int n = scandir(nodes, &entries, is_node, alphasort), r = 0;
 
@@ -95,7 +102,7 @@ static int read_all(const char *root, Peers *peers, MrError *err) {
                 return errno == ENOENT ? 0
                                        : mr_fail_errno(err, errno, NULL, "cannot list %s", nodes);
         for (int i = 0; i < n; i++) {
-                _cleanup_free_ char *path = mr_strf("%s/%s/" PEERS_NAME, nodes, entries[i]->d_name);
+                _cleanup_free_ char *path = mr_strf("%s/%s%s", nodes, entries[i]->d_name, suffix);
                 _cleanup_error_ MrError own = {};
                 int one = r < 0 ? 0 : read_peers(path, peers, &own);
                 if (one < 0 && one != -ENOENT && one != -ENOTDIR) {
@@ -153,28 +160,67 @@ static int write_rules(const Peers *peers, MrBuf *out) {
                                       "-%s accept\n",
                                       peer->port, family, peer->port, family);
                 if (is_last)
-                        mr_buf_printf(out, "\t\ttcp dport %" PRId64 " drop\n", peer->port);
+                        mr_buf_printf(out, "\t\ttcp dport %" PRId64 " " REJECT "\n", peer->port);
                 n_ports += is_last;
         }
         mr_buf_puts(out, "\t}\n");
         return n_ports;
 }
 
-int peers_rules(const char *root, MrBuf *out, MrError *err) {
-        _cleanup_(peers_done) Peers peers = {};
+static void write_accounts(const char *root, MrBuf *out) {
+        _cleanup_free_ char *path = mr_strf("%s" HOST_CONFIG_PATH, root);
+        _cleanup_(host_config_freep) HostConfig *config = NULL;
+        const HostClass *workers = host_config_read(path, &config, NULL) < 0
+                                           ? NULL
+                                           : host_config_class(config, "connect");
+        const char *const names[] = {"root", "millrace", workers ? workers->user : "kafka-connect"};
 
-        int r = read_all(root, &peers, err);
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++) {
+                const struct passwd *account = getpwnam(names[i]);
+                if (account)
+                        mr_buf_printf(out, "\t\tmeta skuid %u accept\n",
+                                      (unsigned) account->pw_uid);
+        }
+}
+
+/* Only the first packet of a connection is judged, so an answer to such a port passes. */
+static void write_private(const char *root, const Peers *ports, MrBuf *out) {
+        mr_buf_puts(out, "\tchain output {\n\t\ttype filter hook output priority filter\n"
+                         "\t\ttcp flags & (syn | ack) != syn accept\n");
+        write_accounts(root, out);
+        for (size_t i = 0; i < ports->n; i++) {
+                const PeerNetwork *to = &ports->items[i].network;
+                mr_buf_printf(out, "\t\t%s%s tcp dport %" PRId64 " " REJECT "\n",
+                              to->family == 0         ? "oif \"lo\""
+                              : to->family == AF_INET ? "ip daddr "
+                                                      : "ip6 daddr ",
+                              to->text, ports->items[i].port);
+        }
+        mr_buf_puts(out, "\t}\n");
+}
+
+int peers_rules(const char *root, MrBuf *out, MrError *err) {
+        _cleanup_(peers_done) Peers peers = {}, private_ports = {};
+
+        int r = read_all(root, HOST_NODES_DIRECTORY, "/" PEERS_NAME, &peers, err);
+        if (r >= 0)
+                r = read_all(root, HOST_NODES_DIRECTORY, "/" PEERS_PRIVATE_NAME, &private_ports,
+                             err);
+        if (r >= 0)
+                r = read_all(root, PEERS_PRIVATE_DIRECTORY, "", &private_ports, err);
         if (r < 0)
                 return r;
         if (peers.n > 0)
                 qsort(peers.items, peers.n, sizeof(*peers.items), compare);
         /* One transaction replaces the table, so no port is ever left open. */
         mr_buf_puts(out, "table inet " PEERS_TABLE "\ndelete table inet " PEERS_TABLE "\n");
-        if (peers.n == 0)
+        if (peers.n + private_ports.n == 0)
                 return 0;
         mr_buf_puts(out, "table inet " PEERS_TABLE " {\n");
         write_sets(&peers, out);
         r = write_rules(&peers, out);
+        if (private_ports.n > 0)
+                write_private(root, &private_ports, out);
         mr_buf_puts(out, "}\n");
-        return r;
+        return r + (int) private_ports.n;
 }

@@ -2,12 +2,20 @@
 
 /* Per-port access control for the nodes on this host. A node's file "peers" has lines "PORT
  * NETWORK". A listed port accepts only these networks and the host itself. systemd's
- * IPAddressAllow= cannot do this, because it applies to all ports of a unit. */
+ * IPAddressAllow= cannot do this, because it applies to all ports of a unit.
+ *
+ * A file "private-ports" has lines "PORT ADDRESS", or "PORT" for a port of this host. From this
+ * host, only root, the daemon and the account of workers may connect to them. */
 
 #include "sdk/error.h"
 #include "sdk/str.h"
 
 #define PEERS_NAME "peers"
+#define PEERS_PRIVATE_NAME "private-ports"
+/* More such files; see private-ports.h. */
+#define PEERS_PRIVATE_DIRECTORY "/var/lib/millrace-host/private-ports"
+/* It exists while the rules could not be loaded. */
+#define PEERS_FAILED "/run/millrace-peers/failed"
 #define PEERS_UNIT "millrace-peers.service"
 #define PEERS_FILTER "/usr/sbin/nft"
 #define PEERS_TABLE "millrace"

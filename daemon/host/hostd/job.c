@@ -11,6 +11,7 @@
 #include "host/common/node.h"
 #include "host/common/peers.h"
 #include "host/common/permissions.h"
+#include "host/common/private-ports.h"
 #include "host/common/slices.h"
 #include "sdk/str.h"
 
@@ -48,7 +49,7 @@ void job_slices_write(HostJob *job) {
 
 void host_peers_told(void *userdata _unused_, int r, const MrError *err) {
         if (r < 0)
-                log_warning(NULL, NULL, "networkPolicyPeers are not enforced: %s", err->message);
+                log_warning(NULL, NULL, "The ports of nodes are not restricted: %s", err->message);
 }
 
 static void reload_told(void *userdata _unused_, int r, const MrError *err) {
@@ -230,7 +231,7 @@ static int run_lasting_stop(HostJob *job, MrError *err) {
         return r < 0 ? r : 1;
 }
 
-/* systemd must see the drop-in before it starts the unit, but a stop need not wait for that. */
+/* The packet filter and the drop-in must be loaded before a start, but not before a stop. */
 static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         int r;
 
@@ -241,7 +242,7 @@ static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         if (step->is_lasting)
                 return run_lasting_stop(job, err);
         if (step->op != HOST_STOP) {
-                r = job_stale_flush(job, err);
+                r = peers_flush(job, err) ?: job_stale_flush(job, err);
                 if (r != 0)
                         return r;
         }
@@ -310,7 +311,8 @@ static int run_file(HostJob *job, const HostStep *step, MrError *err) {
                                             : host_node_file_remove(job->args.root, step, err);
 
         /* Set even if the file was already removed with its node. */
-        job->has_new_peers = job->has_new_peers || mr_streq(step->name, PEERS_NAME);
+        job->has_new_peers = job->has_new_peers || mr_streq(step->name, PEERS_NAME) ||
+                             mr_streq(step->name, PEERS_PRIVATE_NAME);
         job->has_new_ports = job->has_new_ports || mr_streq(step->name, "ports");
         return r < 0 ? r : 0;
 }
@@ -332,6 +334,9 @@ static int step_run(HostJob *job, MrError *err) {
         case HOST_FILE_WRITE:
         case HOST_FILE_REMOVE:
                 return run_file(job, step, err);
+        case HOST_PRIVATE_PORTS_SET:
+                job->has_new_peers = true;
+                return host_private_ports_set(job->args.root, step, err);
         case HOST_PERMISSIONS_REPAIR:
                 return job_on_disk(job, permissions_repair, err);
         case HOST_UNIT_WRITE:

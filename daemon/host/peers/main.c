@@ -55,7 +55,7 @@ static int load(MrError *err) {
 }
 
 /* Returns how many ports are closed. */
-static int enforce(MrError *err) {
+static int load_rules(MrError *err) {
         _cleanup_buf_ MrBuf rules = {};
 
         int n_ports = peers_rules("", &rules, err);
@@ -71,6 +71,17 @@ static int enforce(MrError *err) {
         if (n_ports == 0)
                 (void) unlink(RULES);
         return n_ports;
+}
+
+/* millrace-hostd reports a failure, because the ports may then be open. */
+static int enforce(MrError *err) {
+        int r = load_rules(err);
+
+        if (r < 0)
+                (void) !write_file_atomic(PEERS_FAILED, "", 0, 0644, NULL);
+        else
+                (void) unlink(PEERS_FAILED);
+        return r;
 }
 
 static uint32_t loader(void) {

@@ -8,6 +8,7 @@
 #include "aside.h"
 #include "fact-keys.h"
 #include "restart.h"
+#include "rhel-baremetal/lower/private-ports.h"
 #include "rhel-baremetal/names.h"
 #include "space.h"
 #include "str.h"
@@ -36,6 +37,19 @@ static void add_artifacts(Batch *batch, const MrManifest *manifest) {
         MrTree *step = add_step(batch, "artifacts.ensure");
 
         mr_tree_set_string(step, "id", mr_tree_get_string(manifest->body, "id"));
+        mr_tree_set_string(step, "content", manifest->payload);
+}
+
+/* The manifest's name ends with that of its machine. */
+static void add_private_ports(Batch *batch, MrVerb verb, const MrManifest *manifest) {
+        MrTree *step = add_step(batch, "private-ports.set");
+        const char *name =
+                mr_arena_strndup(batch->arena, manifest->name, strcspn(manifest->name, " "));
+
+        mr_tree_set_string(step, "instance", instance_name(batch->arena, manifest->ns, name));
+        if (verb == MR_VERB_REMOVE)
+                return;
+        mr_tree_set_string(step, "owner", manifest->owner);
         mr_tree_set_string(step, "content", manifest->payload);
 }
 
@@ -171,6 +185,8 @@ static void add_action(Batch *batch, const MrAction *action) {
                 add_distribution(batch, manifest);
         else if (mr_streq(manifest->kind, "Artifacts"))
                 add_artifacts(batch, manifest);
+        else if (mr_streq(manifest->kind, PRIVATE_PORTS_KIND))
+                add_private_ports(batch, action->verb, manifest);
         else if (mr_streq(manifest->kind, "Volume"))
                 add_volume(batch, action->verb, manifest);
         else if (mr_streq(manifest->kind, MR_ASIDE_KIND))

@@ -13,6 +13,7 @@
 #include "node-version.h"
 #include "relocation.h"
 #include "retained.h"
+#include "rhel-baremetal/lower/private-ports.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -69,6 +70,7 @@ static MrMachine described(const Machine *machine, const char *successor) {
 
         return (MrMachine){
                 .address = address ?: mr_tree_get_string(status, "address"),
+                .addresses = mr_tree_get(status, "addresses"),
                 .package = mr_tree_get_string(status, "version"),
                 .build = mr_tree_get_string(status, "build"),
                 .offline = machine->offline,
@@ -342,7 +344,10 @@ static void add_manifest(const Merge *merge, MrManifest manifest) {
         if (is_of_twin(merge, &manifest)) {
                 if (!retire(merge, &manifest))
                         return;
+        } else if (mr_streq(manifest.kind, PRIVATE_PORTS_KIND) && merge->machine->offline) {
+                return; /* A lost control host must not hold up a removal. */
         } else if (mr_streq(manifest.kind, "Distribution") ||
+                   mr_streq(manifest.kind, PRIVATE_PORTS_KIND) ||
                    mr_streq(manifest.kind, "Artifacts")) {
                 manifest.name = name_on_machine(merge->arena, manifest.name, manifest.machine);
         } else if (mr_streq(manifest.kind, "Volume") && !take_claim(merge, &manifest)) {

@@ -18,6 +18,7 @@
 #include "restart.h"
 #include "retained.h"
 #include "rhel-baremetal/lower/lower.h"
+#include "rhel-baremetal/lower/private-ports.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 #include "unready.h"
@@ -468,6 +469,7 @@ int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) {
                 add_claim(&seen, mr_tree_key(claims, i), mr_tree_at(claims, i));
         add_distributions(&seen);
         add_artifacts(&seen);
+        private_ports_add_found(arena, ret->host, ret->found);
         add_set_aside(&seen);
         mr_tree_set_bool(ret->host, MR_FINAL_STOP, true);
         return 0;

@@ -1,29 +1,34 @@
-/* Writes a node's "peers" file, from which millrace-peers builds nftables rules. Each line is "PORT
- * NETWORK", or just "PORT" if only the host itself may connect. A guarded endpoint that belongs to
- * no listener is open only to the hosts of its resource and of the daemon. The "ports" file has the
- * ports to open in firewalld, and "liveness" has the times of the launcher's probe. */
+/* Writes the files from which millrace-peers builds nftables rules; see host/common/peers.h. The
+ * "ports" file has the ports to open in firewalld, and "liveness" has the times of the launcher's
+ * probe. */
 
+#include <arpa/inet.h>
 #include <inttypes.h>
 
+#include "internal/peers.h"
 #include "lower.h"
+#include "owner.h"
+#include "private-ports.h"
+#include "rhel-baremetal/names.h"
 #include "str.h"
 
-static bool is_guarded(const MrPart *part) {
-        return part->kind == MR_PART_ENDPOINT && part->endpoint.is_external &&
-               part->endpoint.is_guarded;
+#define NAMED_MAX 4 /* networks in a text for users */
+
+static bool is_guarded(const MrEndpoint *endpoint) {
+        return endpoint->is_external && endpoint->is_guarded;
 }
 
-static bool has_machines(const Lowering *lowering) {
-        return mr_environment(lowering->facts)->machines;
+/* Only nodes, the daemon and root may connect. */
+static bool is_private(const MrEndpoint *endpoint) {
+        return is_guarded(endpoint) && !endpoint->listener && endpoint->peers.n == 0;
 }
 
-/* Pod selectors mean nothing on a host, so a listener that has them stays open to all. So does a
- * port that the daemon must reach from an unknown address. */
-static bool is_enforced(const Lowering *lowering, const MrEndpoint *endpoint,
-                        const MrStrings *networks) {
-        if (!endpoint->listener)
-                return !has_machines(lowering) || lowering->homes.local;
-        return !endpoint->has_other_peers && networks->n <= LOWER_NETWORKS_MAX;
+static bool admits_own_hosts(const MrEndpoint *endpoint) {
+        return is_private(endpoint) || mr_strings_has(&endpoint->peers, MR_PEER_OWN_MACHINES);
+}
+
+static bool admits_all_hosts(const MrEndpoint *endpoint) {
+        return mr_strings_has(&endpoint->peers, MR_PEER_MACHINES);
 }
 
 static const char *port_of(Lowering *lowering, const MrEndpoint *endpoint) {
@@ -41,21 +46,36 @@ static int add_file(Lowering *lowering, const char *node, const char *name, cons
         return lines->size == 0 ? 0 : lower_file(lowering, &file, err);
 }
 
-static void add_addresses(MrArena *arena, const MrMachine *host, MrStrings *ret) {
-        const MrTree *addresses = host->addresses;
+/* --- who is admitted */
 
-        for (size_t i = 0; i < mr_tree_size(addresses); i++) {
-                const char *address = mr_tree_string(mr_tree_at(addresses, i));
-                if (address && mr_matches(address, "[0-9a-fA-F.:]+") &&
-                    !mr_strings_has(ret, address))
-                        mr_strings_add(arena, ret, address);
-        }
+static void add_address(MrArena *arena, const char *text, MrStrings *ret) {
+        unsigned char bytes[sizeof(struct in6_addr)];
+
+        if (text &&
+            (inet_pton(AF_INET, text, bytes) == 1 || inet_pton(AF_INET6, text, bytes) == 1) &&
+            !mr_strings_has(ret, text))
+                mr_strings_add(arena, ret, text);
 }
 
-static MrStrings own_addresses(const Lowering *lowering) {
+/* Behind NAT, the address of its nodes is on none of its interfaces. */
+static void add_addresses(MrArena *arena, const MrMachine *host, MrStrings *ret) {
+        for (size_t i = 0; i < mr_tree_size(host->addresses); i++)
+                add_address(arena, mr_tree_string(mr_tree_at(host->addresses, i)), ret);
+        add_address(arena, host->address, ret);
+}
+
+/* A single host needs none, because it reaches itself over loopback. The address of a host that is
+ * lost and replaced may be a stranger's by now. */
+static MrStrings hosts_of(const Lowering *lowering, const MrEndpoint *endpoint) {
+        const MrTree *machines = mr_environment(lowering->facts)->machines;
         MrStrings ret = {};
 
-        if (!has_machines(lowering))
+        for (size_t i = 0; admits_all_hosts(endpoint) && i < mr_tree_size(machines); i++) {
+                MrMachine machine = mr_machine_read(mr_tree_at(machines, i));
+                if (!machine.offline || !machine.replaced_by)
+                        add_addresses(lowering->arena, &machine, &ret);
+        }
+        if (!machines || !admits_own_hosts(endpoint))
                 return ret;
         if (lowering->homes.local)
                 add_addresses(lowering->arena, lowering->homes.local, &ret);
@@ -64,56 +84,112 @@ static MrStrings own_addresses(const Lowering *lowering) {
         return ret;
 }
 
-static void add_lines(Lowering *lowering, const MrEndpoint *endpoint, MrBuf *out) {
-        MrStrings networks = endpoint->listener ? lower_networks(lowering->arena, &endpoint->peers)
-                                                : own_addresses(lowering);
+static MrStrings without_words(MrArena *arena, const MrStrings *peers) {
+        MrStrings ret = {};
+
+        for (size_t i = 0; i < peers->n; i++)
+                if (!mr_streq(peers->items[i], MR_PEER_MACHINES) &&
+                    !mr_streq(peers->items[i], MR_PEER_OWN_MACHINES))
+                        mr_strings_add(arena, &ret, peers->items[i]);
+        return ret;
+}
+
+/* A selector means nothing on a host, so it admits nobody. */
+static MrStrings networks_of(const Lowering *lowering, const MrEndpoint *endpoint) {
+        MrStrings written = without_words(lowering->arena, &endpoint->peers);
+
+        return lower_networks(lowering->arena, &written);
+}
+
+/* --- files */
+
+static void add_lines(const char *port, const MrStrings *networks, MrBuf *out) {
+        for (size_t i = 0; i < networks->n && i < LOWER_NETWORKS_MAX; i++)
+                mr_buf_printf(out, "%s %s\n", port, networks->items[i]);
+}
+
+static void add_peers(Lowering *lowering, const MrEndpoint *endpoint, MrBuf *out) {
+        MrStrings hosts = hosts_of(lowering, endpoint), networks = networks_of(lowering, endpoint);
         const char *port = port_of(lowering, endpoint);
 
-        if (!is_enforced(lowering, endpoint, &networks))
-                return;
-        if (networks.n == 0)
+        if (hosts.n + networks.n == 0)
                 mr_buf_printf(out, "%s\n", port);
-        for (size_t i = 0; i < networks.n; i++)
-                mr_buf_printf(out, "%s %s\n", port, networks.items[i]);
+        add_lines(port, &hosts, out);
+        add_lines(port, &networks, out);
+}
+
+/* A port sees only the address of a caller, so the caller's host must check the account. */
+static void add_private_ports(Lowering *lowering, const char *machine, MrBuf *out) {
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                if (!is_private(&part->endpoint))
+                        continue;
+                Home home = lower_home(lowering, part->endpoint.node);
+                const char *port = port_of(lowering, &part->endpoint);
+                MrStrings addresses = {};
+                if (mr_streq(home.machine, machine))
+                        mr_buf_printf(out, "%s\n", port);
+                else
+                        add_addresses(lowering->arena, home.facts, &addresses);
+                add_lines(port, &addresses, out);
+        }
 }
 
 int lower_guard(Lowering *lowering, const char *node, MrError *err) {
+        _cleanup_buf_ MrBuf peers = {}, private_ports = {};
+
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+                if (is_guarded(&part->endpoint) && mr_streq(part->endpoint.node, node))
+                        add_peers(lowering, &part->endpoint, &peers);
+        add_private_ports(lowering, lower_home(lowering, node).machine, &private_ports);
+        int r = add_file(lowering, node, MR_PEERS_FILE, &peers, err);
+        return r < 0 ? r : add_file(lowering, node, "private-ports", &private_ports, err);
+}
+
+/* The name of the control host, if it can take the object now. */
+static const char *control_host(const Lowering *lowering) {
+        const MrTree *machines = mr_environment(lowering->facts)->machines;
+
+        for (size_t i = 0; i < mr_tree_size(machines); i++) {
+                const MrTree *facts = mr_tree_at(machines, i);
+                if (mr_tree_get_bool(facts, MR_MACHINE_KEY(is_local), false) &&
+                    mr_tree_get(facts, PRIVATE_PORTS_FACT) && !mr_machine_read(facts).offline)
+                        return mr_tree_key(machines, i);
+        }
+        return NULL;
+}
+
+void lower_guard_control_host(Lowering *lowering) {
+        const char *machine = control_host(lowering);
         _cleanup_buf_ MrBuf lines = {};
 
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (is_guarded(part) && mr_streq(part->endpoint.node, node))
-                        add_lines(lowering, &part->endpoint, &lines);
-        }
-        return add_file(lowering, node, "peers", &lines, err);
+        if (machine && lowering->homes.n > 0)
+                add_private_ports(lowering, machine, &lines);
+        if (lines.size == 0)
+                return;
+        const MrWorkload *first = lowering->homes.items[0].workload;
+        MrManifest manifest = private_ports_manifest(
+                lowering->ns, name_on_machine(lowering->arena, first->group, machine),
+                mr_buf_text(&lines));
+        manifest.machine = machine;
+        manifest.owner = mr_owner_of_tags(lowering->arena, &first->tags);
+        mr_manifests_add(lowering->out, manifest);
 }
 
-/* Why any client may reach the endpoint, or NULL. */
-static const char *why_open(Lowering *lowering, const MrEndpoint *endpoint) {
-        MrStrings networks = lower_networks(lowering->arena, &endpoint->peers);
-        Home home = lower_home(lowering, endpoint->node);
+/* Whether the spec keeps somebody out, and the endpoint's host cannot. */
+static bool lacks_filter(const Lowering *lowering, const MrEndpoint *endpoint) {
+        const MrStrings *peers = &endpoint->peers;
 
-        if (home.facts->packet_filter.no)
-                return mr_arena_strf(lowering->arena,
-                                     ", because %s has no nft%s; install the package nftables",
-                                     home.machine ? home.machine : "this host",
-                                     endpoint->listener ? " to enforce networkPolicyPeers" : "");
-        if (is_enforced(lowering, endpoint, &networks))
-                return NULL;
-        if (!endpoint->listener)
-                return ", because the daemon's address is not known; add its host as a Host";
-        return mr_arena_strf(lowering->arena,
-                             ": on a host networkPolicyPeers can be up to %d networks, and it has "
-                             "more, or selectors",
-                             LOWER_NETWORKS_MAX);
+        if (!is_guarded(endpoint) || !lower_host(lowering, endpoint->node)->packet_filter.no)
+                return false;
+        for (size_t i = 0; i < peers->n; i++)
+                if (mr_streq(peers->items[i], "0.0.0.0/0") &&
+                    (i + 1 == peers->n || peers->items[i + 1][0] != '!'))
+                        return false;
+        return true;
 }
 
-/* A private port is opened only behind its own filter. */
-static bool stays_closed(Lowering *lowering, const MrPart *part) {
-        return is_guarded(part) && !part->endpoint.listener && why_open(lowering, &part->endpoint);
-}
-
-/* Only where there are Hosts: an upgrade must not open the firewall of a single one. */
+/* Only where there are Hosts: an upgrade must not open the firewall of a single one. A port without
+ * a listener is opened only behind its own filter. */
 int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
         _cleanup_buf_ MrBuf lines = {};
 
@@ -121,7 +197,7 @@ int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
                 return 0;
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
                 if (mr_streq(part->endpoint.node, node) && !part->endpoint.loopback_only &&
-                    !stays_closed(lowering, part))
+                    (part->endpoint.listener || !lacks_filter(lowering, &part->endpoint)))
                         mr_buf_printf(&lines, "%s\n", port_of(lowering, &part->endpoint));
         return add_file(lowering, node, "ports", &lines, err);
 }
@@ -139,17 +215,82 @@ int lower_liveness(Lowering *lowering, const MrWorkload *workload, MrError *err)
         return add_file(lowering, workload->node, "liveness", &lines, err);
 }
 
-/* All nodes have the same listeners, so warn only once. */
-void lower_guard_warn(Lowering *lowering) {
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                const char *why = is_guarded(part) ? why_open(lowering, &part->endpoint) : NULL;
-                if (!why)
+/* --- what users see */
+
+static const char *name_of(const Lowering *lowering, const MrEndpoint *endpoint) {
+        return mr_arena_strf(lowering->arena, "%s %s", endpoint->listener ? "listener" : "port",
+                             endpoint->listener ?: endpoint->name);
+}
+
+static const char *filter_advice(const Lowering *lowering, const char *node) {
+        return mr_arena_strf(lowering->arena,
+                             "nftables is missing or fails on %s; install the package nftables, or "
+                             "see 'journalctl -u millrace-peers' there",
+                             lower_home(lowering, node).machine ?: "this host");
+}
+
+const char *lower_guard_pending(const Lowering *lowering, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
+
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+                if (!(fact && fact->applied) && mr_streq(part->endpoint.node, node) &&
+                    lacks_filter(lowering, &part->endpoint))
+                        return mr_arena_strf(lowering->arena, "a packet filter for %s: %s",
+                                             name_of(lowering, &part->endpoint),
+                                             filter_advice(lowering, node));
+        return NULL;
+}
+
+static const char *admitted_text(const Lowering *lowering, const MrEndpoint *endpoint) {
+        MrStrings peers = without_words(lowering->arena, &endpoint->peers);
+        _cleanup_buf_ MrBuf text = {};
+
+        if (!is_guarded(endpoint))
+                return "any address";
+        if (is_private(endpoint))
+                return "only its nodes, the daemon, and root on their hosts";
+        mr_buf_puts(&text, admits_all_hosts(endpoint)   ? "loopback, the control host, every Host"
+                           : admits_own_hosts(endpoint) ? "the hosts of its nodes, the control host"
+                                                        : "loopback");
+        for (size_t i = 0; i < peers.n && i < NAMED_MAX; i++) {
+                bool is_exception = peers.items[i][0] == '!';
+                mr_buf_printf(&text, "%s %s", is_exception ? " except" : ",",
+                              peers.items[i] + is_exception);
+        }
+        if (peers.n > NAMED_MAX)
+                mr_buf_printf(&text, " (and %zu more entries)", peers.n - NAMED_MAX);
+        return mr_arena_strf(lowering->arena, "only %s", mr_buf_text(&text));
+}
+
+static void tell_of(Lowering *lowering, const MrEndpoint *endpoint, const char *name) {
+        mr_manifests_admit(lowering->out, name, admitted_text(lowering, endpoint));
+        if (networks_of(lowering, endpoint).n > LOWER_NETWORKS_MAX)
+                mr_manifests_warn(lowering->out, "PeersNotEnforced",
+                                  "%s admits only a part of its peers, because a host takes up to "
+                                  "%d networks; use fewer exceptions",
+                                  name_of(lowering, endpoint), LOWER_NETWORKS_MAX);
+}
+
+/* All nodes have the same listeners, so each is told once. */
+void lower_guard_tell(Lowering *lowering) {
+        bool has_warned = false;
+
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                const MrEndpoint *endpoint = &part->endpoint;
+                const char *name = endpoint->listener ?: endpoint->name;
+                if (!endpoint->is_external || !(endpoint->listener || endpoint->is_ready_check))
                         continue;
-                const char *listener = part->endpoint.listener;
-                mr_manifests_warn(lowering->out, "PeersNotEnforced", "any client may reach %s %s%s",
-                                  listener ? "listener" : "the port",
-                                  listener ? listener : part->endpoint.name, why);
-                return;
+                if (!mr_pairs_get(mr_manifests_admitted(lowering->out), name))
+                        tell_of(lowering, endpoint, name);
+                if (!lacks_filter(lowering, endpoint) ||
+                    lower_guard_pending(lowering, endpoint->node))
+                        continue;
+                mr_manifests_admit(lowering->out, name, "any address");
+                if (!has_warned)
+                        mr_manifests_warn(lowering->out, "PeersNotEnforced",
+                                          "any client may reach %s, because %s",
+                                          name_of(lowering, endpoint),
+                                          filter_advice(lowering, endpoint->node));
+                has_warned = true;
         }
 }

@@ -5,6 +5,7 @@
  * kind          name                 rank  payload
  * Distribution  SOFTWARE-VERSION     0     —
  * Artifacts     ID                   0     the list of artifacts
+ * PrivatePorts  GROUP                0     lines for the control host's packet filter
  * Volume        CLAIM                1     —
  * File          NODE/FILE            2     the file's text
  * Unit          NODE                 3     —   (body.properties is what millrace-hostd applies)
@@ -62,9 +63,14 @@ MrDistribution lower_distribution(const Lowering *lowering, const MrWorkload *wo
 /* Resolves peers to plain networks. An entry like "!10.1.0.0/16" is an exception to the network
  * before it. */
 MrStrings lower_networks(MrArena *arena, const MrStrings *peers);
-/* Add a node's "peers" file, and warn about peers that cannot be enforced. */
+/* Adds a node's files for the packet filter. */
 int lower_guard(Lowering *lowering, const char *node, MrError *err) _must_check_;
-void lower_guard_warn(Lowering *lowering);
+/* Keeps the other accounts of the control host from the private ports of all nodes. */
+void lower_guard_control_host(Lowering *lowering);
+/* What a new node waits for, because its host would admit everyone. NULL: nothing. */
+const char *lower_guard_pending(const Lowering *lowering, const char *node);
+/* Says who may connect, and warns about peers that cannot be enforced. */
+void lower_guard_tell(Lowering *lowering);
 /* Adds a node's "ports" file. */
 int lower_firewall(Lowering *lowering, const char *node, MrError *err) _must_check_;
 /* Adds a node's "liveness" file, unless the launcher's defaults apply. */

@@ -199,7 +199,8 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 warn_about_sharing(&lowering);
         if (mr_assumed(facts))
                 assume_nodes(&lowering);
-        lower_guard_warn(&lowering);
+        lower_guard_control_host(&lowering);
+        lower_guard_tell(&lowering);
         lower_warn_of_sizes(&lowering);
         lower_warn_of_growth(&lowering);
         lower_warn_of_changes(&lowering);

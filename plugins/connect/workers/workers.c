@@ -174,6 +174,16 @@ static void add_endpoints(const Workers *workers, const char *node) {
                 metrics_add_endpoint(workers->parts, node, workers->group);
 }
 
+void workers_guard_api(const Workers *workers, MrStrings peers) {
+        for (size_t i = 0; i < mr_parts_size(workers->parts); i++) {
+                MrPart *part = mr_parts_edit(workers->parts, i);
+                if (part->kind != MR_PART_ENDPOINT || !mr_streq(part->endpoint.name, REST_ENDPOINT))
+                        continue;
+                part->endpoint.is_guarded = true;
+                part->endpoint.peers = peers;
+        }
+}
+
 void workers_add(const Workers *workers, MrWorkload *workload) {
         workers_state_changes(workers, workload);
         if (workers->are_adopted)

@@ -113,6 +113,8 @@ void workers_add_options(const Workers *workers, const char *file, const MrPairs
                          const char *servers, MrWorkload *workload);
 /* Adds the worker with its endpoints and all collected files. */
 void workers_add(const Workers *workers, MrWorkload *workload);
+/* Sets who may reach the API of the workers in the parts; see internal/peers.h. */
+void workers_guard_api(const Workers *workers, MrStrings peers);
 /* Lets the workers beyond spec.replicas go. The core would keep them, for the sake of their data.
  */
 void workers_release_surplus(const Workers *workers, MrHealth *health);

@@ -192,10 +192,14 @@ const MrTree *listener_record(const KafkaCluster *cluster, const Listener *liste
                            listener->name);
 }
 
-static Fields fields_of(const KafkaCluster *cluster, const MrTree *record, const MrTree *written) {
-        Fields fields = {cluster, recorded(cluster, record)};
+static Fields fields_of(const KafkaCluster *cluster, const Listener *listener,
+                        const MrTree *written) {
+        Fields fields = {cluster, recorded(cluster, listener_record(cluster, listener))};
 
         collect(&fields, "", written, false);
+        /* Its first peer then lets clients in, and locks none out. */
+        if (listener->peers.n == 0 && listener_is_guarded(cluster, listener))
+                mr_pairs_set(cluster->arena, &fields.now, PEERS, "");
         if (mr_streq(mr_pairs_get(&fields.now, "type"), "loadbalancer"))
                 collect(&fields, "template.",
                         mr_tree_find(cluster->resource->tree, "spec.kafka.template", false), false);
@@ -216,8 +220,7 @@ static bool has_other_reach(const MrPairs *fields, const MrPairs *others) {
 
 bool listener_changes_reach(const KafkaCluster *cluster, const Listener *listener) {
         const MrTree *list = mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false);
-        Fields fields = fields_of(cluster, listener_record(cluster, listener),
-                                  mr_tree_element(list, "name", listener->name));
+        Fields fields = fields_of(cluster, listener, mr_tree_element(list, "name", listener->name));
 
         return has_other_reach(&fields.before, &fields.now) ||
                has_other_reach(&fields.now, &fields.before);
@@ -238,7 +241,7 @@ void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out) {
                 const char *name = mr_tree_get_string(mr_tree_at(list, i), "name");
                 if (!name)
                         continue;
-                Fields fields = fields_of(cluster, mr_tree_get(old, name), mr_tree_at(list, i));
+                Fields fields = fields_of(cluster, listener, mr_tree_at(list, i));
                 if (mr_tree_get(old, name))
                         state_edit(&fields, listener);
                 else if (old && !cluster->resource->is_deleted)

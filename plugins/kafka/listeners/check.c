@@ -379,5 +379,6 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_of_bootstrap(cluster, i, parts);
                 warn_of_authentication(cluster, i, parts);
                 warn_of_anonymous(cluster, i, parts);
+                listener_advise_peers(cluster, i, parts);
         }
 }

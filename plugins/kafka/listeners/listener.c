@@ -8,7 +8,9 @@
 #include <string.h>
 
 #include "environment.h"
+#include "internal/peers.h"
 #include "moved.h"
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "template.h"
 
@@ -326,10 +328,53 @@ void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrS
 
 /* --- peers */
 
-static void add_peers(MrArena *arena, const Listener *listener, MrEndpoint *endpoint) {
+bool listener_admits_machines(const KafkaCluster *cluster, const Listener *listener) {
+        return !mr_environment(cluster->facts)->has_services && !listener_is_outside(listener) &&
+               listener_is_anonymous(listener);
+}
+
+static bool is_restricted(const KafkaCluster *cluster, const Listener *listener) {
+        return listener->peers.n > 0 || listener_admits_machines(cluster, listener);
+}
+
+/* Before 0.9, a host restricted a listener only if its peers named a network. */
+bool listener_is_guarded(const KafkaCluster *cluster, const Listener *listener) {
         const ListenerPeer *peers = listener->peers.items;
 
-        endpoint->is_guarded = listener->peers.n > 0;
+        for (size_t i = 0; i < listener->peers.n; i++)
+                if (peers[i].network)
+                        return true;
+        return is_restricted(cluster, listener) &&
+               (mr_environment(cluster->facts)->has_services ||
+                safe_defaults_apply(cluster->resource, cluster->facts));
+}
+
+void listener_advise_peers(const KafkaCluster *cluster, size_t i, MrParts *parts) {
+        const Listener *listener = (const Listener *) cluster->spec->kafka->listeners.items + i;
+
+        if (!is_restricted(cluster, listener) || listener_is_guarded(cluster, listener))
+                return;
+        safe_defaults_advise(
+                parts,
+                mr_arena_strf(cluster->arena,
+                              "any address may connect to listener %s, until its peers name the "
+                              "networks of its clients",
+                              listener->name),
+                mr_arena_strf(cluster->arena,
+                              "spec.kafka.listeners[%zu].networkPolicyPeers: [{ipBlock: {cidr: "
+                              "127.0.0.1/32}}]",
+                              i));
+}
+
+static void add_peers(const KafkaCluster *cluster, const Listener *listener, MrEndpoint *endpoint) {
+        const ListenerPeer *peers = listener->peers.items;
+        MrArena *arena = cluster->arena;
+
+        endpoint->is_guarded = listener_is_guarded(cluster, listener);
+        if (!endpoint->is_guarded)
+                return;
+        if (listener_admits_machines(cluster, listener))
+                mr_strings_add(arena, &endpoint->peers, MR_PEER_MACHINES);
         for (size_t i = 0; i < listener->peers.n; i++) {
                 const PeerNetwork *network = peers[i].network;
                 if (!network) {
@@ -361,7 +406,7 @@ MrEndpoint listener_endpoint_part(const KafkaCluster *cluster, const Listener *l
                 .with_domain = listener_has_domain(listener),
         };
 
-        add_peers(cluster->arena, listener, &endpoint);
+        add_peers(cluster, listener, &endpoint);
         return endpoint;
 }
 

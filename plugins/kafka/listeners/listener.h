@@ -50,6 +50,13 @@ const char *listener_service(const KafkaCluster *cluster, const Listener *listen
 /* Adds the names of all listeners that the certificate of the broker needs. */
 void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrStrings *names);
 
+/* Whether it is for the platform's own machines, and its peers name further clients. In pods, the
+ * network keeps such a listener private. */
+bool listener_admits_machines(const KafkaCluster *cluster, const Listener *listener);
+/* Whether some clients may not connect. */
+bool listener_is_guarded(const KafkaCluster *cluster, const Listener *listener);
+/* Warns if the listener at this index stays open to all, because its cluster is not new. */
+void listener_advise_peers(const KafkaCluster *cluster, size_t i, MrParts *parts);
 /* Its port on this broker, with the peers from networkPolicyPeers. */
 MrEndpoint listener_endpoint_part(const KafkaCluster *cluster, const Listener *listener,
                                   const KafkaNode *node);

@@ -50,10 +50,11 @@ typedef struct Check {
 
 /* --- what is checked */
 
-static const char *why_skipped(const Listener *listener, const MrTree *exempt) {
+static const char *why_skipped(const KafkaCluster *cluster, const Listener *listener,
+                               const MrTree *exempt) {
         if (mr_tree_has_string(exempt, listener->name))
                 return UNCHECKED_ANNOTATION " names it";
-        if (listener->peers.n > 0)
+        if (listener->peers.n > 0 && !listener_admits_machines(cluster, listener))
                 return "it has networkPolicyPeers";
         return listener->configuration && listener->configuration->source_ranges.n > 0
                        ? "it has loadBalancerSourceRanges"
@@ -284,7 +285,7 @@ void listeners_reach(const KafkaCluster *cluster, MrTree *status) {
                 const Listener *listener = (const Listener *) listeners->items + i;
                 MrTree *record =
                         mr_tree_need_map(mr_tree_need_map(status, LISTENER_CHECKS), listener->name);
-                const char *why = why_skipped(listener, exempt);
+                const char *why = why_skipped(cluster, listener, exempt);
                 if (why)
                         mr_tree_set_string(record, "skipped", why);
                 else

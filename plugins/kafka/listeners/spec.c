@@ -226,6 +226,7 @@ const MrField listener_fields[] = {
                   listener_configuration_fields, .doc = "Details of the listener."),
         MR_LIST("networkPolicyPeers", Listener, peers, ListenerPeer, peer_fields, .max = 1000,
                 .doc = "Who may reach the listener, enforced by the network. Without it any client "
-                       "may."),
+                       "may, but on hosts an internal listener without a login admits only the "
+                       "hosts."),
         {},
 };

@@ -243,7 +243,7 @@ size_t spec_warnings(const MrParts *parts) {
 
         for (size_t i = 0; i < mr_parts_warnings(parts); i++) {
                 mr_parts_warning_at(parts, i, &reason, &message);
-                n += !mr_streq(reason, "VulnerableRelease");
+                n += !mr_streq(reason, "VulnerableRelease") && !mr_streq(reason, "FormerDefaults");
         }
         return n;
 }

@@ -47,7 +47,7 @@ int world_status(World *world, const Document *document, MrTree *status, MrError
 
 /* Parts as text, one line a fact, in the order they were made; warnings at the end. */
 void parts_write(const MrParts *parts, MrBuf *out);
-/* The number of warnings, without the one about the release. */
+/* The number of warnings, without those about the release and the former defaults. */
 size_t spec_warnings(const MrParts *parts);
 const MrPart *parts_find(const MrParts *parts, MrPartKind kind, const char *node, const char *name);
 /* The entity of a Kafka setting, or NULL. */

@@ -3,6 +3,7 @@
 #include "abandoned.h"
 #include "changes.h"
 #include "host/common/artifacts.h"
+#include "host/common/private-ports.h"
 #include "host/hostd/adopt/adopt.h"
 #include "host/hostd/brain.h"
 #include "host/hostd/serial.h"
@@ -91,6 +92,7 @@ MrTree *host_answer_make(Observation *o) {
         host_serial_observe(root, mr_tree_get(answer, "brain"), host);
         host_changes_observe(root, o->config, instances, mr_tree_get(look, "javas"), host);
         mr_tree_set(host, "artifacts", host_artifacts_observe(root, o->fetching));
+        mr_tree_set(host, "private_ports", host_private_ports_observe(root));
         mr_tree_set(host, "masked", masked_list(o));
         host_growth_follow(o->observer->growth, mr_tree_get(look, "samples"));
         mr_tree_set(host, "filling", host_growth_tree(o->observer->growth));

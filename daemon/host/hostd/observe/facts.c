@@ -242,7 +242,8 @@ MrTree *host_facts(const char *root, const HostConfig *config, HostIsFetching is
         mr_tree_set_int(facts, "memory",
                         (int64_t) sysconf(_SC_PHYS_PAGES) * (int64_t) sysconf(_SC_PAGESIZE));
         mr_tree_set_int(facts, "cpus", (int64_t) sysconf(_SC_NPROCESSORS_ONLN));
-        mr_tree_set_bool(facts, "packet_filter", access(PEERS_FILTER, X_OK) == 0);
+        mr_tree_set_bool(facts, "packet_filter",
+                         access(PEERS_FILTER, X_OK) == 0 && access(PEERS_FAILED, F_OK) < 0);
         mr_tree_set_bool(facts, "metrics_agent", access(HOST_METRICS_AGENT, F_OK) == 0);
         mr_tree_set(facts, "java", java_facts(config));
         storage_add(facts, root, config);

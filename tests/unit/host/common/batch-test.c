@@ -35,6 +35,7 @@ static int parse(void *config, const char *json, HostBatch **ret, MrError *err) 
         ORIGIN("withdraw", "") ORIGIN("return", "") ORIGIN("release", "") ORIGIN("finish", "")
 #define BOOT(op) ",{\"op\":\"unit." op "\",\"instance\":\"a-0\",\"class\":\"kafka\"}"
 #define REPAIR ",{\"op\":\"permissions.repair\",\"instance\":\"a-0\",\"private_files\":[\"a\"]}"
+#define PRIVATE_PORTS ",{\"op\":\"private-ports.set\",\"instance\":\"c-connect\"}"
 #define RESERVE ",{\"op\":\"reserve.free\",\"storage_class\":\"fast\",\"claim\":\"data-a-0\"}"
 
 static void every_operation_is_understood(void **state) {
@@ -62,8 +63,8 @@ static void every_operation_is_understood(void **state) {
                                                         "1\"}," ARTIFACTS
                                                         "," ASIDE("restore") "," ASIDE("purge")
                                                                 RESERVE ADOPTION REPAIR BOOT(
-                                                                        "enable")
-                                                                        BOOT("disable") "]}";
+                                                                        "enable") BOOT("disable")
+                                                                        PRIVATE_PORTS "]}";
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 

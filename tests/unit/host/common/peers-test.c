@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "host/common/peers.h"
+#include "host/common/private-ports.h"
 #include "sdk/str.h"
 #include "unit/host/host-fixture.h"
 
@@ -46,8 +47,36 @@ static void nodes_share_a_table(void **state) {
                            "\t\tiif \"lo\" accept\n"
                            "\t\ttcp dport 9094 ip saddr @port-9094-ip accept\n"
                            "\t\ttcp dport 9094 ip6 saddr @port-9094-ip6 accept\n"
-                           "\t\ttcp dport 9094 drop\n"
-                           "\t\ttcp dport 9104 drop\n\t}\n}\n");
+                           "\t\ttcp dport 9094 reject with tcp reset\n"
+                           "\t\ttcp dport 9104 reject with tcp reset\n\t}\n}\n");
+}
+
+static void private_ports_reject_other_accounts(void **state) {
+        const HostFixture *f = *state;
+        HostStep step = {.instance = "c-connect",
+                         .owner = "KafkaConnect/default/c",
+                         .content = "8083 10.0.0.2\n"};
+        _cleanup_buf_ MrBuf out = {};
+
+        assert_int_equal(host_private_ports_set(f->root, &step, NULL), 0);
+        _cleanup_(mr_tree_freep) MrTree *files = host_private_ports_observe(f->root);
+        assert_string_equal(mr_tree_get_string(mr_tree_get(files, "c-connect"), "owner"),
+                            step.owner);
+        assert_string_equal(mr_tree_get_string(mr_tree_get(files, "c-connect"), "content"),
+                            step.content);
+        shell(f, "mkdir -p etc/millrace/nodes/a-0 && printf '8093\\n8083 fd00::3\\n' "
+                 ">etc/millrace/nodes/a-0/private-ports");
+        assert_int_equal(peers_rules(f->root, &out, NULL), 3);
+        assert_non_null(strstr(mr_buf_text(&out), "meta skuid 0 accept\n"));
+        assert_non_null(strstr(mr_buf_text(&out),
+                               "\t\toif \"lo\" tcp dport 8093 reject with tcp reset\n"
+                               "\t\tip6 daddr fd00::3/128 tcp dport 8083 reject with tcp reset\n"
+                               "\t\tip daddr 10.0.0.2/32 tcp dport 8083 reject with tcp reset\n"));
+
+        step.content = NULL;
+        assert_int_equal(host_private_ports_set(f->root, &step, NULL), 0);
+        shell(f, "rm -r etc/millrace/nodes/a-0");
+        assert_rules(f, 0, EMPTY);
 }
 
 static void what_is_no_peer_is_no_rule(void **state) {
@@ -134,6 +163,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(no_peers_are_no_rules),
                 TEST(nodes_share_a_table),
+                TEST(private_ports_reject_other_accounts),
                 TEST(what_is_no_peer_is_no_rule),
                 cmocka_unit_test(what_others_do_to_the_table_is_seen),
         };

@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "internal/observed.h"
+#include "internal/peers.h"
 #include "model/facts.h"
 #include "str.h"
 #include "unit/platforms/platform-world.h"
@@ -69,15 +71,30 @@ static void add(World *w, const char *name, int64_t port, const char *peers) {
         mr_parts_add(w->parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = endpoint});
 }
 
-/* The file with them; "": there is none. */
+/* "": there is no such object. */
+static const char *payload(const World *w, const char *kind, const char *name) {
+        const MrManifest *found = mr_manifests_find(w->out, kind, "default", name);
+
+        return found ? found->payload : "";
+}
+
 static const char *peers(World *w) {
         _cleanup_error_ MrError err = {};
 
         if (w->platform->platform->lower(w->platform->platform, "default", w->parts, w->facts,
                                          w->out, &err) < 0)
                 fail_msg("%s", err.message);
-        const MrManifest *file = mr_manifests_find(w->out, "File", "default", "n/peers");
-        return file ? file->payload : "";
+        return payload(w, "File", "n/peers");
+}
+
+static const char *admitted(const World *w) {
+        return mr_pairs_get(mr_manifests_admitted(w->out), "a");
+}
+
+static void set_host(World *w, const char *host) {
+        w->host = mr_tree_free(w->host);
+        assert_int_equal(mr_json_read(host, strlen(host), "host", &w->host, NULL), 0);
+        facts_set_host(w->facts, w->host);
 }
 
 static const char *warning(const World *w) {
@@ -109,59 +126,102 @@ static void each_listener_has_its_own(void **state _unused_) {
         assert_string_equal(warning(&w), "");
 }
 
-static void pods_are_no_peers_on_a_host(void **state _unused_) {
-        static const char *const words[] = {"10.0.0.0/8 pods", "pods"};
+static void a_selector_admits_nobody(void **state _unused_) {
+        _cleanup_world_ w = world();
 
-        for (size_t i = 0; i < MR_ELEMENTS(words); i++) {
+        add(&w, "a", 2000, "10.0.0.0/8 pods");
+        add(&w, "b", 2001, "pods");
+        assert_string_equal(peers(&w), "2000 10.0.0.0/8\n2001\n");
+        assert_string_equal(admitted(&w), "only loopback, 10.0.0.0/8");
+        assert_string_equal(warning(&w), "");
+}
+
+static void all_hosts_are_admitted_beside_the_networks(void **state _unused_) {
+        _cleanup_world_ w = world();
+
+        set_host(&w, "{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\", \"fd00::1\", \"bad\"]},"
+                     "\"b\": {\"addresses\": [\"10.0.0.2\"], \"address\": \"192.0.2.2\", "
+                     "\"local\": true},"
+                     "\"c\": {\"addresses\": [\"10.0.0.3\"], \"offline\": \"silent\"},"
+                     "\"d\": {\"addresses\": [\"10.0.0.4\"], \"offline\": \"lost\", "
+                     "\"replaced_by\": \"a\"}}}");
+        add(&w, "a", 1, MR_PEER_MACHINES " 172.16.0.0/12");
+        assert_string_equal(peers(&w),
+                            "1 10.0.0.1\n1 fd00::1\n1 10.0.0.2\n1 192.0.2.2\n1 10.0.0.3\n"
+                            "1 172.16.0.0/12\n");
+        assert_string_equal(admitted(&w),
+                            "only loopback, the control host, every Host, 172.16.0.0/12");
+}
+
+static void a_new_node_waits_for_a_packet_filter(void **state _unused_) {
+        static const struct {
+                const char *peers;
+                bool waits;
+        } cases[] = {{MR_PEER_MACHINES, true},
+                     {"0.0.0.0/0 !10.0.0.0/8", true},
+                     {MR_PEER_MACHINES " 0.0.0.0/0", false},
+                     {NULL, false}};
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 _cleanup_world_ w = world();
-                add(&w, "a", 2000, words[i]);
-                add(&w, "b", 2001, "10.0.0.0/8");
-                assert_string_equal(peers(&w), "2001 10.0.0.0/8\n");
-                assert_non_null(strstr(warning(&w), "any client may reach listener a"));
+                set_host(&w, "{\"packet_filter\": false}");
+                add(&w, "a", 2000, cases[i].peers);
+                peers(&w);
+                const char *pending = mr_manifests_node_at(w.out, 0)->pending;
+                assert_int_equal(!!strstr(pending ?: "", "install the package nftables"),
+                                 cases[i].waits);
         }
 }
 
-static void without_a_packet_filter_that_is_told(void **state _unused_) {
+static void an_existing_node_without_a_packet_filter_gets_a_warning(void **state _unused_) {
+        _cleanup_(mr_tree_freep)
+                MrTree *settings = mr_tree_new_map(),
+                       *node = mr_node_write(&(MrObservedNode){
+                               .fact = {.state = MR_NODE_RUNNING, .applied = settings}});
         _cleanup_world_ w = world();
 
-        mr_tree_set_bool(w.host, "packet_filter", false);
-        facts_set_host(w.facts, w.host);
+        set_host(&w, "{\"packet_filter\": false}");
+        facts_add_node(w.facts, "n", node);
         add(&w, "a", 2000, "10.0.0.0/8");
         assert_string_equal(peers(&w), "2000 10.0.0.0/8\n");
+        assert_null(mr_manifests_node_at(w.out, 0)->pending);
         assert_non_null(strstr(warning(&w), "install the package nftables"));
+        assert_string_equal(admitted(&w), "any address");
 }
 
-static void add_private(World *w, const char *host) {
-        w->host = mr_tree_free(w->host);
-        assert_int_equal(mr_json_read(host, strlen(host), "host", &w->host, NULL), 0);
-        facts_set_host(w->facts, w->host);
-        mr_parts_add(w->parts, (MrPart){.kind = MR_PART_ENDPOINT,
-                                        .endpoint = {.node = "n",
-                                                     .name = "rest",
-                                                     .port = 2000,
-                                                     .is_external = true,
-                                                     .is_guarded = true}});
-}
+#define THREE_HOSTS(more)                                                                          \
+        "{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"]},"                                  \
+        "\"b\": {\"addresses\": [\"10.0.0.2\"], \"local\": true, \"drain\": true" more "},"        \
+        "\"c\": {\"addresses\": [\"10.0.0.3\"], \"drain\": true}}}"
 
-static void a_port_without_a_listener_is_for_nodes_and_daemon(void **state _unused_) {
+static void a_port_without_a_listener_is_for_nodes_daemon_and_root(void **state _unused_) {
         static const struct {
-                const char *host, *lines, *warning;
+                const char *host, *word, *lines, *on_own_host, *on_control_host;
         } cases[] = {
-                {"{\"addresses\": [\"10.0.0.1\"]}", "2000\n", ""},
-                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"]},"
-                 "\"b\": {\"addresses\": [\"10.0.0.2\"], \"local\": true, \"drain\": true},"
-                 "\"c\": {\"addresses\": [\"10.0.0.3\"], \"drain\": true}}}",
-                 "2000 10.0.0.2\n2000 10.0.0.1\n", ""},
-                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"]}}}", "",
-                 "any client may reach the port rest, because the daemon's address is not known; "
-                 "add its host as a Host"},
+                {"{\"addresses\": [\"10.0.0.1\"]}", NULL, "2000\n", "2000\n", ""},
+                {THREE_HOSTS(", \"private_ports\": {}"), NULL, "2000 10.0.0.2\n2000 10.0.0.1\n",
+                 "2000\n", "2000 10.0.0.1\n"},
+                /* An older hostd would refuse the step. */
+                {THREE_HOSTS(""), NULL, "2000 10.0.0.2\n2000 10.0.0.1\n", "2000\n", ""},
+                {THREE_HOSTS(", \"private_ports\": {}"), MR_PEER_OWN_MACHINES,
+                 "2000 10.0.0.2\n2000 10.0.0.1\n", "", ""},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 _cleanup_world_ w = world();
-                add_private(&w, cases[i].host);
+                MrEndpoint rest = {.node = "n",
+                                   .name = "rest",
+                                   .port = 2000,
+                                   .is_external = true,
+                                   .is_guarded = true};
+                set_host(&w, cases[i].host);
+                if (cases[i].word)
+                        mr_strings_add(mr_parts_arena(w.parts), &rest.peers, cases[i].word);
+                mr_parts_add(w.parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = rest});
                 assert_string_equal(peers(&w), cases[i].lines);
-                assert_string_equal(warning(&w), cases[i].warning);
+                assert_string_equal(payload(&w, "File", "n/private-ports"), cases[i].on_own_host);
+                assert_string_equal(payload(&w, "PrivatePorts", "c-fish on b"),
+                                    cases[i].on_control_host);
         }
 }
 
@@ -191,7 +251,7 @@ static void exceptions_are_what_is_left_without_them(void **state _unused_) {
 }
 
 /* Each exception of one address cuts an IPv6 network into a hundred. */
-static void more_networks_than_fit_are_not_enforced(void **state _unused_) {
+static void more_networks_than_fit_admit_no_stranger(void **state _unused_) {
         _cleanup_world_ w = world();
         _cleanup_buf_ MrBuf words = {};
 
@@ -199,7 +259,7 @@ static void more_networks_than_fit_are_not_enforced(void **state _unused_) {
         for (int i = 1; i <= 300; i++)
                 mr_buf_printf(&words, " !2001:%d::1/128", i);
         add(&w, "a", 2000, mr_buf_text(&words));
-        assert_string_equal(peers(&w), "");
+        assert_true(mr_starts_with(peers(&w), "2000 2001::/32\n"));
         assert_non_null(strstr(warning(&w), "up to 20000 networks"));
 }
 
@@ -217,11 +277,13 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(without_peers_everybody_may_connect),
                 cmocka_unit_test(each_listener_has_its_own),
-                cmocka_unit_test(pods_are_no_peers_on_a_host),
-                cmocka_unit_test(without_a_packet_filter_that_is_told),
-                cmocka_unit_test(a_port_without_a_listener_is_for_nodes_and_daemon),
+                cmocka_unit_test(a_selector_admits_nobody),
+                cmocka_unit_test(all_hosts_are_admitted_beside_the_networks),
+                cmocka_unit_test(a_new_node_waits_for_a_packet_filter),
+                cmocka_unit_test(an_existing_node_without_a_packet_filter_gets_a_warning),
+                cmocka_unit_test(a_port_without_a_listener_is_for_nodes_daemon_and_root),
                 cmocka_unit_test(exceptions_are_what_is_left_without_them),
-                cmocka_unit_test(more_networks_than_fit_are_not_enforced),
+                cmocka_unit_test(more_networks_than_fit_admit_no_stranger),
                 cmocka_unit_test(peers_restart_nobody),
         };
 

@@ -1,0 +1,17 @@
+#pragma once
+
+/* Who may connect to a port on a host, where no private network keeps strangers out. */
+
+#include "manifest.h"
+
+/* Among the `peers` of a guarded endpoint, these words stand beside its networks. An endpoint
+ * without a listener and without peers admits only its resource's nodes, the daemon and root. */
+#define MR_PEER_MACHINES "machines"         /* all machines of the platform */
+#define MR_PEER_OWN_MACHINES "own-machines" /* those of its resource's nodes and of the daemon */
+
+/* A step on a file of this name changes who may connect. */
+#define MR_PEERS_FILE "peers"
+
+/* The platform tells users whom it admits: the name of a listener or port → "any address". */
+void mr_manifests_admit(MrManifests *manifests, const char *port, const char *who);
+const MrPairs *mr_manifests_admitted(const MrManifests *manifests);

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
-spec=$scratch/spec.yaml
+spec=$scratch/spec.yaml outside_clients=yes
 nodes="my-cluster-zookeeper-0 my-cluster-kafka-0"
 
 # The daemon may die before it answers; what it was told holds all the same, or is told again.

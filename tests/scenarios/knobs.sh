@@ -30,7 +30,7 @@ first_spec() {
         {apiVersion: "v1", kind: "List", items: [
                 {apiVersion: "kafka.strimzi.io/v1", kind: "Kafka", metadata: {name: "my-cluster"}, spec: {kafka: {$version, jvmOptions: ("256m" | small),
                         config: {"offsets.topic.replication.factor": 1, "default.replication.factor": 1},
-                        listeners: [{name: "plain", port: 9092, type: "internal", tls: false}]}}},
+                        listeners: [{name: "plain", port: 9092, type: "internal", tls: false, networkPolicyPeers: [{ipBlock: {cidr: "10.0.0.0/8"}}]}]}}},
                 {apiVersion: "v1", kind: "ConfigMap", metadata: {name: "knobs"}, data: {"log.properties": $log,
                         "metrics.yaml": "rules:\n- pattern: java.lang<type=Runtime><>Uptime\n  name: first_name\n"}}]} |
         if $quorum == "zookeeper" then

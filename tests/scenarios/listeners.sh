@@ -7,7 +7,7 @@
 node=my-cluster-dual-0
 cluster_ca=/root/my-user/ca.crt own_ca=/root/own-ca.crt
 # "client" runs on the bridge, so it is another machine.
-outsider=10.77.0.1
+outsider=10.77.0.1 outside_clients=
 limit="maxConnections: 3" first_peers="" other_peers=""
 
 own_certificate() { # COMMON-NAME: makes own.crt and own.key
@@ -47,10 +47,10 @@ reached() { same "$2" "$(advertised "$1" "${@:3}")" && passes "$1" demo "${@:3}"
 turns_away() { patience=5 refuses "$1" advertised "${@:2}"; }                              # TEXT BOOTSTRAP OPTION...
 balancer_answers() { same balancer.test:9098 "$(advertised balancer.test:9098 "$(tls $own_ca)")"; }
 lets_in() { client timeout --verbose 3 bash -c "exec 3<>/dev/tcp/h1/$1"; } # PORT
-drops() { refuses "sending signal TERM" lets_in "$1"; } # PORT: a closed port would answer at once
+rejects() { refuses "Connection refused" lets_in "$1" && h1 bash -c "exec 3<>/dev/tcp/h1/$1"; } # PORT
 topics_by_scram() { ctl kafka topics list -b h1:9100 --ca-file $cluster_ca --user ann --password-file - <<<"$1"; } # PASSWORD
 reported() { status "listeners[] | select(.name == \"$1\") | $2"; }                                                # LISTENER FILTER
-served() { client openssl s_client -connect "h1:$1" -servername x </dev/null 2>/dev/null | openssl x509 -noout "${@:2}"; } # PORT OPTION...
+served() { h1 openssl s_client -connect "h1:$1" -servername x </dev/null 2>/dev/null | openssl x509 -noout "${@:2}"; } # PORT OPTION...
 rules() { h1 nft list table inet millrace; }
 
 test_clients() {
@@ -102,27 +102,26 @@ test_limits() {
 
 test_peers() {
         local command own_host="{ipBlock: {cidr: $(host address h1)/32}}"
-        check "a listener without peers admits another machine" lets_in 9092
+        check "an internal listener without a login or peers rejects another machine" eval 'rejects 9092 && rejects 9093'
+        check "a listener with a login admits another machine" lets_in 9100
         first_peers=$own_host && changes "one listener gets peers"
-        check "a listener with peers refuses another machine" drops 9092
+        check "a listener with peers refuses another machine" rejects 9092
         check "the peers of one listener leave the others open" lets_in 32000
         check "a listener with peers admits clients on its own host" reached h1:9092 h1:9092
         for command in "systemctl "{restart,stop,start}" nftables" "nft -f /etc/nftables.conf" "nft flush "{ruleset,"chain inet millrace input"}; do
-                check "the peers are in force again after '$command'" eval 'h1 $command && wait_for 5 "the rules" eval "rules | grep drop"'
+                check "the peers are in force again after '$command'" eval 'h1 $command && wait_for 5 "the rules" eval "rules | grep reject"'
         done
-        check "the restored rules refuse another machine" drops 9092
+        check "the restored rules refuse another machine" rejects 9092
         other_peers=$own_host && changes "all listeners get peers"
-        check "peers on all listeners close all ports to another machine" eval 'drops 9092 && drops 32000'
+        check "peers on all listeners close all ports to another machine" eval 'rejects 9092 && rejects 32000'
         first_peers="{ipBlock: {cidr: 10.77.0.0/24}}" other_peers=$first_peers && changes "the peers become a whole network"
         check "a machine in the peers' network is admitted" lets_in 9092
         first_peers="{ipBlock: {cidr: 10.77.0.0/24, except: [$outsider/32]}}" other_peers=$first_peers && changes "the peers get an exception"
-        check "a machine in the peers' exception is refused" drops 9092
+        check "a machine in the peers' exception is refused" rejects 9092
         h1 sh -c 'systemctl stop millrace-peers && nft delete table inet millrace'
         check "hostd puts the peers in force when it starts" eval 'h1 systemctl restart millrace-hostd && wait_for 5 "the rules" rules'
         first_peers="" other_peers="" && changes "all peers are removed"
-        check "a listener whose peers are removed admits another machine" lets_in 9092
-        check "no rule remains without peers" wait_for 5 "the reload" refuses "Error: No such file" rules
-        check "millrace-peers ends without peers" wait_for 5 "its end" is_state millrace-peers inactive
+        check "each listener has its default again when its peers are removed" wait_for 5 "the reload" eval 'lets_in 32000 && rejects 9092'
 }
 
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=our-own -keyout "$scratch/own-ca.key" -out "$(root_of h1)$own_ca" 2>/dev/null
@@ -143,3 +142,4 @@ check "clients get the replaced certificate, and reach the broker" eval 'served 
 check "the cluster has rules for its peers before its deletion" rules
 cluster_down cluster_listeners
 check "no rule outlives its cluster" wait_for 5 "the reload" refuses "Error: No such file" rules
+check "millrace-peers ends without peers" wait_for 5 "its end" is_state millrace-peers inactive

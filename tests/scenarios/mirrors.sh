@@ -28,7 +28,7 @@ mirror() { # by_mtls|by_scram
       sync.group.offsets.enabled: true, sync.group.offsets.interval.seconds: 1}}}]}"
 }
 source_up() {
-        secured_kafka a "$release" | h1 millctl apply -f - && h1 millctl wait kafka/a kafkauser/a-tls kafkauser/a-scram --timeout=6m &&
+        secured_kafka a "$release" | admit_clients | h1 millctl apply -f - && h1 millctl wait kafka/a kafkauser/a-tls kafkauser/a-scram --timeout=6m &&
                 origin=$(h1 millctl get kafka a -o json | jq -r '.status.listeners[0].bootstrapServers')
 }
 hand_over() { h1 millctl get secret "$1" -o json | jq '{apiVersion, kind, metadata: {name: .metadata.name}, data}' | kubectl apply -f -; } # SECRET

@@ -39,7 +39,7 @@ test_on_a_host() {
         local before node=/etc/millrace/nodes/c-connect-0
         check "the status has the address and the number of the workers" has kafkaconnect/c '.status.url == "http://h1:8083" and .status.replicas == 2'
         check "the workers' host reaches the REST port" h1 curl -sf http://h1:8083/
-        check "a machine that reaches Kafka does not reach the REST port" eval 'kcat -L -m 20 && refuses "curl: (28)" client curl -sS -m 3 http://h1:8083/'
+        check "a machine that reaches Kafka does not reach the REST port" eval 'kcat -L -m 20 && refuses "curl: (7)" client curl -sS -m 3 http://h1:8083/'
         check "a worker sees no broker's files" prints c-connect-0 h1 ls "/proc/$(property connect@c-connect-0 MainPID)/root/etc/millrace/nodes"
         check "no option, argument or log has the workers' password" lacks -F -e "$(secret my-cluster-scram password)" -- \
                 h1 sh -c "cat $node/connect.properties $node/launch $node/manifest.json && journalctl -u 'connect@*' -u millraced"
@@ -88,8 +88,11 @@ test_bridge() {
         configure hostd "- software: kafka-bridge" "  version: 1.0.0" "  directory: /opt/bridge" >/dev/null
         apply object KafkaBridge b "spec: {$(by_mtls my-cluster), $heap, http: {port: 8090}}" >/dev/null
         must "a stand-in for the bridge runs from its distribution" settles_as kafkabridge/b
-        check "another machine lists topics at the address in the bridge's status" \
-                contains lines < <(client curl -sf "$(field kafkabridge/b .status.url)/topics")
+        topics_at() { "$1" curl -sSf "$(field kafkabridge/b .status.url)/topics"; } # h1|client
+        check "the bridge's host lists topics at the address in its status" says lines topics_at h1
+        check "the bridge rejects another machine" refuses "curl: (7)" topics_at client
+        must "an annotation names that machine" annotate kafkabridge b millrace.io/allowed-networks=10.77.0.1/32
+        check "the bridge admits the named machine" wait_for 30 "the topics" says lines topics_at client
         must "the bridge is deleted" res delete kafkabridge b
 }
 

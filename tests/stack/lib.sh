@@ -30,7 +30,15 @@ on() { host exec "$@"; } # HOST CMD...
 root_of() { host root "$1"; }
 h1() { on h1 "$@"; }
 mark() { mark=$(h1 date +%s.%N); } # the time from which later checks read the journal
-ctl() { h1 millctl "$@"; }
+# A script whose clients run on no Host sets outside_clients=yes. As a user would, "ctl" then names their networks in the specs
+# on its standard input.
+ctl() { if [[ ${outside_clients:-} && " $* " == *" -f - "* ]]; then admit_clients | h1 millctl "$@"; else h1 millctl "$@"; fi; }
+# A filter that gives peers to each internal listener without a login.
+admit_clients() {
+        local peers='networkPolicyPeers: [{ipBlock: {cidr: 10.0.0.0/8}}, {ipBlock: {cidr: "fd77::/64"}}]'
+        sed -zE "s#(type: (internal|cluster-ip), tls: (true|false))(\}|,\s*configuration:)#\1, $peers\4#g
+                s#(\n {6}type: internal\n {6}tls: (true|false)\n)( {0,4}[^ ]|\$)#\1      $peers\n\3#g"
+}
 res() { ctl "$@"; } # the user's own tool for resources; on Kubernetes it is kubectl
 apply() { "$@" | res apply -f -; } # CMD...: applies what it prints
 property() { h1 systemctl show -P "$2" "$1"; } # UNIT PROPERTY

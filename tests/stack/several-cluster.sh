@@ -1,7 +1,7 @@
 # A cluster my-cluster on several hosts, under load from the host "client"; sourced after lib.sh, cluster.sh and several.sh.
 # $brain is the host with the daemon, and $spec the cluster's file.
 
-brain=h1
+brain=h1 outside_clients=yes
 spec=$scratch/spec.yaml
 h1() { on "$brain" "$@"; }
 

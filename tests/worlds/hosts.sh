@@ -12,6 +12,7 @@ annotate() { ctl annotate "$@"; }
 daemon_log() { h1 journalctl -u millraced --no-pager -o cat; }
 metrics() { api /metrics; }
 # Clients are on the bridge, so they outlive each host.
+outside_clients=yes
 client() { with_etc "$(root_of h1)/etc/hosts" nsenter "--net=/run/netns/millrace_$MILLRACE_STACK" "$@"; }
 
 kill_daemon() {

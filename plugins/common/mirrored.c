@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "in-force.h"
+#include "nodes/pools.h"
 #include "sdk/strays.h"
 #include "str.h"
 
@@ -54,7 +55,9 @@ bool mirrored_has_topic(const Mirrored *one, const char *topic) {
 }
 
 bool mirrored_has_option(const Mirrored *one, const char *key) {
-        return !is_off(mr_tree_get(one->config, MIRRORED_SYNC)) &&
+        const MrTree *sync = mr_tree_get(one->config, MIRRORED_SYNC);
+
+        return !(sync ? is_off(sync) : one->is_unsynced) &&
                !matches(exclusion(one, "config.properties.exclude", "config.properties.blacklist")
                                 ?: "",
                         key, false);
@@ -115,7 +118,32 @@ const MrResource *mirrored_kafka(const MrFacts *facts, const char *ns, const cha
         return NULL;
 }
 
+/* Unlike pool_brokers(), this also looks into other namespaces. */
+int64_t mirrored_brokers(const MrFacts *facts, const MrResource *kafka) {
+        const MrResource *pool;
+        int64_t n = 0;
+
+        if (!kafka)
+                return 0;
+        for (size_t cursor = 0; (pool = mr_facts_next_resource(facts, POOL_KIND, &cursor));)
+                if (mr_streq(pool->ns, kafka->ns) && !pool->is_deleted &&
+                    mr_streq(mr_pairs_get(&pool->labels, CLUSTER_LABEL), kafka->name) &&
+                    mr_tree_has_string(mr_tree_find(pool->tree, "spec.roles", false), "broker"))
+                        n += mr_tree_int(mr_tree_find(pool->tree, "spec.replicas", false), 0);
+        return n ?: mr_tree_int(mr_tree_find(kafka->tree, "spec.kafka.replicas", false), 0);
+}
+
 /* --- the mirrors. Their kinds belong to another plugin, so this reads their documents. */
+
+/* A resource that is only in a file has no connector yet, so it gets a new one. */
+static bool is_unsynced(const MrResource *mirror, const char *connector) {
+        const MrTree *status = mr_tree_get(mirror->tree, "status");
+
+        if (!status)
+                return !mr_tree_find(mirror->tree, "metadata.creationTimestamp", false);
+        return mr_tree_get_bool(mr_tree_get(mr_tree_get(status, "sync"), connector),
+                                MIRRORED_UNSYNCED, false);
+}
 
 static void set_clusters(const MrFacts *facts, Mirrored *one, const MrTree *source,
                          const MrTree *target) {
@@ -144,11 +172,17 @@ static bool read_mirror(const MrFacts *facts, Mirrored *one, const MrTree *spec,
         one->excluded = mr_tree_get_string(mirror, "topicsExcludePattern")
                                 ?: mr_tree_get_string(mirror, "topicsBlacklistPattern");
         one->is_before_4 = mr_starts_with(mr_tree_get_string(spec, "version") ?: "", "3.");
-        set_clusters(facts, one,
-                     mr_tree_get(mirror, "source")
-                             ?: cluster_called(spec, mr_tree_get_string(mirror, "sourceCluster")),
-                     mr_tree_get(spec, "target")
-                             ?: cluster_called(spec, mr_tree_get_string(spec, "connectCluster")));
+        const MrTree *source = mr_tree_get(mirror, "source")
+                                       ?: cluster_called(spec, mr_tree_get_string(mirror,
+                                                                                  "sourceCluster")),
+                     *target = mr_tree_get(spec, "target")
+                                       ?: cluster_called(
+                                                  spec, mr_tree_get_string(spec, "connectCluster"));
+        _cleanup_free_ char *name =
+                mr_strf("%s->%s.MirrorSourceConnector", mr_tree_get_string(source, "alias") ?: "",
+                        mr_tree_get_string(target, "alias") ?: "");
+        one->is_unsynced = is_unsynced(one->mirror, name);
+        set_clusters(facts, one, source, target);
         return true;
 }
 
@@ -159,6 +193,7 @@ static bool read_connector(const MrFacts *facts, Mirrored *one, const MrTree *sp
         one->config = mr_tree_get(spec, "config");
         one->topics = one->excluded = NULL;
         one->is_before_4 = false;
+        one->is_unsynced = is_unsynced(one->mirror, one->mirror->name);
         set_clusters(facts, one, NULL, NULL);
         return true;
 }

@@ -9,6 +9,10 @@
 #define MIRRORED_SYNC "sync.topic.configs.enabled"
 #define MIRRORED_ADVICE "to prevent that, set " MIRRORED_SYNC ": false in the mirror first"
 
+/* A flag in the memory of a connector, status.sync.NAME: it runs without MIRRORED_SYNC. If its spec
+ * does not set that option, nothing else tells a new mirror from an older one. */
+#define MIRRORED_UNSYNCED "leavesOptions"
+
 /* A source connector between two clusters that the facts have. */
 typedef struct Mirrored {
         const MrResource *mirror; /* a KafkaMirrorMaker2 or a KafkaConnector */
@@ -17,6 +21,7 @@ typedef struct Mirrored {
         const char *topics, *excluded; /* lists of Java's regular expressions, or NULL */
         const char *alias;             /* of the source */
         bool is_before_4;
+        bool is_unsynced; /* unless `config` sets MIRRORED_SYNC */
         size_t kind, cursor, element;
 } Mirrored;
 
@@ -26,6 +31,8 @@ bool mirrored_next(const MrFacts *facts, Mirrored *one);
 
 /* The Kafka that a list of servers in this namespace leads to, or NULL. */
 const MrResource *mirrored_kafka(const MrFacts *facts, const char *ns, const char *servers);
+/* The brokers that the spec of such a Kafka asks for. 0 for NULL. */
+int64_t mirrored_brokers(const MrFacts *facts, const MrResource *kafka);
 /* These two answer true if only Java can evaluate a pattern. They read `config`, and the first also
  * the patterns. */
 bool mirrored_has_topic(const Mirrored *one, const char *topic);

@@ -99,13 +99,16 @@ static void set_rack(Workers *workers, MrPairs *config) {
                      workers_value(workers, "rack"));
 }
 
+static const char *field_of(MrArena *arena, size_t i, size_t role) {
+        return mr_arena_strf(arena, "spec.mirrors[%zu].%s", i, roles[role].field);
+}
+
 static void check_connector(const Workers *workers, const MirrorSpec *spec, size_t i, size_t role) {
         const Mirror *mirror = (const Mirror *) spec->mirrors.items + i;
         const Client *source = &mirror_source(spec, mirror)->home.client,
                      *target = &mirror_target(spec, mirror)->home.client;
         const MrPairs *config = &mirror->connectors[role]->config;
-        const char *where =
-                mr_arena_strf(workers->arena, "spec.mirrors[%zu].%s", i, roles[role].field);
+        const char *where = field_of(workers->arena, i, role);
         bool syncs_in_target =
                 mr_streq(mr_pairs_get(config, "offset-syncs.topic.location"), "target");
 
@@ -176,6 +179,7 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                         .name = name_of(arena, spec, mirror, role),
                         .class = mr_arena_strf(arena, "org.apache.kafka.connect.mirror.%s",
                                                roles[role].class),
+                        .where = field_of(arena, i, role),
                         .tree = mr_tree_get(tree, roles[role].field),
                         .refusal = loops_refusal(workers->resource, workers->facts, i),
                 };

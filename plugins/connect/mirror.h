@@ -38,6 +38,7 @@ typedef struct MirrorSpec {
 typedef struct MirrorConnector {
         const char *name;    /* "a->b.MirrorSourceConnector" */
         const char *class;   /* with its package */
+        const char *where;   /* "spec.mirrors[0].sourceConnector" */
         MrPairs config;      /* plain text, without name, connector.class and tasks.max */
         const MrTree *tree;  /* its fields in the document: tasksMax, state, autoRestart … */
         bool keeps_config;   /* as in Connector */

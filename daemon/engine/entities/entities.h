@@ -28,6 +28,8 @@ Tenants *tenants_new(const EngineArgs *args, const LookMeans *means, ResourceCac
 void tenants_free(Tenants *tenants);
 /* A new version of a tenant was stored. */
 void tenants_stored(Tenants *tenants, Tracked *tracked);
+/* Keeps the status current in the copy of a tenant that clusters see. */
+void tenants_status_written(Tenants *tenants, const StoreEvent *event);
 /* The spec or status of a resource that is no tenant was written. */
 void tenants_cluster_written(Tenants *tenants);
 /* Drops the state of a tenant, or the system of a cluster. */

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <malloc.h>
+#include <string.h>
 
 #include "model/facts.h"
 #include "private.h"
@@ -116,6 +117,17 @@ void tenants_stored(Tenants *tenants, Tracked *tracked) {
         /* A start stores every tenant. Its first pass tells whether it is new. */
         if (tenant->system)
                 workqueue_set_asked(tracked, true);
+}
+
+void tenants_status_written(Tenants *tenants, const StoreEvent *event) {
+        const Tracked *tracked = cache_get(tenants->cache, event->kind, event->ns, event->name);
+        Document *copy = tracked && tracked->tenant ? tracked->tenant->for_cluster : NULL;
+        _cleanup_(mr_tree_freep) MrTree *stored = NULL;
+
+        if (copy && event->json &&
+            mr_json_read(event->json, strlen(event->json), NULL, &stored, NULL) >= 0 &&
+            mr_tree_get(stored, "status"))
+                mr_tree_set(copy->tree, "status", mr_tree_copy(mr_tree_get(stored, "status")));
 }
 
 void tenants_forget(Tracked *tracked) {

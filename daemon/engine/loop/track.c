@@ -231,6 +231,8 @@ void engine_store_changed(void *userdata, const StoreEvent *event) {
                 tenants_cluster_written(engine->tenants);
         if (event->is_status_only && !is_tenant)
                 take_status(engine, event);
+        if (event->is_status_only && is_tenant)
+                tenants_status_written(engine->tenants, event);
         if (event->is_status_only)
                 return;
         if (!is_tenant && !event->json) {

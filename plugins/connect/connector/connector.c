@@ -228,6 +228,7 @@ static void synchronize(Connector *connector) {
 
         mr_tree_remove(found, MR_ENTITY_REVISION);
         mr_tree_remove(found, MR_ENTITY_ANSWER);
+        connector_add_defaults(connector);
         connector->wanted = mr_parts_own(parts, mr_tree_new_map());
         mr_tree_set(connector->wanted, "config",
                     found && connector->keeps_config ? mr_tree_copy(mr_tree_get(found, "config"))

@@ -24,6 +24,7 @@ typedef struct Connector {
         const MrFacts *facts;
         MrDesired *out;
         const char *name, *class;
+        const char *where; /* path of its fields: "spec" */
         bool keeps_config; /* `config` is only for a connector that does not exist */
         MrPairs config;
         const MrTree *spec;      /* the fields of CONNECTOR_ROWS in the document */
@@ -86,6 +87,9 @@ const char *connector_state(const Connector *connector); /* as Connect reports i
 const MrTree *connector_instance(const Connector *connector, const char *state, bool is_in);
 /* Connect's status without secret values. The caller frees it. NULL: there is none. */
 MrTree *connector_status(const Connector *connector);
+
+/* defaults.c: adds to `config` and to the memory. */
+void connector_add_defaults(Connector *connector);
 
 /* change.c: states what an edit of its options does. Call it after connector_plan(). */
 void connector_state_changes(const Connector *connector);

@@ -111,6 +111,7 @@ static void synchronize(const MrResource *resource, const MrResource *cluster, c
                 .out = ret,
                 .name = resource->name,
                 .class = spec->class,
+                .where = "spec",
                 .config = spec->config,
                 .spec = mr_tree_get(resource->tree, "spec"),
                 .offsets_key = "offsets.json",

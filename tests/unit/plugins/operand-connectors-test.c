@@ -430,6 +430,61 @@ static void an_adoption_rewrites_a_mirror_only_if_it_needs_the_old_workers(void 
         }
 }
 
+#define TARGET(brokers)                                                                            \
+        "{apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: t, namespace: "      \
+        "far}, "                                                                                   \
+        "spec: {kafka: {replicas: " brokers ", storage: {type: ephemeral}, listeners: [{name: "    \
+        "plain, port: 9092, type: internal, tls: false}]}, zookeeper: {replicas: 1, storage: "     \
+        "{type: ephemeral}}}}\n---\n"
+#define COPIER(config)                                                                             \
+        "{apiVersion: kafka.strimzi.io/v1, kind: KafkaMirrorMaker2, metadata: {name: a}, spec: "   \
+        "{replicas: 1, target: {alias: t, bootstrapServers: 't-kafka-bootstrap.far:9092'}, "       \
+        "mirrors: [{source: {alias: s, bootstrapServers: 's:9092'}, sourceConnector: {config: "    \
+        "{" config "}}}]}}"
+#define ALIASED "source.cluster.alias: s, target.cluster.alias: t"
+
+/* `expected` has the isolation, the sync of options and the factor. */
+static void assert_defaults(Fixture *f, const char *yaml, const char *view, const char *expected) {
+        plan(f, yaml, "KafkaMirrorMaker2", view);
+        const MrTree *config = mr_tree_get(entity_of(f, SOURCE)->wanted, "config");
+        _cleanup_free_ char *all =
+                mr_strf("%s %s %s", mr_tree_get_string(config, "consumer.isolation.level") ?: "-",
+                        mr_tree_get_string(config, "sync.topic.configs.enabled") ?: "-",
+                        mr_tree_get_string(config, "replication.factor") ?: "-");
+
+        assert_string_equal(all, expected);
+}
+
+static void a_new_mirror_gets_the_safe_options_that_its_spec_lacks(void **state) {
+        Fixture *f = *state;
+
+        assert_defaults(f, TARGET("3") COPIER(""), "{}", "read_committed false 3");
+        assert_false(is_warned(f->desired.parts, "FormerDefaults", ""));
+        assert_defaults(f, TARGET("2") COPIER(""), "{}", "read_committed false 2");
+        assert_defaults(f, COPIER(""), "{}", "read_committed false 2");
+        assert_defaults(f,
+                        TARGET("3") COPIER("source.consumer.isolation.level: read_uncommitted, "
+                                           "sync.topic.configs.enabled: true, "
+                                           "replication.factor: 1"),
+                        "{}", "- true 1");
+        assert_defaults(f, COPIER(""),
+                        STORED(ALIASED ", consumer.isolation.level: read_committed, "
+                                       "sync.topic.configs.enabled: 'false', "
+                                       "replication.factor: '3'"),
+                        "read_committed false 3");
+}
+
+static void an_older_mirror_keeps_its_options_and_gets_the_lines(void **state) {
+        static const char *const lines[] = {
+                "spec.mirrors[0].sourceConnector.config.consumer.isolation.level: read_committed",
+                "sync.topic.configs.enabled: false", "replication.factor: 3"};
+        Fixture *f = *state;
+
+        assert_defaults(f, TARGET("3") COPIER(""), STORED(ALIASED), "- - -");
+        for (size_t i = 0; i < MR_ELEMENTS(lines); i++)
+                assert_true(is_warned(f->desired.parts, "FormerDefaults", lines[i]));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void) {
@@ -443,6 +498,8 @@ int main(void) {
                 TEST(offsets_go_through_config_maps),
                 TEST(secrets_are_masked_and_followed),
                 TEST(a_mirror_owns_its_connectors),
+                TEST(a_new_mirror_gets_the_safe_options_that_its_spec_lacks),
+                TEST(an_older_mirror_keeps_its_options_and_gets_the_lines),
                 TEST(a_mirror_keeps_its_aliases_until_the_approval),
                 TEST(a_mirror_keeps_the_options_that_name_its_topics),
                 TEST(other_changes_of_a_mirror_do_not_wait),

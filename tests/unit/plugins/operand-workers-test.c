@@ -346,10 +346,12 @@ static void a_wrong_artifact_is_refused(void **state _unused_) {
         }
 }
 
-/* The options are those that Strimzi 1.2 sends for this spec, except the placeholders. */
+/* The options are those that Strimzi 1.2 sends for this spec, except the placeholders and the
+ * safer defaults. */
 static void a_mirror_has_the_options_of_strimzi(void **state _unused_) {
         static const char expected[] =
                 "connector.class: org.apache.kafka.connect.mirror.MirrorSourceConnector\n"
+                "consumer.isolation.level: read_committed\n"
                 "groups: c.*\n"
                 "name: s->t.MirrorSourceConnector\n"
                 "replication.factor: \"-1\"\n"
@@ -360,6 +362,7 @@ static void a_mirror_has_the_options_of_strimzi(void **state _unused_) {
                 "source.cluster.ssl.keystore.key: ${strimzidir:node:secret_u_k}\n"
                 "source.cluster.ssl.keystore.type: PEM\n"
                 "source.cluster.x.y: a@{b}\n"
+                "sync.topic.configs.enabled: \"false\"\n"
                 "target.cluster.alias: t\n"
                 "target.cluster.bootstrap.servers: t:9092\n"
                 "target.cluster.security.protocol: PLAINTEXT\n"

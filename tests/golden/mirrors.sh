@@ -6,6 +6,7 @@
 build=$(realpath "$build")
 export MILLRACE_PLUGINS=$build
 example=$PWD/etc/examples/mirror-maker-2.yaml
+copies='sync.topic.configs.enabled: true'
 cd "$scratch" || exit
 
 resource() { # KIND NAME CLUSTER SPEC [METADATA]
@@ -19,14 +20,15 @@ mirror() {
         resource KafkaMirrorMaker2 copier none "version: ${version:-4.3.2}, replicas: 1, ${image:+image: $image,}
                 target: {alias: dr, bootstrapServers: '${to:-my-backup-kafka-bootstrap}:9092', groupId: m, configStorageTopic: a, offsetStorageTopic: b, statusStorageTopic: c},
                 mirrors: [{source: {alias: main, bootstrapServers: 'my-cluster-kafka-bootstrap:9092'}, topicsPattern: '${topics:-.*}', ${fields:-}
-                        sourceConnector: {config: {${options:-}}}, checkpointConnector: {config: {${checkpoints:-}}}}]"
+                        sourceConnector: {config: {${sync-$copies,} ${options:-}}}, checkpointConnector: {config: {${checkpoints:-}}}}]"
 }
 connect() { resource KafkaConnect workers none "version: ${version:-4.3.2}, replicas: 1, bootstrapServers: 'my-backup-kafka-bootstrap:9092'" \
         "annotations: {strimzi.io/use-connector-resources: '${uses:-true}'}"; }
 mirror_connector() {
         connect
         resource KafkaConnector copier workers "class: org.apache.kafka.connect.mirror.MirrorSourceConnector, config: {source.cluster.alias: main,
-                source.cluster.bootstrap.servers: 'my-cluster-kafka-bootstrap:9092', target.cluster.bootstrap.servers: 'my-backup-kafka-bootstrap:9092', ${options:-}}"
+                source.cluster.bootstrap.servers: 'my-cluster-kafka-bootstrap:9092', target.cluster.bootstrap.servers: 'my-backup-kafka-bootstrap:9092',
+                ${sync-$copies,} ${options:-}}"
 }
 transform() {
         connect
@@ -56,6 +58,9 @@ day=86400000
 ten="source='log.retention.ms: $((10 * day))'"
 copied='^loss .*copier copies log.retention.ms to my-backup, where messages older than 10 days .*before: 30 days'
 review "a raised default is a loss in a backup that keeps more" : "$ten" 1 "$copied"
+review "that change waits for an approval" : "$ten" 1 '1 approval,'
+review "a new mirror does not copy it" sync= "$ten" 0 '0 losses'
+review "a new KafkaConnector does not copy it" "sync= with=mirror_connector" "$ten" 0 '0 losses'
 review "a mirror that is a KafkaConnector copies it too" with=mirror_connector "$ten" 1 "$copied"
 review "the backup may be in another namespace" "place='namespace: far' to=my-backup-kafka-bootstrap.far.svc" "$ten" 1 "$copied"
 review "the example does not copy it" with=shipped "$ten" 0 alter
@@ -69,6 +74,8 @@ review "a limit of bytes is copied" : "source='log.retention.bytes: 1000000'" 1 
 own="orders='retention.ms: $((10 * day))'"
 copied='^loss .*copies retention.ms of topic orders to my-backup'
 review "a topic's own retention is copied" : "$own" 1 "$copied"
+review "that change of a topic waits for an approval" : "$own" 1 '1 approval,'
+review "a topic's removed retention may uncover an override of the brokers" "$ten orders='retention.ms: $((40 * day))'" orders= 1 "$copied.* 10 days"
 review "a raised retention of a topic replaces a shorter copy" "orders='retention.ms: $day'" "$own" 0 '^update'
 review "a topic's removed retention leaves the backup's default" "backup='log.retention.hours: 1' orders='retention.ms: $day'" orders= 1 "$copied.* 1 hour"
 review "a pattern with alternatives matches the topic" "topics='x,(pay|ord)[a-z]+'" "$own" 1 "$copied"
@@ -77,10 +84,10 @@ review "a topic outside the pattern is not copied" "topics='pay.*|order'" "$own"
 review "an excluded topic is not copied" "fields='topicsExcludePattern: ord.*,'" "$own" 0 '^update'
 review "the retention of a copy gets a warning" : "copy='retention.ms: -1'" 0 '^warning .*may replace retention.ms of topic main.orders'
 
-off="options='sync.topic.configs.enabled: false'"
-review "a mirror that begins to copy the retention is a loss" "$off" options= 1 '^loss .*begins to copy retention.ms from my-cluster to my-backup'
+off="sync='sync.topic.configs.enabled: false,'"
+review "a mirror that begins to copy the retention is a loss" "$off" "unset sync" 1 '^loss .*begins to copy retention.ms from my-cluster to my-backup'
 review "a mirror that begins to copy the source's defaults is a loss" : "options='use.defaults.from: source'" 1 '^loss .*begins to copy'
-review "with an unknown backup that is a warning" "$off to=elsewhere.example" options= 0 '^warning .*begins to copy'
+review "with an unknown backup that is a warning" "$off to=elsewhere.example" "unset sync" 0 '^warning .*begins to copy'
 review "the end of that copying is harmless" : "$off" 0 '^update' '^warning'
 
 # --- filters

@@ -396,9 +396,10 @@ static void connectors_of_two_clusters_form_a_circle(void **state) {
                           "risks", "default/out copies in the other direction"));
 }
 
+/* It is paused, because the simulation cannot run two quorums. */
 #define BACKUP                                                                                     \
         "--- {apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: backup, "        \
-        "namespace: far}, "                                                                        \
+        "namespace: far, annotations: {strimzi.io/pause-reconciliation: 'true'}}, "                \
         "spec: {kafka: {version: 3.9.1, replicas: 1, config: {log.retention.hours: 720}, "         \
         "listeners: [" PLAIN(USUAL) "], storage: {type: persistent-claim, size: 1Gi}}, "           \
                                     "zookeeper: {replicas: 1, storage: {type: persistent-claim, "  \
@@ -406,40 +407,73 @@ static void connectors_of_two_clusters_form_a_circle(void **state) {
 #define OF_SOURCE "'c-kafka-bootstrap.default.svc:9092'"
 #define OF_BACKUP "'backup-kafka-bootstrap.far.svc:9092'"
 
-static void assert_copies_retention(void **state, const char *mirror) {
+#define SYNC "sync.topic.configs.enabled"
+#define TEN_DAYS "864000000"
+#define CUT "to backup, where messages older than 10 days"
+
+static const char *on_broker(Sim *sim) {
+        return mr_tree_get_string(sim_node(sim, "c-b-0")->configs, "log.retention.ms") ?: "";
+}
+
+/* Gives the running connectors the options of a daemon before 0.9. */
+static void forget_defaults(Sim *sim, const char *connector) {
+        MrTree *config = mr_tree_get(sim_entity(sim, "Connector", connector), "config");
+
+        assert_non_null(mr_tree_get(config, SYNC));
+        mr_tree_remove(config, SYNC);
+        sweep(sim);
+        pass_time(sim);
+}
+
+static void assert_backup_is_kept(void **state, const char *mirror, const char *connector) {
         static const char *const edits[] = {
-                KAFKA("config: {log.retention.ms: 864000000}"),
+                KAFKA("config: {log.retention.ms: " TEN_DAYS "}"),
                 "{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t, labels: "
                 "{strimzi.io/cluster: c}}, spec: {partitions: 1, replicas: 1, config: "
-                "{retention.ms: 864000000}}}"};
+                "{retention.ms: " TEN_DAYS "}}}"};
         Sim *sim = start(state, KAFKA("config: {log.retention.ms: 86400000}"),
                          "partitions: 1, replicas: 1");
 
-        sim_apply(sim, mirror);
-        sim_run(sim, 30 * SIM_SEC);
+        apply(sim, mirror);
         for (size_t i = 0; i < MR_ELEMENTS(edits); i++)
-                assert_true(plan_says(sim, edits[i], "losses",
-                                      "to backup, where messages older than 10 days"));
+                assert_false(plan_says(sim, edits[i], "losses", "to backup"));
+        forget_defaults(sim, connector);
+        for (size_t i = 0; i < MR_ELEMENTS(edits); i++) {
+                assert_true(plan_says(sim, edits[i], "losses", CUT));
+                apply(sim, edits[i]);
+        }
+        assert_has(sim_approval(sim, "Kafka", "c", "MirroredRetention", "loss"), CUT);
+        assert_null(strstr(on_broker(sim), TEN_DAYS));
+        assert_null(strstr(in_kafka(sim, "Topic", "t", "config"), TEN_DAYS));
+        assert_true(sim_approve(sim, "Kafka", "c", "MirroredRetention"));
+        assert_true(sim_approve(sim, TOPIC, "t", "MirroredRetention"));
+        pass_time(sim);
+        assert_has(on_broker(sim), TEN_DAYS);
+        assert_has(in_kafka(sim, "Topic", "t", "config"), TEN_DAYS);
 }
 
-static void a_mirror_of_another_namespace_copies_a_retention(void **state) {
-        assert_copies_retention(state, BACKUP
-                                "--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaMirrorMaker2, "
-                                "metadata: {name: m, namespace: far}, "
-                                "spec: {version: 3.9.1, replicas: 1, target: {alias: dr, "
-                                "bootstrapServers: " OF_BACKUP "}, "
-                                "mirrors: [{source: {alias: main, bootstrapServers: " OF_SOURCE
-                                "}, sourceConnector: {config: {}}}]}}");
+static void no_mirror_of_another_namespace_cuts_a_backup_unasked(void **state) {
+        assert_backup_is_kept(
+                state,
+                BACKUP "--- {apiVersion: kafka.strimzi.io/v1, kind: KafkaMirrorMaker2, "
+                       "metadata: {name: m, namespace: far}, spec: {version: 3.9.1, replicas: 1, "
+                       "target: {alias: dr, bootstrapServers: 'w:1'}, "
+                       "mirrors: [{source: {alias: main, bootstrapServers: " OF_SOURCE "}, "
+                       "sourceConnector: {config: {target.cluster.bootstrap.servers: " OF_BACKUP
+                       "}}}]}}",
+                "main->dr.MirrorSourceConnector");
 }
 
-static void a_connector_copies_a_retention(void **state) {
-        assert_copies_retention(
-                state, BACKUP WORKERS("w") "--- {apiVersion: kafka.strimzi.io/v1, kind: "
-                                           "KafkaConnector, metadata: {name: m, labels: "
-                                           "{strimzi.io/cluster: w}}, spec: {class: MirrorSource, "
-                                           "config: {source.cluster.alias: main, "
-                                           "source.cluster.bootstrap.servers: " OF_SOURCE
-                                           ", target.cluster.bootstrap.servers: " OF_BACKUP "}}}");
+static void no_connector_cuts_a_backup_unasked(void **state) {
+        assert_backup_is_kept(
+                state,
+                BACKUP WORKERS("w") "--- {apiVersion: kafka.strimzi.io/v1, kind: "
+                                    "KafkaConnector, metadata: {name: m, labels: "
+                                    "{strimzi.io/cluster: w}}, spec: {class: MirrorSource, "
+                                    "config: {source.cluster.alias: main, "
+                                    "source.cluster.bootstrap.servers: " OF_SOURCE
+                                    ", target.cluster.bootstrap.servers: " OF_BACKUP "}}}",
+                "m");
 }
 
 int main(void) {
@@ -457,8 +491,8 @@ int main(void) {
                 TEST_EMPTY(workers_tell_of_lost_offsets),
                 TEST_EMPTY(a_first_topic_for_the_offsets_of_a_mirror_waits),
                 TEST_EMPTY(connectors_of_two_clusters_form_a_circle),
-                TEST_EMPTY(a_mirror_of_another_namespace_copies_a_retention),
-                TEST_EMPTY(a_connector_copies_a_retention),
+                TEST_EMPTY(no_mirror_of_another_namespace_cuts_a_backup_unasked),
+                TEST_EMPTY(no_connector_cuts_a_backup_unasked),
                 TEST_EMPTY(a_loss_is_told_once_and_only_if_it_happens),
                 TEST_EMPTY(workers_with_connectors_keep_their_group),
         };

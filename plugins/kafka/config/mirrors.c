@@ -3,11 +3,14 @@
 #include <string.h>
 
 #include "internal/assumed.h"
+#include "option-table.h"
 #include "options.h"
 #include "plugins/common/mirrored.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/topic/topic.h"
 #include "retention.h"
+#include "sdk/approval.h"
+#include "sdk/interim.h"
 #include "sdk/loss.h"
 
 static const MrPairs *options_of(const MrResource *kafka) {
@@ -18,11 +21,36 @@ static bool is_same(const MrResource *a, const MrResource *b) {
         return mr_streq(a->name, b->name) && mr_streq(a->ns, b->ns);
 }
 
-/* `from` and `to` are the values that the mirror finds in the source; NULL: none is set. `topic` is
- * NULL for a default of the brokers. Returns whether that is a loss. */
-static bool state(const Mirrored *one, const Retention *option, const char *topic, const char *from,
-                  const char *to, MrParts *parts) {
-        MrArena *arena = mr_parts_arena(parts);
+/* A write to the source. */
+typedef struct Write {
+        const MrFacts *facts;
+        MrParts *parts;
+        size_t at; /* of its entity among the parts */
+        const Retention *option;
+        const char *topic; /* NULL for a default of the brokers */
+} Write;
+
+/* The user has named a change of the source, and no loss in the target. */
+static void await_approval(const Write *write, const Mirrored *one, const char *values,
+                           const char *loss) {
+        MrArena *arena = mr_parts_arena(write->parts);
+        const char *waits = mr_approval_wait(
+                write->parts, write->facts,
+                (MrApproval){"MirroredRetention", write->topic ?: write->option->key,
+                             mr_arena_strf(arena, "%s/%s %s %s", one->target->ns, one->target->name,
+                                           write->option->topic_key, values),
+                             mr_arena_strf(arena, "%s would lose messages, because %s",
+                                           one->target->name, loss)});
+        MrEntity *entity = &mr_parts_edit(write->parts, write->at)->entity;
+
+        entity->pending = entity->pending ?: waits;
+}
+
+/* `from` and `to` are the values that the mirror finds in the source; NULL: none is set. Returns
+ * whether that is a loss. */
+static bool guard(const Write *write, const Mirrored *one, const char *from, const char *to) {
+        const Retention *option = write->option;
+        MrArena *arena = mr_parts_arena(write->parts);
         const char *usual = retention_in(arena, option, options_of(one->target));
 
         /* Without an override, the source has a value from its file, which the mirror skips. */
@@ -35,43 +63,54 @@ static bool state(const Mirrored *one, const Retention *option, const char *topi
                                           : usual;
         if (!retention_loses(option, from, to))
                 return false;
-        retention_state(
-                parts, option,
-                mr_arena_strf(arena, "the %s %s copies %s%s to %s, where %s; " MIRRORED_ADVICE,
-                              one->mirror->kind->name, one->mirror->name,
-                              topic ? option->topic_key : option->key,
-                              topic ? mr_arena_strf(arena, " of topic %s", topic) : "",
-                              one->target->name, retention_loss_text(arena, option, from, to)));
+        const char *loss = mr_arena_strf(
+                arena, "the %s %s copies %s%s to %s, where %s; " MIRRORED_ADVICE,
+                one->mirror->kind->name, one->mirror->name,
+                write->topic ? option->topic_key : option->key,
+                write->topic ? mr_arena_strf(arena, " of topic %s", write->topic) : "",
+                one->target->name, retention_loss_text(arena, option, from, to));
+        retention_state(write->parts, option, loss);
+        if (topic_option_find(option->topic_key, NULL)->effect.kind == EFFECT_LOSS)
+                await_approval(write, one, mr_arena_strf(arena, "%s %s", from ?: "", to ?: ""),
+                               loss);
         return true;
 }
 
 /* --- the defaults of brokers */
 
-static void state_setting(const KafkaCluster *cluster, const Retention *option, const char *id,
-                          const char *to, MrParts *parts) {
+static void guard_setting(const KafkaCluster *cluster, const Write *write, const char *id,
+                          const char *to) {
         const SeenTrees overrides = cluster->raw_view->overrides;
-        const char *from = mr_tree_get_string(view_tree(overrides, id), option->key)
-                                   ?: mr_tree_get_string(view_tree(overrides, ""), option->key);
+        const char *key = write->option->key,
+                   *from = mr_tree_get_string(view_tree(overrides, id), key)
+                                   ?: mr_tree_get_string(view_tree(overrides, ""), key);
         /* Old files do not tell whether brokers have their value as an override. */
         bool may_be_first = mr_assumed(cluster->facts) && to &&
-                            mr_pairs_get(options_of(cluster->resource), option->key);
+                            mr_pairs_get(options_of(cluster->resource), key);
 
         MIRRORED_EACH(one, cluster->facts)
-        if (is_same(one.source, cluster->resource) && !state(&one, option, NULL, from, to, parts) &&
-            may_be_first)
-                (void) state(&one, option, NULL, NULL, to, parts);
+        if (is_same(one.source, cluster->resource) && !guard(write, &one, from, to) && may_be_first)
+                (void) guard(write, &one, NULL, to);
 }
 
 void mirrors_state_defaults(const KafkaCluster *cluster, MrParts *parts) {
-        PART_EACH (part, parts, MR_PART_ENTITY) {
-                const MrTree *wanted = part->entity.wanted;
+        for (size_t i = 0; i < mr_parts_size(parts); i++) {
+                const MrPart part = *mr_parts_at(parts, i);
+                const MrTree *wanted = part.kind == MR_PART_ENTITY ? part.entity.wanted : NULL;
                 const char *id = mr_below(mr_tree_get_string(wanted, "scope") ?: "", "broker"),
-                           *to = mr_tree_get_string(wanted, "value");
-                const Retention *option =
-                        id ? retention_of_broker(mr_tree_get_string(wanted, "key")) : NULL;
-                if (option && !part->entity.is_unknown &&
-                    !mr_streq(to, mr_tree_get_string(part->entity.found, "value")))
-                        state_setting(cluster, option, id, to, parts);
+                           *to = mr_tree_get_string(wanted, "value"),
+                           *interim = mr_tree_get_string(mr_tree_get(wanted, MR_ENTITY_INTERIM),
+                                                         "value");
+                const Write write = {cluster->facts, parts, i,
+                                     id ? retention_of_broker(mr_tree_get_string(wanted, "key"))
+                                        : NULL};
+                if (!write.option || part.entity.is_unknown ||
+                    mr_streq(to, mr_tree_get_string(part.entity.found, "value")))
+                        continue;
+                guard_setting(cluster, &write, id, to);
+                /* Until an override can go, it has the value of the spec. */
+                if (interim)
+                        guard_setting(cluster, &write, id, interim);
         }
 }
 
@@ -90,8 +129,9 @@ static bool is_copy(const Mirrored *one, const char *topic, MrArena *arena) {
         return mr_starts_with(topic, prefix) && mirrored_has_topic(one, topic + strlen(prefix));
 }
 
-static void state_option(const MrResource *kafka, const MrFacts *facts, const MrEntity *entity,
-                         const Retention *option, MrParts *parts) {
+static void guard_option(const MrResource *kafka, const MrEntity *entity, const Write *write) {
+        const Retention *option = write->option;
+        MrParts *parts = write->parts;
         const MrTree *config = mr_tree_get(entity->wanted, "config");
         const char *from = mr_tree_get_string(mr_tree_get(entity->found, "config"),
                                               option->topic_key),
@@ -102,10 +142,12 @@ static void state_option(const MrResource *kafka, const MrFacts *facts, const Mr
         if (mr_streq(from, to) || (mr_starts_with(option->topic_key, "retention.") &&
                                    mr_streq(mr_tree_get_string(config, TOPIC_POLICY), "compact")))
                 return;
-        MIRRORED_EACH(one, facts) {
+        MIRRORED_EACH(one, write->facts) {
                 if (entity->found && is_same(one.source, kafka) &&
                     mirrored_has_topic(&one, entity->name))
-                        (void) state(&one, option, entity->name, from, to, parts);
+                        /* The brokers may have their default as an override. */
+                        (void) guard(write, &one, from,
+                                     to ?: mr_pairs_get(options_of(kafka), option->key));
                 if (to && is_same(one.target, kafka) && is_copy(&one, entity->name, arena) &&
                     mirrored_has_option(&one, option->topic_key))
                         mr_parts_caution(parts,
@@ -119,15 +161,16 @@ static void state_option(const MrResource *kafka, const MrFacts *facts, const Mr
 }
 
 void mirrors_state_topic(const MrResource *topic, const MrFacts *facts, MrParts *parts) {
-        PART_EACH (part, parts, MR_PART_ENTITY) {
-                const MrEntity entity = part->entity;
-                const MrResource *kafka =
-                        entity.wanted && mr_streq(entity.kind, TOPIC_ENTITY)
-                                ? mr_facts_resource(facts, "Kafka",
-                                                    mr_pairs_get(&topic->labels, CLUSTER_LABEL)
-                                                            ?: "")
-                                : NULL;
-                for (size_t i = 0; kafka && retention_at(i); i++)
-                        state_option(kafka, facts, &entity, retention_at(i), parts);
+        const MrResource *kafka = mr_facts_resource(
+                facts, "Kafka", mr_pairs_get(&topic->labels, CLUSTER_LABEL) ?: "");
+
+        for (size_t at = 0; kafka && at < mr_parts_size(parts); at++) {
+                const MrPart part = *mr_parts_at(parts, at);
+                if (part.kind != MR_PART_ENTITY || !part.entity.wanted ||
+                    !mr_streq(part.entity.kind, TOPIC_ENTITY))
+                        continue;
+                for (size_t i = 0; retention_at(i); i++)
+                        guard_option(kafka, &part.entity,
+                                     &(Write){facts, parts, at, retention_at(i), part.entity.name});
         }
 }

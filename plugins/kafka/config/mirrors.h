@@ -1,7 +1,8 @@
 #pragma once
 
-/* States what a changed retention deletes in the clusters that a mirror copies it to. Both
- * functions read the entities among the parts, so call them last. */
+/* States what a changed retention deletes in the clusters that a mirror copies it to, and lets that
+ * change wait for an approval. Both functions edit the entities among the parts, so call them last.
+ */
 
 #include "plugins/kafka/cluster/cluster.h"
 

@@ -529,6 +529,46 @@ static void random_requests_scaling_and_crashes_end_in_balance(void **state _unu
         }
 }
 
+static int zone_of(const Sim *sim, int64_t id) {
+        _cleanup_free_ char *node = mr_strf("c-kafka-%d", (int) id);
+
+        return (int) (sim_home_of(sim, node)->index % 3);
+}
+
+static void assert_spread_over_zones(const Sim *sim) {
+        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+                unsigned zones = 0;
+                TREE_EACH_IN (id, partition, "on")
+                        zones |= 1U << zone_of(sim, mr_tree_int(id, -1));
+                assert_int_equal(zones, 7);
+        }
+}
+
+/* Each partition begins in all three zones. Level brokers would need two replicas in one zone. */
+static void moves_keep_the_zones_of_hosts_without_a_rack(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        start_hosts(sim, 5, false);
+        apply_spec(sim, &(Spec){ZOOKEEPER, 3, 1});
+        settle(sim);
+        sim_add_topic(sim, (SimTopic){"orders", 10, 3, 100 * MIB});
+        assert_spread_over_zones(sim);
+        scale(sim, 5);
+        settle(sim);
+        put(sim, KIND, "r", "");
+        settle(sim);
+        ask(sim, "approve");
+        settle(sim);
+        assert_state(sim, "Ready");
+        assert_true(count_on(sim, 3, NULL) > 0 && count_on(sim, 4, NULL) > 0);
+        assert_spread_over_zones(sim);
+        sim->discarded = "c-kafka-4";
+        scale(sim, 4);
+        run(sim, 120);
+        assert_int_equal(count_on(sim, 4, NULL), 0);
+        assert_spread_over_zones(sim);
+}
+
 #define UNEVEN(f) cmocka_unit_test_setup_teardown(f, set_up_uneven, tear_down)
 
 int main(void) {
@@ -558,6 +598,7 @@ int main(void) {
                                                 set_up_empty, tear_down),
                 cmocka_unit_test_setup_teardown(a_volume_is_emptied_and_then_gets_its_share_again,
                                                 set_up_empty, tear_down),
+                cmocka_unit_test(moves_keep_the_zones_of_hosts_without_a_rack),
                 cmocka_unit_test(random_requests_scaling_and_crashes_end_in_balance),
         };
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "environment.h"
 #include "plugins/kafka/cluster/volumes.h"
 #include "plugins/kafka/health/faults.h"
 
@@ -117,13 +118,26 @@ bool layout_read(const KafkaCluster *cluster, Layout *ret) {
         return true;
 }
 
-/* Kafka does not list a broker that is down. */
+/* A platform that does not place nodes itself has no machines among its facts. */
+static const char *zone_of(const MrFacts *facts, const MrNodeFact *fact) {
+        const MrTree *machine =
+                fact->host ? mr_tree_get(mr_environment(facts)->machines, fact->host) : NULL;
+        const char *zone =
+                mr_tree_get_string(mr_machine_read(machine).labels ?: fact->learned, MR_ZONE_LABEL);
+
+        return mr_is_empty(zone) ? NULL : zone;
+}
+
+/* Kafka does not list a broker that is down. Zones stand in for racks that the spec lacks. */
 static const char *rack_of(const KafkaCluster *cluster, const KafkaNode *node) {
         SeenBroker seen = MR_GET(cluster->view->brokers, ID_KEY(node->id));
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
-        return seen.key || !fact ? seen.rack
-                                 : mr_tree_get_string(mr_node_told(fact), "broker.rack");
+        if (!fact)
+                return seen.rack;
+        const char *rack =
+                seen.key ? seen.rack : mr_tree_get_string(mr_node_told(fact), "broker.rack");
+        return rack ?: zone_of(cluster->facts, fact);
 }
 
 /* A replica must fit on one volume, and one that the spec has dropped takes none. */

@@ -27,7 +27,7 @@ bool layout_read(const KafkaCluster *cluster, Layout *ret);
 /* NULL: it does not exist. */
 RebalancePartition *layout_find(const Layout *layout, const char *topic, int64_t index);
 const PartitionState *layout_state(const Layout *layout, const RebalancePartition *partition);
-/* The rack and the disks of a broker, for the planner. */
+/* The rack or zone and the disks of a broker, for the planner. */
 RebalanceBroker layout_broker(const KafkaCluster *cluster, const Layout *layout,
                               const KafkaNode *node);
 /* The JBOD volumes of a broker and their replicas. They are read at the first call. */

@@ -43,6 +43,15 @@ static size_t count_up_to(const Packing *packing, Replicas bins, size_t most) {
         return n;
 }
 
+/* A broker whose rack is unknown may be in any of the others. */
+static size_t count_known(const Packing *packing, Replicas bins) {
+        bool has_unknown = false;
+
+        for (size_t i = 0; i < bins.n; i++)
+                has_unknown |= !packing->bins[bins.ids[i]].broker.rack;
+        return count_up_to(packing, bins, 1) - has_unknown;
+}
+
 /* Whether the loss of some number of racks can take more replicas of `a` than of `b`. */
 static bool is_less_even(const Packing *packing, Replicas a, Replicas b) {
         for (size_t most = 1; most < a.n; most++)
@@ -170,7 +179,7 @@ static RebalanceLack replace_replicas(const Packing *packing, RebalancePartition
                 target->n += i == target->n;
         }
         size_t n_racks = count_up_to(packing, *target, 1);
-        return n_racks < target->n && n_racks < count_up_to(packing, before, 1)
+        return n_racks < target->n && n_racks < count_known(packing, before)
                        ? REBALANCE_LACKS_RACKS
                        : REBALANCE_LACKS_NOTHING;
 }

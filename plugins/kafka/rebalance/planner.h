@@ -11,7 +11,7 @@
  * 6. Preferred leaders, which moves no data; see leaders.h.
  *
  * The result does not depend on the order of the input, and a plan of the result is empty. No move
- * leaves a partition in fewer racks, unless it has fewer replicas than that. */
+ * leaves a partition in fewer known racks, unless it has fewer replicas than that. */
 
 #include <stdbool.h>
 

@@ -203,9 +203,20 @@ static void brute_force_finds_no_better_preferred_leaders(void **state _unused_)
         }
 }
 
+static void a_broker_whose_zone_is_unknown_may_leave(void **state _unused_) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const RebalanceBroker brokers[] = {{0, "a"}, {1, "a"}, {2, "a"}, {3, .leaves = true}};
+        RebalancePartition partition = {"t", .replicas = {(int32_t[]){0, 1, 3}, 3}};
+
+        rebalance_plan(&(Rebalance){brokers, MR_ELEMENTS(brokers), &partition, 1}, arena);
+        assert_int_equal(partition.lack, REBALANCE_LACKS_NOTHING);
+        assert_true(replicas_have(partition.target, 2));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(every_move_is_legal_and_has_a_reason),
+                cmocka_unit_test(a_broker_whose_zone_is_unknown_may_leave),
                 cmocka_unit_test(brute_force_finds_no_place_where_brokers_or_racks_are_lacking),
                 cmocka_unit_test(no_broker_is_filled_beyond_its_limit),
                 cmocka_unit_test(a_second_plan_is_empty),

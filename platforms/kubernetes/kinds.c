@@ -55,6 +55,11 @@ const ApiKind api_kinds[] = {
          true},
         {"TLSRoute", "TLSRoute", GATEWAY "v1", "tlsroutes", RANK_SERVICE, true, false, true, NULL,
          former_gateways},
+        /* Kubernetes' own slices of our headless Services; see observe/zones.c. */
+        {"EndpointSlice", "ZoneSlice", "/apis/discovery.k8s.io/v1", "endpointslices", RANK_SERVICE,
+         true, false, false,
+         "labelSelector=service.kubernetes.io%2Fheadless%2Capp.kubernetes.io%2Fmanaged-by%"
+         "3D" MANAGER},
 };
 
 size_t api_kinds_size(void) {

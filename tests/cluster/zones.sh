@@ -72,6 +72,14 @@ must "the other zones get room" kubectl uncordon b1 c1
 check "the warning stays while a zone has the majority" eval 'restarts 3 && soon says "zone a has 2 of 3 voters; make room for c-voters-4" warnings'
 check "the advised restart ends the warning" eval 'restarts 4 && soon lacks Shared -- warnings && prints abc zones_of default $controllers'
 
+# Before 1.35, only these slices tell the daemon the zones for its moves. The selector is that of kinds.c.
+slice_zone() { # POD
+        kubectl get endpointslices -l service.kubernetes.io/headless,app.kubernetes.io/managed-by=millrace -o json |
+                jq -r --arg pod "$1" '[.items[].endpoints[]? | select(.targetRef.name == $pod).zone] | unique[]'
+}
+must "a pod gets an address" merge pod/c-voters-5-0 '{"status": {"podIP": "10.1.0.5", "podIPs": [{"ip": "10.1.0.5"}]}}' --subresource=status
+check "the slice of the headless Service has its zone" soon prints a slice_zone c-voters-5-0
+
 # --- sets from before the spread of roles
 
 as_before() { # ID

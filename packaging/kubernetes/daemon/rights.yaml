@@ -20,7 +20,7 @@ rules:
 - apiGroups: [gateway.networking.k8s.io]
   resources: [tlsroutes]
   verbs: [get, list, watch, create, patch, delete]
-# Optional. Aliases give nodes the DNS names that they have with Strimzi.
+# Optional. Aliases give nodes the DNS names that they have with Strimzi. The slices also tell the zones of pods.
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [get, list, watch, create, patch, delete]

@@ -9,6 +9,7 @@
 #include "observe.h"
 #include "reader.h"
 #include "retained.h"
+#include "zones.h"
 
 #define CHANGES_PER_OBJECT 4
 
@@ -73,6 +74,7 @@ static void convert_changes(Seen *seen, MrTree *changes) {
         _cleanup_(mr_tree_freep) MrTree *nodes = mr_tree_new_map();
 
         add_resized(seen, changes);
+        zones_add_pods(seen, changes);
         for (size_t i = 0; i < mr_tree_size(changes); i++) {
                 Change change = change_at(seen, changes, i);
                 const char *node =

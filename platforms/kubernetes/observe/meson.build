@@ -20,4 +20,5 @@ kubernetes_sources += files(
   'unseen.c',
   'watch.c',
   'watches.c',
+  'zones.c',
 )

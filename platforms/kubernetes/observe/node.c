@@ -12,6 +12,7 @@
 #include "room.h"
 #include "state.h"
 #include "unready.h"
+#include "zones.h"
 
 static MrNodeState node_state(const Object *set, const Object *pod) {
         if (!pod)
@@ -219,6 +220,8 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
         state_copy_start(node, pod ? pod->state : NULL, fact.state);
         add_limits(set, pod, node);
+        if (pod)
+                zones_tell(seen, pod, node);
         if (set && set->killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, set->killed);
         if (fact.state == MR_NODE_RUNNING)

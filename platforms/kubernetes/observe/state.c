@@ -9,6 +9,7 @@
 #include "owned.h"
 #include "spelling.h"
 #include "unready.h"
+#include "zones.h"
 
 #define KILLED_EXIT 137
 #define CLOCK_SKEW_SEC 5
@@ -288,6 +289,8 @@ static bool read_loading(const MrTree *event, int64_t *ret_loaded, int64_t *ret_
 bool state_is_irrelevant(const ApiKind *kind, const MrTree *object) {
         int64_t loaded, logs;
 
+        if (mr_streq(kind->manifest, ZONE_SLICE))
+                return !zones_are_in(object);
         return mr_streq(kind->manifest, "ProbeEvent") && !read_loading(object, &loaded, &logs);
 }
 
@@ -357,6 +360,7 @@ MrTree *state_of(const ApiKind *kind, const MrTree *object) {
                 {"Route", state_of_route},
                 {"TLSRoute", state_of_tls_route},
                 {"PersistentVolumeClaim", state_of_claim},
+                {ZONE_SLICE, zones_read},
         };
         MrTree *state = mr_tree_new_map();
 

@@ -295,6 +295,29 @@ static void the_newest_event_of_a_claim_quotes_its_provider(void **state _unused
         assert_string_equal(provider_words(&cache, &seen), "too large");
 }
 
+static const char *zone_of_node(Cache *cache, MrObservation *seen) {
+        observation_update(cache, NULL, seen);
+        return mr_tree_get_string(mr_tree_get(mr_tree_get(seen->nodes, "d/n"), "learned"),
+                                  "topology.kubernetes.io/zone");
+}
+
+static void a_node_has_the_zone_of_its_endpoint_or_its_pod(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", "", "");
+        assert_false(put(&cache, "ZoneSlice", "1", "\"name\": \"c-brokers-x\"",
+                         "\"endpoints\": [{\"targetRef\": {\"name\": \"n-0\"}}]"));
+        assert_null(zone_of_node(&cache, &seen));
+        assert_true(put(&cache, "ZoneSlice", "2", "\"name\": \"c-brokers-x\"",
+                        "\"endpoints\": [{\"zone\": \"a\", \"targetRef\": {\"name\": \"m-0\"}}, "
+                        "{\"zone\": \"b\", \"targetRef\": {\"name\": \"n-0\"}}]"));
+        assert_string_equal(zone_of_node(&cache, &seen), "b");
+        put_pod(&cache, "2", ", \"labels\": {\"topology.kubernetes.io/zone\": \"c\"}", "");
+        assert_string_equal(zone_of_node(&cache, &seen), "c");
+}
+
 static void a_claim_that_may_not_grow_says_so(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         _cleanup_(mr_observation_done) MrObservation seen = {};
@@ -352,6 +375,7 @@ int main(void) {
                 cmocka_unit_test(an_answer_about_an_earlier_host_does_not_count),
                 cmocka_unit_test(a_file_system_that_failed_to_grow_asks_for_no_restart),
                 cmocka_unit_test(the_newest_event_of_a_claim_quotes_its_provider),
+                cmocka_unit_test(a_node_has_the_zone_of_its_endpoint_or_its_pod),
                 cmocka_unit_test(a_claim_that_may_not_grow_says_so),
                 cmocka_unit_test(a_claim_whose_file_system_waits_for_a_start_says_so),
                 cmocka_unit_test(paths_of_the_api),

@@ -90,6 +90,16 @@ review "a mirror that begins to copy the source's defaults is a loss" : "options
 review "with an unknown backup that is a warning" "$off to=elsewhere.example" "unset sync" 0 '^warning .*begins to copy'
 review "the end of that copying is harmless" : "$off" 0 '^update' '^warning'
 
+# --- the first MirrorMaker
+
+isolation_of() { # CONSUMER-OPTIONS
+        resource KafkaMirrorMaker old none "replicas: 1, include: t, producer: {bootstrapServers: 'a:1'},
+                consumer: {bootstrapServers: 'b:1', groupId: g, config: {$1}}" | sed 's|io/v1,|io/v1beta2,|' |
+                "$build/millctl" plan --platform kubernetes -f - -o manifests 2>/dev/null | sed -n 's/^ *isolation.level=//p'
+}
+verdict "a new KafkaMirrorMaker reads only committed messages" "$(diff <(echo read_committed) <(isolation_of ''))"
+verdict "its own isolation.level wins" "$(diff <(echo read_uncommitted) <(isolation_of 'isolation.level: read_uncommitted'))"
+
 # --- filters
 
 waits() { # NAME ASSIGNMENTS OLD-NAME NEW-NAME

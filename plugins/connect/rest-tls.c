@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "internal/authorities.h"
 #include "internal/effects.h"
 #include "internal/peers.h"
 #include "sdk/environment.h"
@@ -142,6 +143,7 @@ static void add_authority(const Workers *workers) {
 
         authority.authority = NULL;
         authority.key_prefix = "ca";
+        authority.validity_days = MR_AUTHORITY_DAYS;
         authority.with_pkcs12 = true;
         add_certificate(workers, authority);
         mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_TRUST, .trust = trust});

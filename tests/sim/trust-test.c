@@ -350,6 +350,58 @@ static void a_former_ca_names_its_users_and_is_dropped_without_a_restart(void **
         sim_check_settled(c->sim);
 }
 
+static void pass_days(Company *c, uint64_t days) {
+        for (; days > 0; days -= 10) {
+                c->sim->now += 10 * 86400 * SIM_SEC;
+                sim_run(c->sim, 60 * SIM_SEC);
+                settle(c->sim);
+        }
+}
+
+static void a_former_ca_ends_with_the_certificates_that_it_signed(void **state) {
+        Company *c = *state;
+
+        replace_generated_ca(c, "{}");
+        _cleanup_free_ char *first = value_of(c->sim, "c-cluster-ca-cert", "ca.crt"),
+                            *node = value_of(c->sim, "c-p-0", "c-p-0.crt");
+        pass_days(c, 360);
+        sim_crash(c->sim);
+        assert_trust(c, "cluster-ca v0", "clients-ca v1 clients-ca v0");
+        pass_days(c, 20);
+        assert_trust(c, "cluster-ca v0", "clients-ca v1");
+        _cleanup_free_ char *present = value_of(c->sim, "c-cluster-ca-cert", "ca.crt"),
+                            *renewed = value_of(c->sim, "c-p-0", "c-p-0.crt");
+        assert_string_equal(present, first);
+        assert_string_not_equal(renewed, node);
+}
+
+static int64_t days_left(Company *c, const char *secret) {
+        _cleanup_free_ char *pem = value_of(c->sim, secret, "ca.crt");
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+
+        assert_int_equal(certificate_facts_read(pem, &facts, NULL), 0);
+        return (facts.not_after - now_realtime_sec()) / 86400;
+}
+
+/* An earlier release made its CAs as if the spec had said 365 days. */
+static void a_short_ca_gets_ten_years_at_its_renewal(void **state) {
+        Company *c = *state;
+
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER("  clusterCa: {validityDays: 365}\n"));
+        assert_true(sim_settle(c->sim, 900));
+        c->sim->checks_trust = true;
+        sim_tls_check(c->sim);
+        const char *before = running(c);
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
+        settle(c->sim);
+        assert_int_equal(days_left(c, "c-cluster-ca-cert"), 364);
+        assert_int_equal(days_left(c, "c-clients-ca-cert"), 3649);
+        assert_string_equal(running(c), before);
+        pass_days(c, 340);
+        assert_in_range(days_left(c, "c-cluster-ca-cert"), 3639, 3649);
+        assert_authority(c->sim, "c-cluster-ca-cert", "cluster-ca v0");
+}
+
 static void a_former_ca_with_the_same_name_names_its_users(void **state) {
         Company *c = *state;
         Pem next = pki_ca(&c->pki, "partner", NULL);
@@ -590,6 +642,8 @@ int main(void) {
                 TEST(a_request_on_the_wrong_secret_of_a_ca_only_warns),
                 TEST(a_former_ca_is_named_and_holds_nothing_up),
                 TEST(a_former_ca_names_its_users_and_is_dropped_without_a_restart),
+                TEST(a_former_ca_ends_with_the_certificates_that_it_signed),
+                TEST(a_short_ca_gets_ten_years_at_its_renewal),
                 TEST(a_former_ca_with_the_same_name_names_its_users),
                 TEST(a_ca_that_still_signs_cannot_be_dropped),
                 TEST(a_dropped_ca_returns_only_if_it_is_declared_again),

@@ -148,8 +148,7 @@ static const char *bundle_reason(const Bundle *bundle) {
         if (stored->n == 0)
                 return "it does not exist yet";
         if (dropped && former_is_dropped(bundle->loading, bundle->authority, dropped->brief))
-                return mr_arena_strf(arena, "a user has dropped the former CA %s",
-                                     common_name(dropped));
+                return mr_arena_strf(arena, "the former CA %s is dropped", common_name(dropped));
         if (dropped && (!added || result->n < stored->n))
                 return mr_arena_strf(arena, "nothing needs to trust %s any more",
                                      common_name(dropped));

@@ -57,7 +57,7 @@ const ListedCertificate *certificate_list_next_lacking(const CertificateList *li
 bool former_is_dropped(const Loading *loading, const Authority *authority,
                        const CertificateBrief *brief);
 /* Offers to drop each former CA of clients, and updates `dropped` of the authority. Returns whether
- * the user has approved any; the bundle must then be built again. */
+ * any is dropped now; the bundle must then be built again. */
 bool former_offer_all(const Loading *loading, const BundleText *bundle, Authority *authority);
 
 /* trust-change.c */

@@ -1,14 +1,21 @@
 /* Clients may hold certificates of a former CA, so it stays trusted until it expires or the user
  * drops it. The status offers that as an approval for which nothing waits.
  *
- * The bundle notes each dropped CA, because a user's Secret may still have it under a dated key. */
+ * Our own CA may last much longer than what it signs. It is dropped when all of that has expired.
+ *
+ * The bundle notes each dropped CA, because a user's Secret may still have it under a dated key. It
+ * also notes when ours will be dropped. */
 
 #include "authority-private.h"
 
 #include <string.h>
 
+#include "crypto/certificate.h"
+#include "internal/authorities.h"
+#include "internal/clocks.h"
 #include "model/approvals.h"
 #include "model/facts.h"
+#include "reconcile/renewal.h"
 #include "secrets.h"
 #include "stored.h"
 #include "str.h"
@@ -43,10 +50,56 @@ bool former_is_dropped(const Loading *loading, const Authority *authority,
 }
 
 static const char *without(MrArena *arena, const char *note, const char *entry) {
-        const char *at = note ? strstr(note, entry) : NULL;
+        const char *at = note && entry ? strstr(note, entry) : NULL;
 
         return at ? mr_arena_strf(arena, "%.*s%s", (int) (at - note), note, at + strlen(entry))
                   : note;
+}
+
+static const char *with(MrArena *arena, const char *note, const char *entry) {
+        return !entry || strstr(note ?: "", entry)
+                       ? note
+                       : mr_arena_strf(arena, "%s%s", note ?: "", entry);
+}
+
+/* --- the end of our own */
+
+/* 0: until it expires. A CA of a user or an issuer has another name than the ones made here. */
+static int64_t days_trusted(const Loading *loading, const Authority *authority,
+                            const CertificateBrief *brief) {
+        PART_EACH (part, loading->parts, MR_PART_CERTIFICATE) {
+                const MrCertificate *own = &part->certificate;
+                const char *text = mr_pairs_get(&own->tags.annotations, MR_FORMER_DAYS);
+                int64_t days;
+                if (text && mr_streq(own->name, authority->name) &&
+                    mr_matches(brief->common_name,
+                               mr_arena_strf(loading->arena, "%s v[0-9]+", own->common_name)) &&
+                    mr_parse_int(text, &days) == 0)
+                        return days;
+        }
+        return 0;
+}
+
+/* The entry "KEY=DIGESTS@END;" of the note, and its time. */
+typedef struct End {
+        const char *entry; /* NULL: the CA is trusted until it expires */
+        int64_t sec;
+} End;
+
+/* The days count from the first pass in which the CA no longer signs. */
+static End end_of(const Loading *loading, const Authority *authority,
+                  const CertificateBrief *brief) {
+        const char *entry = entry_of(loading, authority, brief),
+                   *start = mr_arena_strf(loading->arena, "%.*s@", (int) strlen(entry) - 1, entry),
+                   *noted = strstr(authority->dropped ?: "", start);
+        int64_t days = days_trusted(loading, authority, brief),
+                sec = noted ? strtoll(noted + strlen(start), NULL, 10)
+                            : mr_facts_latest(loading->facts) +
+                                      certificate_days_sec(days, facts_day(loading->facts));
+
+        if (days == 0 || sec >= brief->not_after)
+                return (End){.sec = brief->not_after};
+        return (End){mr_arena_strf(loading->arena, "%s%lld;", start, (long long) sec), sec};
 }
 
 /* --- the offer */
@@ -101,7 +154,7 @@ static const char *issuer_text(const Loading *loading, const BundleText *bundle,
 
 /* More users can come to depend on it when the present CA changes, so that changes the token. */
 static bool is_approved(const Loading *loading, const Authority *authority,
-                        const BundleText *bundle, const ListedCertificate *former) {
+                        const BundleText *bundle, const ListedCertificate *former, End end) {
         MrArena *arena = loading->arena;
         const char *identity = mr_arena_strf(
                 arena, "%s%s", entry_of(loading, authority, former->brief), authority->key);
@@ -110,8 +163,7 @@ static bool is_approved(const Loading *loading, const Authority *authority,
                 "the former CA %s is trusted until %s; %s; dropping it is optional, and refuses "
                 "all its certificates, also older copies and those of tls-external users, which "
                 "millrace cannot see%s",
-                mr_chain_read(arena, former->text).items[0].label,
-                grace_time(arena, former->brief->not_after),
+                mr_chain_read(arena, former->text).items[0].label, grace_time(arena, end.sec),
                 dependents_text(loading, bundle, former), issuer_text(loading, bundle, former));
 
         return !mr_approval_wait(loading->parts, loading->facts,
@@ -140,12 +192,17 @@ bool former_offer_all(const Loading *loading, const BundleText *bundle, Authorit
                 const char *entry = entry_of(loading, authority, one->brief);
                 /* The user may declare a dropped CA again. */
                 authority->dropped = without(loading->arena, authority->dropped, entry);
-                if (!is_former(authority, bundle, one->brief) ||
-                    !is_approved(loading, authority, bundle, one))
+                if (!is_former(authority, bundle, one->brief))
                         continue;
-                authority->dropped =
-                        mr_arena_strf(loading->arena, "%s%s", authority->dropped ?: "", entry);
-                is_any = true;
+                End end = end_of(loading, authority, one->brief);
+                if ((end.entry && renewal_has_passed(loading->facts, end.sec)) ||
+                    is_approved(loading, authority, bundle, one, end)) {
+                        authority->dropped =
+                                with(loading->arena,
+                                     without(loading->arena, authority->dropped, end.entry), entry);
+                        is_any = true;
+                } else
+                        authority->dropped = with(loading->arena, authority->dropped, end.entry);
         }
         return is_any;
 }

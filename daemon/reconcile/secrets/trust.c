@@ -125,8 +125,10 @@ static BundleText choose_bundle(const Loading *loading, const TrustKey *key, Bun
                                                         ?: authority.dropped);
         if (former_offer_all(loading, &bundle, &authority))
                 bundle = authority_bundle(loading, &authority, &key->terms);
-        if (!mr_streq(authority.dropped, key->authority.dropped))
+        if (!mr_streq(authority.dropped, key->authority.dropped)) {
                 mr_tree_set_string(bundles->wanted, DROPPED_NOTE, authority.dropped);
+                bundles->reason = bundles->reason ?: "it records how long former CAs are trusted";
+        }
         return bundle;
 }
 

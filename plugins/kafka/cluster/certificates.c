@@ -2,6 +2,7 @@
 
 #include "certificates.h"
 #include "chain.h"
+#include "internal/authorities.h"
 #include "internal/certificates.h"
 #include "internal/clocks.h"
 #include "issuers.h"
@@ -60,6 +61,12 @@ static const char *secret(const KafkaCluster *cluster, const char *suffix) {
 
 /* --- shared by the cluster */
 
+static int64_t authority_days(const KafkaCluster *cluster, const char *field) {
+        const MrTree *written = mr_tree_get(mr_tree_get(cluster->resource->tree, "spec"), field);
+
+        return mr_tree_get_int(written, "validityDays", MR_AUTHORITY_DAYS);
+}
+
 static void add_authority(const KafkaCluster *cluster, const char *field, const char *name,
                           const char *type, MrParts *parts) {
         bool is_cluster = mr_streq(field, "clusterCa");
@@ -78,8 +85,7 @@ static void add_authority(const KafkaCluster *cluster, const char *field, const 
                                              .key_prefix = "ca",
                                              .common_name = name,
                                              .organization = CLUSTER_ORGANIZATION,
-                                             .validity_days = cluster_ca_days(
-                                                     cluster->resource, field, "validityDays"),
+                                             .validity_days = authority_days(cluster, field),
                                              .renewal_days = cluster_ca_days(cluster->resource,
                                                                              field, "renewalDays"),
                                              .with_pkcs12 = true,
@@ -93,6 +99,22 @@ static void add_authority(const KafkaCluster *cluster, const char *field, const 
                                                                       cluster->resource, "kafka"),
                                      },
                      });
+}
+
+void certificates_annotate_authority(const KafkaCluster *cluster, MrCertificate *authority) {
+        bool is_cluster = mr_ends_with(authority->name, "-cluster-ca");
+        const char *field = is_cluster ? "clusterCa" : "clientsCa";
+        const CertificateAuthority *spec =
+                is_cluster ? cluster->spec->cluster_ca : cluster->spec->clients_ca;
+        int64_t signed_days = cluster_ca_days(cluster->resource, field, "validityDays");
+        MrPairs *annotations = &authority->tags.annotations;
+
+        if (spec && spec->goes_with_cluster == 1)
+                mr_pairs_set(cluster->arena, annotations, MR_KEPT_WITH_CLAIMS, "false");
+        /* A former cluster CA ends sooner, when no node uses it. */
+        if (!is_cluster && signed_days < authority->validity_days)
+                mr_pairs_set(cluster->arena, annotations, MR_FORMER_DAYS,
+                             mr_arena_strf(cluster->arena, "%" PRId64, signed_days));
 }
 
 /* The client certificate with which millrace connects to the cluster. */

@@ -7,6 +7,8 @@
 
 /* Adds the parts that all nodes share. */
 void certificates_add(const KafkaCluster *cluster, MrParts *parts);
+/* Adds to the tags of one of the two CAs how long it is kept and trusted. */
+void certificates_annotate_authority(const KafkaCluster *cluster, MrCertificate *authority);
 /* Certificate and files of one node, and the settings that make it read them again. */
 void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);
 /* Keeps unusable key pairs and the issuers of trusted certificates out of the files. Call it after

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "certificates.h"
 #include "internal/closed.h"
 #include "internal/effects.h"
 #include "plugins/common/in-force.h"
@@ -139,6 +140,7 @@ static void tag_certificate(const KafkaCluster *cluster, MrCertificate *certific
                         certificate->tags.template = kafka_template(cluster, NULL, "clusterCaCert");
                 if (certificate->outlives)
                         certificate->tags.stays = true;
+                certificates_annotate_authority(cluster, certificate);
         }
 }
 

@@ -133,16 +133,17 @@ static const MrField authority_fields[] = {
                        "before the cluster, unless an issuer signs."),
         MR_INT("validityDays", CertificateAuthority, validity_days, .min = 1, .max = 36500,
                .fallback = "365", .unit = "days",
-               .doc = "How long certificates of this CA are valid."),
+               .doc = "How long the certificates that this CA signs are valid. If you set it, the "
+                      "CA "
+                      "itself lasts as long, and otherwise ten years."),
         MR_INT("renewalDays", CertificateAuthority, renewal_days, .min = 1, .max = 36500,
                .unit = "days",
                .doc = "How long before they expire certificates are renewed. The default is 30 "
                       "days, or half of validityDays if that is less."),
         MR_BOOL("generateSecretOwnerReference", CertificateAuthority, goes_with_cluster,
-                .fallback = "true",
-                .doc = "Whether the CA's Secrets are deleted with the cluster. With false the next "
-                       "cluster of its name reuses the CA. On hosts the CA also stays while the "
-                       "cluster has storage."),
+                .doc = "Whether the CA's Secrets are deleted with the cluster. By default they "
+                       "stay as long as its claims, and on hosts also with true. With false they "
+                       "stay after that, and the next cluster of its name reuses the CA."),
         MR_ENUM("certificateExpirationPolicy", CertificateAuthority, expiration_policy,
                 expiration_policies, .fallback = "renew-certificate",
                 .doc = "Whether renewal keeps the CA's key or creates a new one."),

@@ -98,7 +98,6 @@ with_logging() {
                 kubectl -n millrace create configmap words --from-literal=levels=rootLogger.level=INFO && kubectl apply -f "$scratch/spec.yaml"
 }
 check "the same cluster is applied with kubectl, with external logging" with_logging
-check "the cluster is annotated to allow new CAs for its kept data" kubectl -n millrace annotate kafka my-cluster millrace.io/new-secrets=true
 check "the cluster applied with kubectl becomes ready" wait_for 150 "the cluster" is_settled
 version=$(last_version)
 wanted=$(fingerprint)

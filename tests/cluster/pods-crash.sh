@@ -63,7 +63,10 @@ dying() { # WHAT HOW TIMES CMD...: all of it comes about meanwhile
 
 made() { spec_use "$specs/kraft-combined.yaml" && settled 600 && are_ready 3; }
 gone() { kubectl delete -f "$spec" --wait=false && wait_for 180 "the end" is_nothing; }
-is_nothing() { prints_nothing kubectl get sts,pods,svc,cm,secret,pdb,networkpolicy,sa -l app.kubernetes.io/managed-by=millrace -o name; }
+is_nothing() { # but the claims and their CAs
+        prints "$(printf 'secret/my-cluster-%s\n' {clients,cluster}-ca{,-cert})" \
+                kubectl get sts,pods,svc,cm,secret,pdb,networkpolicy,sa -l app.kubernetes.io/managed-by=millrace -o name
+}
 asked_to_leave() { jq -r 'select(.objectRef.resource == "pods" and .responseStatus.code < 300 and (.objectRef.subresource == "eviction" or
         (.verb == "delete" and .userAgent != null and (.userAgent | startswith("millrace"))))) | .objectRef.name' "$directory/audit.log" | wc -l; }
 rolled_once() { # NUMBER

@@ -215,7 +215,7 @@ check "the new Kafka keeps the key of the orphaned cluster CA" same "$before" "$
 # --- it goes
 
 check "the Kafka and its pool are deleted while the daemon runs" kubectl delete --wait=false -f "$example"
-check "only the PVC and one Secret remain of a deleted cluster" wait_for 60 "the objects" eval 'same "0 1 0 0 1 0 0 0" "$(counts)"'
+check "only the PVC, the CAs and a user's Secret remain of a deleted cluster" wait_for 60 "the objects" eval 'same "0 1 0 0 5 0 0 0" "$(counts)"'
 check "the daemon drops a deleted Kafka from its store" wait_for 10 "the store" is_not_stored kafka my-cluster
 check "no finalizer holds a deleted Kafka" eval 'is_absent kubectl get kafka my-cluster'
 kubectl delete kafkauser ann --wait=false >/dev/null
@@ -232,12 +232,12 @@ check "a recreated Kafka's status has the current generation" wait_for 20 "the s
 
 check "the daemon stops cleanly before the cluster is deleted" daemon_down
 check "the cluster is deleted while the daemon is down" kubectl delete -f "$example"
-check "the garbage collector removes all but the PVC while the daemon is down" wait_for 60 "the objects" eval 'same "0 1 0 0 0 0 0 0" "$(counts)"'
+check "the garbage collector removes all but the PVC and the CAs while the daemon is down" wait_for 60 "the objects" eval 'same "0 1 0 0 4 0 0 0" "$(counts)"'
 forget_steps
 check "the daemon starts and logs that the deleted cluster is taken down" eval 'daemon_up && wait_for 10 "the log" is_logged "is taken down"'
 check "the daemon drops a Kafka that was deleted while it was down" wait_for 10 "the store" is_not_stored kafka my-cluster
 sleep 2
-check "the daemon recreates no object of a Kafka that was deleted while it was down" eval 'same "0 1 0 0 0 0 0 0" "$(counts)"'
+check "the daemon recreates no object of a Kafka that was deleted while it was down" eval 'same "0 1 0 0 4 0 0 0" "$(counts)"'
 check "the PVC that a deleted cluster left can be deleted" kubectl delete pvc "data-0-$set_of" --wait=false
 
 sed 's/deleteClaim: false/deleteClaim: true/' "$example" >"$scratch/deletes.yaml"

@@ -42,8 +42,8 @@ have_no_owners() { k get secret ann bob -o json | jq -e '[.items[].metadata.owne
 is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
         remove_users --all && k delete secret ann bob --ignore-not-found && k delete -f "$example" &&
-                soon eval 'prints_nothing k get secrets,sts -o name' &&
-                soon is_absent millctl get kafka my-cluster -n "$ns"
+                soon is_absent millctl get kafka my-cluster -n "$ns" && k delete secret my-cluster-{cluster,clients}-ca{,-cert} &&
+                soon eval 'prints_nothing k get secrets,sts -o name'
 }
 bind_claim() {
         kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},

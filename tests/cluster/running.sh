@@ -221,14 +221,14 @@ check "no token is logged" lacks -qF "$(cat "$scratch/token")" -- cat "$scratch/
 # --- it goes
 
 id=$(field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" | jq -r .cluster_id)
-only_claims() { same "0 1 0 0 0 0 0 0" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"; }
+authority=$(field secret/my-cluster-cluster-ca "{.data.ca\.key}")
+only_claims() { same "0 1 0 0 4 0 0 0" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"; }
 check "the cluster's spec file is removed" rm "$scratch/resources.d/kraft-single-node.yaml"
-check "removing the spec file deletes all objects but the claim" wait_for 20 "the objects" only_claims
+check "removing the spec file deletes all objects but the claim and the CAs" wait_for 20 "the objects" only_claims
 check "removing the spec file deletes the Kafka resource" wait_for 10 "the resources" eval '[ "$(millctl get kafka -o json | jq ".items | length")" = 0 ]'
 cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resources.d/"
-check "a cluster with kept data and deleted CAs asks for new-secrets=true" wait_for 20 "the log" is_logged "millrace.io/new-secrets=true"
-sed -i '/^  annotations:/a\    millrace.io/new-secrets: "true"' "$scratch/resources.d/kraft-single-node.yaml"
-check "the cluster gets its pod again with new-secrets=true" wait_for 20 "the pod" kubectl get pod "$set_of-0"
+check "the cluster gets its pod again" wait_for 20 "the pod" kubectl get pod "$set_of-0"
+check "the recreated cluster has its former CA" same "$authority" "$(field secret/my-cluster-cluster-ca "{.data.ca\.key}")"
 check "the recreated cluster has its former cluster id" eval 'kubectl get cm "$set_of" -o json | contains "$id"'
 
 # --- a node that goes with its data, and comes back

@@ -16,7 +16,7 @@ ci=(
 
 release=(
         ci sim/longest sanitized/sim hosts/production-size
-        cluster/{restore,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches,stored-version}
+        cluster/{restore,kept-cas,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches,stored-version}
         # Losses of data, of a node and of the control host
         journeys/{losing-a-disk,own-topics,every-verb,storage-slips,needed-nodes,tiers-on-a-host} hosts/{slips-long,files,crash,standby,old-backup,replaced-host}
         # Offsets, transactions, share groups and tiered segments; addresses in ACLs, and mirrors that loop

@@ -56,8 +56,8 @@ check "the status names the webhook" says dead.example.com messages
 check "the budget keeps a pod under the dead webhook" wait_for 30 "the budget" is_kept my-cluster-dual-0-0
 check "drains go on without the webhook" eval 'kubectl delete validatingwebhookconfiguration dead && drainable True'
 
-must "the Kafka is deleted with its CA" eval 'kubectl delete kafka my-cluster && kubectl delete secret my-cluster-cluster-ca --ignore-not-found &&
-        wait_for 120 "the end of the pods" prints_nothing processes'
+must "the Kafka is deleted with its CA" eval 'kubectl delete kafka my-cluster && wait_for 120 "the end of the pods" prints_nothing processes &&
+        kubectl delete secret my-cluster-cluster-ca'
 must "the Kafka is created again under a new daemon" eval 'kill_daemon && apply requesting 256Mi'
 check "the recreated cluster is Offline" verdict_becomes "Offline"
 check "the metric of the critical alert is set" eval 'metrics | grep "^millrace_verdict{.*verdict=\"Offline\".* 1$"'

@@ -37,7 +37,8 @@ with_kraft() { # POOL
         one_node c "$1" "controller, broker" "$kept" &&
                 kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: c}, spec: {kafka: {$listeners}}}"
 }
-delete_kraft() { kubectl delete kafka/c "kafkanodepool/$1" && soon are sts c "" && soon are pod c "" && soon are secret c ""; } # POOL
+cas="c-clients-ca c-clients-ca-cert c-cluster-ca c-cluster-ca-cert"
+delete_kraft() { kubectl delete kafka/c "kafkanodepool/$1" && soon are sts c "" && soon are pod c "" && soon are secret c "$cas"; } # POOL
 
 must "six persistent volumes exist" disks
 
@@ -71,10 +72,9 @@ check "a KRaft cluster gets its claim" eval 'with_kraft a && soon are_bound c 1 
 claim=$(uid_of pvc/data-c-a-0)
 check "the cluster is deleted, and applied under another pool name" eval 'delete_kraft a && with_kraft b'
 check "the status names the claim of the former pool" soon cluster_says c "data-c-a-0; apply each pool as it was, such as a "
-check "no node, claim or CA is made under the other pool name" eval 'are sts c "" && are pvc c data-c-a-0 && are secret c ""'
+check "no node, claim or certificate is made under the other pool name" eval 'are sts c "" && are pvc c data-c-a-0 && are secret c "$cas"'
 check "the former pool is applied again" eval 'kubectl delete kafkanodepool b && with_kraft a'
-check "the cluster asks for its lost CA" soon cluster_says c "millrace.io/new-secrets=true"
-check "the node returns when new secrets are allowed" eval 'kubectl annotate kafka c millrace.io/new-secrets=true && soon are sts c c-a-0'
+check "the node returns" soon are sts c c-a-0
 check "the node has its former claim" same "$claim" "$(uid_of pvc/data-c-a-0)"
 check "the cluster waits again under another pool name" eval 'delete_kraft a && with_kraft b && soon cluster_says c "or delete those claims"'
 check "the claim of the former pool is deleted" kubectl delete pvc data-c-a-0

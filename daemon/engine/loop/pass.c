@@ -17,6 +17,7 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
+#include "reconcile/secrets/left.h"
 #include "store/disk.h"
 
 /* How long the documents of one `kubectl apply` or `kubectl delete` may take to arrive. */
@@ -389,6 +390,8 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
                 workqueue_set_priority(tracked, PRIORITY_NORMAL);
         if (tracked->tenant)
                 tenant_keep_secrets(tracked->tenant, pass.desire, pass.facts, pass.plan);
+        else if (workqueue_failures(tracked) < LEFT_FAILURES_MAX)
+                left_add_steps(&tracked->document->resource, pass.desire, pass.plan);
         if (tracked->document->resource.is_deleted && plan_size(pass.plan) == 0 &&
             !desire_defers_deletion(pass.desire))
                 return hooks->finalize(engine, &pass, err);

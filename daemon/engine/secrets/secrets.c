@@ -3,6 +3,7 @@
 
 #include "aside.h"
 #include "base/clock.h"
+#include "internal/authorities.h"
 #include "model/annotations.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/request.h"
@@ -78,7 +79,23 @@ int secret_sync_store(SecretSync *secrets, const char *ns, const char *name, con
                                 mr_tree_get_string(kept, "signs"), err);
 }
 
-/* Finds the Secrets of users that were deleted while the daemon was down. */
+/* No node uses such a secret, so it does not come back when its copy is deleted. */
+static bool goes_with_copy(const SecretSync *secrets, const char *ns, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *notes = NULL;
+
+        (void) store_secret_annotations(secrets->args->store, ns, name, &notes, NULL);
+        return mr_tree_get(mr_tree_get(notes, name), MR_LEFT_NOTE) ||
+               store_secret_is_of_user(secrets->args->store, ns, name);
+}
+
+static int remove_secret(SecretSync *secrets, const char *ns, const char *name, MrError *err) {
+        int r = store_secret_remove(secrets->args->store, ns, name, err);
+
+        return r < 0 ? r
+                     : store_record_set(secrets->args->store, MR_RECORD_SIGNS, ns, name, NULL, err);
+}
+
+/* Finds the Secrets that were deleted while the daemon was down. */
 static void drop_deleted(SecretSync *secrets) {
         _cleanup_(mr_tree_freep) MrTree *all = NULL;
 
@@ -89,8 +106,8 @@ static void drop_deleted(SecretSync *secrets) {
                 if (!mr_tree_get(observer_last(secrets->observer)->unseen, ns) &&
                     !mr_manifests_find(observer_last(secrets->observer)->found, MR_SECRET_COPY, ns,
                                        name) &&
-                    store_secret_is_of_user(secrets->args->store, ns, name))
-                        (void) store_secret_remove(secrets->args->store, ns, name, NULL);
+                    goes_with_copy(secrets, ns, name))
+                        (void) remove_secret(secrets, ns, name, NULL);
         }
 }
 
@@ -206,13 +223,6 @@ static Tracked *tenant_of(const SecretSync *secrets, const char *ns, const char 
         return owner && owner->tenant ? owner : NULL;
 }
 
-static int remove_secret(SecretSync *secrets, const char *ns, const char *name, MrError *err) {
-        int r = store_secret_remove(secrets->args->store, ns, name, err);
-
-        return r < 0 ? r
-                     : store_record_set(secrets->args->store, MR_RECORD_SIGNS, ns, name, NULL, err);
-}
-
 int secret_sync_follow_tenant(SecretSync *secrets, Tracked *tracked, MrError *err) {
         const MrResource *resource = &tracked->document->resource;
         bool may_be_declined =
@@ -230,8 +240,7 @@ int secret_sync_follow_tenant(SecretSync *secrets, Tracked *tracked, MrError *er
 
 /* A user gets new credentials. The Secrets of a cluster come back, because its nodes use them. */
 static int follow_deletion(SecretSync *secrets, const char *ns, const char *name, MrError *err) {
-        if (!observer_is_recovering(secrets->observer, ns) &&
-            !store_secret_is_of_user(secrets->args->store, ns, name) &&
+        if (!observer_is_recovering(secrets->observer, ns) && !goes_with_copy(secrets, ns, name) &&
             !is_orphan(secrets, ns, name))
                 return 0;
         Tracked *tenant = tenant_of(secrets, ns, name);
@@ -253,6 +262,9 @@ void secret_sync_take(SecretSync *secrets, const char *ns, const char *name, con
                 : observer_is_recovering(secrets->observer, ns)
                         ? secret_sync_store(secrets, ns, name, secret, &err)
                         : follow_copy(secrets, ns, name, secret, &err);
+        if (r >= 0 && secret)
+                r = store_secret_annotate(secrets->args->store, ns, name, MR_LEFT_NOTE,
+                                          mr_tree_get_string(secret, MR_LEFT_NOTE), &err);
         if (r < 0)
                 log_error(NULL, NULL, "Secret %s/%s of the cluster cannot be taken over: %s", ns,
                           name, err.message);

@@ -5,6 +5,7 @@
 #include "adoption.h"
 #include "claim.h"
 #include "environment.h"
+#include "left.h"
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/identity.h"
@@ -248,6 +249,8 @@ int existing_check(const MrResource *resource, const MrFacts *facts, const MrMan
         int r = check_owners(desire, facts, observed, err);
 
         if (r >= 0)
+                r = left_check(facts, observed, desire, err);
+        if (r >= 0)
                 r = identity_check(desire->wanted, observed, desire->owner, err);
         /* The two sides of a relocation are one cluster. */
         if (!mr_parts_relocation(desire->parts)->shared)
@@ -276,7 +279,7 @@ static bool keeps_storage(const Desire *desire, const MrFacts *facts, const char
         return false;
 }
 
-/* Where secrets have copies, the platform's garbage collector decides instead. */
+/* Where secrets have copies, the platform's garbage collector decides instead; see left.h. */
 static void keep_authority(Desire *desire, const MrManifest *authority) {
         mr_manifests_remember(
                 desire->wanted,
@@ -293,7 +296,8 @@ void existing_spare(const MrFacts *facts, const MrManifests *observed, Desire *d
                                                    ? mr_manifests_find(desire->wanted, "Secret",
                                                                        wanted->ns, wanted->name)
                                                    : wanted;
-                if (secret && other_owner(desire, facts, secret))
+                if ((secret && other_owner(desire, facts, secret)) ||
+                    (wanted->rank == RANK_AUTHORITY && left_keeps(desire, wanted)))
                         edit(desire->wanted, wanted)->keep = true;
                 else if (wanted->rank == RANK_AUTHORITY && !has_copies(facts) &&
                          (wanted->keep || keeps_storage(desire, facts, wanted->ns, observed)))

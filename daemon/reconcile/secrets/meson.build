@@ -8,6 +8,7 @@ core_sources += files(
   'existing.c',
   'former.c',
   'leaf.c',
+  'left.c',
   'names.c',
   'request.c',
   'secrets.c',

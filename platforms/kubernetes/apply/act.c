@@ -205,6 +205,8 @@ static bool has_owners(const Act *act, const MrTree *body) {
 
         for (size_t i = 0; i < mr_tree_size(owners); i++) {
                 const MrTree *owner = mr_tree_at(owners, i);
+                if (mr_streq(mr_tree_get_string(owner, "kind"), "PersistentVolumeClaim"))
+                        continue;
                 const Watched *watched =
                         follow_find(follow, mr_tree_get_string(owner, "kind"), action_of(act)->ns,
                                     mr_tree_get_string(owner, "name"));

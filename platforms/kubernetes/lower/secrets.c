@@ -8,7 +8,10 @@
 
 #include "adoption.h"
 #include "binding.h"
+#include "claim-fact.h"
+#include "internal/authorities.h"
 #include "kubernetes/observe/keep.h"
+#include "owner.h"
 
 bool lower_is_live(const Lowering *lowering) {
         return mr_environment(lowering->facts)->stores_secrets;
@@ -35,8 +38,39 @@ static const char *type_of(const Lowering *lowering, const char *name) {
         return "Opaque";
 }
 
-/* Adds a copy of the core's secret. */
-static void copy_secret(const Lowering *lowering, const char *name, const MrTags *tags) {
+/* Returns false if the resource has no claim. */
+static bool add_claim_owners(const Lowering *lowering, const MrTags *tags, MrTree *owners) {
+        const char *cluster = mr_owner_short(mr_owner_of_tags(lowering->arena, tags)), *name;
+        size_t n = mr_tree_size(owners);
+
+        for (size_t i = 0; (name = mr_claim_next_name(lowering->facts, &i));) {
+                MrClaimFact claim = mr_claim_fact(lowering->facts, name);
+                if (!claim.uid || !mr_streq(claim.identity.cluster, cluster))
+                        continue;
+                MrTree *owner = mr_tree_append(owners, mr_tree_new_map());
+                mr_tree_set_string(owner, "apiVersion", "v1");
+                mr_tree_set_string(owner, "kind", "PersistentVolumeClaim");
+                mr_tree_set_string(owner, "name", name);
+                mr_tree_set_string(owner, "uid", claim.uid);
+        }
+        return mr_tree_size(owners) > n;
+}
+
+/* The garbage collector deletes an object with its last owner. So the claims own a CA too, and it
+ * stays as long as any of them. Those with deleteClaim count, because that may change during a
+ * pause. See reconcile/secrets/left.h. */
+static void share_with_claims(const Lowering *lowering, const MrTags *tags, MrManifest *copy) {
+        MrTree *owners = mr_tree_get(mr_tree_get(copy->body, "metadata"), "ownerReferences");
+
+        if (!owners || mr_streq(mr_pairs_get(&tags->annotations, MR_KEPT_WITH_CLAIMS), "false") ||
+            !add_claim_owners(lowering, tags, owners) || !tags->owner->is_deleted)
+                return;
+        mr_tree_remove_at(owners, 0);
+        copy->keep = true;
+}
+
+/* Adds a copy of the core's secret, and returns it. NULL: none is added. */
+static MrManifest *copy_secret(const Lowering *lowering, const char *name, const MrTags *tags) {
         MrStrings keys = mr_facts_secret_keys(lowering->facts, name, lowering->arena);
         _cleanup_(mr_tree_freep) MrTree *values = mr_tree_new_map();
         _cleanup_(mr_buf_wipe) MrBuf payload = {};
@@ -44,7 +78,7 @@ static void copy_secret(const Lowering *lowering, const char *name, const MrTags
         /* Never overwrite a Secret that the user wrote. */
         if (mr_manifests_find(lowering->out, SECRET_OBJECT, lowering->ns, name) ||
             is_written(lowering, name))
-                return;
+                return NULL;
         MrTree *body = object_new(lowering, "v1", "Secret", name, tags);
         mr_tree_set_string(body, "type", type_of(lowering, name));
         mr_tree_set_string(mr_tree_need_map(mr_tree_get(body, "metadata"), "annotations"),
@@ -58,7 +92,7 @@ static void copy_secret(const Lowering *lowering, const char *name, const MrTags
                 mr_tree_set_string(values, keys.items[i], text);
         }
         mr_json_write(values, 0, &payload);
-        mr_manifests_add(
+        return mr_manifests_add(
                 lowering->out,
                 (MrManifest){
                         .kind = SECRET_OBJECT,
@@ -79,7 +113,7 @@ static void fill_secret(const Lowering *lowering, const char *name, const MrTags
         const MrManifest *manifest = mr_manifests_find(lowering->out, "Secret", lowering->ns, name);
 
         if (lower_is_live(lowering)) {
-                copy_secret(lowering, name, tags);
+                (void) copy_secret(lowering, name, tags);
                 return;
         }
         /* Several parts may share one secret. */
@@ -90,6 +124,13 @@ static void fill_secret(const Lowering *lowering, const char *name, const MrTags
         mr_tree_set_string(manifest->body, "type", type_of(lowering, name));
 }
 
+static void copy_authority(const Lowering *lowering, const char *name, const MrTags *tags) {
+        MrManifest *copy = copy_secret(lowering, name, tags);
+
+        if (copy)
+                share_with_claims(lowering, tags, copy);
+}
+
 /* A CA has two Secrets: the private key and the public certificate. */
 static void fill_authority(const Lowering *lowering, const MrCertificate *certificate) {
         const char *name = mr_arena_strf(lowering->arena, "%s-cert", certificate->name);
@@ -98,8 +139,8 @@ static void fill_authority(const Lowering *lowering, const MrCertificate *certif
         /* The user's template applies only to the certificate Secret. */
         of_key.template = NULL;
         if (lower_is_live(lowering)) {
-                copy_secret(lowering, certificate->name, &of_key);
-                copy_secret(lowering, name, &certificate->tags);
+                copy_authority(lowering, certificate->name, &of_key);
+                copy_authority(lowering, name, &certificate->tags);
                 return;
         }
         fill_secret(lowering, certificate->name, &of_key);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "internal/authorities.h"
 #include "owned.h"
 
 static MrTree *values_of(const MrTree *data) {
@@ -19,6 +20,14 @@ static MrTree *values_of(const MrTree *data) {
         return values;
 }
 
+static bool is_left(const MrTree *owners) {
+        for (size_t i = 0; i < mr_tree_size(owners); i++)
+                if (!mr_streq(mr_tree_get_string(mr_tree_at(owners, i), "kind"),
+                              "PersistentVolumeClaim"))
+                        return false;
+        return mr_tree_size(owners) > 0;
+}
+
 MrTree *keep_read(const MrTree *object) {
         const MrTree *metadata = mr_tree_get(object, "metadata"),
                      *labels = mr_tree_get(metadata, "labels");
@@ -33,6 +42,9 @@ MrTree *keep_read(const MrTree *object) {
         if (labels)
                 mr_tree_set(kept, "labels", mr_tree_copy(labels));
         mr_tree_remove(kept, "arrived");
+        mr_tree_remove(kept, MR_LEFT_NOTE);
+        if (is_left(mr_tree_get(metadata, "ownerReferences")))
+                mr_tree_set_string(kept, MR_LEFT_NOTE, "true");
         mr_tree_set_string(
                 kept, "owner",
                 mr_tree_get_string(mr_tree_get(metadata, "annotations"), RESOURCE_ANNOTATION));

@@ -78,10 +78,15 @@ MrTree *object_add(SimKafka *kafka, const char *kind, MrTree *take_object) {
 }
 
 void object_drop(SimKafka *kafka, const char *kind, const char *name) {
-        _cleanup_free_ char *copy = mr_strdup(name);
+        const MrTree *object = mr_tree_get(objects_of(kafka, kind), name);
+        _cleanup_free_ char *copy = mr_strdup(name),
+                            *uid = mr_strdup(
+                                    mr_tree_string(mr_tree_find(object, "metadata.uid", false)));
 
         sim_watch_drop(kafka->kubernetes->watch, kind, copy);
         mr_tree_remove(objects_of(kafka, kind), copy);
+        if (uid && mr_streq(kind, CLAIM))
+                kubernetes_collect(kafka, uid);
         tell_soon(kafka);
 }
 
@@ -96,16 +101,27 @@ void object_delete(SimKafka *kafka, const char *kind, const char *name) {
         object_changed(kafka, kind, object, NULL);
 }
 
+/* An object with other owners only loses this one. */
+static void lose_owner(SimKafka *kafka, const char *kind, MrTree *object, const char *owner_uid) {
+        MrTree *owners = mr_tree_get(mr_tree_get(object, "metadata"), "ownerReferences");
+
+        for (size_t i = 0; i < mr_tree_size(owners); i++) {
+                if (!mr_streq(mr_tree_get_string(mr_tree_at(owners, i), "uid"), owner_uid))
+                        continue;
+                if (mr_tree_size(owners) == 1)
+                        return object_delete(kafka, kind, object_name(object));
+                mr_tree_remove_at(owners, i);
+                return object_changed(kafka, kind, object, NULL);
+        }
+}
+
 void kubernetes_collect(SimKafka *kafka, const char *owner_uid) {
         const MrTree *kinds = kafka->kubernetes->objects;
 
         TREE_EACH (objects, kinds)
                 for (size_t i = mr_tree_size(objects); i-- > 0;)
-                        if (mr_tree_element(mr_tree_find(mr_tree_at(objects, i),
-                                                         "metadata.ownerReferences", false),
-                                            "uid", owner_uid))
-                                object_delete(kafka, mr_tree_key(kinds, objects_at),
-                                              mr_tree_key(objects, i));
+                        lose_owner(kafka, mr_tree_key(kinds, objects_at), mr_tree_at(objects, i),
+                                   owner_uid);
 }
 
 void sim_kubernetes_delete_claim(Sim *sim, const char *claim) {

@@ -145,6 +145,16 @@ pem: "-----BEGIN PRIVATE KEY-----\nsesame\n"
 a.password: 'ä\sesame'
 EOF
 
+# --- the metadata log
+
+mixed() { # FIELDS OF THE EPHEMERAL VOLUME
+        member KafkaNodePool all "replicas: 3, roles: [controller, broker],
+  storage: {type: jbod, volumes: [{id: 0, type: ephemeral, $1}, {id: 1, type: persistent-claim, size: 1Gi}]}"
+        resource Kafka k "kafka: {listeners: [{name: a, port: 9093, type: internal, tls: true}]}"
+}
+prints "the metadata log gets a persistent volume" "metadata.log.dir=/var/lib/kafka/data-1/" '!metadata log is on ephemeral' < <(mixed "")
+prints "kraftMetadata wins over that" "metadata.log.dir=/var/lib/kafka/data-0/" "metadata log is on ephemeral" < <(mixed "kraftMetadata: shared")
+
 # --- Connect
 
 pair() { resource KafkaConnect "c, namespace: shop" "bootstrapServers: '$1'" && resource KafkaConnect "c, namespace: billing" "bootstrapServers: '$2'"; }

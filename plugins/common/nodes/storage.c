@@ -53,8 +53,8 @@ static const MrField override_fields[] = {
                                "outlives its node."),                                              \
                 MR_ENUM("kraftMetadata", Storage, kraft_metadata, kraft_metadata_values,           \
                         .doc = "Marks the volume that holds the metadata log of KRaft; of "        \
-                               "several "                                                          \
-                               "it is the first."),                                                \
+                               "several it is the first. Without a mark, it is the persistent "    \
+                               "volume with the lowest id."),                                      \
                 MR_MAP("selector", Storage, selector, .flags = MR_CHOICE,                          \
                        .doc = "Labels that a volume needs to be bound to the claim."),             \
                 MR_LIST("overrides", Storage, overrides, StorageOverride, override_fields,         \

@@ -9,6 +9,7 @@
 
 #include "claim-fact.h"
 #include "internal/assumed.h"
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/claim.h"
@@ -310,9 +311,22 @@ static void settle_form(Settling *s) {
 
 /* --- the metadata log */
 
+/* Partitions on claims are of no use without the metadata, so it gets a claim if there is one. */
+static size_t wanted_metadata_volume(const Settling *s) {
+        size_t asked = storage_metadata_volume(s->storage);
+
+        if (storage_volume_at(s->storage, asked)->kraft_metadata == 0 ||
+            !safe_defaults_apply(s->cluster->resource, s->cluster->facts))
+                return asked;
+        for (size_t i = 0; i < storage_volumes(s->storage); i++)
+                if (storage_volume_at(s->storage, i)->type != STORAGE_EPHEMERAL)
+                        return i;
+        return asked;
+}
+
 /* Kafka cannot move the metadata log, so it stays on its volume while that exists. */
 static size_t metadata_volume(const Settling *s) {
-        size_t asked = storage_metadata_volume(s->storage);
+        size_t asked = wanted_metadata_volume(s);
 
         for (size_t i = 0; i < storage_volumes(s->storage); i++) {
                 MrClaimFact claim =

@@ -5,6 +5,7 @@
 #include "mirror.h"
 #include "plugins/common/client-options.h"
 #include "plugins/common/java/syntax.h"
+#include "plugins/common/safe-defaults.h"
 #include "spelling.h"
 
 #define POLICY "replication.policy.class"
@@ -166,6 +167,21 @@ void mirror_check_connector(MrParts *parts, const char *where, const char *class
 
 /* --- one mirror */
 
+MrPairs mirror_checkpoint_config(const Workers *workers, const Mirror *mirror) {
+        const ConnectorSpec *source = mirror->connectors[MIRROR_SOURCE];
+        bool follows = source && safe_defaults_apply(workers->resource, workers->facts);
+        MrPairs config = {};
+
+        for (size_t i = 0; follows && i < source->config.n; i++) {
+                const MrPair *pair = &source->config.items[i];
+                if (mr_matches(pair->key,
+                               "replication\\.policy\\..*|offset-syncs\\.topic\\.location"))
+                        mr_pairs_set(workers->arena, &config, pair->key, pair->value);
+        }
+        options_add(workers->arena, "", &mirror->connectors[MIRROR_CHECKPOINT]->config, &config);
+        return config;
+}
+
 /* With other values, checkpoints name topics that do not exist, or look for syncs elsewhere. */
 static void check_agreement(MrParts *parts, const MrPairs *source, const MrPairs *checkpoint,
                             size_t i) {
@@ -222,8 +238,10 @@ void mirror_check(const Workers *workers, const MirrorSpec *spec, size_t i, cons
         if (mirror_source(spec, mirror) != mirror_home_cluster(spec))
                 check_clients(workers->parts, of_source,
                               &mirror_source(spec, mirror)->home.client.config, &source->config);
-        if (checkpoint)
-                check_agreement(workers->parts, &source->config, &checkpoint->config, i);
+        if (checkpoint) {
+                MrPairs config = mirror_checkpoint_config(workers, mirror);
+                check_agreement(workers->parts, &source->config, &config, i);
+        }
         if (mr_is_word(mr_pairs_get(&source->config, SYNCS_GROUPS), "true") &&
             !(checkpoint && mr_pairs_get(&checkpoint->config, SYNCS_GROUPS)))
                 java_warn(workers->parts, "IgnoredOption",

@@ -184,7 +184,9 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                         .refusal = loops_refusal(workers->resource, workers->facts, i),
                 };
                 options_add(arena, "", &shared, &connector->config);
-                options_add(arena, "", &mirror->connectors[role]->config, &connector->config);
+                MrPairs own = role == MIRROR_CHECKPOINT ? mirror_checkpoint_config(workers, mirror)
+                                                        : mirror->connectors[role]->config;
+                options_add(arena, "", &own, &connector->config);
                 set_patterns(arena, mirror, &connector->config);
                 warn_of_replaced(workers, &mirror->connectors[role]->config, &connector->config, i,
                                  role);

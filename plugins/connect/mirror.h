@@ -64,6 +64,9 @@ void mirror_guard_state(const Workers *workers, MirrorConnectors *connectors);
 
 /* mirror-check.c. `of_source` is the path of the mirror's source cluster. */
 void mirror_check(const Workers *workers, const MirrorSpec *spec, size_t i, const char *of_source);
+/* The options of a mirror's checkpoint connector, which must exist. It has to find the copies and
+ * the offset syncs, so it follows the source connector in those unless it names its own. */
+MrPairs mirror_checkpoint_config(const Workers *workers, const Mirror *mirror);
 /* Does nothing for a class that is not MirrorMaker's. */
 void mirror_check_connector(MrParts *parts, const char *where, const char *class,
                             const MrPairs *config);

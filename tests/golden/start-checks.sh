@@ -250,7 +250,8 @@ policy - org.apache.kafka.connect.mirror.IdentityReplicationPolicy
 policy 'no class' IdentityReplicationPolicy
 policy 'no class' org.apache.kafka.connect.mirror.IdentityPolicy
 mirror 'whole number' 'refresh.topics.interval.seconds: 1m'
-mirror 'differ in offset-syncs.topic.location' 'offset-syncs.topic.location: target'
+mirror - 'offset-syncs.topic.location: target'
+mirror 'differ in offset-syncs.topic.location' 'offset-syncs.topic.location: target' 'offset-syncs.topic.location: source'
 mirror 'differ in replication.policy.separator' '' 'replication.policy.separator: _'
 mirror 'false emit.checkpoints.enabled' '' 'emit.checkpoints.enabled: false'
 connector() { # starts|fails PATTERN Source|Checkpoint OPTION...

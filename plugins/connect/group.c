@@ -7,6 +7,8 @@
 
 #include "mirror.h"
 #include "plugins/common/effect.h"
+#include "plugins/common/nodes/pools.h"
+#include "plugins/common/safe-defaults.h"
 #include "sdk/adoption.h"
 #include "sdk/stored.h"
 #include "strays.h"
@@ -47,6 +49,28 @@ static const char *name_of(MrArena *arena, const MrResource *resource, const Con
                                     names[i].suffix);
 }
 
+/* No worker starts while a topic needs more brokers than Kafka has. A lower factor stays when
+ * brokers are added, because the topic exists by then, and a change would restart the workers. */
+static void fit_factor(const ConnectCluster *cluster, const char *option, MrPairs *options) {
+        const Workers *workers = cluster->workers;
+        const char *list = cluster->home->client.servers;
+        const MrNodeFact *node;
+
+        if (mr_pairs_get(options, option) || workers->resource->kind != &connect_kind ||
+            !safe_defaults_apply(workers->resource, workers->facts))
+                return;
+        const MrResource *kafka = client_next_kafka(workers, &list).kafka;
+        int64_t factor = (kafka ? pool_brokers(kafka, workers->facts) : 0) ?: USUAL_FACTOR, told;
+        for (size_t i = 0; (node = mr_facts_next_node_of(workers->facts, workers->resource, &i));)
+                if (mr_parse_int(mr_tree_get_string(mr_node_told(node), option) ?: "", &told) ==
+                            0 &&
+                    told > 0 && told < factor)
+                        factor = told;
+        if (factor < USUAL_FACTOR)
+                mr_pairs_set(workers->arena, options, option,
+                             mr_arena_strf(workers->arena, "%lld", (long long) factor));
+}
+
 void connect_set_group(const ConnectCluster *cluster, MrPairs *options) {
         const Workers *workers = cluster->workers;
 
@@ -59,10 +83,11 @@ void connect_set_group(const ConnectCluster *cluster, MrPairs *options) {
                                   cluster->where, names[i].option, names[i].field);
                 mr_pairs_set(workers->arena, options, names[i].option,
                              mr_parts_literal(workers->parts, name));
-                if (names[i].factor)
-                        client_check_factor(workers, &cluster->home->client, cluster->where,
-                                            &cluster->home->client.config, names[i].factor,
-                                            USUAL_FACTOR);
+                if (!names[i].factor)
+                        continue;
+                fit_factor(cluster, names[i].factor, options);
+                client_check_factor(workers, &cluster->home->client, cluster->where, options,
+                                    names[i].factor, USUAL_FACTOR);
         }
 }
 

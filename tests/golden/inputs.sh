@@ -171,8 +171,9 @@ for servers in k-kafka-bootstrap:9092 kafka:9092 '${env:SERVERS}'; do
         plans "bootstrapServers $servers in two namespaces causes no group conflict" '!warning' < <(pair "$servers" "$servers")
 done
 plans "Connect clusters on two ports of one machine have no group conflict" '!warning' < <(pair a.example.com:1 a.example.com:2)
-plans "the topics of Connect need enough brokers" "offset.storage.replication.factor is 3 (Kafka's default)" '!config.storage' \
-        < <(kafka && connect "config: {config.storage.replication.factor: -1}")
+prints "the topics of Connect fit a single broker, unless the spec says otherwise" "status.storage.replication.factor=1" \
+        "config.storage.replication.factor=-1" "offset.storage.replication.factor is 2" '!status.storage.replication.factor is' \
+        < <(kafka && connect "config: {config.storage.replication.factor: -1, offset.storage.replication.factor: 2}")
 plans "the topics of a mirror need enough brokers" "sourceConnector.config: replication.factor is 2" '!offset-syncs' < <(kafka && mirror "")
 plans "a shell's wildcard in a mirror's pattern is a warning" "topicsPattern: this is a regular" "groupsPattern: this" "topicsExcludePattern: this" \
         < <(mirror "" "topicsPattern: '*', groupsPattern: 'orders-*', topicsExcludePattern: 'a, *.internal'")

@@ -19,7 +19,7 @@ spec:
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaNodePool
 metadata: {name: b, labels: {strimzi.io/cluster: c}}
-spec: {replicas: 1, roles: [broker, controller], storage: {type: persistent-claim, size: 1Gi}}
+spec: {replicas: 3, roles: [broker, controller], storage: {type: persistent-claim, size: 1Gi}}
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaConnect

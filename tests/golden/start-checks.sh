@@ -66,7 +66,11 @@ bearer="$modules.oauthbearer.OAuthBearerLoginModule required"
 of_kafka=(sasl.enabled.mechanisms=OAUTHBEARER "oauthbearer.sasl.jaas.config=$bearer;" "oauthbearer.sasl.oauthbearer.jwks.endpoint.url=$server/keys"
         "oauthbearer.sasl.server.callback.handler.class=$modules.oauthbearer.OAuthBearerValidatorCallbackHandler")
 allows() { echo "jvmOptions: {javaSystemProperties: [{name: org.apache.kafka.sasl.oauthbearer.allowed.urls, value: '$1'}]}"; }
-listener fails allowed.urls "${of_kafka[@]}"
+with_keys() { kafka "tls: false, authentication: {type: custom, sasl: true, listenerConfig: $(map_of "$@")}"; } # OPTION...
+warns - "the URL of the keys is not listed" < <(with_keys "${of_kafka[@]}")
+verdict "a broker may read the keys that its listener names" \
+        "$(with_keys "${of_kafka[@]}" | plan -o manifests | grep -qF -- "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=$server/keys" || echo "the property is missing")"
+listener fails allowed.urls "${of_kafka[@]/%keys/keys?key=a}"
 fields=$(allows "$server/other") listener fails allowed.urls "${of_kafka[@]}"
 fields=$(allows "$server/other,$server/keys") listener starts - "${of_kafka[@]}"
 

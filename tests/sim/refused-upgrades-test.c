@@ -10,6 +10,7 @@
                "org.apache.kafka.common.security.oauthbearer." package                             \
                "OAuthBearerValidatorCallbackHandler")
 #define EXPECT(claim) OPTION("sasl.oauthbearer.expected." claim, "x")
+#define KEYS(url) OPTION("sasl.oauthbearer.jwks.endpoint.url", url)
 #define TOKENS                                                                                     \
         SET "listeners=[{\"name\":\"plain\",\"port\":9092,\"type\":\"internal\",\"tls\":false},"   \
             "{\"name\":\"o\",\"port\":9095,\"type\":\"internal\",\"tls\":false,"                   \
@@ -65,11 +66,9 @@ static void pods_keep_their_own_image_until_oauth_suits_kafka_4(void **state _un
         play_out(&slip, name, TOKENS HANDLER("secured.") " spec.kafka.image=\"old\"");
         check_waits(&slip, name, SET "version=\"4.3.1\" spec.kafka.image=\"new\"",
                     "names a class of Kafka 3");
-        play(&slip, name, HANDLER("") "; wait 120");
+        play(&slip, name, KEYS("file:/keys?a") "; " HANDLER("") "; wait 120");
         CHECK(slip.sim, count_on(slip.sim, "4.3.1") == 0 && plan_says(slip.sim, "allowed.urls"));
-        play_out(&slip, name,
-                 SET "jvmOptions={\"javaSystemProperties\":[{\"name\":\"org.apache.kafka.sasl."
-                     "oauthbearer.allowed.urls\",\"value\":\"file:/keys\"}]}");
+        play_out(&slip, name, KEYS("file:/keys"));
         CHECK(slip.sim, count_on(slip.sim, "4.3.1") == 6);
 }
 

@@ -274,6 +274,9 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
         java_apply_variables(parts, cluster->facts, node->jvm,
                              kafka_template(cluster, node, "kafkaContainer"), &workload);
         mr_strings_add(arena, &workload.jvm_options, log->option);
+        const char *allowed = listeners_allow_urls(cluster, node, settings);
+        if (allowed)
+                mr_strings_add(arena, &workload.jvm_options, allowed);
         kafka_metrics_add(cluster, metrics, parts, &workload);
         if (node->is_broker)
                 oauth_add_jar(cluster, &workload.jars);

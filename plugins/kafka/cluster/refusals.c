@@ -11,6 +11,7 @@
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/config/properties.h"
 #include "plugins/kafka/listeners/exposure.h"
+#include "plugins/kafka/listeners/sasl-check.h"
 #include "strays.h"
 
 /* --- what a release refuses */
@@ -56,7 +57,8 @@ static const char *refused_listener(const KafkaCluster *cluster, const KafkaNode
         exposure_add_node(cluster, options, &exposure);
         /* A node that runs Kafka 4 has the property from somewhere. */
         if (!exposure.refusal && exposure.reads_keys && from->major < 4 &&
-            cluster->version->major >= 4 && !sasl_setting(&sasl, ALLOWED_URLS))
+            cluster->version->major >= 4 && !sasl_setting(&sasl, ALLOWED_URLS) &&
+            !listeners_allow_urls(cluster, node, options))
                 return "Kafka 4 reads OAuth keys only from allowed URLs; list them as " ALLOWED_URLS
                        " in jvmOptions.javaSystemProperties";
         return exposure.refusal;

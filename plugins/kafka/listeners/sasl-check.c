@@ -7,11 +7,33 @@
 #include "plugins/common/java/sasl.h"
 #include "plugins/common/java/syntax.h"
 #include "plugins/common/java/variables.h"
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/cluster/objects.h"
 #include "spelling.h"
 
-static void check_mechanism(const KafkaCluster *cluster, const ListenerOptions *options,
-                            const Sasl *sasl, const char *mechanism) {
+const char *listeners_allow_urls(const KafkaCluster *cluster, const KafkaNode *node,
+                                 const MrPairs *properties) {
+        const char *urls = NULL;
+
+        for (size_t i = 0; cluster->version->major >= 4 && i < properties->n; i++) {
+                const char *url = properties->items[i].value;
+                if (!mr_ends_with(properties->items[i].key, KEYS_OPTION))
+                        continue;
+                /* Every user can read an argument, and a login or a query may hold a secret. */
+                if (!mr_matches(url, "[-A-Za-z0-9._~:/%]+"))
+                        return NULL;
+                urls = urls ? mr_arena_strf(cluster->arena, "%s,%s", urls, url) : url;
+        }
+        const Sasl sasl = {.resources = {cluster->resource, kafka_node_pool(cluster, node)}};
+        if (!urls || sasl_setting(&sasl, ALLOWED_URLS) ||
+            !safe_defaults_apply(cluster->resource, cluster->facts))
+                return NULL;
+        return mr_arena_strf(cluster->arena, "-D" ALLOWED_URLS "=%s", urls);
+}
+
+static void check_mechanism(const KafkaCluster *cluster, const KafkaNode *node,
+                            const ListenerOptions *options, const Sasl *sasl,
+                            const char *mechanism) {
         MrArena *arena = cluster->arena;
         char *prefix = mr_arena_strdup(arena, mechanism);
 
@@ -27,7 +49,8 @@ static void check_mechanism(const KafkaCluster *cluster, const ListenerOptions *
                 options, mr_arena_strf(arena, "%s.sasl.server.callback.handler.class", prefix));
         sasl_check_login(sasl, &login);
         if (cluster->version->major >= 4 && mr_streq(mechanism, "OAUTHBEARER") &&
-            is_oauth_class(login.server_handler ?: "", "OAuthBearerValidatorCallbackHandler"))
+            is_oauth_class(login.server_handler ?: "", "OAuthBearerValidatorCallbackHandler") &&
+            !listeners_allow_urls(cluster, node, options->properties))
                 sasl_check_allowed_url(sasl, KEYS_OPTION,
                                        listener_oauth_option(options, KEYS_OPTION));
 }
@@ -72,6 +95,6 @@ void listeners_check_sasl(const KafkaCluster *cluster, const KafkaNode *node,
                         check_protocol(cluster, &options, listener, sasl.where);
                 MrStrings mechanisms = listener_mechanisms(&options);
                 for (size_t k = 0; k < mechanisms.n; k++)
-                        check_mechanism(cluster, &options, &sasl, mechanisms.items[k]);
+                        check_mechanism(cluster, node, &options, &sasl, mechanisms.items[k]);
         }
 }

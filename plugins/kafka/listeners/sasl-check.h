@@ -4,6 +4,10 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
+/* Kafka 4 reads OAuth keys only from the URLs in a system property. Returns the JVM option that
+ * allows those in `properties`, or NULL if the user has to set it or none is needed. */
+const char *listeners_allow_urls(const KafkaCluster *cluster, const KafkaNode *node,
+                                 const MrPairs *properties);
 /* Warns of each listener of the type oauth or custom that cannot work on this broker. */
 void listeners_check_sasl(const KafkaCluster *cluster, const KafkaNode *node,
                           const MrPairs *properties);

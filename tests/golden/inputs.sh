@@ -174,6 +174,10 @@ plans "Connect clusters on two ports of one machine have no group conflict" '!wa
 prints "the topics of Connect fit a single broker, unless the spec says otherwise" "status.storage.replication.factor=1" \
         "config.storage.replication.factor=-1" "offset.storage.replication.factor is 2" '!status.storage.replication.factor is' \
         < <(kafka && connect "config: {config.storage.replication.factor: -1, offset.storage.replication.factor: 2}")
+verdict "a checkpoint connector looks for the offset syncs where its source connector writes them" "$(
+        resource KafkaMirrorMaker2 m "connectCluster: b, clusters: [{alias: a, bootstrapServers: 'a:1'}, {alias: b, bootstrapServers: 'b:1'}],
+  mirrors: [{sourceCluster: a, targetCluster: b, sourceConnector: {config: {offset-syncs.topic.location: target}}, checkpointConnector: {}}]" |
+                "$build/millctl" plan --platform kubernetes -f - -o manifests 2>&1 | grep -c '^  offset-syncs.topic.location: target' | diff - <(echo 2))"
 plans "the topics of a mirror need enough brokers" "sourceConnector.config: replication.factor is 2" '!offset-syncs' < <(kafka && mirror "")
 plans "a shell's wildcard in a mirror's pattern is a warning" "topicsPattern: this is a regular" "groupsPattern: this" "topicsExcludePattern: this" \
         < <(mirror "" "topicsPattern: '*', groupsPattern: 'orders-*', topicsExcludePattern: 'a, *.internal'")

@@ -18,6 +18,9 @@ typedef struct OwnTopic {
         const char *policy; /* with "delete", Kafka also sets an unlimited retention */
 } OwnTopic;
 
+/* In the status of a Kafka: the options that millrace has added to spec.kafka.config. */
+#define KAFKA_CHOSEN_KEY "defaultConfig"
+
 /* Only brokers with this option create OWN_TOPIC_REMOTE. */
 #define TIERED_STORAGE_OPTION "remote.log.storage.system.enable"
 #define OWN_TOPIC_REMOTE "__remote_log_metadata"

@@ -26,7 +26,7 @@ typedef struct NodeFact {
 
 typedef struct ClaimFact {
         MrClaimFact released;
-        bool lacks_log;
+        bool lacks_log, has_safe_defaults;
         const char *handed_over;
         MrNumber created;
 } ClaimFact;

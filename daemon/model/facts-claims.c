@@ -87,6 +87,7 @@ const MrFactField mr_claim_fields[] = {
 const MrFactField facts_claim_fields[] = {
         MR_FACT(MR_NO_LOG_KEY, ClaimFact, lacks_log),
         MR_FACT(MR_HANDED_OVER_KEY, ClaimFact, handed_over),
+        MR_FACT(MR_SAFE_DEFAULTS_KEY, ClaimFact, has_safe_defaults),
         MR_FACT(MR_CREATED_KEY, ClaimFact, created),
         {},
 };
@@ -226,5 +227,7 @@ MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record) {
                            mr_tree_get_string(record, MR_HANDED_OVER_KEY));
         if (mr_tree_get_bool(record, MR_NO_LOG_KEY, false))
                 mr_tree_set_bool(claim, MR_NO_LOG_KEY, true);
+        if (mr_tree_get_bool(record, MR_SAFE_DEFAULTS_KEY, false))
+                mr_tree_set_bool(claim, MR_SAFE_DEFAULTS_KEY, true);
         return claim;
 }

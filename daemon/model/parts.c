@@ -10,6 +10,7 @@
 #include "aside.h"
 #include "awaited.h"
 #include "core-work.h"
+#include "defaults-mark.h"
 #include "drains.h"
 #include "internal/certificates.h"
 #include "internal/reach.h"
@@ -69,7 +70,7 @@ struct MrParts {
         WorkList *work;
         MrShared shared;
         MrNotes tenant_notes;
-        bool guards_drains;
+        bool guards_drains, has_defaults_mark;
         Drain *drains;
 };
 
@@ -346,6 +347,24 @@ const char *mr_parts_restart_refusal(const MrParts *parts, const char *node) {
         return parts ? mr_pairs_get(&parts->refusals, node) : NULL;
 }
 
+void mr_workload_note(MrArena *arena, MrWorkload *workload, const char *key, const char *value) {
+        MrPairs notes = {};
+
+        for (size_t i = 0; i < workload->notes.n; i++)
+                mr_pairs_set(arena, &notes, workload->notes.items[i].key,
+                             workload->notes.items[i].value);
+        mr_pairs_set(arena, &notes, key, value);
+        workload->notes = notes;
+}
+
+void mr_parts_mark_defaults(MrParts *parts) {
+        parts->has_defaults_mark = true;
+}
+
+bool mr_parts_have_defaults_mark(const MrParts *parts) {
+        return parts->has_defaults_mark;
+}
+
 void mr_parts_guard_drains(MrParts *parts) {
         parts->guards_drains = true;
 }
@@ -458,6 +477,18 @@ void mr_parts_note(MrParts *parts, bool blocks, const char *reason, const char *
                 .message = mr_arena_strdup(parts->arena, message),
                 .blocks = blocks,
         };
+}
+
+bool mr_parts_extend_warning(MrParts *parts, const char *reason, const char *more) {
+        for (size_t i = 0; i < parts->n_notes; i++) {
+                Note *note = &parts->notes[i];
+                if (!mr_streq(note->reason, reason))
+                        continue;
+                if (!strstr(note->message, more))
+                        note->message = mr_arena_strf(parts->arena, "%s%s", note->message, more);
+                return true;
+        }
+        return false;
 }
 
 size_t mr_parts_warnings(const MrParts *parts) {

@@ -128,15 +128,9 @@ void renewal_note_nodes(const Loading *loading) {
                 const char *note = part->kind == MR_PART_WORKLOAD
                                            ? note_of(loading, part->workload.node)
                                            : NULL;
-                /* Workloads may share their notes. */
-                MrPairs notes = {};
-                if (!note)
-                        continue;
-                for (size_t k = 0; k < part->workload.notes.n; k++)
-                        mr_pairs_set(arena, &notes, part->workload.notes.items[k].key,
-                                     part->workload.notes.items[k].value);
-                mr_pairs_set(arena, &notes, RENEWAL_NOTE, mr_arena_strdup(arena, note));
-                part->workload.notes = notes;
+                if (note)
+                        mr_workload_note(arena, &part->workload, RENEWAL_NOTE,
+                                         mr_arena_strdup(arena, note));
         }
 }
 

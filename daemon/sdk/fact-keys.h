@@ -61,15 +61,17 @@
 #define MR_SETS_BOOT_KEY "sets_boot"
 #define MR_BOOT_KIND "Boot"
 
-/* --- In an entry of MrObservation.claims. mr_claim_carry_mark() copies both. */
+/* --- In an entry of MrObservation.claims. mr_claim_carry_mark() copies the first three. */
 
 /* A flag: it has its marker, but no metadata log. Neither a node nor its quorum notices that this
  * log was deleted. Many claims never have one. */
 #define MR_NO_LOG_KEY "no_log"
 /* A text: the mark of a relocation. It is also in the identity, where that is an annotation. */
 #define MR_HANDED_OVER_KEY "handed_over"
-/* A number, which that function does not copy: when it was created, by the clock that dates the
- * resources. It is for a platform that forgets `held_data` with the resource. */
+/* A flag, which is stored in the same way; see defaults-mark.h. */
+#define MR_SAFE_DEFAULTS_KEY "safe_defaults"
+/* A number: when it was created, by the clock that dates the resources. It is for a platform that
+ * forgets `held_data` with the resource. */
 #define MR_CREATED_KEY "created"
 
 /* --- In MrObservation.host */

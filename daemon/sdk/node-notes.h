@@ -2,10 +2,14 @@
 
 #include "alloc.h"
 #include "facts.h"
+#include "part.h"
 
 /* Every platform keeps an entry of MrWorkload.notes whose key begins with this. It is never named
  * as the reason for a restart. */
 #define MR_NODE_NOTE "millrace.note."
+
+/* Adds to a copy of its notes, because workloads may share them. The strings are borrowed. */
+void mr_workload_note(MrArena *arena, MrWorkload *workload, const char *key, const char *value);
 
 /* Without containers, the setting "millrace.mount:/mnt/PATH" names the node's file that appears at
  * that path. The file stays as long as a setting names it, even without a part. */

@@ -4,13 +4,23 @@
  * only to a resource that millrace has created empty since 0.9. Any other keeps the former
  * behaviour, and gets one warning with the lines that its spec should have. */
 
-#include "facts.h"
-#include "part.h"
+#include "operand.h"
+
+#define JOIN_ANNOTATION "millrace.io/join"
+
+#define SAFE_DEFAULTS_KEY "safeDefaults"
+#define SAFE_DEFAULTS_ROW                                                                          \
+        MR_BOOL(SAFE_DEFAULTS_KEY, MrUnread, word,                                                 \
+                .doc = "It was created empty by millrace 0.9 or later, so all safe defaults "      \
+                       "apply.")
 
 /* For a resource with nodes: a cluster, workers or a bridge. The answer never changes during its
- * life. It is false after an adoption or a relocation. */
+ * life. It is false after an adoption, a relocation, or a restore from volumes. Files do not tell
+ * it, so `plan --before` gets false too: a line that a commit removes may still be needed. */
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts);
+/* Keeps that answer for later passes. Call it when the status is complete. */
+void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesired *out);
 
 /* Adds to the warning FormerDefaults. `risk` says what can happen, such as "new topics have one
  * replica". `line` is what ends it: "spec.kafka.config.default.replication.factor: 3". */
-void safe_defaults_advise(MrParts *parts, const char *risk, const char *line);
+void safe_defaults_advise(MrParts *parts, const MrFacts *facts, const char *risk, const char *line);

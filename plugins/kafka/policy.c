@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "internal/kafka-rules.h"
 #include "labels.h"
 #include "no-cluster.h"
 #include "plugins/common/nodes/cluster.h"
@@ -76,12 +77,28 @@ static bool asks_to_prune(const MrResource *kafka) {
         return mr_streq(annotation(kafka, STRAY_USERS_ANNOTATION), "prune");
 }
 
+MrPairs kafka_options_join(MrArena *arena, MrPairs spec, MrPairs chosen) {
+        MrPairs all = {};
+
+        if (chosen.n == 0)
+                return spec;
+        for (size_t i = 0; i < chosen.n + spec.n; i++) {
+                const MrPair *pair = i < chosen.n ? &chosen.items[i] : &spec.items[i - chosen.n];
+                mr_pairs_set(arena, &all, pair->key, pair->value);
+        }
+        return all;
+}
+
 static KafkaPolicy policy_of_kafka(const MrResource *kafka, MrArena *arena) {
         const KafkaSpec *spec = kafka->spec;
+        const MrPairs chosen = mr_pairs_of(
+                arena, mr_tree_get(mr_tree_get(kafka->tree, "status"), KAFKA_CHOSEN_KEY));
 
         return (KafkaPolicy){
                 .kafka = kafka,
                 .cluster = kafka->name,
+                .brokers = kafka_options_join(arena, spec->kafka->config, chosen),
+                .has_chosen_minimum = mr_streq(mr_pairs_get(&chosen, "min.insync.replicas"), "2"),
                 .is_two_way = is_two_way(kafka),
                 .prunes = asks_to_prune(kafka) && !has_manual_users(kafka),
                 .has_manual_users = has_manual_users(kafka),

@@ -15,6 +15,8 @@ typedef struct KafkaPolicy {
         const char *cluster;     /* its name; may be NULL when standalone */
         const char *missing;     /* why there is no cluster; NULL: there is one */
         const char *unnamed;     /* see MR_UNNAMED_FACT; may be NULL */
+        MrPairs brokers;         /* spec.kafka.config of `kafka`, with what millrace has added */
+        bool has_chosen_minimum; /* it has added a min.insync.replicas above 1 */
         const Team *team;        /* whose rules limit the tenant; NULL: none */
         bool is_two_way, prunes, has_acls;
         bool has_manual_users;     /* it was adopted from hosts, where users had no resources */
@@ -25,6 +27,8 @@ typedef struct KafkaPolicy {
         int64_t validity_days, renewal_days, password_length;
 } KafkaPolicy;
 
+/* The options of `spec`, and those of `chosen` that it lacks. */
+MrPairs kafka_options_join(MrArena *arena, MrPairs spec, MrPairs chosen);
 /* Either source may be NULL. */
 KafkaPolicy policy_of(const MrResource *kafka, const MrTree *standalone, MrArena *arena);
 /* Also records the cluster in the status. */

@@ -34,7 +34,7 @@ test_calls() {
         check "user millrace may call hostd" call millrace Observe
         check "user nobody may not call hostd" refuses denied call nobody Observe
         check "user nobody may not take hostd's bus name" refuses denied as nobody timeout 5 /usr/libexec/millrace/millrace-hostd
-        check "hostd's Version property is 6" eval 'as millrace busctl get-property org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Version | contains "u 6"'
+        check "hostd's Version property is 7" eval 'as millrace busctl get-property org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Version | contains "u 7"'
         check "hostd reports the host's name, address, Java, Kafka, storage and memory" observes '.host | [.hostname, .address, .java.version, .distributions[0].state, .storage_classes.directory, (.memory > 1000000)] | join(" ")' \
                 "h1 h1.example.com 17.0.99 ready $data true"
         check "hostd rereads hostd.yaml when the file changes" eval 'config h1.elsewhere.com; observes .host.address h1.elsewhere.com'

@@ -7,7 +7,7 @@
 
 export MILLRACE_VERSIONS=3.9.1
 nodes="zookeeper@my-cluster-zookeeper-0 kafka@my-cluster-kafka-0"
-current_protocol=6
+current_protocol=7
 
 lintian_clean() {
         lintian --allow-root --fail-on error,warning --tag-display-limit 0 "$package"

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ctl/relocate/relocate.h"
+#include "internal/kafka-rules.h"
 #include "model/annotation-table.h"
 #include "sdk/inline-secrets.h"
 
@@ -188,6 +189,11 @@ static void add_kafka(Export *e, const MrTree *source) {
         /* A new cluster would get the default release. */
         if (!mr_tree_get(server, "version"))
                 tree_carry(server, "version", mr_tree_get(source, "status"), "kafkaVersion");
+        /* A cluster that joins keeps Kafka's defaults, unless its spec has others. */
+        const MrTree *chosen = mr_tree_get(mr_tree_get(source, "status"), KAFKA_CHOSEN_KEY);
+        for (size_t i = 0; i < mr_tree_size(chosen); i++)
+                tree_carry(mr_tree_need_map(server, "config"), mr_tree_key(chosen, i), chosen,
+                           mr_tree_key(chosen, i));
         if (mr_tree_size(mr_tree_find(spec, "inherited.config", false)) > 0)
                 note(e, "the options in spec.inherited.config do not move; put those that you need "
                         "into spec.kafka.config on both sides");

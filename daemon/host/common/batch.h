@@ -16,7 +16,7 @@
 #define HOST_FILE_MAX (1024U * 1024)   /* bytes of one file */
 #define HOST_STEPS_MAX 2000
 #define HOST_OBJECT_NAME_MAX 200U /* bytes of the name of an instance or a claim */
-#define HOST_PROTOCOL 6           /* the current version */
+#define HOST_PROTOCOL 7           /* the current version */
 #define HOST_PROTOCOL_OLDEST 1    /* still accepted from an older millraced */
 #define HOST_PROTOCOL_BRIEF 5     /* the first version in which a slow stop ends its batch */
 /* What millraced gives a node with data to stop, unless its spec has a time. */
@@ -139,6 +139,7 @@ typedef struct HostStep {
         int is_deleted_with_node;
         const char *marker; /* file beneath data/ that exists once the claim holds data; may be NULL
                              */
+        int has_safe_defaults;
         const char *handed_over; /* the relocation that has frozen the claim; may be NULL */
         int begins_anew;         /* the claim may start empty after losing its data */
         int purges;              /* a removal sets nothing aside */

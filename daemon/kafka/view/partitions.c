@@ -163,6 +163,8 @@ static void add_partition(MrTree *partitions, const char *topic, const MrTree *t
                 partition.n_leaving +=
                         tree_has_number(mr_tree_get(tree, "isr_nodes"), mr_tree_int(id, -1));
         count(partitions, "total");
+        if (partition.n_replicas < 3)
+                count(partitions, "below_three");
         if (mr_starts_with(topic, "__") &&
             (int64_t) partition.n_replicas <
                     mr_tree_get_int(mr_tree_get(partitions, "factors"), topic, INT64_MAX))

@@ -16,6 +16,7 @@
  *                   blocked_counts: {ID: n}, blocking: {ID: ["topic-0: 2 of 3 in sync, …", …]},
  *                   blocked_led_by: {ID: {LEADER: n}}, with those of blocked_unserved under -1
  *                   blocked_unserved: {ID: n}, those with no leader, or with ID out of sync
+ *                   below_three: how many have fewer than three replicas; absent if none
  *                   factors: {TOPIC: the fewest replicas}, for names that begin with "__"
  *                   racks: {ID: NAME}, in_one_rack: {" ID ID…": n}, brokers of one rack that
  *                                     share partitions, and how many of them those can spare

@@ -11,6 +11,7 @@
 #include "internal/observed.h"
 #include "kubernetes/observe/reader.h"
 #include "relocation.h"
+#include "sdk/defaults-mark.h"
 #include "tracking.h"
 
 /* How long a claim may stay unbound before a warning. */
@@ -33,6 +34,8 @@ static void set_identity(const Lowering *lowering, MrTree *body, const MrVolume 
         mr_tree_set_string(identity, "aliases", lowering->aliases);
         mr_tree_set_string(identity, MR_HANDED_OVER_KEY,
                            mr_parts_relocation(lowering->parts)->mark);
+        if (mr_parts_have_defaults_mark(lowering->parts))
+                mr_tree_set_bool(identity, MR_SAFE_DEFAULTS_KEY, true);
         reader_copy_owner(identity, found.identity);
         mr_json_write(identity, 0, &text);
         mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), MR_IDENTITY_ANNOTATION,

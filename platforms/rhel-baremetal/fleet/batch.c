@@ -79,6 +79,8 @@ static void add_volume(Batch *batch, MrVerb verb, const MrManifest *manifest) {
         }
         if (mr_json_read(manifest->payload, strlen(manifest->payload), NULL, &making, NULL) < 0)
                 return;
+        if (batch->protocol < PROTOCOL_SAFE_DEFAULTS)
+                mr_tree_remove(making, MR_SAFE_DEFAULTS_KEY);
         for (size_t i = 0; i < mr_tree_size(making); i++)
                 mr_tree_set(step, mr_tree_key(making, i), mr_tree_copy(mr_tree_at(making, i)));
         mr_tree_set(step, "identity", mr_tree_copy(identity));

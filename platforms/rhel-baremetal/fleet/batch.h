@@ -8,7 +8,7 @@
 
 /* The newest and oldest supported protocol versions. During a package upgrade, one of the two
  * programs may still be the old version. */
-#define PROTOCOL 6
+#define PROTOCOL 7
 #define PROTOCOL_OLDEST 1
 /* The first one in which a removal sets data aside. */
 #define PROTOCOL_ASIDE 4
@@ -16,6 +16,7 @@
 /* The first one in which a node can leave a disk that does not answer. */
 #define PROTOCOL_ABANDON 6
 #define PROTOCOL_BOOT 6
+#define PROTOCOL_SAFE_DEFAULTS 7
 
 /* `protocol` is the negotiated version. */
 MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);

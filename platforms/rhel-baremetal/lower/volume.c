@@ -13,6 +13,7 @@
 #include "quantity.h"
 #include "relocation.h"
 #include "rhel-baremetal/names.h"
+#include "sdk/defaults-mark.h"
 #include "space.h"
 #include "str.h"
 
@@ -61,6 +62,8 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
         mr_tree_set_bool(making, "delete", volume->delete_claim);
         mr_tree_set_string(making, "marker", volume->marker);
         mr_tree_set_string(making, MR_HANDED_OVER_KEY, mr_parts_relocation(lowering->parts)->mark);
+        if (mr_parts_have_defaults_mark(lowering->parts))
+                mr_tree_set_bool(making, MR_SAFE_DEFAULTS_KEY, true);
         if (mr_claim_is_lost(lowering->facts, lowering->ns, volume))
                 mr_tree_set_bool(making, "anew", true);
         mr_tree_set_string(making, "directory", lower_adopted_directory(lowering, volume));

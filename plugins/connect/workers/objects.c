@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/common/safe-defaults.h"
 #include "sdk/roll.h"
 #include "tags.h"
 #include "trusted.h"
@@ -195,4 +196,5 @@ void workers_end(const Workers *workers, MrDesired *ret) {
                                          "strimzi.io/cluster=%s," NAME_LABEL
                                          "=%s,strimzi.io/kind=%s",
                                          resource->name, workers->group, resource->kind->name));
+        safe_defaults_mark(resource, workers->facts, ret);
 }

@@ -2,6 +2,7 @@
 
 /* Rows that several kinds of this operand have. T has a WorkersSpec in its member `workers`. */
 
+#include "plugins/common/safe-defaults.h"
 #include "plugins/common/version.h"
 #include "probe.h"
 #include "template-spec.h"
@@ -84,6 +85,7 @@ extern const MrColumn workers_columns[];
 #define STATUS_ROWS                                                                                \
         MR_INT("replicas", MrUnread, integer, .doc = "Number of nodes."),                          \
         MR_STRING("labelSelector", MrUnread, text, .doc = "Selector of the nodes' pods."),           \
+        SAFE_DEFAULTS_ROW,                                                                         \
         MR_TREE("procedure", MrUnread, tree, .flags = MR_ONLY_MAP,                                 \
                 .doc = "A take-over or hand-back under way: its phase and progress.")
 #define URL_ROW MR_STRING("url", MrUnread, text, .doc = "Address of the REST API.")

@@ -9,6 +9,7 @@
 #include "ids.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/config/replication.h"
 #include "plugins/kafka/config/tiered-change.h"
 #include "plugins/kafka/listeners/ids.h"
 #include "plugins/kafka/migration/migration.h"
@@ -18,6 +19,16 @@
 
 const char *kafka_group(const KafkaCluster *cluster) {
         return mr_arena_strf(cluster->arena, "%s-kafka", cluster->resource->name);
+}
+
+KafkaServer *kafka_edit_server(KafkaCluster *cluster) {
+        KafkaSpec *copy = mr_arena_new_array(cluster->arena, KafkaSpec, 1);
+
+        *copy = *cluster->spec;
+        copy->kafka = mr_arena_new_array(cluster->arena, KafkaServer, 1);
+        *copy->kafka = *cluster->spec->kafka;
+        cluster->spec = copy;
+        return copy->kafka;
 }
 
 static size_t count_role(const KafkaCluster *cluster, bool controllers) {
@@ -245,6 +256,7 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
         if (r >= 0)
                 r = migration_settle(&cluster, err);
         if (r >= 0) {
+                replication_choose(&cluster);
                 relocation_settle(&cluster);
                 relocation_select_nodes(&cluster);
         }

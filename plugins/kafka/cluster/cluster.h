@@ -106,6 +106,7 @@ typedef struct KafkaCluster {
         Traffic traffic;
         const char *replication_listener, *control_listener; /* the names of millrace's own */
         MrPairs inherited;                                   /* the options of an adopted broker */
+        MrPairs chosen;        /* the options that replication.h has added to those of `spec` */
         const char *idle_pool; /* of controllers that wait for a migration, or NULL */
         bool idle_pool_is_ephemeral;
         const char *zookeeper_id; /* the id on claims that were made with ZooKeeper */
@@ -248,6 +249,8 @@ bool kafka_majority_after(const KafkaCluster *cluster, const KafkaNode *node);
 int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError *err);
 /* Derives the rest from `resource`, `spec`, `facts`, `parts` and `stays_on`. */
 int kafka_cluster_make(KafkaCluster *given, MrError *err);
+/* Gives the cluster a copy of spec.kafka that the caller may change. */
+KafkaServer *kafka_edit_server(KafkaCluster *cluster);
 /* "my-cluster-kafka": name of the group, common name of the certificates. */
 const char *kafka_group(const KafkaCluster *cluster);
 size_t kafka_brokers(const KafkaCluster *cluster);

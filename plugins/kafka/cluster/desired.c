@@ -13,6 +13,7 @@
 #include "objects.h"
 #include "pitfalls.h"
 #include "plugins/common/java/variables.h"
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/acls/rollout.h"
 #include "plugins/kafka/adoption/frozen.h"
 #include "plugins/kafka/adoption/inherited.h"
@@ -59,6 +60,7 @@
 #include <string.h>
 
 #include "assume.h"
+#include "internal/kafka-rules.h"
 
 #define USUAL_HEAP (UINT64_C(1) << 30)
 #define HEAP_MAX (UINT64_C(5) << 30)
@@ -438,6 +440,9 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         tiered_record(&cluster, ret->status);
         listeners_state_changes(&cluster, ret);
         losses_state(&cluster, ret->parts);
+        if (cluster.chosen.n > 0)
+                mr_tree_set(ret->status, KAFKA_CHOSEN_KEY, mr_pairs_tree(&cluster.chosen));
+        safe_defaults_mark(resource, facts, ret);
         ret->sweep_ms = policy_interval_ms(resource);
         if (resource->is_deleted)
                 return 0;

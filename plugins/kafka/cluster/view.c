@@ -64,6 +64,7 @@ static const MrFactField partitions_fields[] = {
         MR_FACT_INDEX("no_spare", SeenPartitions, no_spare, tree_fields),
         MR_FACT_INDEX("only_here_names", SeenPartitions, only_here_names, tree_fields),
         MR_FACT_INDEX("blocking", SeenPartitions, blocking, tree_fields),
+        MR_FACT("below_three", SeenPartitions, below_three),
         MR_FACT_INDEX("factors", SeenPartitions, factors, number_fields),
         MR_FACT_INDEX("in_one_rack", SeenPartitions, in_one_rack, number_fields),
         MR_FACT_INDEX("racks", SeenPartitions, racks, rack_fields),

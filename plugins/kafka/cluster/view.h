@@ -69,6 +69,7 @@ typedef struct SeenPartitions {
          * data. Only then does the absence of another part mean that it is empty. */
         bool are_known;
         MrNumber offline;
+        int64_t below_three; /* partitions with fewer replicas */
         SeenOutages outages;
         SeenUnwell unwell;
         SeenNumbers hosted, not_in_sync, only_here, blocked, blocked_unserved, unfollowed;

@@ -1,11 +1,19 @@
 #include "replication.h"
 
 #include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
 
+#include "claim-fact.h"
 #include "internal/kafka-rules.h"
+#include "minimum.h"
+#include "plugins/common/safe-defaults.h"
+#include "plugins/kafka/policy.h"
+#include "sdk/stored.h"
 #include "spelling.h"
 
 #define USUAL_FACTOR 3
+#define DEFAULT_FACTOR "default.replication.factor"
 #define TIERS "rlmm.config.remote.log.metadata.topic."
 
 /* Topics whose replication comes from broker options, with Kafka's defaults. Kafka cannot create
@@ -20,17 +28,17 @@ typedef struct Topics {
 } Topics;
 
 static const Topics all_topics[] = {
-        {"default.replication.factor", "min.insync.replicas", 1, 1,
+        {DEFAULT_FACTOR, MINIMUM_OPTION, 1, 1,
          "topics without their own replication factor cannot be created",
          "writes with acks=all fail"},
-        {"offsets.topic.replication.factor", "min.insync.replicas", USUAL_FACTOR, 1,
+        {"offsets.topic.replication.factor", MINIMUM_OPTION, USUAL_FACTOR, 1,
          "consumer groups fail", "consumer groups fail"},
         {"transaction.state.log.replication.factor", "transaction.state.log.min.isr", USUAL_FACTOR,
          2, "transactions fail", "transactions fail"},
         {"share.coordinator.state.topic.replication.factor",
          "share.coordinator.state.topic.min.isr", USUAL_FACTOR, 2, "share groups fail",
          "share groups fail", .since = 402},
-        {TIERS "replication.factor", "min.insync.replicas", USUAL_FACTOR, 1, "tiered storage fails",
+        {TIERS "replication.factor", MINIMUM_OPTION, USUAL_FACTOR, 1, "tiered storage fails",
          "tiering pauses", .until = 402, .is_of_tiers = true},
         {TIERS "replication.factor", TIERS "min.isr", USUAL_FACTOR, 2, "tiered storage fails",
          "tiering pauses", .since = 403, .is_of_tiers = true},
@@ -66,6 +74,87 @@ static bool needs_check(const KafkaCluster *cluster, const Topics *topics) {
                (!manager || mr_ends_with(manager, ".TopicBasedRemoteLogMetadataManager"));
 }
 
+/* --- the defaults of a new cluster */
+
+static int64_t number_in(const MrTree *map, const char *key, int64_t otherwise) {
+        const char *text = mr_tree_get_string(map, key);
+        int64_t number;
+
+        return text && mr_parse_int(text, &number) == 0 ? number : otherwise;
+}
+
+/* The factor rises with the brokers of the spec. It falls only when brokers are gone, so a
+ * scale-down that is refused changes nothing. */
+static int64_t choose_factor(const KafkaCluster *cluster, const Topics *topics) {
+        int64_t wanted = 0, present = 0, last = 0;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                wanted += cluster->nodes[i].is_broker && !cluster->nodes[i].kept_because;
+        HOLDER_EACH (holder, cluster->holders) {
+                const MrTree *told = holder->fact ? mr_node_told(holder->fact) : NULL;
+                if (!mr_tree_get(told, "broker.id") &&
+                    !strstr(mr_tree_get_string(told, "process.roles") ?: "", "broker"))
+                        continue;
+                present++;
+                last = MAX(last, number_in(told, topics->factor, topics->usual_factor));
+        }
+        present = MAX(present, (int64_t) kafka_brokers(cluster));
+        return MIN(MAX(MAX(wanted, MIN(last, present)), 1), USUAL_FACTOR);
+}
+
+/* A minimum of 2 stops the writes to a topic with two replicas during each restart. So it needs a
+ * cluster without such topics, and then it stays. */
+static bool may_raise_minimum(const KafkaCluster *cluster) {
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const SeenPartitions *partitions = &cluster->view->partitions;
+
+        if (number_in(mr_tree_get(status, KAFKA_CHOSEN_KEY), MINIMUM_OPTION, 1) > 1)
+                return true;
+        MR_EACH (broker, cluster->raw_view->configs)
+                if (number_in(broker->tree, MINIMUM_OPTION, 1) > 1)
+                        return true;
+        if (partitions->are_known)
+                return cluster->view->brokers.n >= USUAL_FACTOR && partitions->below_three == 0 &&
+                       partitions->outages.under_replicated == 0 && !kafka_may_lack_topics(cluster);
+        HOLDER_EACH (holder, cluster->holders)
+                if (holder->claim &&
+                    mr_claim_has_data(mr_claim_fact(cluster->facts, holder->claim)))
+                        return false;
+        return !mr_tree_get(status, "clusterId");
+}
+
+/* Of Kafka's own topics, it leaves out what is Kafka's default. */
+static void choose(KafkaCluster *cluster, const char *key, int64_t value, int64_t usual) {
+        if (!mr_pairs_get(&cluster->spec->kafka->config, key) && (value != usual || usual == 1))
+                mr_pairs_set(cluster->arena, &cluster->chosen, key, kafka_id_text(cluster, value));
+}
+
+void replication_choose(KafkaCluster *cluster) {
+        bool has_spares = true;
+
+        if (kafka_brokers(cluster) == 0 || !safe_defaults_apply(cluster->resource, cluster->facts))
+                return;
+        for (const Topics *topics = all_topics; topics < all_topics + MR_ELEMENTS(all_topics);
+             topics++) {
+                int64_t factor = choose_factor(cluster, topics);
+                if (topics->is_of_tiers || !needs_check(cluster, topics))
+                        continue;
+                choose(cluster, topics->factor, factor, topics->usual_factor);
+                bool has_spare = factor == USUAL_FACTOR &&
+                                 read_option(cluster, topics->factor, factor, &factor) &&
+                                 factor >= USUAL_FACTOR;
+                if (mr_streq(topics->minimum, MINIMUM_OPTION))
+                        has_spares &= has_spare;
+                else
+                        choose(cluster, topics->minimum, has_spare ? 2 : 1, topics->usual_minimum);
+        }
+        choose(cluster, MINIMUM_OPTION, has_spares && may_raise_minimum(cluster) ? 2 : 1, 1);
+        KafkaServer *server = kafka_edit_server(cluster);
+        server->config = kafka_options_join(cluster->arena, server->config, cluster->chosen);
+}
+
+/* --- warnings */
+
 static void warn_of_topics(const KafkaCluster *cluster, const Topics *topics, int64_t brokers,
                            MrParts *parts) {
         int64_t factor, minimum;
@@ -97,21 +186,26 @@ static void warn_of_topics(const KafkaCluster *cluster, const Topics *topics, in
                               factor - 1);
 }
 
-/* With two brokers, min.insync.replicas can only be 1, so its absence gives no warning. */
-static void warn_of_missing(const KafkaCluster *cluster, int64_t brokers, MrParts *parts) {
-        const MrPairs *config = &cluster->spec->kafka->config;
+static void advise(const KafkaCluster *cluster, const char *key, int64_t value, const char *risk,
+                   MrParts *parts) {
+        if (!mr_pairs_get(&cluster->spec->kafka->config, key) &&
+            !mr_pairs_get(&cluster->inherited, key))
+                safe_defaults_advise(parts, cluster->facts, risk,
+                                     mr_arena_strf(cluster->arena, "spec.kafka.config.%s: %" PRId64,
+                                                   key, value));
+}
 
-        if (brokers > 1 && !mr_pairs_get(config, "default.replication.factor"))
-                mr_parts_warn(parts, "Replication",
-                              "spec.kafka.config has no default.replication.factor: new topics "
-                              "have one replica by default, and are offline while its broker "
-                              "restarts; set it to %d",
-                              brokers < USUAL_FACTOR ? (int) brokers : USUAL_FACTOR);
-        else if (brokers > 2 && !mr_pairs_get(config, "min.insync.replicas"))
-                mr_parts_warn(
-                        parts, "Replication",
-                        "spec.kafka.config has no min.insync.replicas: if only one replica is in "
-                        "sync, acknowledged messages are lost with that broker; set it to 2");
+/* With two brokers, min.insync.replicas can only be 1. */
+static void advise_former(const KafkaCluster *cluster, int64_t brokers, MrParts *parts) {
+        int64_t factor;
+
+        if (brokers > 1)
+                advise(cluster, DEFAULT_FACTOR, MIN(brokers, USUAL_FACTOR),
+                       "new topics have one replica, and are lost with its disk", parts);
+        if (brokers >= USUAL_FACTOR &&
+            read_option(cluster, DEFAULT_FACTOR, USUAL_FACTOR, &factor) && factor >= USUAL_FACTOR)
+                advise(cluster, MINIMUM_OPTION, 2,
+                       "a message may be acknowledged while only one broker has it", parts);
 }
 
 void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {
@@ -122,5 +216,6 @@ void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < MR_ELEMENTS(all_topics); i++)
                 if (needs_check(cluster, &all_topics[i]))
                         warn_of_topics(cluster, &all_topics[i], brokers, parts);
-        warn_of_missing(cluster, brokers, parts);
+        if (cluster->chosen.n == 0)
+                advise_former(cluster, brokers, parts);
 }

@@ -158,13 +158,9 @@ void listeners_keep_ids(KafkaCluster *cluster) {
                                      listeners[i].kept);
         if (kept.n == 0)
                 return;
-        KafkaSpec *copy = mr_arena_new_array(cluster->arena, KafkaSpec, 1);
-        *copy = *cluster->spec;
-        copy->kafka = mr_arena_new_array(cluster->arena, KafkaServer, 1);
-        *copy->kafka = *cluster->spec->kafka;
-        copy->kafka->listeners.items = listeners;
-        copy->kafka->config = translated(cluster->arena, &kept, copy->kafka->config);
-        cluster->spec = copy;
+        KafkaServer *server = kafka_edit_server(cluster);
+        server->listeners.items = listeners;
+        server->config = translated(cluster->arena, &kept, server->config);
 }
 
 void listeners_record_ids(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {

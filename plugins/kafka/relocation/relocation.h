@@ -7,10 +7,10 @@
  * The daemons never talk to each other. They leave marks among Kafka's cluster-wide options, and
  * each derives its phase from those, its claims and its last status. */
 
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/cluster/cluster.h"
 #include "sdk/relocation.h"
 
-#define JOIN_ANNOTATION "millrace.io/join"
 /* A restart setting of a broker that has the source's controllers among its bootstrap servers. */
 #define JOIN_SETTING "relocation.id"
 #define RELOCATION_REASON "Relocation"

@@ -1,8 +1,10 @@
 /* Rows of Kafka.spec, except the listeners. */
 
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/kafka.h"
 
 #include "cron.h"
+#include "internal/kafka-rules.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/config/metrics.h"
@@ -352,6 +354,10 @@ static const MrField kafka_status_fields[] = {
                .doc = "Dynamic options and default quotas that Kafka had at its adoption, each "
                       "with the spec's value at that time. They stay until the spec has another "
                       "value."),
+        SAFE_DEFAULTS_ROW,
+        MR_MAP(KAFKA_CHOSEN_KEY, MrUnread, pairs,
+               .doc = "Options of replication that spec.kafka.config leaves out, with the values "
+                      "that millrace has chosen for this number of brokers."),
         MR_STRING("minInsyncReplicas", MrUnread, text,
                   .doc = "The cluster-wide min.insync.replicas that Kafka last had from the spec."),
         MR_MAP("specifiedVolumes", MrUnread, pairs,

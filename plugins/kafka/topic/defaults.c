@@ -41,7 +41,7 @@ static MrStrings running_of(const TopicChange *change, const Value *value, MrAre
 
 /* An adopted cluster keeps the options that its spec does not have. */
 static Value value_at(const TopicChange *change, Retention option, MrArena *arena) {
-        const MrPairs *config = topic_broker_options(change->policy);
+        const MrPairs *config = &change->policy->brokers;
         Value value = {option,
                        mr_pairs_get(&change->merge->kafka, option.topic_key),
                        topic_value_after(change->merge, option.topic_key),

@@ -21,10 +21,6 @@ static const Effect compacted_partitions = {EFFECT_LOSS, WHEN_HIGHER,
                                             "keys move to other partitions, so they lose their "
                                             "order, and compaction keeps their old values"};
 
-const MrPairs *topic_broker_options(const KafkaPolicy *policy) {
-        return &((const KafkaSpec *) policy->kafka->spec)->kafka->config;
-}
-
 /* The broker option that gives the default of an option, or NULL. */
 static const Option *default_of(MrArena *arena, const char *key) {
         return option_find(mr_streq(key, "max.message.bytes") ? "message.max.bytes" : key, NULL)
@@ -41,8 +37,8 @@ static const char *in_force(MrArena *arena, const KafkaPolicy *policy, const Opt
                 return value ?: option->effect.usual;
         if (!policy->kafka)
                 return NULL;
-        return retention ? retention_in(arena, retention, topic_broker_options(policy))
-                         : mr_pairs_get(topic_broker_options(policy), shared->key) ?: option->effect.usual;
+        return retention ? retention_in(arena, retention, &policy->brokers)
+                         : mr_pairs_get(&policy->brokers, shared->key) ?: option->effect.usual;
 }
 
 const char *topic_value_in(MrArena *arena, const KafkaPolicy *policy, const MrPairs *fields,
@@ -162,7 +158,7 @@ static int64_t number_of(const char *text) {
 static int64_t minimum_of(const KafkaPolicy *policy, const char *value) {
         if (value || !policy->kafka)
                 return number_of(value);
-        value = mr_pairs_get(topic_broker_options(policy), MINIMUM);
+        value = mr_pairs_get(&policy->brokers, MINIMUM);
         return value ? number_of(value) : 1;
 }
 

@@ -44,9 +44,9 @@ static void shape_own(const KafkaPolicy *policy, const OwnTopic *own, MrPairs *s
                       MrParts *parts) {
         int64_t n;
         const char *partitions =
-                policy->kafka ? mr_pairs_get(topic_broker_options(policy), own->partitions_option)
-                                        ?: USUAL_PARTITIONS
-                              : "";
+                policy->kafka
+                        ? mr_pairs_get(&policy->brokers, own->partitions_option) ?: USUAL_PARTITIONS
+                        : "";
         if (mr_parse_int(partitions, &n) < 0)
                 partitions = mr_pairs_get(spec, TOPIC_PARTITIONS) ?: USUAL_PARTITIONS;
         impose("Kafka", spec, TOPIC_PARTITIONS, partitions, &more_partitions, parts);
@@ -162,8 +162,7 @@ static bool stays(const TopicChange *change, const char *keeper, const char *fie
 
 /* The option that one of Kafka's topics needs so that its state does not expire, if any. */
 static MrPair cure_of(const TopicChange *change, const OwnTopic *own, MrArena *arena) {
-        const MrPairs *brokers =
-                change->policy->kafka ? topic_broker_options(change->policy) : &(MrPairs){};
+        const MrPairs *brokers = change->policy->kafka ? &change->policy->brokers : &(MrPairs){};
         const char *policy = topic_value_after(change->merge, TOPIC_POLICY);
         const char *msec = topic_value_after(change->merge, "retention.ms") ?: "";
         const char *bytes = topic_value_after(change->merge, "retention.bytes")

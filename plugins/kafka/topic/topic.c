@@ -143,8 +143,30 @@ static void keep_status(const Topic *topic) {
         desired_keep_status(topic->out, topic->resource);
 }
 
+static bool is_short(const char *replicas) {
+        return mr_streq(replicas, "1") || mr_streq(replicas, "2");
+}
+
+/* The minimum that millrace gives the brokers would stop the writes to a topic with fewer than
+ * three replicas, so that topic gets its own. It keeps it until a rise of its replicas has ended. A
+ * first sync adds none, because that would need an approval. */
+static MrPairs spec_fields(const Topic *topic) {
+        MrPairs fields = topic_fields(topic->spec, topic->arena);
+
+        if (!topic->policy.has_chosen_minimum || mr_pairs_get(&fields, MINIMUM_OPTION))
+                return fields;
+        const MrPairs kafka = topic_fields(topic->fact.found, topic->arena);
+        const char *replicas = mr_pairs_get(&kafka, TOPIC_REPLICAS);
+        const bool has_it = mr_streq(mr_pairs_get(&kafka, MINIMUM_OPTION), "1"),
+                   needs_it = is_short(mr_pairs_get(&fields, TOPIC_REPLICAS) ?: replicas);
+        if (has_it ? needs_it || is_short(replicas) || topic_is_in_procedure(topic->old)
+                   : needs_it && (!topic->fact.found || topic_has_base(topic)))
+                mr_pairs_set(topic->arena, &fields, MINIMUM_OPTION, "1");
+        return fields;
+}
+
 static TopicMerge merge_with(const Topic *topic, MrPairs fields) {
-        return (TopicMerge){.spec = topic_alterable(topic, topic_fields(topic->spec, topic->arena)),
+        return (TopicMerge){.spec = topic_alterable(topic, spec_fields(topic)),
                             .kafka = topic_alterable(topic, fields)};
 }
 
@@ -306,8 +328,7 @@ static bool is_unnamed_change(const Topic *topic, const TopicMerge *merge) {
 
 static void synchronize(const Topic *topic) {
         MrTree *status = topic->out->status;
-        MrPairs spec = topic_fields(topic->spec, topic->arena);
-        TopicMerge merge = {.spec = merged_fields(topic, spec, !topic->fact.found),
+        TopicMerge merge = {.spec = merged_fields(topic, spec_fields(topic), !topic->fact.found),
                             .kafka = topic_fields_in_kafka(topic),
                             .is_two_way = topic->is_two_way,
                             .is_resizing = topic_is_in_procedure(topic->old),

@@ -111,8 +111,6 @@ bool topic_is_compacted(const TopicChange *change, MrArena *arena);
 /* The value of a known option among the fields, or by the brokers' spec. NULL: it is unknown. */
 const char *topic_value_in(MrArena *arena, const KafkaPolicy *policy, const MrPairs *fields,
                            const char *key);
-/* The policy must have a Kafka. */
-const MrPairs *topic_broker_options(const KafkaPolicy *policy);
 
 /* defaults.c: the loosest or strictest default of an option that any broker runs, or NULL. */
 const char *topic_running_default(const TopicChange *change, const char *key, bool is_strictest,

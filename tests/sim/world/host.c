@@ -197,6 +197,8 @@ static void create_claim(Sim *sim, const MrTree *step) {
         for (size_t i = 0; i < MR_ELEMENTS(kept); i++)
                 if (mr_tree_get(step, kept[i]))
                         mr_tree_set(claim, kept[i], mr_tree_copy(mr_tree_get(step, kept[i])));
+        if (mr_tree_get_bool(step, "safe_defaults", false))
+                mr_tree_set_bool(claim, "safe_defaults", true);
         mr_tree_remove(claim, "handed_over");
         mr_tree_set_string(claim, "handed_over", text(step, "handed_over"));
         if (mr_tree_get_bool(step, "anew", false))

@@ -357,8 +357,15 @@ void mr_workload_note(MrArena *arena, MrWorkload *workload, const char *key, con
         workload->notes = notes;
 }
 
+static void mark_defaults(const MrParts *parts, MrPart *part) {
+        if (parts->has_defaults_mark && part->kind == MR_PART_WORKLOAD)
+                mr_workload_note(parts->arena, &part->workload, MR_SAFE_DEFAULTS_NOTE, "true");
+}
+
 void mr_parts_mark_defaults(MrParts *parts) {
         parts->has_defaults_mark = true;
+        for (size_t i = 0; i < parts->n; i++)
+                mark_defaults(parts, parts->items[i]);
 }
 
 bool mr_parts_have_defaults_mark(const MrParts *parts) {
@@ -424,6 +431,7 @@ MrPart *mr_parts_add(MrParts *parts, MrPart part) {
         MR_GROW(parts->items, parts->n, parts->allocated);
         MrPart *stored = mr_arena_alloc(parts->arena, sizeof(MrPart));
         *stored = part;
+        mark_defaults(parts, stored);
         parts->items[parts->n++] = stored;
         return stored;
 }

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "claim-fact.h"
-#include "defaults-mark.h"
 #include "entities.h"
 #include "inputs.h"
 #include "internal/observed.h"
@@ -220,14 +219,6 @@ static void warn_of_kills(const MrFacts *facts, Desire *desire) {
         }
 }
 
-/* Several operands may add the workloads of one resource. */
-static void mark_workloads(MrParts *parts) {
-        for (size_t i = 0; mr_parts_have_defaults_mark(parts) && i < mr_parts_size(parts); i++)
-                if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
-                        mr_workload_note(mr_parts_arena(parts), &mr_parts_edit(parts, i)->workload,
-                                         MR_SAFE_DEFAULTS_NOTE, "true");
-}
-
 int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         const MrPlatformOps *platform = input->platform;
         const Document *document = input->document;
@@ -248,7 +239,6 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         if (r >= 0) {
                 withhold_ca_keys(desire->parts, facts);
                 renewal_note_nodes(&loading);
-                mark_workloads(desire->parts);
                 drain_judge(desire->parts, facts, &desire->health);
                 r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
         }

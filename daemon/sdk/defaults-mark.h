@@ -8,9 +8,9 @@
 #include "node-notes.h"
 #include "part.h"
 
-/* The core adds this to the notes of each workload. */
 #define MR_SAFE_DEFAULTS_NOTE MR_NODE_NOTE "safe-defaults"
 
+/* Adds that note to each workload, also to those that another operand adds later. */
 void mr_parts_mark_defaults(MrParts *parts);
 /* A platform then stores MR_SAFE_DEFAULTS_KEY with each claim. */
 bool mr_parts_have_defaults_mark(const MrParts *parts);

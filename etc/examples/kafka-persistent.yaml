@@ -26,13 +26,7 @@ spec:
       tls: true
       authentication:
         type: tls
-    # Each message is on three brokers, and acknowledged once two of them have it: one broker may be down.
     config:
-      default.replication.factor: 3
-      min.insync.replicas: 2
-      offsets.topic.replication.factor: 3
-      transaction.state.log.replication.factor: 3
-      transaction.state.log.min.isr: 2
       inter.broker.protocol.version: "3.9"
     storage:
       type: persistent-claim

@@ -39,13 +39,6 @@ spec:
       tls: true
       authentication:
         type: tls
-    # Each message is on three brokers, and is acknowledged once two of them have it.
-    config:
-      default.replication.factor: 3
-      min.insync.replicas: 2
-      offsets.topic.replication.factor: 3
-      transaction.state.log.replication.factor: 3
-      transaction.state.log.min.isr: 2
   # On Strimzi this looks after the KafkaUser below; millrace does so by itself.
   entityOperator:
     userOperator: {}

@@ -7,7 +7,6 @@ apiVersion: kafka.strimzi.io/v1
 kind: Kafka
 metadata:
   name: my-cluster
-  annotations: {millrace.io/safe-drain: "true"}        # kubectl drain waits for the replicas
 spec:
   kafka:
     version: 4.3.2
@@ -16,11 +15,6 @@ spec:
     - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}
     authorization: {type: simple}                      # clients need ACLs
     config:
-      default.replication.factor: 3
-      min.insync.replicas: 2
-      offsets.topic.replication.factor: 3
-      transaction.state.log.replication.factor: 3
-      transaction.state.log.min.isr: 2
       auto.create.topics.enable: false
       max.decompressed.message.bytes: 16777216         # or one crafted batch stops a broker
       num.recovery.threads.per.data.dir: 4             # one a processor; they also load and flush logs

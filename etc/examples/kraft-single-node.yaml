@@ -42,12 +42,3 @@ spec:
       port: 9093
       type: internal
       tls: true
-    # There is only one broker to keep a copy of anything.
-    config:
-      default.replication.factor: 1
-      min.insync.replicas: 1
-      offsets.topic.replication.factor: 1
-      transaction.state.log.replication.factor: 1
-      transaction.state.log.min.isr: 1
-      share.coordinator.state.topic.replication.factor: 1
-      share.coordinator.state.topic.min.isr: 1

@@ -29,8 +29,6 @@ spec:
       config:
         replication.factor: -1
         offset-syncs.topic.replication.factor: -1
-        # Otherwise a change of the source's retention also applies to the backup.
-        sync.topic.configs.enabled: false
     checkpointConnector:
       config:
         checkpoints.topic.replication.factor: -1

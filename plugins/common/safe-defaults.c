@@ -41,7 +41,7 @@ static Past past_of_claims(const char *cluster, const MrFacts *facts) {
                         continue;
                 if (fact.has_safe_defaults)
                         return PAST_MARKED;
-                if (claim.is_unread || (!claim.is_empty && mr_claim_may_have_data(claim)))
+                if (claim.is_unread || mr_claim_may_have_data(claim))
                         past = PAST_UNMARKED;
         }
         return past;

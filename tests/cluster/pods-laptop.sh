@@ -42,7 +42,7 @@ check "-n overrides the context" ends 1 "namespace other" plugin describe kafka 
 check "an unknown context is refused" ends 1 nowhere plugin describe kafka my-cluster --context nowhere
 check "a timeout keeps its exit code" ends 3 "my-cluster" plugin wait kafka/my-cluster --for=delete --timeout 1s
 mkdir "$scratch/my files"
-sed 's/^    config:/&\n      queued.max.requests: 400/' "$spec" >"$scratch/my files/a.yaml"
+sed 's/^  kafka:/&\n    config: {queued.max.requests: 400}/' "$spec" >"$scratch/my files/a.yaml"
 sed 's/replicas: 1$/replicas: many/' "$spec" >"$scratch/bad.yaml"
 check "an error names the local file and its line" ends 1 "$scratch/bad.yaml:11:" plugin plan -f "$spec" --filename="$scratch/bad.yaml"
 check "a missing file is refused" ends 1 "cannot read none.yaml" plugin plan -f none.yaml

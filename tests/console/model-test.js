@@ -127,9 +127,9 @@ test("KNOWN_RELEASE has the releases of the daemon", () => {
   assert.deepEqual(all.filter(one => KNOWN_RELEASE.test(one)), table);
 });
 
-test("a new cluster of five nodes keeps three copies, and a new resource avoids names that are taken", () => {
+test("a new cluster leaves its replication to the defaults, and a new resource avoids names that are taken", () => {
   const [pool, { spec }] = newCluster({ name: "k", nodes: "5", disk: "1" }, [{ metadata: { name: "main" } }]);
-  assert.deepEqual([spec.kafka.config["default.replication.factor"], spec.kafka.config["min.insync.replicas"]], [3, 2]);
+  assert.deepEqual(Object.keys(spec.kafka), ["version", "listeners"]);
   assert.equal(pool.metadata.name, "k-main");
   const topic = newTopic({ metadata }, { name: "a_B" }, ["a-b"]);
   assert.deepEqual([topic.metadata.name, topic.spec.topicName], ["a-b-2", "a_B"]);

@@ -69,7 +69,7 @@ offers() { # FOLDER HEADER...
         done | sort -u
 }
 
-release=${MILLRACE_UPGRADE_FROM:-f7cff580}
+release=${MILLRACE_UPGRADE_FROM:-c7aa1b46}
 name="each header of the release $release still offers all that it did"
 if git --git-dir=.git archive -o "$scratch/old.tar" "$release" daemon/sdk packaging/sdk 2>/dev/null; then
         tar -xf "$scratch/old.tar" -C "$scratch"

@@ -147,7 +147,7 @@ test_processes() {
 
         mark
         daemon_dies_always
-        check "a static setting restarts the broker when the daemon dies after each batch" eval 'change "s/^      min.insync/      queued.max.requests: 400\n&/" && restarted && settled'
+        check "a static setting restarts the broker when the daemon dies after each batch" eval 'change "s/^    config:/&\n      queued.max.requests: 400/" && restarted && settled'
         died millraced 1
         live
         check "a static setting starts the broker only once despite the crashes" started_once "$(kafka 0)"
@@ -157,7 +157,7 @@ test_processes() {
         before=$(all_pids)
         mark
         daemon_dies_always
-        check "the cluster settles on a dynamic setting when the daemon dies after each batch" eval 'change "s/^      min.insync/      log.retention.ms: 7200000000\n&/" && settled'
+        check "the cluster settles on a dynamic setting when the daemon dies after each batch" eval 'change "s/^    config:/&\n      log.retention.ms: 7200000000/" && settled'
         died millraced 1
         live
         check "a dynamic setting restarts no node despite the crashes" kept_running "$before"

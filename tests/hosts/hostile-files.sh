@@ -30,7 +30,7 @@ bomb() {
         done
 }
 
-retained() { example kafka-single | sed "s/min.insync/log.retention.ms: $1\n      min.insync/"; } # MSEC: altered while running
+retained() { example kafka-single | sed "s/^    config:/&\n      log.retention.ms: $1/"; } # MSEC: altered while running
 file_has() { h1 grep -q "$1" /etc/millrace/nodes/my-cluster-kafka-0/server.properties; }
 has_process() { [ "$(property "$1" MainPID)" -gt 0 ]; }
 nothing_of() { # CLUSTER
@@ -146,7 +146,7 @@ check "a Java system property with a space in its name is refused" refused bad.y
         < <(altered 's/-Xmx: 256m/javaSystemProperties: [{name: "a b", value: x}]/')
 
 two_lines() { # each stays one line of server.properties
-        altered 's/min.insync.replicas: 1/some.plugin: "1\\nauthorizer.class.name=x"/; s/default.replication.factor: 1/"a\\nlisteners": "x"/' \
+        altered 's/^    config:/&\n      some.plugin: "1\\nauthorizer.class.name=x"\n      "a\\nlisteners": "x"/' \
                 >"$root/root/two.yaml"
         ctl plan --platform rhel-baremetal -f /root/two.yaml -o manifests >"$scratch/two"
         contains 'some.plugin=1\nauthorizer.class.name=x' <"$scratch/two" && contains 'a\nlisteners=x' <"$scratch/two"

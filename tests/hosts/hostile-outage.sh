@@ -13,7 +13,7 @@ small() { # PATH SIZE MODE USER: a file system of its own, as it was
         h1 mount -t tmpfs -o "size=$2,mode=$3,uid=$(h1 id -u "$4"),gid=$(h1 id -g "$4")" "${1##*/}" "$1"
 }
 
-retained() { example kafka-single | sed "s/min.insync/log.retention.ms: $1\n      min.insync/"; } # MSEC: altered while running
+retained() { example kafka-single | sed "s/^    config:/&\n      log.retention.ms: $1/"; } # MSEC: altered while running
 spec_has() { same "$1" "$(ctl get kafka my-cluster -o json | jq '.spec.kafka.config."log.retention.ms"')"; }
 is_saved() { h1 sh -c "grep -qs 'log.retention.ms\":$1' $state/state.db $state/state.db-wal"; } # MSEC
 file_has() { h1 grep -q "$1" "$properties"; }

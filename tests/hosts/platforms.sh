@@ -71,7 +71,7 @@ daemon=$(h1 systemctl show -P MainPID millraced)
 check "the API server goes away" away
 check "server.properties is edited while the API server is away" edited
 check "the edit on the host is reverted while the API server is away" wait_for 30 "the file" repaired
-check "a spec change is applied on the host while the API server is away" ctl apply -f - < <(example kafka-single | sed "s/min.insync/log.retention.ms: 3600000000\n      min.insync/")
+check "a spec change is applied on the host while the API server is away" ctl apply -f - < <(example kafka-single | sed "s/^    config:/&\n      log.retention.ms: 3600000000/")
 check "the host's plan becomes empty while the API server is away" wait_for 60 "the plan" eval 'ctl plan kafka my-cluster | contains "Nothing to do"'
 is_opened_again() { h1 journalctl -u millraced -o cat | grep -F "kubernetes is closed and opened again"; }
 check "the daemon logs that it reopens the Kubernetes platform during the outage" wait_for 30 "the log" is_opened_again

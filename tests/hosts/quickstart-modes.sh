@@ -31,7 +31,7 @@ check "the quickstart runs KRaft on the default release" runs "KRaft 4.3.2"
 check "the KRaft cluster has no warning about its release" lacks VulnerableRelease -- cluster .status
 check "the quickstart's output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
 check "the Kafka command that the quickstart suggests prints its answer first" eval 'h1 sh -c "$(grep kafka-topics.sh "$scratch/said")" 2>&1 | head -n 1 | contains "Topic: quickstart-"'
-check "a changed spec is applied to the quickstart's cluster" eval 'sed "/^    config:/a\      message.max.bytes: 999999" "$MILLRACE_REPOSITORY/etc/examples/kraft-persistent.yaml" |
+check "a changed spec is applied to the quickstart's cluster" eval 'sed "/^  kafka:/a\    config: {message.max.bytes: 999999}" "$MILLRACE_REPOSITORY/etc/examples/kraft-persistent.yaml" |
         h1 millctl apply -f -'
 before=$(pids)
 check "a rerun that asks for ZooKeeper says that it keeps the cluster" eval 'quickstart zookeeper && said "is kept"'

@@ -141,7 +141,7 @@ test_dynamic() {
         local before
         before=$(all_pids)
         mark
-        check "a spec with two new dynamic settings is applied" change 's/^      min.insync/      background.threads: 11\n      log.retention.ms: 7200000\n&/'
+        check "a spec with two new dynamic settings is applied" change 's/^    config:/&\n      background.threads: 11\n      log.retention.ms: 7200000/'
         check "a SpecChanged event names both new values, the retention first" \
                 tells "Normal SpecChanged *: log.retention.ms: not set → 7200000, background.threads: not set → 11*"
         check "the daemon logs the step that sets log.retention.ms" wait_for 180 "the step" step_logged "* update setting broker/*/log.retention.ms: not set → 7200000*"
@@ -177,7 +177,7 @@ test_limits() {
 # The daemon dies as soon as the first broker was told to restart.
 kill_in_roll() {
         local pid
-        change 's/^      min.insync/      queued.max.requests: 400\n&/' &&
+        change 's/^    config:/&\n      queued.max.requests: 400/' &&
                 wait_for 90 "the roll" event_says "Normal Restarted my-cluster-kafka-*: *queued.max.requests*" || return
         pid=$(property millraced MainPID)
         h1 kill -KILL "$pid" && wait_for 30 "the daemon" started_anew millraced "$pid"
@@ -223,7 +223,7 @@ test_broken() {
         mark
         declare -A before
         for n in 0 1 2; do before[$n]=$(property "$(kafka $n)" MainPID); done
-        check "a setting that Kafka refuses is applied" change 's/^      min.insync/      create.topic.policy.class.name: nowhere.Policy\n&/'
+        check "a setting that Kafka refuses is applied" change 's/^    config:/&\n      create.topic.policy.class.name: nowhere.Policy/'
         check "a broker is restarted with the setting that Kafka refuses" tells "Normal Restarted my-cluster-kafka-*: *create.topic.policy.class.name*"
         broken=$(events | sed -n 's/^Normal Restarted my-cluster-kafka-\(.\): .*/\1/p' | head -n 1)
         unit=$(kafka "$broken")

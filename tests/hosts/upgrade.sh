@@ -65,6 +65,8 @@ check "this version is installed over the earlier release" install
 calm "the cluster settles after the upgrade of millrace"
 check "the KRaft cluster is ready after the upgrade" settled 600 other
 check "the upgrade has restarted no node" same "$before" "$(all_pids)"
+check "a warning has the lines that close the open listener" warning "networkPolicyPeers"
+check "a client on no Host still reaches that listener" client kcat -L -m 20 -b h1:9092
 check "the cluster without a version keeps its release of Kafka" same "$release" "$(release_of other)"
 [ "$release" = 4.3.2 ] || check "a warning names the release with the security fixes" warning "upgrade to 4.3.2" other
 check "a running node has lost its MemoryHigh" same infinity "$(property "$(zookeeper 0)" MemoryHigh)"

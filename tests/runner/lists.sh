@@ -8,7 +8,7 @@ ci=(
         sanitized/{unit,golden,sim-core,fuzz} sim/long fuzz/seeded golden/{options,start-checks,fips,recover}
         analysis api
         # Slips, three hosts, real pods, real Connect workers and the upgrade
-        hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.7
+        hosts/{slips,several} cluster/pods journeys/workers-in-pods hosts/upgrade-0.8
         hosts/{hostd,isolation,hardened,backup,hostile-users,plugin}
         # An API server without nodes
         cluster/{running,resources,first-pass,lists,place,refusals,budgets} journeys/churn
@@ -48,7 +48,9 @@ release=(
         # Why a client cannot connect
         journeys/denied-{on-a-host,zookeeper,in-pods}
         # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM
-        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.7 hosts/rpm-signed
+        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.8 hosts/rpm-signed
+        # A spec that names no option
+        journeys/defaults-{on-hosts,in-pods}
         # What other machines have: Python 3.9, Java 11, the newest OpenSSH, and a proxy
         golden/old-python hosts/{proxy,quickstart-proxy}
         # The recovery of a quorum with the tools of apache/kafka, and the rights of a project's users

@@ -61,7 +61,7 @@ test_live_changes() {
         check "a removed file is written again" tells "Warning Repaired $node: create file $node/server.properties: it was removed"
         check "an edited drop-in is written again" tells "Warning Repaired $node: update unit $node: 50-millrace.conf was edited and is written again*"
         must "an administrator sets a replication throttle" configs --alter --add-config leader.replication.throttled.rate=999999
-        must "a dynamic option changes" eval 'change "s/^      min.insync/      log.retention.ms: 7200000000\n&/" && settles'
+        must "a dynamic option changes" eval 'change "s/^    config:/&\n      log.retention.ms: 7200000000/" && settles'
         configs --describe --all >"$scratch/configs"
         check "the running broker has a changed dynamic option" grep -F "  log.retention.ms=7200000000 " "$scratch/configs"
         check "an administrator's replication throttle stays" grep -F DYNAMIC_BROKER_CONFIG:leader.replication.throttled.rate "$scratch/configs"
@@ -76,7 +76,7 @@ test_restarts() {
         check "a node that was stopped by hand is started after the grace period" eval \
                 'tells "Warning Repaired $node: start $node: *stopped by hand*millctl hold $node*" && settles'
         before=$(processes)
-        must "a static option restarts the node" eval 'change "s/^      min.insync/      queued.max.requests: 400\n&/" && restarts && settles'
+        must "a static option restarts the node" eval 'change "s/^    config:/&\n      queued.max.requests: 400/" && restarts && settles'
         check "the event of the restart names the static option" tells "Normal Restarted $node: *queued.max.requests: not set → 400"
         check "the restarted broker has the static option" outputs "  queued.max.requests=400 " configs --describe --all
         before=$(processes)
@@ -100,7 +100,7 @@ test_claim() {
 configure millraced "grace_seconds: 6"
 sed -e "s/version: 4.3.2/version: $release/" -e '/^  kafka:/i\  clientsCa: {generateCertificateAuthority: false}' \
         -e "/^    config:/i\    - {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}}\n    $jvm" \
-        "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$spec"
+        "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" | with_config >"$spec"
 resource KafkaUser my-user "authentication: {type: tls}" >>"$spec"
 must "the user brings a CA for clients" apply clients_ca
 cluster_up example

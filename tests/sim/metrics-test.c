@@ -41,7 +41,7 @@ static void a_failed_node_is_named(void **state) {
         assert_exports(sim, "millrace_resource_nodes_ready" CLUSTER "} 3\n");
         assert_exports(sim, "millrace_last_backup_timestamp_seconds 0\n");
         assert_exports(sim, "strimzi_certificate_expiration_timestamp_ms" CLUSTER
-                            ",cluster=\"c\",type=\"client-ca\"} 1");
+                            ",cluster=\"c\",type=\"client-ca\"} 2");
         sim_node(sim, "c-kafka-1")->is_broken = true;
         sim->is_fault = true;
         sim_node_down(sim, sim_node(sim, "c-kafka-1"), SIM_FAILED);

@@ -21,9 +21,9 @@ admit() { # NAMESPACE
         fi
 }
 cluster() { # [SED-SCRIPT]
-        sed -e "s/^  roles:.*/&\n  $jvm/; s/^    config:/&\n      ${small_options//, /\\n      }\n      transaction.state.log.num.partitions: 1/" \
-                -e "s/^      share.coordinator.state.topic.min.isr.*/&\n      share.coordinator.state.topic.num.partitions: 1/" \
-                -e "${1:-}" "$files/cluster.yaml" | as kafka apply -f -
+        with_config <"$files/cluster.yaml" | sed -e "s/^  roles:.*/&\n  $jvm/; s/^    config:/&\n      ${small_options//, /\\n      }\n      transaction.state.log.num.partitions: 1/" \
+                -e "s/^    config:/&\n      share.coordinator.state.topic.num.partitions: 1/" \
+                -e "${1:-}" | as kafka apply -f -
 }
 write() { resource "${@:2}" | sed s/my-cluster/shared/ | as "$1" apply -f -; } # NAMESPACE KIND NAME SPEC [ANNOTATIONS]
 conditions() { as "$1" get "$2" -o json | jq -r '.status.conditions[]? | "\(.type)=\(.status) \(.reason): \(.message)"'; } # NAMESPACE KIND/NAME

@@ -39,10 +39,3 @@ spec:
     authorization: {type: simple}
     config:
       auto.create.topics.enable: false
-      default.replication.factor: 1
-      min.insync.replicas: 1
-      offsets.topic.replication.factor: 1
-      transaction.state.log.replication.factor: 1
-      transaction.state.log.min.isr: 1
-      share.coordinator.state.topic.replication.factor: 1
-      share.coordinator.state.topic.min.isr: 1

@@ -44,11 +44,8 @@ spec:
         offset-syncs.topic.location: target
         offset-syncs.topic.replication.factor: -1
         refresh.topics.interval.seconds: 30
-        # Otherwise the messages of aborted transactions become visible in the copy.
-        consumer.isolation.level: read_committed
-        # The resources of each site set these.
+        # The resources of each site set its ACLs.
         sync.topic.acls.enabled: false
-        sync.topic.configs.enabled: false
     checkpointConnector:
       autoRestart: {}
       config:

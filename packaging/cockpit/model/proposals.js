@@ -52,24 +52,13 @@ export function newCluster({ name, release, nodes, disk, login }, pools) {
     throw new Error(`The cluster ${name} exists, or has left node pools behind: ${own.join(", ")}. Choose another name. ` +
       "To bring a deleted cluster back, use millctl apply.");
   }
-  const copies = Math.min(Number(nodes), 3);
-  const inSync = Math.min(copies, 2);
   const listener = login === "none" ? { name: "plain", port: 9092, type: "internal", tls: false }
     : { name: "tls", port: 9093, type: "internal", tls: true, authentication: { type: login } };
-  const config = {
-    "default.replication.factor": copies,
-    "min.insync.replicas": inSync,
-    "offsets.topic.replication.factor": copies,
-    "transaction.state.log.replication.factor": copies,
-    "transaction.state.log.min.isr": inSync,
-    "share.coordinator.state.topic.replication.factor": copies,
-    "share.coordinator.state.topic.min.isr": inSync,
-  };
   const storage = { type: "persistent-claim", size: `${Number(disk)}Gi` };
   return [
     proposal("KafkaNodePool", pools.some(pool => pool.metadata.name === "main") ? `${name}-main` : "main", "default", name,
       { replicas: Number(nodes), roles: ["controller", "broker"], storage }),
-    proposal("Kafka", name, "default", undefined, { kafka: { version: release, listeners: [listener], config } }),
+    proposal("Kafka", name, "default", undefined, { kafka: { version: release, listeners: [listener] } }),
   ];
 }
 

@@ -1331,6 +1331,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               url:
                 description: Address of the REST API.
                 type: string
@@ -2675,6 +2678,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               url:
                 description: Address of the REST API.
                 type: string

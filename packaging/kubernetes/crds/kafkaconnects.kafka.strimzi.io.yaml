@@ -2042,6 +2042,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               url:
                 description: Address of the REST API.
                 type: string
@@ -4097,6 +4100,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               url:
                 description: Address of the REST API.
                 type: string

@@ -2311,6 +2311,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               sync:
                 description: Requests and restarts that are done, by connector.
                 type: object
@@ -4639,6 +4642,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               sync:
                 description: Requests and restarts that are done, by connector.
                 type: object

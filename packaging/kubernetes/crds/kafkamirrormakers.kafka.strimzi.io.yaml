@@ -1375,6 +1375,9 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:

@@ -145,7 +145,7 @@ spec:
                     minimum: 0
                     type: integer
                   kraftMetadata:
-                    description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                    description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                     enum:
                     - shared
                     type: string
@@ -203,7 +203,7 @@ spec:
                           minimum: 0
                           type: integer
                         kraftMetadata:
-                          description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                          description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                           enum:
                           - shared
                           type: string
@@ -1067,7 +1067,7 @@ spec:
                     minimum: 0
                     type: integer
                   kraftMetadata:
-                    description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                    description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                     enum:
                     - shared
                     type: string
@@ -1125,7 +1125,7 @@ spec:
                           minimum: 0
                           type: integer
                         kraftMetadata:
-                          description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                          description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                           enum:
                           - shared
                           type: string

@@ -122,7 +122,7 @@ spec:
                     description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
+                    description: Whether the CA's Secrets are deleted with the cluster. By default they stay as long as its claims, and on hosts also with true. With false they stay after that, and the next cluster of its name reuses the CA.
                     type: boolean
                   renewalDays:
                     description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
@@ -137,7 +137,7 @@ spec:
                     - cert-manager
                     type: string
                   validityDays:
-                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
+                    description: 'How long the certificates that this CA signs are valid. If you set it, the CA itself lasts as long, and otherwise ten years. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -196,7 +196,7 @@ spec:
                     description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
+                    description: Whether the CA's Secrets are deleted with the cluster. By default they stay as long as its claims, and on hosts also with true. With false they stay after that, and the next cluster of its name reuses the CA.
                     type: boolean
                   renewalDays:
                     description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
@@ -211,7 +211,7 @@ spec:
                     - cert-manager
                     type: string
                   validityDays:
-                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
+                    description: 'How long the certificates that this CA signs are valid. If you set it, the CA itself lasts as long, and otherwise ten years. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -3633,7 +3633,7 @@ spec:
                           pattern: ^[a-z0-9]{1,11}$
                           type: string
                         networkPolicyPeers:
-                          description: Who may reach the listener, enforced by the network. Without it any client may.
+                          description: Who may reach the listener, enforced by the network. Without it any client may, but on hosts an internal listener without a login admits only the hosts.
                           items:
                             properties:
                               ipBlock:
@@ -4024,7 +4024,7 @@ spec:
                         minimum: 0
                         type: integer
                       kraftMetadata:
-                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                         enum:
                         - shared
                         type: string
@@ -4082,7 +4082,7 @@ spec:
                               minimum: 0
                               type: integer
                             kraftMetadata:
-                              description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                              description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                               enum:
                               - shared
                               type: string
@@ -5810,7 +5810,7 @@ spec:
                         minimum: 0
                         type: integer
                       kraftMetadata:
-                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                         enum:
                         - shared
                         type: string
@@ -6475,6 +6475,10 @@ spec:
                   format: int64
                   type: integer
                 type: array
+              defaultConfig:
+                description: Options of replication that spec.kafka.config leaves out, with the values that millrace has chosen for this number of brokers.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               droppedClaims:
                 description: Claims that version 0.2 kept (Kept), and the one that the annotation discard-claim no longer releases (Spent).
                 type: object
@@ -6623,6 +6627,9 @@ spec:
                       type: string
                   type: object
                 type: array
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               specifiedNodes:
                 description: Nodes that millrace has seen in the spec, as POOL/ID or ID. A scale-down empties only these.
                 items:
@@ -6779,7 +6786,7 @@ spec:
                     description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
+                    description: Whether the CA's Secrets are deleted with the cluster. By default they stay as long as its claims, and on hosts also with true. With false they stay after that, and the next cluster of its name reuses the CA.
                     type: boolean
                   renewalDays:
                     description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
@@ -6794,7 +6801,7 @@ spec:
                     - cert-manager
                     type: string
                   validityDays:
-                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
+                    description: 'How long the certificates that this CA signs are valid. If you set it, the CA itself lasts as long, and otherwise ten years. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -6853,7 +6860,7 @@ spec:
                     description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
+                    description: Whether the CA's Secrets are deleted with the cluster. By default they stay as long as its claims, and on hosts also with true. With false they stay after that, and the next cluster of its name reuses the CA.
                     type: boolean
                   renewalDays:
                     description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
@@ -6868,7 +6875,7 @@ spec:
                     - cert-manager
                     type: string
                   validityDays:
-                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
+                    description: 'How long the certificates that this CA signs are valid. If you set it, the CA itself lasts as long, and otherwise ten years. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -10290,7 +10297,7 @@ spec:
                           pattern: ^[a-z0-9]{1,11}$
                           type: string
                         networkPolicyPeers:
-                          description: Who may reach the listener, enforced by the network. Without it any client may.
+                          description: Who may reach the listener, enforced by the network. Without it any client may, but on hosts an internal listener without a login admits only the hosts.
                           items:
                             properties:
                               ipBlock:
@@ -10681,7 +10688,7 @@ spec:
                         minimum: 0
                         type: integer
                       kraftMetadata:
-                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                         enum:
                         - shared
                         type: string
@@ -10739,7 +10746,7 @@ spec:
                               minimum: 0
                               type: integer
                             kraftMetadata:
-                              description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                              description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                               enum:
                               - shared
                               type: string
@@ -12467,7 +12474,7 @@ spec:
                         minimum: 0
                         type: integer
                       kraftMetadata:
-                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. shared: The metadata log shares this volume with the partitions.'
+                        description: 'Marks the volume that holds the metadata log of KRaft; of several it is the first. Without a mark, it is the persistent volume with the lowest id. shared: The metadata log shares this volume with the partitions.'
                         enum:
                         - shared
                         type: string
@@ -13132,6 +13139,10 @@ spec:
                   format: int64
                   type: integer
                 type: array
+              defaultConfig:
+                description: Options of replication that spec.kafka.config leaves out, with the values that millrace has chosen for this number of brokers.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               droppedClaims:
                 description: Claims that version 0.2 kept (Kept), and the one that the annotation discard-claim no longer releases (Spent).
                 type: object
@@ -13280,6 +13291,9 @@ spec:
                       type: string
                   type: object
                 type: array
+              safeDefaults:
+                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                type: boolean
               specifiedNodes:
                 description: Nodes that millrace has seen in the spec, as POOL/ID or ID. A scale-down empties only these.
                 items:

@@ -40,16 +40,7 @@ metadata:
                   "type": "internal",
                   "tls": true
                 }
-              ],
-              "config": {
-                "default.replication.factor": 1,
-                "min.insync.replicas": 1,
-                "offsets.topic.replication.factor": 1,
-                "transaction.state.log.replication.factor": 1,
-                "transaction.state.log.min.isr": 1,
-                "share.coordinator.state.topic.replication.factor": 1,
-                "share.coordinator.state.topic.min.isr": 1
-              }
+              ]
             }
           }
         },
@@ -227,8 +218,7 @@ metadata:
                 "sourceConnector": {
                   "config": {
                     "replication.factor": -1,
-                    "offset-syncs.topic.replication.factor": -1,
-                    "sync.topic.configs.enabled": false
+                    "offset-syncs.topic.replication.factor": -1
                   }
                 },
                 "checkpointConnector": {

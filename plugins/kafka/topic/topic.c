@@ -159,9 +159,13 @@ static MrPairs spec_fields(const Topic *topic) {
         const char *replicas = mr_pairs_get(&kafka, TOPIC_REPLICAS);
         const bool has_it = mr_streq(mr_pairs_get(&kafka, MINIMUM_OPTION), "1"),
                    needs_it = is_short(mr_pairs_get(&fields, TOPIC_REPLICAS) ?: replicas);
-        if (has_it ? needs_it || is_short(replicas) || topic_is_in_procedure(topic->old)
-                   : needs_it && (!topic->fact.found || topic_has_base(topic)))
+        const bool gets_it =
+                has_it ? needs_it || is_short(replicas) || topic_is_in_procedure(topic->old)
+                       : needs_it && (!topic->fact.found || topic_has_base(topic));
+        if (gets_it)
                 mr_pairs_set(topic->arena, &fields, MINIMUM_OPTION, "1");
+        if (gets_it != needs_it)
+                topic->out->recheck_sec = OFFLINE_RECHECK_SEC;
         return fields;
 }
 

@@ -27,6 +27,7 @@ unit_tests += [
   'plugins/operand-lacks',
   'plugins/operand-listener-edits',
   'plugins/operand-listeners',
+  'plugins/operand-defaults',
   'plugins/operand-peers',
   'plugins/operand-logging',
   'plugins/operand-options',

@@ -76,6 +76,7 @@ static void roll(Cluster *cluster, const char *listeners, size_t restarts) {
                 mr_tree_set_string(node, "role", "kafka");
                 mr_tree_set_string(node, "owner", "Kafka/default/c");
                 mr_tree_set(node, "settings", mr_pairs_tree(settings_of(cluster, i)));
+                mr_tree_set_bool(cluster->status, "safeDefaults", true);
                 plan(cluster, listeners);
         }
         /* No broker has to restart again. */

@@ -220,10 +220,10 @@ static void replication_that_cannot_work_is_told(void **state _unused_) {
                 const char *brokers, *config, *message; /* NULL: none */
         } cases[] = {
                 {"1", ONE_REPLICA, NULL},
-                {"1", "",
-                 "offsets.topic.replication.factor is 3 (Kafka's default), more than there are "
-                 "brokers, so consumer groups fail; set it to 1"},
-                {"1", "", "transaction.state.log.replication.factor is 3"},
+                {"1", "", NULL},
+                {"1", "offsets.topic.replication.factor: 3",
+                 "offsets.topic.replication.factor is 3, more than there are brokers, so consumer "
+                 "groups fail; set it to 1"},
                 /* Kafka asks for no more replicas in sync than there are. */
                 {"1", ONE_REPLICA ", min.insync.replicas: 2", NULL},
                 {"1",
@@ -240,8 +240,8 @@ static void replication_that_cannot_work_is_told(void **state _unused_) {
                 {"3", "default.replication.factor: 3, min.insync.replicas: 3",
                  "are both 3, so writes with acks=all fail while a broker restarts; set the first "
                  "to 2"},
-                {"3", "min.insync.replicas: 1", "has no default.replication.factor"},
-                {"3", "default.replication.factor: 3", "has no min.insync.replicas"},
+                {"3", "min.insync.replicas: 1", NULL},
+                {"3", "default.replication.factor: 3", NULL},
                 {"3", "default.replication.factor: \"${env:N}\", min.insync.replicas: 2", NULL},
         };
 

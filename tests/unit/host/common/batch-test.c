@@ -87,7 +87,7 @@ static void every_operation_is_understood(void **state) {
 }
 
 static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state) {
-        static const char newer[] = "{\"version\":7,\"steps\":[],\"what\":\"is this\"}";
+        static const char newer[] = "{\"version\":8,\"steps\":[],\"what\":\"is this\"}";
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         for (int version = HOST_PROTOCOL_OLDEST; version <= HOST_PROTOCOL; version++) {
@@ -99,7 +99,7 @@ static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state)
         HostBatch *batch = NULL;
         assert_true(host_batch_parse(newer, strlen(newer), *state, &batch, &err) < 0);
         assert_string_equal(err.path, "version");
-        assert_non_null(strstr(err.message, "speaks versions 1 to 6 of its protocol, and not 7"));
+        assert_non_null(strstr(err.message, "speaks versions 1 to 7 of its protocol, and not 8"));
 }
 
 static void documents_that_are_no_batch_are_refused(void **state) {
@@ -110,7 +110,7 @@ static void documents_that_are_no_batch_are_refused(void **state) {
                 "{}",
                 "{\"version\":1}",
                 "{\"version\":1,\"steps\":{}}",
-                "{\"version\":7,\"steps\":[]}",
+                "{\"version\":8,\"steps\":[]}",
                 "{\"version\":0,\"steps\":[]}",
                 "{\"version\":1,\"steps\":[],\"more\":1}",
                 "{\"version\":1,\"steps\":[3]}",

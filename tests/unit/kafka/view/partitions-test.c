@@ -127,7 +127,8 @@ static void partitions_are_counted(void **state) {
 
         (void) state;
         expect_text(partitions,
-                    "{\"blocked_counts\":{\"2\":1},\"blocked_led_by\":{\"2\":{\"-1\":1}},"
+                    "{\"below_three\":3,"
+                    "\"blocked_counts\":{\"2\":1},\"blocked_led_by\":{\"2\":{\"-1\":1}},"
                     "\"blocked_unserved\":{\"2\":1},"
                     "\"blocking\":{\"2\":[\"a-1: 1 of 2 in sync, "
                     "needs 1\"]},"

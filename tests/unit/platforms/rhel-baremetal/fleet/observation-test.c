@@ -208,8 +208,8 @@ static void both_sides_speak_the_newest_that_both_know(void **state _unused_) {
         /* A host service of the package before, and one of the package after. */
         assert_int_equal(agree("{\"version\": 1}", &protocol, NULL), 0);
         assert_int_equal(protocol, 1);
-        assert_int_equal(agree("{\"version\": 7, \"accepts\": 2}", &protocol, NULL), 0);
-        assert_int_equal(protocol, 6);
+        assert_int_equal(agree("{\"version\": 8, \"accepts\": 2}", &protocol, NULL), 0);
+        assert_int_equal(protocol, 7);
         assert_int_equal(agree("{\"version\": 3, \"accepts\": 1}", &protocol, NULL), 0);
         assert_int_equal(protocol, 3);
 }
@@ -220,7 +220,7 @@ static void what_cannot_be_spoken_is_refused(void **state _unused_) {
 
         assert_int_equal(agree("{\"version\": 0}", &protocol, &older), -EAGAIN);
         assert_non_null(strstr(older.message, "systemctl stop millrace-hostd"));
-        assert_int_equal(agree("{\"version\": 8, \"accepts\": 7}", &protocol, &newer), -EAGAIN);
+        assert_int_equal(agree("{\"version\": 9, \"accepts\": 8}", &protocol, &newer), -EAGAIN);
         assert_non_null(strstr(newer.message, "install the newer millrace again"));
         assert_int_equal(protocol, 0);
 }

@@ -303,6 +303,8 @@ static void what_fails_during_a_change_is_not_ready(void **state) {
 static void warnings_stay_while_something_fails(void **state) {
         Sim *sim = *state;
 
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: {min.insync.replicas: 2}}}");
+        assert_true(sim_settle(sim, 300));
         assert_true(is_warned(sim, "Replication", ""));
         sim->apply_fails = 100;
         sim->fails_at_once = true;

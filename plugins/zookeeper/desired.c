@@ -229,7 +229,8 @@ static int prepare_metrics(const Ensemble *ensemble, const KafkaVersion *version
                        cluster_labels(ensemble->arena, ensemble->resource, "zookeeper"));
         if (ensemble->resource->is_deleted)
                 return 0;
-        jmx_warn(parts, ensemble->facts, ensemble->spec->jmx, "spec.zookeeper.jmxOptions");
+        jmx_warn(parts, ensemble->resource, ensemble->facts, ensemble->spec->jmx,
+                 "spec.zookeeper.jmxOptions");
         return metrics_agent_rules(parts, &request, ret_rules, err);
 }
 
@@ -274,7 +275,8 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
         /* 0 retries without limit, so a briefly occupied port does not stop the member. */
         mr_strings_add(arena, &workload.jvm_options, "-Dzookeeper.electionPortBindRetry=0");
         metrics_add_agent(parts, metrics, workload.group, &workload);
-        jmx_add(parts, ensemble->spec->jmx, jmx_secret(ensemble), workload.group, &workload);
+        jmx_add(parts, ensemble->resource, ensemble->facts, ensemble->spec->jmx,
+                jmx_secret(ensemble), &workload);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
 

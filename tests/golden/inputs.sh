@@ -554,7 +554,7 @@ END
 plans "a flag of Java 8 in a worker's variable is a warning" "do not start with UseParNewGC" \
         < <(connect "template: {connectContainer: {env: [{name: KAFKA_OPTS, value: '-XX:+UseParNewGC'}]}}")
 plans "open JMX in pods is a warning about pods" "every container of their pods" '!on the host' < <(kafka "" "jmxOptions: {}")
-platform=rhel-baremetal plans "open JMX on hosts is a warning about their users" "every user on the host" < <(kafka "" "jmxOptions: {}")
+platform=rhel-baremetal plans "open JMX on hosts admits only root" "jmx: only root on its host" '!JmxWithoutAuthentication' < <(kafka "" "jmxOptions: {}")
 
 # --- old releases
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A listener without a login admits only Hosts, also one that is added later, and also after a boot without the daemon. Connect's REST
-# API admits no account but root, neither on its worker's host nor on the control host.
+# API admits no account but root, neither on its worker's host nor on the control host. Nor does JMX without a password.
 export MILLRACE_VERSIONS=4.3.1
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
@@ -15,7 +15,10 @@ is_rejected() { refuses "Connection refused" connects "$@"; }
 rest() { "$1" setpriv --reuid "$2" curl -sSf -m 10 --noproxy '*' "http://${3:-h2}:8083/connectors"; } # h1|h2 ACCOUNT [ADDRESS]
 on_h2='template: {pod: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution:
         {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [h2]}]}]}}}}}'
-kafka_with() { secured_kafka a 4.3.1 | sed "s|type: internal, tls: false|&${1:+, networkPolicyPeers: [$1]}|"; } # PEERS
+kafka_with() { # PEERS
+        secured_kafka a 4.3.1 | sed "s|type: internal, tls: false|&${1:+, networkPolicyPeers: [$1]}|; s|kafka: {version|kafka: {jmxOptions: {}, version|"
+}
+jmx_rejects() { refuses "Connection refused" h1 setpriv --reuid "$1" bash -c 'exec 3<>/dev/tcp/127.0.0.1/9999'; } # ACCOUNT
 explain() { ctl plan; h1 journalctl -u millrace-peers -u millrace-hostd -n 20 --no-pager; }
 
 hosts_fresh h1 h2
@@ -33,6 +36,9 @@ check "its own host connects" connects h1 9092
 check "a machine that is no Host is rejected" is_rejected h2 9092
 check "a listener with a login admits that machine" connects h2 9095
 check "describe says who may connect" says "admits      scram: any address" ctl describe kafka a
+check "JMX without a password admits root" prints admitted \
+        h1 java -Xmx64m -XX:TieredStopAtLevel=1 "$MILLRACE_REPOSITORY/tests/stack/Jmx.java" service:jmx:rmi:///jndi/rmi://127.0.0.1:9999/jmxrmi ""
+check "JMX rejects other accounts, also that of workers" eval 'jmx_rejects nobody && jmx_rejects kafka-connect'
 
 must "both machines become Hosts" ctl host add root@h1 root@h2
 check "the added Host is admitted" wait_for 30 "the filter" connects h2 9092
@@ -59,3 +65,4 @@ h1 sync
 must "the broker's host boots without the daemon" eval 'host crash h1 && host boot h1'
 check "a Host connects after the boot" wait_for 60 "the broker" connects h2 9092
 check "another machine is rejected after the boot" is_rejected client 9092
+check "JMX rejects other accounts after the boot" jmx_rejects nobody

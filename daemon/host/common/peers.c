@@ -22,6 +22,7 @@
 typedef struct Peer {
         int64_t port;
         PeerNetwork network; /* family 0: the port allows no network */
+        bool is_for_root;
 } Peer;
 
 typedef struct Peers {
@@ -59,7 +60,8 @@ static int read_line(char *line, Peer *peer, MrError *err) {
                 *blank = '\0';
         if (mr_parse_int(line, &peer->port) < 0 || peer->port < 1 || peer->port > 65535)
                 return mr_fail(err, MR_INVALID, NULL, "\"%.64s\" is not a port", line);
-        if (blank && !peer_network_read(blank + 1, &peer->network))
+        peer->is_for_root = blank && mr_streq(blank + 1, "root");
+        if (blank && !peer->is_for_root && !peer_network_read(blank + 1, &peer->network))
                 return mr_fail(err, MR_INVALID, NULL, "\"%.64s\" is not a network", blank + 1);
         return 0;
 }
@@ -187,6 +189,12 @@ static void write_accounts(const char *root, MrBuf *out) {
 static void write_private(const char *root, const Peers *ports, MrBuf *out) {
         mr_buf_puts(out, "\tchain output {\n\t\ttype filter hook output priority filter\n"
                          "\t\ttcp flags & (syn | ack) != syn accept\n");
+        for (size_t i = 0; i < ports->n; i++)
+                if (ports->items[i].is_for_root)
+                        mr_buf_printf(out,
+                                      "\t\toif \"lo\" tcp dport %" PRId64 " meta skuid != 0 " REJECT
+                                      "\n",
+                                      ports->items[i].port);
         write_accounts(root, out);
         for (size_t i = 0; i < ports->n; i++) {
                 const PeerNetwork *to = &ports->items[i].network;

@@ -5,7 +5,8 @@
  * IPAddressAllow= cannot do this, because it applies to all ports of a unit.
  *
  * A file "private-ports" has lines "PORT ADDRESS", or "PORT" for a port of this host. From this
- * host, only root, the daemon and the account of workers may connect to them. */
+ * host, only root, the daemon and the account of workers may connect to them. With "PORT root",
+ * only root may. */
 
 #include "sdk/error.h"
 #include "sdk/str.h"

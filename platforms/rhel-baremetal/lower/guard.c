@@ -15,12 +15,18 @@
 #define NAMED_MAX 4 /* networks in a text for users */
 
 static bool is_guarded(const MrEndpoint *endpoint) {
-        return endpoint->is_external && endpoint->is_guarded;
+        return (endpoint->is_external || endpoint->loopback_only) && endpoint->is_guarded;
+}
+
+/* No node and no daemon calls such a port, so only root of its own host may. */
+static bool is_for_root(const MrEndpoint *endpoint) {
+        return is_guarded(endpoint) && endpoint->loopback_only;
 }
 
 /* Only nodes, the daemon and root may connect. */
 static bool is_private(const MrEndpoint *endpoint) {
-        return is_guarded(endpoint) && !endpoint->listener && endpoint->peers.n == 0;
+        return is_guarded(endpoint) && !is_for_root(endpoint) && !endpoint->listener &&
+               endpoint->peers.n == 0;
 }
 
 static bool admits_own_hosts(const MrEndpoint *endpoint) {
@@ -137,9 +143,14 @@ static void add_private_ports(Lowering *lowering, const char *machine, MrBuf *ou
 int lower_guard(Lowering *lowering, const char *node, MrError *err) {
         _cleanup_buf_ MrBuf peers = {}, private_ports = {};
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (is_guarded(&part->endpoint) && mr_streq(part->endpoint.node, node))
-                        add_peers(lowering, &part->endpoint, &peers);
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                if (!is_guarded(&part->endpoint) || !mr_streq(part->endpoint.node, node))
+                        continue;
+                add_peers(lowering, &part->endpoint, &peers);
+                if (is_for_root(&part->endpoint))
+                        mr_buf_printf(&private_ports, "%s root\n",
+                                      port_of(lowering, &part->endpoint));
+        }
         add_private_ports(lowering, lower_home(lowering, node).machine, &private_ports);
         int r = add_file(lowering, node, MR_PEERS_FILE, &peers, err);
         return r < 0 ? r : add_file(lowering, node, "private-ports", &private_ports, err);
@@ -247,6 +258,8 @@ static const char *admitted_text(const Lowering *lowering, const MrEndpoint *end
 
         if (!is_guarded(endpoint))
                 return "any address";
+        if (is_for_root(endpoint))
+                return "only root on its host";
         if (is_private(endpoint))
                 return "only its nodes, the daemon, and root on their hosts";
         mr_buf_puts(&text, admits_all_hosts(endpoint)   ? "loopback, the control host, every Host"
@@ -271,21 +284,42 @@ static void tell_of(Lowering *lowering, const MrEndpoint *endpoint, const char *
                                   name_of(lowering, endpoint), LOWER_NETWORKS_MAX);
 }
 
+/* An older hostd stores the file, and its filter does not read it. */
+static void warn_of_accounts(Lowering *lowering) {
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                if (!is_for_root(&part->endpoint))
+                        continue;
+                Home home = lower_home(lowering, part->endpoint.node);
+                if (home.machine && home.facts->packet_filter.yes &&
+                    !mr_tree_get(
+                            mr_tree_get(mr_environment(lowering->facts)->machines, home.machine),
+                            PRIVATE_PORTS_FACT))
+                        return mr_manifests_warn(
+                                lowering->out, "HostTooOld",
+                                "every account of %s may reach %s; run 'millctl host upgrade %s'",
+                                home.machine, name_of(lowering, &part->endpoint), home.machine);
+        }
+}
+
 /* All nodes have the same listeners, so each is told once. */
 void lower_guard_tell(Lowering *lowering) {
         bool has_warned = false;
 
+        warn_of_accounts(lowering);
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
                 const MrEndpoint *endpoint = &part->endpoint;
                 const char *name = endpoint->listener ?: endpoint->name;
-                if (!endpoint->is_external || !(endpoint->listener || endpoint->is_ready_check))
+                if (!is_for_root(endpoint) &&
+                    !(endpoint->is_external && (endpoint->listener || endpoint->is_ready_check)))
                         continue;
                 if (!mr_pairs_get(mr_manifests_admitted(lowering->out), name))
                         tell_of(lowering, endpoint, name);
                 if (!lacks_filter(lowering, endpoint) ||
                     lower_guard_pending(lowering, endpoint->node))
                         continue;
-                mr_manifests_admit(lowering->out, name, "any address");
+                mr_manifests_admit(lowering->out, name,
+                                   is_for_root(endpoint) ? "every account of its host"
+                                                         : "any address");
                 if (!has_warned)
                         mr_manifests_warn(lowering->out, "PeersNotEnforced",
                                           "any client may reach %s, because %s",

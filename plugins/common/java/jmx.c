@@ -3,8 +3,11 @@
 #include "jmx.h"
 
 #include "java.h"
+#include "node-notes.h"
+#include "plugins/common/safe-defaults.h"
 
 #define PROPERTY "-Dcom.sun.management.jmxremote"
+#define ROOT_NOTE MR_NODE_NOTE "jmx-for-root"
 
 static const MrEnum types[] = {
         {"password", 0, "A user and a password, in a secret."},
@@ -19,8 +22,8 @@ static const MrField authentication_fields[] = {
 
 const MrField jmx_fields[] = {
         MR_OBJECT("authentication", Jmx, authentication, JmxAuthentication, authentication_fields,
-                  .doc = "Who may use the JMX port. Without it every user on the host of the node "
-                         "may, and no remote client."),
+                  .doc = "Who may use the JMX port. Without it no remote client may, and on a "
+                         "host only root."),
         {},
 };
 
@@ -66,22 +69,38 @@ static void add_authentication(MrParts *parts, const char *secret, MrWorkload *w
         mr_strings_add(arena, options, PROPERTY ".password.toHashes=false");
 }
 
-void jmx_add(MrParts *parts, const Jmx *jmx, const char *secret, const char *group,
-             MrWorkload *workload) {
+/* A pod has a loopback of its own, but all accounts of a host share one. */
+static bool is_for_root(const MrResource *resource, const MrFacts *facts, const Jmx *jmx) {
+        return jmx && !jmx->authentication && !java_is_in_container(facts) &&
+               safe_defaults_apply(resource, facts);
+}
+
+/* A node keeps its port without a password until it restarts, which may wait for days. */
+static bool was_for_root(const MrNodeFact *fact) {
+        return fact &&
+               (mr_tree_get(fact->settings, ROOT_NOTE) || mr_tree_get(fact->applied, ROOT_NOTE));
+}
+
+void jmx_add(MrParts *parts, const MrResource *resource, const MrFacts *facts, const Jmx *jmx,
+             const char *secret, MrWorkload *workload) {
         MrArena *arena = mr_parts_arena(parts);
         MrStrings *options = &workload->jvm_options;
+        MrEndpoint endpoint = {.node = workload->node,
+                               .name = JMX_ENDPOINT,
+                               .group = workload->group,
+                               .port = JMX_PORT,
+                               .is_aside = true,
+                               .is_guarded = was_for_root(mr_facts_node(facts, workload->node))};
 
+        if (is_for_root(resource, facts, jmx)) {
+                endpoint.is_guarded = true;
+                mr_workload_note(arena, workload, ROOT_NOTE, "true");
+        }
+        endpoint.loopback_only = endpoint.is_guarded || !jmx_is_reached(jmx);
+        if (jmx || endpoint.is_guarded)
+                mr_parts_add(parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = endpoint});
         if (!jmx)
                 return;
-        mr_parts_add(parts, (MrPart){
-                                    .kind = MR_PART_ENDPOINT,
-                                    .endpoint = {.node = workload->node,
-                                                 .name = JMX_ENDPOINT,
-                                                 .group = group,
-                                                 .port = JMX_PORT,
-                                                 .is_aside = true,
-                                                 .loopback_only = !jmx_is_reached(jmx)},
-                            });
         mr_strings_add(arena, options, PROPERTY ".port=@{bind:" JMX_ENDPOINT "}");
         mr_strings_add(arena, options, PROPERTY ".rmi.port=@{bind:" JMX_ENDPOINT "}");
         mr_strings_add(arena, options, PROPERTY ".ssl=false");
@@ -97,14 +116,19 @@ void jmx_add(MrParts *parts, const Jmx *jmx, const char *secret, const char *gro
         mr_strings_add(arena, options, PROPERTY ".authenticate=false");
 }
 
-void jmx_warn(MrParts *parts, const MrFacts *facts, const Jmx *jmx, const char *where) {
-        if (jmx && !jmx->authentication)
+void jmx_warn(MrParts *parts, const MrResource *resource, const MrFacts *facts, const Jmx *jmx,
+              const char *where) {
+        if (!jmx || jmx->authentication || is_for_root(resource, facts, jmx))
+                return;
+        if (java_is_in_container(facts))
                 mr_parts_warn(parts, "JmxWithoutAuthentication",
-                              "%s: %s can control the nodes through their JMX "
-                              "ports, which are bound to 127.0.0.1 only; add authentication",
-                              where,
-                              java_is_in_container(facts)
-                                      ? "every container of their pods, and "
-                                        "any user who may forward a port to them,"
-                                      : "every user on the host");
+                              "%s: every container of their pods, and any user who may forward a "
+                              "port to them, can control the nodes through their JMX ports, which "
+                              "are bound to 127.0.0.1 only; add authentication",
+                              where);
+        else
+                safe_defaults_advise(parts, facts,
+                                     "every account of a host can control its nodes through JMX",
+                                     mr_arena_strf(mr_parts_arena(parts),
+                                                   "%s.authentication: {type: password}", where));
 }

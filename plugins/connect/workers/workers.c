@@ -84,7 +84,7 @@ int workers_begin(Workers *workers, MrError *err) {
                                   .version = workers->version,
                                   .facts = workers->facts};
 
-        jmx_warn(workers->parts, workers->facts, spec->jmx, "spec.jmxOptions");
+        jmx_warn(workers->parts, workers->resource, workers->facts, spec->jmx, "spec.jmxOptions");
         rack_warn(workers->parts, spec->rack, workers->facts, "spec.rack");
         int r = workers_make_log(workers, err);
         if (r >= 0 && !workers->kind->has_own_metrics)
@@ -191,8 +191,8 @@ void workers_add(const Workers *workers, MrWorkload *workload) {
         add_endpoints(workers, workload->node);
         workers_add_files(workers, workload->node);
         metrics_add_agent(workers->parts, workers->metrics_rules, workers->group, workload);
-        jmx_add(workers->parts, workers->spec->jmx, workers_jmx_secret(workers), workers->group,
-                workload);
+        jmx_add(workers->parts, workers->resource, workers->facts, workers->spec->jmx,
+                workers_jmx_secret(workers), workload);
         mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = *workload});
 }
 

@@ -155,7 +155,7 @@ int kafka_metrics_prepare(const KafkaCluster *cluster, MrParts *parts, const cha
                        cluster_labels(cluster->arena, cluster->resource, "kafka"));
         if (cluster->resource->is_deleted)
                 return 0;
-        jmx_warn(parts, cluster->facts, server->jmx, "spec.kafka.jmxOptions");
+        jmx_warn(parts, cluster->resource, cluster->facts, server->jmx, "spec.kafka.jmxOptions");
         warn(cluster, parts);
         return metrics_agent_rules(parts, &request, ret_rules, err);
 }
@@ -167,5 +167,6 @@ void kafka_metrics_add(const KafkaCluster *cluster, const char *rules, MrParts *
         metrics_add_agent(parts, rules, group, workload);
         if (reporter_of(cluster))
                 metrics_add_endpoint(parts, workload->node, group);
-        jmx_add(parts, cluster->spec->kafka->jmx, jmx_secret(cluster), group, workload);
+        jmx_add(parts, cluster->resource, cluster->facts, cluster->spec->kafka->jmx,
+                jmx_secret(cluster), workload);
 }

@@ -194,8 +194,10 @@ static void jmx_with_and_without_users(void **state _unused_) {
                                "-Dcom.sun.management.jmxremote.authenticate=false"));
         assert_true(
                 has_option(&s, "c-zookeeper-0", "-Dcom.sun.management.jmxremote.host=127.0.0.1"));
-        assert_true(is_warned(&s, "JmxWithoutAuthentication", "spec.zookeeper.jmxOptions"));
-        assert_false(is_warned(&s, "JmxWithoutAuthentication", "spec.kafka.jmxOptions"));
+        assert_true(
+                parts_find(s.parts, MR_PART_ENDPOINT, "c-zookeeper-0", "jmx")->endpoint.is_guarded);
+        assert_false(
+                parts_find(s.parts, MR_PART_ENDPOINT, "c-kafka-0", "jmx")->endpoint.is_guarded);
 }
 
 static void the_rack_is_a_label_of_the_host(void **state _unused_) {

@@ -1,4 +1,4 @@
-/* Whom listeners and bridges admit on hosts, in a new resource and in one from before 0.9. */
+/* Whom listeners, bridges and JMX admit on hosts, in a new resource and in one from before 0.9. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -80,9 +80,51 @@ static void a_default_closes_only_what_is_new(void **state _unused_) {
         }
 }
 
+#define WITH_JMX(options)                                                                          \
+        "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: "        \
+        "{" options "listeners: [{name: a, port: 9092, tls: true, " LOGIN                          \
+        "}]}}\n" POOL("p", "1", "controller, broker", "")
+#define NO_PASSWORD WITH_JMX("jmxOptions: {}, ")
+#define PASSWORD WITH_JMX("jmxOptions: {authentication: {type: password}}, ")
+#define STARTED_FOR_ROOT                                                                           \
+        "{\"c-p-0\": " TOLD("4.3.2", BOTH ", \"millrace.note.jmx-for-root\": \"true\"") "}"
+
+static void jmx_without_a_password_is_for_root_until_the_node_restarts(void **state _unused_) {
+        static const struct {
+                const char *yaml, *nodes;
+                bool is_guarded, is_noted, is_advised;
+        } cases[] = {
+                {NO_PASSWORD, NULL, .is_guarded = true, .is_noted = true},
+                {NO_PASSWORD, OLD_NODES, .is_advised = true},
+                {PASSWORD},
+                {PASSWORD, OLD_NODES},
+                {PASSWORD, STARTED_FOR_ROOT, .is_guarded = true},
+                {WITH_JMX(""), STARTED_FOR_ROOT, .is_guarded = true},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(world_freep) World *world = world_of(cases[i].yaml);
+                if (cases[i].nodes)
+                        world_see_nodes(world, cases[i].nodes);
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                const MrPart *port = parts_find(parts, MR_PART_ENDPOINT, "c-p-0", "jmx");
+                const MrPairs *notes = &mr_parts_find_workload(parts, "c-p-0")->workload.notes;
+                assert_int_equal(port->endpoint.is_guarded && port->endpoint.loopback_only,
+                                 cases[i].is_guarded);
+                assert_int_equal(mr_pairs_get(notes, "millrace.note.jmx-for-root") != NULL,
+                                 cases[i].is_noted);
+                assert_int_equal(
+                        is_warned(parts, "FormerDefaults",
+                                  "spec.kafka.jmxOptions.authentication: {type: password}"),
+                        cases[i].is_advised);
+                assert_false(is_warned(parts, "JmxWithoutAuthentication", ""));
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_default_closes_only_what_is_new),
+                cmocka_unit_test(jmx_without_a_password_is_for_root_until_the_node_restarts),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

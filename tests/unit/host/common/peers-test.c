@@ -79,6 +79,19 @@ static void private_ports_reject_other_accounts(void **state) {
         assert_rules(f, 0, EMPTY);
 }
 
+static void a_port_for_root_rejects_before_any_account_is_accepted(void **state) {
+        const HostFixture *f = *state;
+        _cleanup_buf_ MrBuf out = {};
+
+        shell(f, "mkdir -p etc/millrace/nodes/a-0 && echo 9999 root "
+                 ">etc/millrace/nodes/a-0/private-ports");
+        assert_int_equal(peers_rules(f->root, &out, NULL), 1);
+        assert_non_null(
+                strstr(mr_buf_text(&out),
+                       "\t\toif \"lo\" tcp dport 9999 meta skuid != 0 reject with tcp reset\n"
+                       "\t\tmeta skuid 0 accept\n"));
+}
+
 static void what_is_no_peer_is_no_rule(void **state) {
         static const struct {
                 const char *line, *message;
@@ -164,6 +177,7 @@ int main(void) {
                 TEST(no_peers_are_no_rules),
                 TEST(nodes_share_a_table),
                 TEST(private_ports_reject_other_accounts),
+                TEST(a_port_for_root_rejects_before_any_account_is_accepted),
                 TEST(what_is_no_peer_is_no_rule),
                 cmocka_unit_test(what_others_do_to_the_table_is_seen),
         };

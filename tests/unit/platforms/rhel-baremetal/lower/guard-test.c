@@ -225,6 +225,44 @@ static void a_port_without_a_listener_is_for_nodes_daemon_and_root(void **state 
         }
 }
 
+static void a_guarded_port_on_loopback_is_for_root(void **state _unused_) {
+        static const struct {
+                const char *host;
+                bool is_too_old;
+        } cases[] = {
+                {"{\"packet_filter\": true}", false},
+                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"], \"packet_filter\": true, "
+                 "\"private_ports\": {}}}}",
+                 false},
+                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"], \"packet_filter\": "
+                 "true}}}",
+                 true},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ w = world();
+                MrEndpoint port = {.node = "n",
+                                   .name = "a",
+                                   .port = 2000,
+                                   .is_aside = true,
+                                   .loopback_only = true,
+                                   .is_guarded = true};
+                const char *reason, *message;
+                bool is_warned = false;
+                set_host(&w, cases[i].host);
+                mr_parts_add(w.parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = port});
+                assert_string_equal(peers(&w), "2000\n");
+                assert_string_equal(payload(&w, "File", "n/private-ports"), "2000 root\n");
+                assert_null(strstr(payload(&w, "File", "n/ports"), "2000"));
+                assert_string_equal(admitted(&w), "only root on its host");
+                for (size_t k = 0; k < mr_manifests_warnings(w.out); k++) {
+                        mr_manifests_warning_at(w.out, k, &reason, &message);
+                        is_warned |= mr_streq(reason, "HostTooOld");
+                }
+                assert_int_equal(is_warned, cases[i].is_too_old);
+        }
+}
+
 static void exceptions_are_what_is_left_without_them(void **state _unused_) {
         static const struct {
                 const char *peers, *lines;
@@ -282,6 +320,7 @@ int main(void) {
                 cmocka_unit_test(a_new_node_waits_for_a_packet_filter),
                 cmocka_unit_test(an_existing_node_without_a_packet_filter_gets_a_warning),
                 cmocka_unit_test(a_port_without_a_listener_is_for_nodes_daemon_and_root),
+                cmocka_unit_test(a_guarded_port_on_loopback_is_for_root),
                 cmocka_unit_test(exceptions_are_what_is_left_without_them),
                 cmocka_unit_test(more_networks_than_fit_admit_no_stranger),
                 cmocka_unit_test(peers_restart_nobody),

@@ -196,6 +196,13 @@ static int64_t backoff_sec(int64_t n) {
         return 60 * (n * n + n < BACKOFF_MAX_MINUTES ? n * n + n : BACKOFF_MAX_MINUTES);
 }
 
+/* A mirror that stays failed loses what expires in its source, and it resumes from its offsets.
+ * What a restart does to another connector is not known. */
+static bool restarts_by_itself(const Connector *connector, const MrTree *policy) {
+        return mr_tree_type(policy) == MR_TREE_MAP ? mr_tree_get_bool(policy, "enabled", true)
+                                                   : connector_is_of_mirror_maker(connector->class);
+}
+
 /* The count begins again when the connector is healthy at the end of its back-off. */
 static void restart_after_failure(const Acting *acting) {
         const Connector *connector = acting->connector;
@@ -214,8 +221,7 @@ static void restart_after_failure(const Acting *acting) {
                         mr_tree_remove(acting->memory, "restarts");
                         mr_tree_remove(acting->memory, "restarted");
                 }
-        } else if (mr_tree_type(policy) == MR_TREE_MAP &&
-                   mr_tree_get_bool(policy, "enabled", true) &&
+        } else if (restarts_by_itself(connector, policy) &&
                    n < mr_tree_get_int(policy, "maxRestarts", INT64_MAX) &&
                    connector_is_due(connector, next)) {
                 (void) begin(acting, AUTOMATIC, "restart-failed",

@@ -52,6 +52,12 @@ bool connector_is_mirror(const char *class) {
         return mr_streq(name, "MirrorSource");
 }
 
+bool connector_is_of_mirror_maker(const char *class) {
+        _cleanup_free_ char *name = short_class(class);
+
+        return mr_matches(name, "Mirror(Source|Checkpoint|Heartbeat)");
+}
+
 static const char *value_in(const MrTree *config, const char *key, const char *former) {
         return class_current(mr_tree_get_string(config, key)
                                      ?: former ? mr_tree_get_string(config, former)

@@ -65,7 +65,8 @@ typedef struct ConnectorSpec {
         MR_BOOL("pause", ConnectorSpec, unread.word, .flags = MR_DEPRECATED,                       \
                 .doc = "Pauses the connector; use state."),                                        \
         MR_OBJECT("autoRestart", ConnectorSpec, unread.object, MrUnread, connector_restart_fields, \
-                  .doc = "Restarts the connector and its tasks when they fail."),                  \
+                  .doc = "Restarts the connector and its tasks when they fail. MirrorMaker's "     \
+                         "connectors have that by default."),                                      \
         MR_OBJECT("listOffsets", ConnectorSpec, unread.object, MrUnread, connector_list_fields,    \
                   .doc = "Where offsets are listed."),                                             \
         MR_OBJECT("alterOffsets", ConnectorSpec, unread.object, MrUnread, connector_alter_fields,  \
@@ -95,6 +96,8 @@ void connector_add_defaults(Connector *connector);
 void connector_state_changes(const Connector *connector);
 /* Whether it is the class that copies the messages of a mirror. */
 bool connector_is_mirror(const char *class);
+/* That one, or the connector for checkpoints or heartbeats. */
+bool connector_is_of_mirror_maker(const char *class);
 
 /* actions.c: notes the action that has ended, and asks for the next one. */
 void connector_act(Connector *connector);

@@ -405,6 +405,36 @@ static void a_mirror_names_its_failed_connector_for_the_verdict(void **state) {
         assert_at(finding, "message", SOURCE " has failed");
 }
 
+static void only_mirrors_restart_unasked(void **state) {
+        static const struct {
+                const char *class, *spec;
+                bool restarts;
+        } cases[] = {
+                {"C", "", false},
+                {"org.apache.kafka.connect.mirror.MirrorSourceConnector", "", true},
+                {"MirrorCheckpointConnector", "", true},
+                {"MirrorHeartbeat", "", true},
+                {"MirrorSourceConnector", "autoRestart: {enabled: false}", false},
+        };
+        Fixture *f = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *yaml = mr_strf(
+                        "%s---\n{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnector, metadata: "
+                        "{name: a, labels: {strimzi.io/cluster: c}}, spec: {class: %s, %s}}",
+                        CONNECT("true"), cases[i].class, cases[i].spec);
+                _cleanup_free_ char *view = mr_strf(
+                        "{entities: {Connector/a: {found: {config: {name: a, connector.class: "
+                        "%s}, " STATUS("RUNNING", "{id: 0, state: FAILED}") "}}}}",
+                        cases[i].class);
+                plan(f, yaml, "KafkaConnector", view);
+                const MrEntity *entity = entity_of(f, "a");
+                assert_string_equal((entity ? mr_tree_get_string(entity->wanted, "action") : NULL)
+                                            ?: "",
+                                    cases[i].restarts ? "restart-failed" : "");
+        }
+}
+
 #define STORED(option) "{entities: {'Connector/" SOURCE "': {found: {config: {" option "}}}}}"
 
 static void an_adoption_rewrites_a_mirror_only_if_it_needs_the_old_workers(void **state) {
@@ -506,6 +536,7 @@ int main(void) {
                 TEST(a_mirror_keeps_its_target_while_its_group_waits),
                 TEST(an_adoption_rewrites_a_mirror_only_if_it_needs_the_old_workers),
                 TEST(a_mirror_names_its_failed_connector_for_the_verdict),
+                TEST(only_mirrors_restart_unasked),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -58,6 +58,13 @@ const char *advisories_find(const KafkaVersion *version, unsigned exposures) {
         return NULL;
 }
 
+bool advisories_need_option(const KafkaVersion *version, const char *option) {
+        for (size_t i = 0; i < MR_ELEMENTS(advisories); i++)
+                if (mr_streq(advisories[i].option, option))
+                        return !fix_for(&advisories[i], version->name, advisories[i].exposure);
+        return false;
+}
+
 static const char *nearest_fixed(const char *release, unsigned exposures) {
         for (size_t i = 0; i < MR_ELEMENTS(advisories); i++) {
                 const char *fix = fix_for(&advisories[i], release, exposures);

@@ -24,5 +24,7 @@ typedef struct Exposed {
 
 /* The id of the first advisory that these exposures open in the release, or NULL. */
 const char *advisories_find(const KafkaVersion *version, unsigned exposures);
+/* Whether the release has a fix that takes effect only with this option. */
+bool advisories_need_option(const KafkaVersion *version, const char *option);
 /* Gives one warning, with all such advisories and the nearest release that has none of them. */
 void advisories_warn(const Exposed *exposed, MrParts *parts);

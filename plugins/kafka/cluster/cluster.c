@@ -9,6 +9,7 @@
 #include "ids.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/config/decompression.h"
 #include "plugins/kafka/config/replication.h"
 #include "plugins/kafka/config/tiered-change.h"
 #include "plugins/kafka/listeners/ids.h"
@@ -257,6 +258,7 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
                 r = migration_settle(&cluster, err);
         if (r >= 0) {
                 replication_choose(&cluster);
+                decompression_limit(&cluster);
                 relocation_settle(&cluster);
                 relocation_select_nodes(&cluster);
         }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/config/decompression.h"
 #include "plugins/kafka/health/pace.h"
 #include "sdk/java.h"
 #include "take-over.h"
@@ -141,5 +142,6 @@ void pitfalls_warn(const KafkaCluster *cluster, MrParts *parts) {
         warn_of_ephemeral_metadata(cluster, parts);
         warn_of_unused_volumes(cluster, parts);
         warn_of_image(cluster, parts);
+        decompression_advise(cluster, parts);
         kafka_warn_of_windows(cluster, parts);
 }

@@ -3,6 +3,7 @@ kafka_sources += files(
   'authorization-check.c',
   'authorization.c',
   'ciphers.c',
+  'decompression.c',
   'defaults-wait.c',
   'defaults.c',
   'entity.c',

@@ -215,11 +215,46 @@ static void a_validator_without_issuer_or_audience_gets_a_warning(void **state _
         assert_warning(TOKENS(OF_KAFKA ", " KEYS), "4.4.0", reason, "");
 }
 
+#define LIMIT "max.decompressed.message.bytes"
+
+static void a_new_cluster_gets_the_limit_that_a_fix_needs(void **state _unused_) {
+        static const struct {
+                const char *version, *config, *limit;
+                bool is_old, is_advised;
+        } cases[] = {
+                {"4.3.2", "", "104857600"},
+                {"4.2.2", "", "104857600"},
+                {"4.3.1", ""},
+                {"4.3.2", LIMIT ": 2000000000", "2000000000"},
+                {"4.3.2", "socket.request.max.bytes: 300000000", "300000000"},
+                {"4.3.2", "socket.request.max.bytes: 2147483647", "2147483639"},
+                {"4.3.2", "socket.request.max.bytes: 5000000", "104857600"},
+                {"4.3.2", "", .is_old = true, .is_advised = true},
+                {"4.3.2", LIMIT ": 7000000", "7000000", .is_old = true},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *yaml =
+                        mr_strf(KRAFT_CLUSTER("version: %s, config: {%s}, ")
+                                        POOL("a", "1", "broker, controller", ""),
+                                cases[i].version, cases[i].config);
+                _cleanup_(world_freep) World *world = world_of(yaml);
+                if (cases[i].is_old)
+                        world_see_nodes(world, "{\"c-a-0\": " TOLD("4.3.2", BOTH) "}");
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                assert_string_equal(setting_of(parts, "c-a-0", LIMIT) ?: "", cases[i].limit ?: "");
+                assert_int_equal(is_warned(parts, "FormerDefaults",
+                                           "spec.kafka.config." LIMIT ": 104857600"),
+                                 cases[i].is_advised);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_advisory_is_named_for_exactly_its_releases),
                 cmocka_unit_test(the_warning_names_the_nearest_release_with_all_fixes),
                 cmocka_unit_test(the_default_release_of_kraft_gets_no_warning),
+                cmocka_unit_test(a_new_cluster_gets_the_limit_that_a_fix_needs),
                 cmocka_unit_test(a_validator_of_tokens_without_keys_gets_a_warning),
                 cmocka_unit_test(a_listener_that_takes_unsigned_tokens_gets_a_warning),
                 cmocka_unit_test(an_adopted_listener_without_keys_gets_the_warning),

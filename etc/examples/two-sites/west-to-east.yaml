@@ -37,7 +37,6 @@ spec:
     topicsPattern: ".*"
     groupsPattern: ".*"
     sourceConnector:
-      autoRestart: {}
       config:
         replication.policy.class: org.apache.kafka.connect.mirror.IdentityReplicationPolicy
         replication.factor: -1
@@ -47,7 +46,6 @@ spec:
         # The resources of each site set its ACLs.
         sync.topic.acls.enabled: false
     checkpointConnector:
-      autoRestart: {}
       config:
         replication.policy.class: org.apache.kafka.connect.mirror.IdentityReplicationPolicy
         checkpoints.topic.replication.factor: -1
@@ -57,7 +55,6 @@ spec:
         sync.group.offsets.enabled: true
         sync.group.offsets.interval.seconds: 5
     heartbeatConnector:
-      autoRestart: {}
       config:
         # Heartbeats go to the source, and return as west.heartbeats. So an idle mirror differs from a dead one.
         producer.override.bootstrap.servers: west.example.com:9094

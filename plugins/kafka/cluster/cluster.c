@@ -7,6 +7,7 @@
 
 #include "claim-fact.h"
 #include "ids.h"
+#include "plugins/common/safe-defaults.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/decompression.h"
@@ -14,6 +15,7 @@
 #include "plugins/kafka/config/tiered-change.h"
 #include "plugins/kafka/listeners/ids.h"
 #include "plugins/kafka/migration/migration.h"
+#include "plugins/kafka/policy.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
 #include "sdk/stored.h"
@@ -214,6 +216,16 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
         return 0;
 }
 
+/* All later code finds these options in spec.kafka.config. */
+static void choose_options(KafkaCluster *cluster) {
+        if (!safe_defaults_apply(cluster->resource, cluster->facts))
+                return;
+        replication_choose(cluster);
+        decompression_limit(cluster);
+        KafkaServer *server = kafka_edit_server(cluster);
+        server->config = kafka_options_join(cluster->arena, server->config, cluster->chosen);
+}
+
 int kafka_cluster_make(KafkaCluster *given, MrError *err) {
         const MrResource *resource = given->resource;
         const MrFacts *facts = given->facts;
@@ -257,8 +269,7 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
         if (r >= 0)
                 r = migration_settle(&cluster, err);
         if (r >= 0) {
-                replication_choose(&cluster);
-                decompression_limit(&cluster);
+                choose_options(&cluster);
                 relocation_settle(&cluster);
                 relocation_select_nodes(&cluster);
         }

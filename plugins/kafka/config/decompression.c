@@ -5,7 +5,6 @@
 
 #include "plugins/common/advisories.h"
 #include "plugins/common/safe-defaults.h"
-#include "plugins/kafka/policy.h"
 
 #define OPTION "max.decompressed.message.bytes"
 #define USUAL_REQUEST (INT64_C(100) << 20)
@@ -26,13 +25,9 @@ static const char *missing_limit(const KafkaCluster *cluster) {
 
 void decompression_limit(KafkaCluster *cluster) {
         const char *limit = missing_limit(cluster);
-        MrPairs added = {};
 
-        if (!limit || !safe_defaults_apply(cluster->resource, cluster->facts))
-                return;
-        mr_pairs_set(cluster->arena, &added, OPTION, limit);
-        KafkaServer *server = kafka_edit_server(cluster);
-        server->config = kafka_options_join(cluster->arena, server->config, added);
+        if (limit)
+                mr_pairs_set(cluster->arena, &cluster->chosen, OPTION, limit);
 }
 
 void decompression_advise(const KafkaCluster *cluster, MrParts *parts) {

@@ -6,7 +6,7 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-/* Adds the limit to spec.kafka.config of a new cluster. */
+/* Adds the limit to the chosen options of a new cluster. */
 void decompression_limit(KafkaCluster *cluster);
 /* Gives any other cluster the line to add. */
 void decompression_advise(const KafkaCluster *cluster, MrParts *parts);

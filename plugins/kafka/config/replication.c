@@ -8,7 +8,6 @@
 #include "internal/kafka-rules.h"
 #include "minimum.h"
 #include "plugins/common/safe-defaults.h"
-#include "plugins/kafka/policy.h"
 #include "sdk/stored.h"
 #include "spelling.h"
 
@@ -132,7 +131,7 @@ static void choose(KafkaCluster *cluster, const char *key, int64_t value, int64_
 void replication_choose(KafkaCluster *cluster) {
         bool has_spares = true;
 
-        if (kafka_brokers(cluster) == 0 || !safe_defaults_apply(cluster->resource, cluster->facts))
+        if (kafka_brokers(cluster) == 0)
                 return;
         for (const Topics *topics = all_topics; topics < all_topics + MR_ELEMENTS(all_topics);
              topics++) {
@@ -149,8 +148,6 @@ void replication_choose(KafkaCluster *cluster) {
                         choose(cluster, topics->minimum, has_spare ? 2 : 1, topics->usual_minimum);
         }
         choose(cluster, MINIMUM_OPTION, has_spares && may_raise_minimum(cluster) ? 2 : 1, 1);
-        KafkaServer *server = kafka_edit_server(cluster);
-        server->config = kafka_options_join(cluster->arena, server->config, cluster->chosen);
 }
 
 /* --- warnings */
@@ -216,6 +213,5 @@ void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < MR_ELEMENTS(all_topics); i++)
                 if (needs_check(cluster, &all_topics[i]))
                         warn_of_topics(cluster, &all_topics[i], brokers, parts);
-        if (cluster->chosen.n == 0)
-                advise_former(cluster, brokers, parts);
+        advise_former(cluster, brokers, parts);
 }

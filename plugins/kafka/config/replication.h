@@ -4,8 +4,7 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-/* Gives a new cluster the factors and minimums that its spec leaves out. All other code finds them
- * in spec.kafka.config. Call it when the nodes are known. */
+/* Adds the factors and minimums that its spec leaves out to the chosen options of a new cluster. */
 void replication_choose(KafkaCluster *cluster);
 
 /* Warns about options that block writes, always or while a broker restarts. */

@@ -163,10 +163,13 @@ static void set_term(Terms terms, const char *key, const MrTree *value) {
 }
 
 /* A broker applies its own options, such as a shorter retention, to the replicas that it gets. */
-static void add_options(const MrTree *kafka, Terms terms) {
+static void add_options(const KafkaCluster *cluster, const MrTree *written, Terms terms) {
         static const char *const fields[] = {"metadataVersion", "authorization", "tieredStorage",
                                              "quotas", "config"};
+        MrTree *kafka = mr_parts_own(cluster->parts, mr_tree_copy(written));
 
+        MR_EACH (pair, cluster->chosen)
+                mr_tree_set_string(mr_tree_need_map(kafka, "config"), pair->key, pair->value);
         for (size_t i = 0; i < MR_ELEMENTS(fields); i++)
                 set_term(terms, mr_arena_strf(terms.arena, "spec.kafka.%s", fields[i]),
                          mr_tree_get(kafka, fields[i]));
@@ -181,7 +184,7 @@ static Terms terms_of(const KafkaCluster *cluster) {
 
         mr_tree_set_string(terms, "metadata.name", cluster->resource->name);
         mr_tree_set_string(terms, "spec.kafka.version", cluster->version->name);
-        add_options(kafka, all);
+        add_options(cluster, kafka, all);
         set_authority(cluster, all, "cluster", cluster->spec->cluster_ca);
         set_authority(cluster, all, "clients", cluster->spec->clients_ca);
         mr_tree_set_string(terms, "the listener between brokers", cluster->replication_listener);

@@ -356,8 +356,9 @@ static const MrField kafka_status_fields[] = {
                       "value."),
         SAFE_DEFAULTS_ROW,
         MR_MAP(KAFKA_CHOSEN_KEY, MrUnread, pairs,
-               .doc = "Options of replication that spec.kafka.config leaves out, with the values "
-                      "that millrace has chosen for this number of brokers."),
+               .doc = "Options that spec.kafka.config leaves out, with the safe values that "
+                      "millrace has "
+                      "chosen for them."),
         MR_STRING("minInsyncReplicas", MrUnread, text,
                   .doc = "The cluster-wide min.insync.replicas that Kafka last had from the spec."),
         MR_MAP("specifiedVolumes", MrUnread, pairs,

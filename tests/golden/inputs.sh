@@ -415,10 +415,12 @@ platform=rhel-baremetal plans "pools whose placement rules have no effect share 
 brokers() { pools "$2" all "replicas: $1, roles: [controller, broker], $claim"; } # NUMBER FIELDS OF spec.kafka
 share=share.coordinator.state.topic tiers=rlmm.config.remote.log.metadata.topic.replication.factor
 plugin="tieredStorage: {type: custom, remoteStorageManager: {className: a.B, classPath: /opt/x/*}}"
-plans "share groups on one broker are a warning" "$share.replication.factor is 3 (Kafka's default)" "share groups fail; set it to 1" < <(brokers 1 "")
-plans "share groups on two brokers also need a lower minimum" "set it to 2, and lower $share.min.isr" < <(brokers 2 "")
+plans "share groups on one broker have no warning" '!share' < <(brokers 1 "")
+plans "too many replicas for share groups are a warning" "share groups fail; set it to 1" < <(brokers 1 "config: {$share.replication.factor: 3}")
+plans "share groups on two brokers also need a lower minimum" "set it to 2, and lower $share.min.isr" \
+        < <(brokers 2 "config: {$share.replication.factor: 3, $share.min.isr: 2}")
 plans "share groups on three brokers have no warning" '!share' < <(brokers 3 "")
-plans "Kafka 4.1 has no warning about share groups" '!share' < <(brokers 1 "version: 4.1.1")
+plans "Kafka 4.1 has no warning about share groups" '!share groups' < <(brokers 1 "version: 4.1.1, config: {$share.replication.factor: 3}")
 plans "too many replicas for the metadata of tiered storage are a warning" "$tiers is 3, more" < <(options="$tiers: 3" kafka "" "$plugin")
 plans "tieredStorage suits its metadata to the brokers" "!$tiers" < <(kafka "" "$plugin")
 plans "tiered storage by options has Kafka's default" "$tiers is 3 (Kafka's default)" \

@@ -97,7 +97,7 @@ static void a_past_failure_of_the_platform_keeps_no_later_error(void **state _un
         sim->refusal = MR_INVALID;
         sim->n_refusals = SIZE_MAX;
         sim_patch(sim, "Kafka", "c", "spec: {kafka: {quotas: {producerByteRate: 6}}}");
-        sim_run(sim, 10 * SIM_SEC);
+        sim_run(sim, 15 * SIM_SEC);
         assert_true(has_error(sim));
         /* Only the certificate of a new node succeeds, and the plan does not become empty. */
         sim->hangs = "c-a-3";

@@ -187,9 +187,11 @@ static void a_status_from_another_cluster_allows_nothing(void **state) {
 static void the_owner_bounds_replicas(void **state) {
         Sim *sim = *state;
 
-        set_rules(sim, SHOP("minReplicas: 2, maxReplicas: 2"));
+        set_rules(sim, SHOP("minReplicas: 3"));
         apply(sim, TOPIC_A, "");
-        assert_refused(TOPIC_A, "is 1 by the brokers' default, and minReplicas");
+        assert_refused(TOPIC_A, "is 2 by the brokers' default, and minReplicas");
+        apply(sim, TOPIC_A, "replicas: 1");
+        set_rules(sim, SHOP("minReplicas: 2, maxReplicas: 2"));
         apply(sim, TOPIC_A, "replicas: 3");
         assert_refused(TOPIC_A, "maxReplicas of the team shop is 2");
         apply(sim, TOPIC_A, "replicas: 2");

@@ -76,7 +76,8 @@ static bool comes_from_elsewhere(const MrResource *resource, const MrFacts *fact
 
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts) {
         if (mr_assumed(facts))
-                return false;
+                return !mr_assumed(facts)->is_in_old_files &&
+                       !comes_from_elsewhere(resource, facts);
         const Past past = past_of(resource, facts);
         return past == PAST_MARKED || (past == PAST_NONE && !comes_from_elsewhere(resource, facts));
 }

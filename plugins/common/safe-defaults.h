@@ -16,7 +16,8 @@
 
 /* For a resource with nodes: a cluster, workers or a bridge. The answer never changes during its
  * life. It is false after an adoption, a relocation, or a restore from volumes. Files do not tell
- * it, so `plan --before` gets false too: a line that a commit removes may still be needed. */
+ * it, so in `plan --before` it is false for what the old files have: a line that a commit removes
+ * may still be needed. */
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts);
 /* Keeps that answer for later passes. Call it when the status is complete. */
 void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesired *out);

@@ -179,6 +179,7 @@ static void make_facts(Pass *pass) {
         MrTree *view = mr_tree_new_map();
 
         pass->facts = facts_new(MR_PAPER_TIME, args->platform->name);
+        pass->assumed.is_in_old_files = pass->item->old;
         facts_assume(pass->facts, &pass->assumed);
         if (mr_tree_size(args->host) > 0)
                 facts_set_host(pass->facts, args->host);

@@ -98,8 +98,8 @@ const MrField config_fields[] = {
                .doc = "How often all resources are compared again without a reported change."),
         MR_INT("certificate_day_seconds", Config, certificate_day_seconds, .min = 1, .max = 86400,
                .fallback = "86400", .unit = "s",
-               .doc = "How long a day of validityDays and renewalDays lasts. A shorter day lets "
-                      "you rehearse renewals."),
+               .doc = "How long a day of validityDays and renewalDays lasts, and one in which an "
+                      "upgrade can be undone. A shorter day lets you rehearse these."),
         MR_STRING("log_level", Config, log_level, .fallback = "info",
                   .pattern = "^(debug|info|notice|warning|error)$",
                   .form = "debug, info, notice, warning or error",

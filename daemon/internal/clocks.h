@@ -23,6 +23,8 @@ int64_t mr_facts_latest(const MrFacts *facts);
 int64_t mr_facts_jump(const MrFacts *facts);
 /* Whether this time is still to come by all clocks, and by more than the tolerance. */
 bool mr_facts_is_future(const MrFacts *facts, int64_t sec);
+/* The length of so many days, which are shorter in a rehearsal. */
+int64_t mr_facts_days_sec(const MrFacts *facts, int64_t days);
 /* The seconds since a time that either clock may have recorded. */
 int64_t mr_facts_age(const MrFacts *facts, int64_t sec);
 /* Whether an endpoint of the view "tls" presents a certificate that has expired or is not valid

@@ -2,7 +2,9 @@
 
 #include <stdlib.h>
 
+#include "model/facts.h"
 #include "paper-time.h"
+#include "quantity.h"
 
 int64_t mr_facts_latest(const MrFacts *facts) {
         const char *spread = mr_facts_remembered(facts, MR_CLOCK_SPREAD_FACT);
@@ -17,6 +19,10 @@ int64_t mr_facts_jump(const MrFacts *facts) {
 bool mr_facts_is_future(const MrFacts *facts, int64_t sec) {
         return mr_facts_now(facts) != MR_PAPER_TIME &&
                sec > mr_facts_latest(facts) + MR_CLOCK_TOLERANCE_SEC;
+}
+
+int64_t mr_facts_days_sec(const MrFacts *facts, int64_t days) {
+        return days * (facts_day(facts) ?: MR_DAY_SEC);
 }
 
 int64_t mr_facts_age(const MrFacts *facts, int64_t sec) {

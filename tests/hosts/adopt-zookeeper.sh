@@ -85,7 +85,7 @@ stage_secure() {
 }
 
 stage_upgrade() {
-        must "the spec asks for Kafka 3.9" change '.spec.kafka.version = "3.9.1" | del(.spec.kafka.config."inter.broker.protocol.version")'
+        must "the spec asks for Kafka 3.9" change '.spec.kafka.version = "3.9.1" | .spec.kafka.config."inter.broker.protocol.version" = "3.9"'
         must "the upgraded cluster is ready" eventually is_settled
         check "ZooKeeper runs the new jars" everywhere runs "kafka-3.9.1/libs.*QuorumPeerMain"
 }
@@ -113,7 +113,7 @@ stage_migrate() {
 }
 
 stage_four() {
-        must "the spec asks for Kafka 4" change '.spec.kafka.version = "4.3.1"'
+        must "the spec asks for Kafka 4" change '.spec.kafka += {version: "4.3.1", metadataVersion: "4.3"}'
         must "the cluster reaches metadata version 4.3-IV0" eventually has kafkaMetadataVersion 4.3-IV0
         must "the cluster is ready on Kafka 4" eventually is_settled
         check "the status has the original cluster id" has clusterId "$(h1 sed -n s/^cluster.id=//p /root/identity)"

@@ -44,13 +44,12 @@ sed -e '/^    listeners:/i\    authorization: {type: simple}' \
         "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$(root_of h1)/root/kafka.yaml"
 set_up "the cluster" applied
 
-check "the status names the metadata version to pin" typed upgrades upgrade-before
-edit 's/^    version: 4.3.2/    version: 4.4.0\n    metadataVersion: 4.3-IV0/'
-check "an upgrade keeps the pinned metadata version" typed upgrades upgrade
+edit 's/^    version: 4.3.2/    version: 4.4.0/'
+check "an upgrade keeps the metadata version" typed upgrades upgrade
 edit 's/version: 4.4.0/version: 4.3.2/'
-check "a pinned upgrade goes back" typed upgrades upgrade-back
-edit 's/version: 4.3.2/version: 4.4.0/; /metadataVersion/d'
-check "the metadata version rises without the pin" typed upgrades upgrade-end
+check "the upgrade goes back" typed upgrades upgrade-back
+edit 's/version: 4.3.2/version: 4.4.0\n    metadataVersion: 4.4-IV2/'
+check "the metadata version rises at once with a pin" typed upgrades upgrade-end
 check "a node restarts on request" typed changes restart
 
 save users shop.yaml

@@ -22,7 +22,7 @@ runs() { command_line "$unit" | contains "kafka-$1/libs"; } # VERSION
 
 # A cluster that began with a metadata version that takes no changed voters keeps its static quorum.
 test_release() { # VERSION METADATA
-        sed -i "s/^    version: .*/    version: $1/" "$spec"
+        sed -i "/^    metadataVersion:/d; s/^    version: .*/    version: $1\n    metadataVersion: $2/" "$spec"
         check "$1 is applied" apply_spec
         calm "the cluster settles on Kafka $1"
         check "$1 runs" runs "$1"
@@ -33,7 +33,7 @@ test_release() { # VERSION METADATA
 test_back() {
         local before
         before=$(property "$unit" MainPID)
-        sed -i "s/^    version: .*/    version: 4.2.0/" "$spec"
+        sed -i "/^    metadataVersion:/d; s/^    version: .*/    version: 4.2.0/" "$spec"
         check "a spec with a release that cannot read the metadata is applied" apply_spec
         check "the status says that Kafka 4.2.0 cannot read the metadata" wait_for 60 "the reason" eval 'condition my-cluster Ready | contains "which Kafka 4.2.0 cannot read; use a version that can"'
         check "the refused downgrade does not restart the node" same "$before" "$(property "$unit" MainPID)"
@@ -56,7 +56,7 @@ begin() {
         check "messages are produced and consumed on 3.8.0 with ZooKeeper" passes "$(bootstrap)" demo
 }
 test_zookeeper() { # VERSION METADATA
-        sed -i "s/^    version: .*/    version: $1/" "$spec"
+        sed -i "s/^    version: .*/    version: $1/; /inter.broker.protocol.version/d; /^    config:/a\      inter.broker.protocol.version: \"${2%-*}\"" "$spec"
         check "$1 with ZooKeeper is applied" apply_spec
         calm "the cluster with ZooKeeper settles on Kafka $1"
         check "the broker and ZooKeeper run $1" zookeeper_runs "$1"

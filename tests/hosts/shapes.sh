@@ -208,7 +208,7 @@ test_leaves() {
 # The rest of them, one broker and the three controllers, follows to Kafka 4, where the quorum stays the static one it is.
 test_follows() { # VERSION METADATA
         KAFKA_VERSION=$1
-        check "an upgrade to Kafka $1 is applied" change "s/version: [0-9.]*,/version: $1,/; s/default.replication.factor: 2/default.replication.factor: 1/"
+        check "an upgrade to Kafka $1 is applied" change "s/ metadataVersion: [^,]*,//; s/version: [0-9.]*,/version: $1, metadataVersion: $2,/; s/default.replication.factor: 2/default.replication.factor: 1/"
         calm "the cluster with dedicated controllers settles on $1"
         check "the broker and the dedicated controllers run the new Kafka version" eval 'for i in broker-0 controller-2 controller-3 controller-4; do command_line "$(unit $i)" | contains "kafka-$KAFKA_VERSION/libs" || return; done'
         check "the metadata version follows the upgrade with dedicated controllers" wait_for 60 "the version" eval 'same '"$2"' "$(ctl get kafka my-cluster -o json | jq -r .status.kafkaMetadataVersion)"'
@@ -257,7 +257,7 @@ test_combined() {
 
 test_release() {
         export KAFKA_VERSION=4.3.1
-        check "an upgrade to 4.3.1 with a third disk is applied" change 's/version: 4.1.2/version: 4.3.1/; s/volumes: \[/&{id: 2, type: ephemeral}, /'
+        check "an upgrade to 4.3.1 with a third disk is applied" change 's/version: 4.1.2/version: 4.3.1, metadataVersion: 4.3-IV0/; s/volumes: \[/&{id: 2, type: ephemeral}, /'
         calm "the cluster settles on 4.3.1 with a third disk"
         check "4.3.1: the nodes of both roles are a quorum of three" quorum_of 3
         check "every node of both roles runs Kafka 4.3.1" eval 'for i in 0 1 2; do command_line "$(unit dual-$i)" | contains kafka-4.3.1/libs || return; done'

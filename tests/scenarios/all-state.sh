@@ -10,12 +10,12 @@
 
 # Broker 2 replaces broker 1, so it gets all its state by moves, and once more after the loss of its disk.
 new=my-cluster-more-2
-the_kafka() {
+the_kafka() { # [FIELDS-OF-KAFKA]
         kafka_resource "$(printf '%s, ' "${state_options[@]}") min.insync.replicas: 1, offsets.topic.replication.factor: 2,
                 transaction.state.log.replication.factor: 2, transaction.state.log.min.isr: 1,
                 share.coordinator.state.topic.replication.factor: 2, share.coordinator.state.topic.min.isr: 1,
                 share.coordinator.state.topic.num.partitions: 2, group.share.heartbeat.interval.ms: 1000,
-                group.share.min.heartbeat.interval.ms: 1000, rlmm.config.remote.log.metadata.topic.replication.factor: 2" "${tiered_fields[0]}"
+                group.share.min.heartbeat.interval.ms: 1000, rlmm.config.remote.log.metadata.topic.replication.factor: 2" "${tiered_fields[0]}${1:+, $1}"
 }
 cluster_full() { pool dual 1 "controller, broker" && pool more 1 broker && the_kafka; }
 lose_disk() { # NODE
@@ -62,6 +62,6 @@ must "the cluster starts" settle ctl start kafka my-cluster
 all_is_kept 0 "after the stop"
 
 before=$(processes) release=4.3.1
-must "the cluster is upgraded" eval 'settle apply the_kafka && status_becomes kafkaMetadataVersion 4.3-IV0 && has_restarted "$before"'
+must "the cluster is upgraded" eval 'settle apply the_kafka "metadataVersion: 4.3-IV0" && status_becomes kafkaMetadataVersion 4.3-IV0 && has_restarted "$before"'
 all_is_kept 2 "after the upgrade"
 check "a second pass plans nothing" settles

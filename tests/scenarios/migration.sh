@@ -92,7 +92,7 @@ clients_go_on "after the second migration"
 
 if on_hosts; then
         must "the manual's commands upgrade the migrated cluster" follow_manual migration migration-upgrade
-        check "the upgraded cluster has the metadata of Kafka 4" status_becomes kafkaMetadataVersion 4.3-IV0 120
+        check "the upgraded cluster can go back to Kafka 3" status_becomes upgrade.keeps 3.9-IV0 120
         clients_go_on "with Kafka 4"
 fi
 check "the migrated cluster has kept its id" status_is clusterId "$id"

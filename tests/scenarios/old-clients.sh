@@ -105,7 +105,7 @@ check "the broker runs with a console that takes only warnings" eval 'wait_for 1
 check "it fails with that console" refuses "does not show" old_clients --for 1s
 
 change_to 4.3.1
-must "the cluster is upgraded" eval 'status_becomes kafkaMetadataVersion 4.3-IV0 300 && settled'
+must "the cluster is upgraded" eval 'status_becomes kafkaVersion 4.3.1 300 && settled'
 chatter old "$old/libs"
 chatter new "$MILLRACE_TEST_CACHE/dist/kafka-4.3.1/libs"
 check "Kafka 4 drops only the listed client" eval 'chatter_says new ^served && chatter_says old "(Network|UnsupportedVersion)Exception"'

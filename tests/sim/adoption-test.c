@@ -68,16 +68,19 @@ static void assert_released(Sim *sim, size_t n_starts) {
         assert_int_equal(metadata_level(sim), OLD_METADATA);
 }
 
-static void each_node_restarts_once_and_features_rise_only_after_finish(void **state) {
+static void each_node_restarts_once_and_the_days_begin_after_finish(void **state) {
         Slip *slip = *state;
 
         slip_play(slip, "revert");
         assert_says(slip->sim, "procedure.phase", "Adopted");
         assert_int_equal(metadata_level(slip->sim), OLD_METADATA);
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, "Kafka", "c");
+        assert_null(mr_tree_get(status, "upgrade"));
         slip_play(slip, ASK("finish"));
         assert_runs(slip->sim, 3, 3);
         assert_int_equal(sim_origins_count(slip->sim, "finished"), 3);
-        assert_true(metadata_level(slip->sim) > OLD_METADATA);
+        assert_int_equal(metadata_level(slip->sim), OLD_METADATA);
+        assert_says(slip->sim, "upgrade.undoUntil", "Z");
         /* The first file is applied again. */
         slip_play(slip, "revert; " ASK("undo"));
         assert_runs(slip->sim, 3, 3);
@@ -390,7 +393,7 @@ static void a_lost_disk_is_replaced_during_an_adoption(void **state _unused_) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                TEST(each_node_restarts_once_and_features_rise_only_after_finish),
+                TEST(each_node_restarts_once_and_the_days_begin_after_finish),
                 TEST(nothing_happens_without_start),
                 TEST(undo_after_one_node_restarts_only_that_node),
                 TEST(deleting_the_resource_hands_all_nodes_back),

@@ -108,6 +108,7 @@ sim_tests += [
   'topic-guards',
   'topics',
   'trust',
+  'undo',
   'upgrade',
   'users',
   'verdict',

@@ -17,7 +17,8 @@ static size_t upgrade(Slip *slip, const char *name, const char *from) {
         memcpy(strstr(yaml, "version: 4.3.1") + strlen("version: "), from, strlen("4.3.1"));
         cluster.yaml = yaml;
         *slip = slip_set_up(&cluster, 1);
-        sim_patch(slip->sim, "Kafka", "c", "spec: {kafka: {version: 4.3.1}}");
+        sim_patch(slip->sim, "Kafka", "c",
+                  "spec: {kafka: {version: 4.3.1, metadataVersion: '4.3'}}");
         for (int i = 0; i < 6000 && has_old_controller(slip->sim); i++)
                 sim_run(slip->sim, 100 * SIM_MSEC);
         const size_t n = slip->sim->kafka->processes.n;

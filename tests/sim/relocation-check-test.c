@@ -125,7 +125,7 @@ static void test_an_upgrade_after_a_move_waits_calmly_for_the_old_controllers(
                                     "{name: c}, spec: {kafka: {version: 4.4.0, listeners: [{name: "
                                     "tls, port: 9093, type: internal, tls: true}]}}}"),
                         "Kafka remembers the removed controllers 0, 1, 2"));
-        sim_patch(target, "Kafka", "c", KAFKA_PATCH("version: 4.4.0"));
+        sim_patch(target, "Kafka", "c", KAFKA_PATCH("version: 4.4.0, metadataVersion: '4.4'"));
         run(&m, 300);
         const size_t n_writes = m.n_writes;
         run(&m, 300);

@@ -103,6 +103,7 @@ typedef struct KafkaCluster {
         bool is_adopting; /* its nodes may be foreign; kafka_forbidden() says what must wait */
         struct Relocation *relocation; /* NULL until its nodes are known */
         struct AclRollout *acls;       /* likewise */
+        struct Undo *undo;             /* NULL: its formats are those of its release */
         Traffic traffic;
         const char *replication_listener, *control_listener; /* the names of millrace's own */
         MrPairs inherited;                                   /* the options of an adopted broker */

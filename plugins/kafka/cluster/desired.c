@@ -55,6 +55,7 @@
 #include "sdk/properties.h"
 #include "sdk/spelling.h"
 #include "serving.h"
+#include "undo.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -438,6 +439,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         overrides_record(&cluster, ret->status);
         defaults_record(&cluster, ret->status);
         tiered_record(&cluster, ret->status);
+        undo_record(&cluster, ret);
         listeners_state_changes(&cluster, ret);
         losses_state(&cluster, ret->parts);
         if (cluster.chosen.n > 0)

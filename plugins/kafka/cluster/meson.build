@@ -28,6 +28,7 @@ kafka_sources += kafka_view_sources + files(
   'status.c',
   'storage.c',
   'trust.c',
+  'undo.c',
   'upgrade.c',
   'volumes.c',
   'voters.c',

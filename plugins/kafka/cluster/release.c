@@ -1,6 +1,6 @@
 /* Versions that persist in storage: the inter-broker protocol with ZooKeeper, and the metadata
- * version and features with KRaft. They rise once every node runs the new release, and never drop
- * below what has been written. */
+ * version and features with KRaft. They rise once every node runs the new release and the days of
+ * undo.h are over, and never drop below what has been written. */
 
 #include "cluster.h"
 
@@ -12,6 +12,7 @@
 #include "plugins/kafka/config/entity.h"
 #include "removed-controllers.h"
 #include "stored.h"
+#include "undo.h"
 
 #define PROTOCOL "inter.broker.protocol.version"
 #define METADATA_FEATURE "metadata.version"
@@ -67,6 +68,24 @@ static bool is_rolled_out(const KafkaCluster *cluster) {
         return !first_of_another(cluster);
 }
 
+/* Until a restarted node has registered again, the cluster still sees its old release. */
+static bool is_any_coming_up(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (fact && (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_FAILED ||
+                             fact->state == MR_NODE_UNKNOWN))
+                        return true;
+        }
+        return false;
+}
+
+/* Whether the cluster keeps the version `now`, so that its upgrade can still be undone. */
+static bool is_kept(KafkaCluster *cluster, const char *now, const char *own, bool is_pinned) {
+        return undo_settle(cluster,
+                           (UndoFormats){now, own, is_pinned,
+                                         is_rolled_out(cluster) && !is_any_coming_up(cluster)});
+}
+
 const char *kafka_version_now(const KafkaCluster *cluster) {
         const MrNodeFact *other = first_of_another(cluster);
 
@@ -100,7 +119,9 @@ static void told_protocols(const KafkaCluster *cluster, const char **ret_highest
 static int check_protocol(KafkaCluster *cluster, MrError *err) {
         const char *asked =
                 unless_awaited(cluster, mr_pairs_get(&cluster->spec->kafka->config, PROTOCOL));
-        const char *own = cluster->version->protocol, *wanted = asked ?: mr_pairs_get(&cluster->inherited, PROTOCOL) ?: own;
+        const char *own = cluster->version->protocol,
+                   *pin = asked ?: mr_pairs_get(&cluster->inherited, PROTOCOL),
+                   *wanted = pin ?: own;
         const char *highest, *lowest;
 
         told_protocols(cluster, &highest, &lowest);
@@ -119,6 +140,10 @@ static int check_protocol(KafkaCluster *cluster, MrError *err) {
                                "the brokers have written with protocol %s already; use at least "
                                "that",
                                highest);
+        const char *now = highest ?: undo_kept(cluster);
+        if (compare(now, own) < 0 && !cluster->migration.is_active &&
+            is_kept(cluster, now, own, pin))
+                wanted = now;
         cluster->protocol =
                 lowest && compare(lowest, wanted) < 0 && !is_rolled_out(cluster) ? highest : wanted;
         return 0;
@@ -194,26 +219,23 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                         err, MR_INVALID, "spec.kafka.metadataVersion",
                         "Kafka %s no longer supports metadata version %s; use %s or a newer one",
                         cluster->version->name, asked ?: wanted->name, oldest->name);
+        /* Until Kafka has answered once, the status only repeats an earlier spec. */
+        const bool has_run =
+                level >= 0 ||
+                mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), "clusterId");
+        const KafkaMetadata *found = has_run ? metadata_found(cluster, own) : own;
+        if (found->level < own->level && !cluster->version->is_ahead &&
+            is_kept(cluster, found->name, own->name, asked))
+                wanted = found;
         cluster->metadata_version = wanted->name;
         if (asked && level > wanted->level) {
                 kafka_add_note(cluster, mr_assumed(cluster->facts), "MetadataVersion",
                                "spec.kafka.metadataVersion: the metadata stays at version %s, it "
                                "cannot go back to %s",
                                kafka_metadata_name(cluster->arena, level), asked);
-                cluster->metadata_version = metadata_found(cluster, own)->name;
+                cluster->metadata_version = found->name;
         }
         return 0;
-}
-
-/* Until a restarted node has registered again, the cluster still sees its old release. */
-static bool is_any_coming_up(const KafkaCluster *cluster) {
-        for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
-                if (fact && (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_FAILED ||
-                             fact->state == MR_NODE_UNKNOWN))
-                        return true;
-        }
-        return false;
 }
 
 /* The feature levels that a new cluster gets, each with the lowest metadata level that enables it.

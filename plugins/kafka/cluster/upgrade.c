@@ -6,6 +6,7 @@
 #include "plugins/kafka/health/look.h"
 #include "removed-controllers.h"
 #include "stored.h"
+#include "undo.h"
 
 #include <string.h>
 
@@ -92,6 +93,8 @@ static void note_clients(KafkaCluster *cluster) {
 
 void kafka_note_upgrade(KafkaCluster *cluster) {
         note_clients(cluster);
+        if (undo_deferred(cluster))
+                return;
         if (cluster->is_kraft)
                 note_metadata(cluster);
         else
@@ -100,12 +103,17 @@ void kafka_note_upgrade(KafkaCluster *cluster) {
 
 /* --- removed controllers */
 
+/* The user learns of them while the upgrade can still be undone. */
+static const char *final_metadata(const KafkaCluster *cluster) {
+        return undo_deferred(cluster) ?: cluster->metadata_version;
+}
+
 bool removed_controllers_matter(const KafkaCluster *cluster) {
         if (!cluster->is_dynamic || cluster->traffic != TRAFFIC_OWN || !cluster->metadata_version ||
             cluster->is_adopting || look_may_unregister_controllers(cluster))
                 return false;
         const KafkaMetadata *from = kafka_metadata(kafka_metadata_now(cluster)),
-                            *to = kafka_metadata(cluster->metadata_version);
+                            *to = kafka_metadata(final_metadata(cluster));
         return (from && to && from->level < to->level) || kafka_has_refused_setting(cluster->facts);
 }
 
@@ -130,7 +138,7 @@ void removed_controllers_warn(const KafkaCluster *cluster, MrDesired *out) {
                 mr_parts_warn(out->parts, REMOVED_CONTROLLERS_REASON,
                               "Kafka remembers the removed controllers %s, and will refuse the "
                               "metadata version %s unless their last release had it; %s",
-                              ids, cluster->metadata_version,
+                              ids, final_metadata(cluster),
                               removed_controllers_remedy(cluster, ids));
 }
 

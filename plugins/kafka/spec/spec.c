@@ -386,6 +386,9 @@ static const MrField kafka_status_fields[] = {
                   .doc = "Version of Kafka that runs: the former one until every node has the "
                          "new one."),
         MR_STRING("kafkaMetadataVersion", MrUnread, text, .doc = "Version of the metadata."),
+        MR_TREE("upgrade", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "The older metadata version or protocol that the cluster keeps. Without a "
+                       "pin, undoUntil says when it rises."),
         MR_STRING("kafkaMetadataState", MrUnread, text,
                   .doc = "ZooKeeper or KRaft. A migration passes KRaftMigration, KRaftDualWriting, "
                          "KRaftPostMigration and PreKRaft."),

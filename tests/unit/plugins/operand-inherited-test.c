@@ -168,6 +168,8 @@ static bool writes(const World *world, const char *scope, const char *key) {
 static void the_metadata_version_rises_only_after_the_adoption(void **state _unused_) {
         _cleanup_(world_freep) World *world = later("", "");
 
+        facts_remember(world->facts, "Kafka/default/c",
+                       "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
         world_see_view(world, "kafka", OVERRIDES);
         assert_true(writes(world, "feature/", "metadata.version"));
         adopt(world);

@@ -342,8 +342,9 @@ static void secrets_of_an_own_authority_are_named(void **state _unused_) {
 /* --- upgrades, and images */
 
 static void what_has_no_way_back_is_told_before(void **state _unused_) {
-        _cleanup_(world_freep) World *world = world_of(
-                KRAFT_CLUSTER("version: 4.3.1, ") POOL("a", "1", "broker, controller", ""));
+        _cleanup_(world_freep) World *world =
+                world_of(KRAFT_CLUSTER("version: 4.3.1, metadataVersion: 4.3-IV0, ")
+                                 POOL("a", "1", "broker, controller", ""));
         _cleanup_(world_freep) World *asked =
                 world_of(KRAFT_CLUSTER("version: 4.3.1, metadataVersion: \"3.9\", ")
                                  POOL("a", "1", "broker, controller", ""));
@@ -367,8 +368,13 @@ static void what_has_no_way_back_is_told_before(void **state _unused_) {
                               "go from version 3.9-IV0 to 4.3-IV0, and no release before 4.3 can"));
         assert_true(is_warned(parts, "NoWayBack", "set spec.kafka.metadataVersion: 3.9-IV0"));
         assert_false(is_warned(stays, "NoWayBack", ""));
-        assert_true(is_warned(back, "NoWayBack", "metadataVersion: 4.1-IV1"));
-        assert_true(is_warned(twice, "NoWayBack", "to speak protocol 3.9 instead of 3.8"));
+        assert_false(is_warned(back, "NoWayBack", ""));
+        assert_true(is_warned(back, "UpgradeNotFinal", "rises from 4.1-IV1 to 4.2-IV1"));
+        assert_true(is_warned(twice, "UpgradeNotFinal", "protocol rises from 3.8 to 3.9"));
+        facts_remember(protocol->facts, "Kafka/default/c",
+                       "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
+        _cleanup_(mr_parts_freep) MrParts *due = parts_of(protocol);
+        assert_true(is_warned(due, "NoWayBack", "to speak protocol 3.9 instead of 3.8"));
 }
 
 static bool warns_of_clients(const char *from, const char *to, const char *text) {

@@ -106,7 +106,8 @@ static void a_newer_minor_keeps_its_metadata_version(void **state _unused_) {
         static const struct {
                 const char *fields, *nodes, *level, *raised, *format;
         } cases[] = {
-                {"version: 4.3.99", RUNS("4.3.99"), "29", "30", "4.3-IV0"},
+                {"version: 4.3.99, metadataVersion: 4.3-IV0", RUNS("4.3.99"), "29", "30",
+                 "4.3-IV0"},
                 {"version: 4.99.0", RUNS("4.99.0"), "29", NULL, "4.2-IV1"},
                 {"version: 4.99.0, metadataVersion: 4.3-IV0", RUNS("4.99.0"), "29", "30",
                  "4.3-IV0"},

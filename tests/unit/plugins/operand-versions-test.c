@@ -24,6 +24,15 @@
 #define PROTOCOL "inter.broker.protocol.version"
 #define SPOKE(protocol) "\"" PROTOCOL "\": \"" protocol "\""
 
+/* The days in which an upgrade to this release can be undone are over. */
+static World *after_the_days(const char *version, const char *yaml) {
+        _cleanup_free_ char *status = mr_strf("{\"upgrade\": {\"kafkaVersion\": \"%s\"}}", version);
+        World *world = world_of(yaml);
+
+        facts_remember(world->facts, "Kafka/default/c", status);
+        return world;
+}
+
 static void assert_protocol(const World *world, const char *expected) {
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
 
@@ -44,8 +53,8 @@ static void the_protocol_follows_when_every_broker_runs_the_release(void **state
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(specs); i++) {
-                _cleanup_(world_freep) World *before = world_of(specs[i]);
-                _cleanup_(world_freep) World *after = world_of(specs[i]);
+                _cleanup_(world_freep) World *before = after_the_days("3.9.1", specs[i]);
+                _cleanup_(world_freep) World *after = after_the_days("3.9.1", specs[i]);
 
                 world_see_nodes(
                         before,
@@ -93,6 +102,28 @@ static const char *format_argument(const MrParts *parts, const char *node, const
                 if (mr_streq(arguments->items[i], option))
                         return arguments->items[i + 1];
         return NULL;
+}
+
+/* The former release cannot read a disk that was formatted for the new one. */
+static void a_new_node_is_formatted_with_the_kept_version(void **state _unused_) {
+        static const struct {
+                const char *status, *view, *format;
+        } cases[] = {
+                {"{}", "{\"features\": {\"\": {\"metadata.version\": \"25\"}}}", "4.0-IV3"},
+                {"{\"kafkaMetadataVersion\": \"4.0-IV3\", \"clusterId\": \"x\"}",
+                 "{\"error\": \"down\"}", "4.0-IV3"},
+                /* It has never run. */
+                {"{\"kafkaMetadataVersion\": \"4.0-IV3\"}", "{\"error\": \"down\"}", "4.1-IV1"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(world_freep) World *world = world_of(
+                        KRAFT_CLUSTER("version: 4.1.1, ") POOL("a", "1", "broker, controller", ""));
+                facts_remember(world->facts, "Kafka/default/c", cases[i].status);
+                world_see_view(world, "kafka", cases[i].view);
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                assert_string_equal(format_argument(parts, "c-a-0", "-r"), cases[i].format);
+        }
 }
 
 static void a_short_metadata_version_is_the_newest_of_its_release(void **state _unused_) {
@@ -150,8 +181,9 @@ static void metadata_follows_when_every_node_runs_the_release(void **state _unus
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
-                _cleanup_(world_freep) World *world = world_of(
-                        KRAFT_CLUSTER("version: 4.1.1, ") POOL("a", "1", "broker, controller", ""));
+                _cleanup_(world_freep) World *world =
+                        after_the_days("4.1.1", KRAFT_CLUSTER("version: 4.1.1, ")
+                                                        POOL("a", "1", "broker, controller", ""));
                 _cleanup_free_ char *nodes =
                         mr_strf("{\"c-a-0\": {\"state\": \"%s\", \"version\": \"%s\", "
                                 "\"applied\": {" BOTH "}}}",
@@ -173,8 +205,9 @@ static void metadata_wait_until_who_left_is_not_registered(void **state _unused_
         static const char *const registered[] = {"", ", \"3\": \"fenced\""};
 
         for (size_t i = 0; i < MR_ELEMENTS(registered); i++) {
-                _cleanup_(world_freep) World *world = world_of(
-                        KRAFT_CLUSTER("version: 4.1.1, ") POOL("a", "1", "broker, controller", ""));
+                _cleanup_(world_freep) World *world =
+                        after_the_days("4.1.1", KRAFT_CLUSTER("version: 4.1.1, ")
+                                                        POOL("a", "1", "broker, controller", ""));
                 _cleanup_free_ char *view = mr_strf(
                         "{\"features\": {\"\": {\"metadata.version\": \"25\"}}, \"partitions\": "
                         "{\"hosted\": {}}, \"registrations\": {\"\": {\"0\": \"active\"%s}}}",
@@ -188,7 +221,7 @@ static void metadata_wait_until_who_left_is_not_registered(void **state _unused_
 }
 
 static void a_pause_keeps_the_protocol_of_the_old_release(void **state _unused_) {
-        _cleanup_(world_freep) World *world = world_of(PAUSED_CLUSTER("3.9.1"));
+        _cleanup_(world_freep) World *world = after_the_days("3.9.1", PAUSED_CLUSTER("3.9.1"));
 
         world_see_nodes(world,
                         "{\"c-kafka-0\": " TOLD("3.9.1", SPOKE("3.8")) ", \"c-kafka-1\": " TOLD(
@@ -300,6 +333,7 @@ int main(void) {
                 cmocka_unit_test(a_protocol_that_was_asked_for_is_used),
                 cmocka_unit_test(a_protocol_the_release_does_not_speak_is_refused),
                 cmocka_unit_test(the_protocol_never_goes_back),
+                cmocka_unit_test(a_new_node_is_formatted_with_the_kept_version),
                 cmocka_unit_test(a_short_metadata_version_is_the_newest_of_its_release),
                 cmocka_unit_test(metadata_a_release_does_not_know_is_refused),
                 cmocka_unit_test(metadata_never_goes_back),

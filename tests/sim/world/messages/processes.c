@@ -67,7 +67,7 @@ bool process_listens(const SimProcess *process, const char *address) {
 
         /* Kafka 3.8 advertises no controller. On the only host, the port tells the nodes apart. */
         if (mr_starts_with(process->version, "3.8") && !process_is_in_pod(process))
-                return strstr(mr_tree_get_string(process->file, "listeners"),
+                return strstr(mr_tree_get_string(process->file, "listeners") ?: "",
                               strrchr(address, ':'));
         return strstr(list, item) || listens_inside(process, address);
 }

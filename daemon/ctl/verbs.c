@@ -47,8 +47,8 @@ static const Verb daily[] = {
          "create or update resources from files", NULL, verb_apply,
          .examples = "apply -f kafka.yaml"},
         {"wait", "namespace for timeout", "KIND/NAME…",
-         "wait until resources are ready, and show what they wait for",
-         "A change that is held back only gives a warning; --for=complete waits for it too.\n"
+         "wait until the specs are in force, and show what they wait for",
+         "With --for=condition=Ready, a change that is held back only gives a warning.\n"
          "The exit code is 1 if a resource needs your help, and 3 after a timeout.\n",
          verb_wait, .examples = "wait kafka/my-cluster --timeout 10m"},
         {"logs", "namespace follow lines since host", "NODE", "show what a node has logged", NULL,

@@ -22,7 +22,7 @@ pool() { # NAME REPLICAS [CLUSTER]
 }
 soon() { wait_for 180 "$*" "$@"; }
 brokers_are() { h1 ls /etc/millrace/nodes | sed -n '/zookeeper/d; s/^my-cluster-//p' | prints "$*" xargs; }
-ready() { ctl wait kafka my-cluster --timeout 4m; }
+ready() { ctl wait kafka my-cluster --for=condition=Ready --timeout 4m; }
 send() { seq "$2" "$3" | ctl kafka produce "$1"; }                                     # TOPIC FIRST LAST
 has_messages() { same "$(seq "$2")" "$(ctl kafka consume "$1" | sort -n)"; }           # TOPIC COUNT
 comes_back() { h1 systemctl stop "$1" && soon is_state "$1" active && ready; }         # UNIT

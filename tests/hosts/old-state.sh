@@ -87,7 +87,7 @@ check "the cluster settles with the new CA" settled 200
 check "the serial comes to rest" wait_for 60 "rest" is_calm
 new=$(secret my-cluster-clients-ca-cert ca.crt)
 written=$(on h2 stat -c %y $kept/serial.json)
-check "a fresh observation is made" ctl wait kafka/my-cluster
+check "a fresh observation is made" ctl wait kafka/my-cluster --for=condition=Ready
 check "an idle daemon writes no serial" same "$written" "$(on h2 stat -c %y $kept/serial.json)"
 check "both hosts have the same serial" same "$(serial_of h1)" "$(serial_of h2)"
 h1 systemctl stop millraced

@@ -93,7 +93,7 @@ must "the host has kubectl" eval 'h1 sh -c "cat >/root/kubectl && chmod +x /root
 must "a team and an editor get kubeconfigs" eval 'wait_for 30 "the daemon" ctl kubeconfig shop --role team -n shop -o /root/shop.kubeconfig &&
         ctl kubeconfig editor --role edit -n shop -o /root/editor.kubeconfig'
 check "a team applies without a warning" prints_nothing errors_of team apply -f - <"$own"
-check "a team waits with millctl" team wait kafkatopic/own kafkauser/own --for complete --timeout 60s
+check "a team waits with millctl" team wait kafkatopic/own kafkauser/own --timeout 60s
 check "a team waits with kubectl" on_h1 shop wait kafkatopic/own --for condition=Ready
 for words in "get all" "describe kafkatopic own" "get secret own" "wait kafkauser/own" plan; do
         # shellcheck disable=SC2086 # a command line

@@ -15,7 +15,7 @@ takes_messages() { partitions_get orders 'map(.isrs | length)' "[1,1,1]" && fill
 test_new_partition() {
         local before=$(processes_of spare-1)
         must "a topic is created, and the pool of its broker is deleted at once" h1 sh -ec \
-                'millctl wait kafka/my-cluster; millctl kafka topics create orders -p 3 -r 1; millctl delete kafkanodepool spare'
+                'millctl wait kafka/my-cluster --for=condition=Ready; millctl kafka topics create orders -p 3 -r 1; millctl delete kafkanodepool spare'
         check "a broker without a pool stays for a partition that it has just got" plan_says "of orders"
         check "each partition of the new topic takes messages" takes_messages
         check "the broker with the new partition was never stopped" still_run "$before"

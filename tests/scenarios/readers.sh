@@ -25,7 +25,7 @@ cluster_readers() { # [FIELDS-OF-KAFKA]
 transactions() { client sh -c 'echo $$ >"$0" && exec python3 -B "$@"' "$scratch/$1.pid" "$MILLRACE_REPOSITORY/tests/stack/transactions.py" "$1" "$bootstrap" "$2"; }
 # A wait makes the daemon probe at once, and not within a minute.
 hanging() {
-        millctl wait kafka my-cluster -n default >/dev/null &&
+        millctl wait kafka my-cluster -n default --for=condition=Ready >/dev/null &&
                 status 'conditions[] | select(.reason == "HangingTransaction") | .message' | tee -a "$scratch/warnings"
 }
 follow_advice() {

@@ -81,7 +81,7 @@ check "no throttle or lowered min.insync.replicas remains after the rebalances" 
 
 partitions filled '{version: 1, partitions: [.[0] | {topic, partition, replicas: (.replicas + ([range(4)] - .replicas)[:1])}]}' >"$scratch/move.json"
 must "an administrator adds a replica with Kafka's tool" eval 'reassign --execute --throttle 10000 && moves'
-check "the cluster stays ready during the administrator's copy" millctl wait kafka my-cluster --timeout 60s
+check "the cluster stays ready during the administrator's copy" millctl wait kafka my-cluster --for=condition=Ready --timeout 60s
 check "no partition counts as under-replicated during the administrator's copy" wait_for 70 "the metric" under_replicated_is 0
 check "the administrator's copy is still running" partitions_have filled 'any((.isrs | length) < (.replicas | length))' true
 must "the administrator cancels the copy" reassign --cancel

@@ -106,7 +106,7 @@ check "an approval names the passwords and ACLs of its users" lists FormerTeam \
 check "a user says that its deletion changes nothing" reports shop kafkauser/shop.signed "leaves the cluster unchanged"
 ! on_hosts || check "delete says that access stays" says "revokes nothing: CN=shop.signed keeps" millctl delete -n shop kafkauser shop.signed --dry-run
 must "the team deletes two of its users" as shop delete --timeout 2m kafkauser shop.{signed,batch}
-must "the daemon restarts" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared &&
+must "the daemon restarts" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared --for=condition=Ready &&
         wait_for 30 "the daemon to reach Kafka" in_kafka'
 check "the approval still names the deleted users" lists FormerTeam "shop.batch; the ACLs of CN=shop.signed,"
 check "the clients keep their access without the approval" has_access

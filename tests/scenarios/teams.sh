@@ -154,7 +154,7 @@ check "kubectl deletes a generated Secret, which renews the password under unrea
         soon SaslAuthenticationException former topics && soon "done" shop.app write shop.orders pear'
 
 must "the rules are removed" eval 'cluster "/^  annotations:/,/maxPartitions: 50/d" && reports shop kafkauser/shop.app "no longer accepts"'
-must "the daemon restarts without rules" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared'
+must "the daemon restarts without rules" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared --for=condition=Ready'
 check "the Kafka warns of the namespaces that it no longer accepts" reports kafka kafka/shared "renewed: billing and shop;"
 check "removed rules take the team's summary away" wait_for 30 "the ConfigMap to go" is_absent summary shop
 check "removed rules harm no topic or client" is_unharmed

@@ -8,7 +8,7 @@ describes() { outputs "$1" ctl describe kafka my-cluster; }                  # T
 comes_to_describe() { wait_for 90 "the description" describes "$1"; }        # TEXT
 reads_the_rest() { ! ctl kafka consume spread >"$scratch/read" 2>&1 && same 2 "$(grep -cx '0*1' "$scratch/read")"; }
 signal_majority() { h1 systemctl kill -s "$1" kafka@my-cluster-dual-{1,2}; } # SIGNAL
-observed() { ctl wait kafka/my-cluster --timeout 10m; }
+observed() { ctl wait kafka/my-cluster --for=condition=Ready --timeout 10m; }
 
 must "each broker has a partition with one replica and one message" eval \
         'new_topic spread 3 1 && partitions_get spread "map(.leader) | sort" "[0,1,2]" && fill spread 1'

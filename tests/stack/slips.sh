@@ -62,7 +62,7 @@ draw_steps() { # NUMBER: sets $shape and $steps
 try() { "$@" || echo "refused: $*"; }
 
 # Gives millrace time to act on a slip. How long that is decides only how much a run can find.
-linger() { sleep 8 && { millctl wait kafka my-cluster --timeout 12s || :; }; }
+linger() { sleep 8 && { millctl wait kafka my-cluster --for=condition=Ready --timeout 12s || :; }; }
 
 slip_wait() { sleep "$1"; } # SECONDS
 slip_kill_daemon() { kill_daemon; }

@@ -1,4 +1,5 @@
-/* millctl wait: waits for a condition and prints a line whenever a node's state changes. */
+/* millctl wait: waits until the spec is in force, or for a condition. It prints a line whenever a
+ * node's state changes. */
 
 #include <errno.h>
 #include <string.h>
@@ -57,8 +58,8 @@ static void wanted_done(Wanted *wanted) {
 static int wanted_read(const char *text, Wanted *ret, MrError *err) {
         static const char prefix[] = "condition=";
 
-        ret->is_complete = mr_streq(text, "complete");
-        if (!text || ret->is_complete)
+        ret->is_complete = !text || mr_streq(text, "complete");
+        if (ret->is_complete)
                 text = "condition=Ready";
         if (mr_streq(text, "delete")) {
                 ret->is_delete = true;
@@ -262,6 +263,8 @@ static char *what_is_left(const MrTree *plan) {
 
         if (!plan)
                 return mr_strdup("its plan cannot be read");
+        if (mr_tree_get(plan, "error"))
+                return mr_strdup(mr_tree_get_string(plan, "error"));
         if (!step)
                 return mr_strdup(mr_tree_string(mr_tree_at(mr_tree_get(plan, "waits"), 0)));
         return mr_strf("%s %s: %s", mr_tree_get_string(step, "verb") ?: "",
@@ -437,9 +440,9 @@ static int wait_one(Ctl *ctl, const Wanted *wanted, const Name *name, uint64_t s
         }
         if (code == CTL_OK)
                 fprintf(ctl->out, "%s %s\n", wait.title,
-                        wanted->is_delete     ? "deleted"
-                        : wanted->is_complete ? "is complete"
-                                              : "condition met");
+                        wanted->is_delete                               ? "deleted"
+                        : wanted->is_complete && ctl->options.condition ? "is complete"
+                                                                        : "condition met");
         if (code == CTL_TIMEOUT)
                 fprintf(ctl->errors, "millctl: timed out: %s: %s; see 'millctl describe %s %s'\n",
                         wait.title, wait.missing ? wait.missing : "not there yet",
@@ -478,8 +481,7 @@ int verb_wait(Ctl *ctl) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         if (ctl->options.n_arguments == 0)
-                return ctl_misused(ctl, "say what to wait for: millctl wait kafka/my-cluster "
-                                        "--for=condition=Ready");
+                return ctl_misused(ctl, "say what to wait for: millctl wait kafka/my-cluster");
         if (wanted_read(ctl->options.condition, &wanted, &err) < 0)
                 return ctl_misused(ctl, "%s", err.message);
         if (names_read(ctl, 0, &names, &err) < 0)

@@ -308,7 +308,7 @@ static void wait_warns_of_the_worst_once_also_if_it_times_out(void **state) {
         put(fixture, "plan", "{" WORST "}");
         put(fixture, "u.yaml", USER("soon"));
         assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_OK);
-        assert_int_equal(type(fixture, "wait ku/soon"), CTL_OK);
+        assert_int_equal(type(fixture, "wait ku/soon --for condition=Ready"), CTL_OK);
         assert_string_equal(fixture->errors, "warning: soon: back\nwarning: soon: voters\n");
         assert_int_equal(type(fixture, "wait ku/soon --for condition=Other --timeout 0"),
                          CTL_TIMEOUT);

@@ -1,6 +1,7 @@
 #include "losses.h"
 
 #include <errno.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -25,6 +26,10 @@ typedef struct Losses {
         uint64_t until_usec;
         size_t n_missed; /* documents whose preview did not come in time */
 } Losses;
+
+/* What an apply does to a resource. The values of a Secret are not compared, so it counts as new.
+ */
+typedef enum Change { CHANGE_NONE, CHANGE_NEW, CHANGE_OTHER } Change;
 
 static const MrTree *list_of(Losses *losses, const MrResource *resource) {
         _cleanup_free_ char *target = api_target(resource->kind, resource->ns, NULL);
@@ -66,21 +71,34 @@ static bool differs(const MrTree *stored, const Document *document) {
                (label && !mr_pairs_get(&resource->labels, label));
 }
 
-/* A new resource loses nothing. The apply itself reports a failed read. */
-static bool is_changed(Losses *losses, const Document *document) {
-        const MrResource *resource = &document->resource;
-        _cleanup_(mr_tree_freep) MrTree *own = NULL;
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-
-        if (resource->kind->is_data)
-                return false;
-        if (losses->lists) {
-                const MrTree *stored = mr_tree_get(list_of(losses, resource), resource->name);
-                return stored && differs(stored, document);
-        }
+/* Free it. NULL: there is none, or the read has failed, which the write itself reports. */
+static MrTree *find_stored(Losses *losses, const MrResource *resource) {
         _cleanup_free_ char *target = api_target(resource->kind, resource->ns, resource->name);
-        return now_usec() < losses->until_usec && api_get(losses->ctl, target, &own, &err) >= 0 &&
-               differs(own, document);
+        MrTree *stored = NULL;
+
+        if (losses->lists) {
+                stored = mr_tree_get(list_of(losses, resource), resource->name);
+                return stored ? mr_tree_share(stored) : NULL;
+        }
+        return now_usec() < losses->until_usec && api_get(losses->ctl, target, &stored, NULL) >= 0
+                       ? stored
+                       : NULL;
+}
+
+static Change change_of(Losses *losses, const Document *document) {
+        _cleanup_(mr_tree_freep) MrTree *stored =
+                document->resource.kind->is_data ? NULL : find_stored(losses, &document->resource);
+
+        return !stored ? CHANGE_NEW : differs(stored, document) ? CHANGE_OTHER : CHANGE_NONE;
+}
+
+static void print_once(Losses *losses, const MrTree *preview, const char *message) {
+        _cleanup_free_ char *line =
+                mr_strf("%s: %s", mr_tree_get_string(preview, "resource"), message);
+
+        if (!mr_tree_get(losses->shown, line))
+                fprintf(losses->ctl->errors, "warning: %s\n", line);
+        mr_tree_set_bool(losses->shown, line, true);
 }
 
 /* A NULL `reason` stands for all. */
@@ -89,15 +107,43 @@ static void print_list(Losses *losses, const MrTree *preview, const char *key, c
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *entry = mr_tree_at(list, i);
-                if (reason && !mr_streq(reason, mr_tree_get_string(entry, "reason")))
-                        continue;
-                _cleanup_free_ char *line = mr_strf(
-                        "%s: %s", mr_tree_get_string(preview, "resource"),
-                        mr_tree_get_string(entry, "loss") ?: mr_tree_get_string(entry, "message"));
-                if (!mr_tree_get(losses->shown, line))
-                        fprintf(losses->ctl->errors, "warning: %s\n", line);
-                mr_tree_set_bool(losses->shown, line, true);
+                if (!reason || mr_streq(reason, mr_tree_get_string(entry, "reason")))
+                        print_once(losses, preview,
+                                   mr_tree_get_string(entry, "loss")
+                                           ?: mr_tree_get_string(entry, "message"));
         }
+}
+
+/* A preview names its resource as KIND/NAMESPACE/NAME. */
+static MrTree *stored_of(Losses *losses, const MrTree *preview) {
+        _cleanup_free_ char *key = mr_strdup(mr_tree_get_string(preview, "resource") ?: "");
+        char *name = key;
+        const MrKind *kind = registry_find(losses->ctl->registry, strsep(&name, "/"));
+        const char *ns = strsep(&name, "/");
+
+        return kind && name
+                       ? find_stored(losses, &(MrResource){.kind = kind, .ns = ns, .name = name})
+                       : NULL;
+}
+
+/* What the plan warns of, and the status does not say yet. The write itself names the fields that
+ * have no effect. */
+static void print_news(Losses *losses, const MrTree *preview) {
+        static const char *const keys[] = {"risks", "warnings"};
+        const char *error = mr_tree_get_string(preview, "error");
+        _cleanup_(mr_tree_freep) MrTree *stored = stored_of(losses, preview);
+        const MrTree *known = mr_tree_find(stored, "status.conditions", false);
+
+        for (size_t k = 0; k < MR_ELEMENTS(keys); k++)
+                for (size_t i = 0; i < mr_tree_size(mr_tree_get(preview, keys[k])); i++) {
+                        const MrTree *entry = mr_tree_at(mr_tree_get(preview, keys[k]), i);
+                        const char *message = mr_tree_get_string(entry, "message");
+                        if (message && !mr_tree_element(known, "message", message) &&
+                            !mr_tree_get(entry, "ofField"))
+                                print_once(losses, preview, message);
+                }
+        if (error && !mr_tree_element(known, "message", error))
+                print_once(losses, preview, error);
 }
 
 static int print(Losses *losses, const MrTree *answer) {
@@ -111,6 +157,8 @@ static int print(Losses *losses, const MrTree *answer) {
                 /* These become a loss only with their approval. */
                 print_list(losses, mr_tree_at(previews, i), "warnings", MR_HIDE_STATE);
                 print_list(losses, mr_tree_at(previews, i), "approvals", "DeleteInCluster");
+                if (!mr_streq(losses->write, "delete"))
+                        print_news(losses, mr_tree_at(previews, i));
         }
         return 0;
 }
@@ -149,14 +197,14 @@ static size_t add(MrTree *batch, const Document *document) {
 }
 
 /* A cluster, its pools and its Secrets make sense only together. Returns them as a batch, which is
- * empty if none has changed. */
-static MrTree *changed_clusters(Losses *losses, const Documents *documents) {
+ * empty if none has at least this change. */
+static MrTree *changed_clusters(const Documents *documents, const Change *changes, Change least) {
         MrTree *batch = mr_tree_new_map();
         bool has_change = false;
 
-        for (size_t i = 0; i < documents->n && !has_change; i++)
-                has_change = !documents->items[i]->resource.kind->about_kind &&
-                             is_changed(losses, documents->items[i]);
+        for (size_t i = 0; i < documents->n; i++)
+                has_change |=
+                        !documents->items[i]->resource.kind->about_kind && changes[i] >= least;
         for (size_t i = 0; has_change && i < documents->n; i++)
                 if (!documents->items[i]->resource.kind->about_kind)
                         (void) add(batch, documents->items[i]);
@@ -164,16 +212,16 @@ static MrTree *changed_clusters(Losses *losses, const Documents *documents) {
 }
 
 /* Each batch has the changed clusters, because a topic may rely on a new default. */
-static void preview_all(Losses *losses, const Documents *documents) {
-        _cleanup_(mr_tree_freep) MrTree *clusters = changed_clusters(losses, documents);
+static void preview_all(Losses *losses, const Documents *documents, const Change *changes,
+                        Change change) {
+        _cleanup_(mr_tree_freep) MrTree *clusters = changed_clusters(documents, changes, change);
         const size_t n_clusters = mr_tree_size(mr_tree_get(clusters, "items"));
 
         for (size_t i = 0; i < documents->n;) {
                 _cleanup_(mr_tree_freep) MrTree *batch = mr_tree_copy(clusters);
                 const size_t first = i, n_missed = losses->n_missed;
                 for (size_t n = 0; i < documents->n && n < n_clusters + BATCH_MAX; i++)
-                        if (documents->items[i]->resource.kind->about_kind &&
-                            is_changed(losses, documents->items[i]))
+                        if (documents->items[i]->resource.kind->about_kind && changes[i] == change)
                                 n = add(batch, documents->items[i]);
                 preview(losses, batch);
                 if (first > 0 && losses->n_missed > n_missed)
@@ -199,9 +247,24 @@ static void losses_end(Losses *losses) {
 
 void losses_warn(Ctl *ctl, const Documents *documents) {
         _cleanup_(losses_end) Losses losses = losses_begin(ctl, "apply");
+        _cleanup_free_ Change *changes = mr_new(Change, documents->n + 1);
+        bool has_new = false;
 
         losses.lists = documents->n > READ_SINGLY_MAX ? mr_tree_new_map() : NULL;
-        preview_all(&losses, documents);
+        for (size_t i = 0; i < documents->n; i++) {
+                changes[i] = change_of(&losses, documents->items[i]);
+                has_new |= changes[i] == CHANGE_NEW;
+        }
+        preview_all(&losses, documents, changes, CHANGE_OTHER);
+        /* A new resource loses nothing, so it gets only the time that is left. */
+        const size_t n_missed = losses.n_missed;
+        if (has_new)
+                preview_all(&losses, documents, changes, CHANGE_NEW);
+        if (losses.n_missed > n_missed && now_usec() >= losses.until_usec)
+                fputs("warning: not all new resources were previewed in time; 'millctl get' shows "
+                      "their warnings\n",
+                      ctl->errors);
+        losses.n_missed = n_missed;
 }
 
 void losses_warn_of_edit(Ctl *ctl, const Document *document) {

@@ -47,7 +47,7 @@ class Daemon(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         requests.append(f"{self.command} {self.path} {body.decode()}")
         if self.command != "GET" and not self.path.endswith(("?dryRun=All", "/previews")):
-            writes.append([self.command, self.path, json.loads(body or "null")])
+            writes.append([self.command, self.path, None if "yaml" in self.headers.get("Content-Type", "") else json.loads(body or "null")])
         words = self.path.split("?")[0].split("/")
         text = json.dumps(ANSWERS.get("/".join(words[-2:]), ANSWERS.get(words[-1], ANSWERS.get("*", RESOURCE)))).encode()
         self.wfile.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\n\r\n%s" % (json.loads(text).get("code", 200), len(text), text))
@@ -137,9 +137,11 @@ def waits():
     ANSWERS["c"] = ANSWERS["fresh"] = {"status": status}
     for verdict, plan, option, code, text in [
             ("Healthy", {}, "--for=complete", 0, "is complete"),
-            ("WaitingForYou", {"waits": ["no room"]}, "", 0, "warning: c: no room"),
+            ("Healthy", {}, "", 0, "condition met"), ("Healthy", {"error": "not planned yet"}, "", 3, "not planned yet"),
+            ("WaitingForYou", {"waits": ["no room"]}, "--for=condition=Ready", 0, "warning: c: no room"),
+            ("WaitingForYou", {"waits": ["no room"]}, "", 3, "timed out: kafka.kafka.strimzi.io/c: no room"),
             ("WaitingForYou", {"waits": ["no room"]}, "--for=complete", 3, "no room"),
-            ("Healthy", {"steps": [{"verb": "remove", "subject": "c-a-2", "waits": "it is read"}]}, "--for=complete", 3, "it is read"),
+            ("Healthy", {"steps": [{"verb": "remove", "subject": "c-a-2", "waits": "it is read"}]}, "", 3, "it is read"),
             ("Offline", {}, "", 3, "single has no leader"), ("Offline", {}, "--for=condition=Warning", 0, "condition met")]:
         ANSWERS["plan"] = plan
         status["verdict"] = {"state": verdict, "message": "single has no leader"}
@@ -161,8 +163,8 @@ def obstacles():
              ("kafka", {}, step("start", "hold", "Held"), "", "start n waits: Held"),
              ("kafka", {}, step("start", "dependency", "run 'millctl install kafka 4.3.2'"), "", "start n waits: run"),
              ("kafka", {}, step("restart", "time", "Window", windowClosedSeconds=3600), "", "restart n waits: Window"),
-             ("kafka", {}, step("remove", "approval", "Loss"), "--for=complete", "remove n waits: Loss"),
-             ("kafka", {}, step("remove", "approval", "Loss"), "", None),
+             ("kafka", {}, step("remove", "approval", "Loss"), "", "remove n waits: Loss"),
+             ("kafka", {}, step("remove", "approval", "Loss"), "--for=condition=Ready", None),
              ("kafka", {}, step("start", "approval", "Loss", unready="m"), "", None),
              ("kafka", {}, step("restart", "time", "Window", windowClosedSeconds=1), "", None),
              ("kafka", {}, step("start", "hold", "Held"), "--for=condition=Degraded", None),
@@ -217,6 +219,19 @@ def plans():
         for line, code in [(f"plan -f {folder}/t.yaml", codes[0]), ("plan kafka c", codes[1])]:
             done = millctl(line)
             assert done.returncode == code and plan.get("error", "Nothing to do") in done.stdout, done
+
+
+def applies():
+    Path(folder, "t.yaml").write_text("{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t, labels: {strimzi.io/cluster: c}},"
+                                      " spec: {partitions: 2}}")
+    warnings = [{"reason": reason, "message": f"{reason} text"} for reason in ("Old", "Fresh")] + [{"message": "ignored", "ofField": True}]
+    ANSWERS["previews"] = {"items": [{"resource": "KafkaTopic/default/t", "warnings": warnings, "risks": warnings[1:2], "error": "no plan"}]}
+    status = {"conditions": [{"type": "Warning", "message": "Old text"}]}
+    for stored, wanted in [({"code": 404}, ["Fresh text", "Old text", "no plan"]), ({"spec": {}, "status": status}, ["Fresh text", "no plan"]),
+                           ({"spec": {"partitions": 2}, "metadata": {"labels": {"strimzi.io/cluster": "c"}}}, [])]:
+        ANSWERS["t"] = stored
+        text = millctl(f"apply -f {folder}/t.yaml").stdout
+        assert re.findall("warning: KafkaTopic/default/t: (.*)", text) == wanted and writes, text
 
 
 def stops():

@@ -46,8 +46,10 @@ static void add_ignored(Engine *engine, const Document *document, MrTree *list) 
                 const char *path = mr_tree_get_string(warning, "path");
                 _cleanup_free_ char *message = mr_strf("%s%s%s", path ? path : "", path ? " " : "",
                                                        mr_tree_get_string(warning, "message"));
-                if (!has_warning(document->warnings, warning))
-                        add_warning(list, mr_tree_get_string(warning, "reason"), message);
+                if (has_warning(document->warnings, warning))
+                        continue;
+                add_warning(list, mr_tree_get_string(warning, "reason"), message);
+                mr_tree_set_bool(mr_tree_at(list, mr_tree_size(list) - 1), "ofField", true);
         }
 }
 

@@ -15,7 +15,6 @@ typedef struct MrAssumed {
         /* The core's: generated secret → a digest of what it is made from. While this is set, each
          * secret that the files lack has a placeholder. */
         const MrTree *secrets;
-        bool is_in_old_files; /* the resource is taken to exist already */
 } MrAssumed;
 
 /* NULL in any other pass. */

@@ -4,7 +4,6 @@
 
 #include "adoption.h"
 #include "defaults-mark.h"
-#include "internal/assumed.h"
 #include "internal/observed.h"
 #include "plugins/common/nodes/storage.h"
 #include "stored.h"
@@ -75,10 +74,8 @@ static bool comes_from_elsewhere(const MrResource *resource, const MrFacts *fact
 }
 
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts) {
-        if (mr_assumed(facts))
-                return !mr_assumed(facts)->is_in_old_files &&
-                       !comes_from_elsewhere(resource, facts);
         const Past past = past_of(resource, facts);
+
         return past == PAST_MARKED || (past == PAST_NONE && !comes_from_elsewhere(resource, facts));
 }
 
@@ -91,10 +88,9 @@ void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesi
                 mr_tree_set_bool(out->status, SAFE_DEFAULTS_KEY, true);
 }
 
-void safe_defaults_advise(MrParts *parts, const MrFacts *facts, const char *risk,
-                          const char *line) {
+void safe_defaults_advise(MrParts *parts, const char *risk, const char *line) {
         const char *text = mr_arena_strf(mr_parts_arena(parts), "; %s, so add '%s'", risk, line);
 
-        if (!mr_assumed(facts) && !mr_parts_extend_warning(parts, REASON, text))
+        if (!mr_parts_extend_warning(parts, REASON, text))
                 mr_parts_warn(parts, REASON, "it keeps the defaults of millrace 0.8%s", text);
 }

@@ -15,13 +15,11 @@
                        "apply.")
 
 /* For a resource with nodes: a cluster, workers or a bridge. The answer never changes during its
- * life. It is false after an adoption, a relocation, or a restore from volumes. Files do not tell
- * it, so in `plan --before` it is false for what the old files have: a line that a commit removes
- * may still be needed. */
+ * life. It is false after an adoption, a relocation, or a restore from volumes. */
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts);
 /* Keeps that answer for later passes. Call it when the status is complete. */
 void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesired *out);
 
 /* Adds to the warning FormerDefaults. `risk` says what can happen, such as "new topics have one
  * replica". `line` is what ends it: "spec.kafka.config.default.replication.factor: 3". */
-void safe_defaults_advise(MrParts *parts, const MrFacts *facts, const char *risk, const char *line);
+void safe_defaults_advise(MrParts *parts, const char *risk, const char *line);

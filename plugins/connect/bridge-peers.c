@@ -57,7 +57,7 @@ void bridge_peers_guard(const Workers *workers) {
         if (written(workers->resource) || safe_defaults_apply(workers->resource, workers->facts))
                 workers_guard_api(workers, peers_of(workers));
         else
-                safe_defaults_advise(workers->parts, workers->facts,
+                safe_defaults_advise(workers->parts,
                                      "any address may use the bridge, until an annotation names "
                                      "the networks of its clients",
                                      PATH ": 127.0.0.1/32");

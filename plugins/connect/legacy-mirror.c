@@ -124,7 +124,7 @@ static void read_committed(const Workers *workers, MrPairs *consumer) {
         if (safe_defaults_apply(workers->resource, workers->facts))
                 mr_pairs_set(workers->arena, consumer, ISOLATION, "read_committed");
         else
-                safe_defaults_advise(workers->parts, workers->facts,
+                safe_defaults_advise(workers->parts,
                                      "the mirror copies the messages of aborted transactions",
                                      "spec.consumer.config." ISOLATION ": read_committed");
 }

@@ -12,6 +12,7 @@
 #include "plugins/kafka/team/team.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
+#include "sdk/stored.h"
 
 #define SYNC_ANNOTATION "millrace.io/topic-sync"
 #define THROTTLE_ANNOTATION "millrace.io/replication-throttle"
@@ -91,14 +92,11 @@ MrPairs kafka_options_join(MrArena *arena, MrPairs spec, MrPairs chosen) {
 
 static KafkaPolicy policy_of_kafka(const MrResource *kafka, MrArena *arena) {
         const KafkaSpec *spec = kafka->spec;
-        const MrPairs chosen = mr_pairs_of(
-                arena, mr_tree_get(mr_tree_get(kafka->tree, "status"), KAFKA_CHOSEN_KEY));
 
         return (KafkaPolicy){
                 .kafka = kafka,
                 .cluster = kafka->name,
-                .brokers = kafka_options_join(arena, spec->kafka->config, chosen),
-                .has_chosen_minimum = mr_streq(mr_pairs_get(&chosen, "min.insync.replicas"), "2"),
+                .brokers = spec->kafka->config,
                 .is_two_way = is_two_way(kafka),
                 .prunes = asks_to_prune(kafka) && !has_manual_users(kafka),
                 .has_manual_users = has_manual_users(kafka),
@@ -128,6 +126,16 @@ KafkaPolicy policy_of(const MrResource *kafka, const MrTree *standalone, MrArena
         };
 }
 
+/* In a review, the resource is a file and has no status. */
+static void add_chosen(KafkaPolicy *policy, const MrFacts *facts, MrArena *arena) {
+        const MrTree *status =
+                mr_facts_status(facts, policy->kafka) ?: mr_tree_get(policy->kafka->tree, "status");
+        const MrPairs chosen = mr_pairs_of(arena, mr_tree_get(status, KAFKA_CHOSEN_KEY));
+
+        policy->has_chosen_minimum = mr_streq(mr_pairs_get(&chosen, "min.insync.replicas"), "2");
+        policy->brokers = kafka_options_join(arena, policy->brokers, chosen);
+}
+
 int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *out,
                      KafkaPolicy *ret, MrError *err) {
         const MrTree *standalone = mr_tree_get(mr_facts_view(facts, MR_SYSTEM_VIEW), "standalone");
@@ -138,6 +146,8 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
         *ret = policy_of(name && !standalone && !why_not ? mr_facts_resource(facts, "Kafka", name)
                                                          : NULL,
                          standalone, arena);
+        if (ret->kafka)
+                add_chosen(ret, facts, mr_parts_arena(out->parts));
         ret->cluster = name;
         ret->team = team_of(ret->kafka, tenant->ns);
         ret->unnamed = mr_facts_remembered(facts, MR_UNNAMED_FACT);

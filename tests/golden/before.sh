@@ -55,9 +55,10 @@ edit "a restart of the only broker is an outage, but no loss" 's/config: {/&num.
 edit "controllers restart beside the only broker" 's/replicas: 3,/& jvmOptions: {-Xmx: 300m},/' 0 '^restart .*c-v-'
 verdict "a restart of controllers is no outage" "$(plan --before old.yaml -f new.yaml | grep outage)"
 cluster >old.yaml
-edit "a lower minimum of in-sync replicas is a loss" 's/min.insync.replicas: 2//' 1 '^loss .*falls from 2 to 1'
+edit "a lower minimum of in-sync replicas is a loss" 's/min.insync.replicas: 2/min.insync.replicas: 1/' 1 '^loss .*falls from 2 to 1'
 verdict "a loss fails only with the option" "$(gives 0 '^loss ' --before old.yaml -f new.yaml)"
 verdict "JSON has the loss" "$(plan --before old.yaml -f new.yaml -o json | errors_of jq -e '.plans[0].losses[0].reason == "FaultTolerance"')"
+edit "a removed minimum is unknown, because the cluster may have the former defaults" 's/min.insync.replicas: 2//' 1 '^unknown .*min.insync.replicas leaves'
 edit "unclean elections are a loss" 's/config: {/&unclean.leader.election.enable: true, /' 1 '^loss .*unclean'
 edit "an upgrade names its later phases" 's/4.3.2/4.4.0/' 0 '^later .*upgrade'
 edit "a downgrade below the metadata version is refused" 's/4.3.2/4.1.1/' 1 '^error .*cannot read'

@@ -112,9 +112,11 @@ static void add_tenant(Pass *pass, MrTree *view) {
                 owned = paper_pass_owned(pass, arena);
         const MrTree *defaults =
                 cluster ? mr_tree_find(cluster->status, MR_DEFAULTS_PATH, false) : NULL;
-        if (cluster && cluster->status)
+        if (cluster && cluster->status) {
                 mr_tree_set(view, MR_DEFAULTS,
                             defaults ? mr_tree_copy(defaults) : mr_tree_new_map());
+                facts_store(pass->facts, cluster->key, cluster->status);
+        }
         listing_add_facts(pass);
         for (size_t i = 0; i < owned.n; i++) {
                 const char *key =
@@ -179,7 +181,6 @@ static void make_facts(Pass *pass) {
         MrTree *view = mr_tree_new_map();
 
         pass->facts = facts_new(MR_PAPER_TIME, args->platform->name);
-        pass->assumed.is_in_old_files = pass->item->old;
         facts_assume(pass->facts, &pass->assumed);
         if (mr_tree_size(args->host) > 0)
                 facts_set_host(pass->facts, args->host);

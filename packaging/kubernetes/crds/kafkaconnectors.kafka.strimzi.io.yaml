@@ -69,7 +69,7 @@ spec:
                 - fromConfigMap
                 type: object
               autoRestart:
-                description: Restarts the connector and its tasks when they fail.
+                description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                 properties:
                   enabled:
                     description: 'Whether failures cause a restart. Default: true.'
@@ -280,7 +280,7 @@ spec:
                 - fromConfigMap
                 type: object
               autoRestart:
-                description: Restarts the connector and its tasks when they fail.
+                description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                 properties:
                   enabled:
                     description: 'Whether failures cause a restart. Default: true.'

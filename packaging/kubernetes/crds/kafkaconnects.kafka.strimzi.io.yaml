@@ -577,7 +577,7 @@ spec:
                 description: Opens the JMX port of each worker.
                 properties:
                   authentication:
-                    description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                    description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                     properties:
                       type:
                         description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -2635,7 +2635,7 @@ spec:
                 description: Opens the JMX port of each worker.
                 properties:
                   authentication:
-                    description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                    description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                     properties:
                       type:
                         description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'

@@ -448,7 +448,7 @@ spec:
                 description: Opens the JMX port of each worker.
                 properties:
                   authentication:
-                    description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                    description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                     properties:
                       type:
                         description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -628,7 +628,7 @@ spec:
                           - fromConfigMap
                           type: object
                         autoRestart:
-                          description: Restarts the connector and its tasks when they fail.
+                          description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                           properties:
                             enabled:
                               description: 'Whether failures cause a restart. Default: true.'
@@ -703,7 +703,7 @@ spec:
                           - fromConfigMap
                           type: object
                         autoRestart:
-                          description: Restarts the connector and its tasks when they fail.
+                          description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                           properties:
                             enabled:
                               description: 'Whether failures cause a restart. Default: true.'
@@ -1029,7 +1029,7 @@ spec:
                           - fromConfigMap
                           type: object
                         autoRestart:
-                          description: Restarts the connector and its tasks when they fail.
+                          description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                           properties:
                             enabled:
                               description: 'Whether failures cause a restart. Default: true.'
@@ -2779,7 +2779,7 @@ spec:
                 description: Opens the JMX port of each worker.
                 properties:
                   authentication:
-                    description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                    description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                     properties:
                       type:
                         description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -2959,7 +2959,7 @@ spec:
                           - fromConfigMap
                           type: object
                         autoRestart:
-                          description: Restarts the connector and its tasks when they fail.
+                          description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                           properties:
                             enabled:
                               description: 'Whether failures cause a restart. Default: true.'
@@ -3034,7 +3034,7 @@ spec:
                           - fromConfigMap
                           type: object
                         autoRestart:
-                          description: Restarts the connector and its tasks when they fail.
+                          description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                           properties:
                             enabled:
                               description: 'Whether failures cause a restart. Default: true.'
@@ -3360,7 +3360,7 @@ spec:
                           - fromConfigMap
                           type: object
                         autoRestart:
-                          description: Restarts the connector and its tasks when they fail.
+                          description: Restarts the connector and its tasks when they fail. MirrorMaker's connectors have that by default.
                           properties:
                             enabled:
                               description: 'Whether failures cause a restart. Default: true.'

@@ -3118,7 +3118,7 @@ spec:
                     description: Opens the JMX port of each node. Its users are in the secret NAME-kafka-jmx.
                     properties:
                       authentication:
-                        description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                        description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                         properties:
                           type:
                             description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -5567,7 +5567,7 @@ spec:
                     description: Opens the JMX port of each member. Its users are in the secret NAME-zookeeper-jmx.
                     properties:
                       authentication:
-                        description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                        description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                         properties:
                           type:
                             description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -6476,7 +6476,7 @@ spec:
                   type: integer
                 type: array
               defaultConfig:
-                description: Options of replication that spec.kafka.config leaves out, with the values that millrace has chosen for this number of brokers.
+                description: Options that spec.kafka.config leaves out, with the safe values that millrace has chosen for them.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               droppedClaims:
@@ -6658,6 +6658,10 @@ spec:
                 description: 'When the bytes of the teams were last measured. Unit: seconds since the epoch.'
                 format: int64
                 type: integer
+              upgrade:
+                description: The older metadata version or protocol that the cluster keeps. Without a pin, undoUntil says when it rises.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:
@@ -9782,7 +9786,7 @@ spec:
                     description: Opens the JMX port of each node. Its users are in the secret NAME-kafka-jmx.
                     properties:
                       authentication:
-                        description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                        description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                         properties:
                           type:
                             description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -12231,7 +12235,7 @@ spec:
                     description: Opens the JMX port of each member. Its users are in the secret NAME-zookeeper-jmx.
                     properties:
                       authentication:
-                        description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
+                        description: Who may use the JMX port. Without it no remote client may, and on a host only root.
                         properties:
                           type:
                             description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
@@ -13140,7 +13144,7 @@ spec:
                   type: integer
                 type: array
               defaultConfig:
-                description: Options of replication that spec.kafka.config leaves out, with the values that millrace has chosen for this number of brokers.
+                description: Options that spec.kafka.config leaves out, with the safe values that millrace has chosen for them.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               droppedClaims:
@@ -13322,6 +13326,10 @@ spec:
                 description: 'When the bytes of the teams were last measured. Unit: seconds since the epoch.'
                 format: int64
                 type: integer
+              upgrade:
+                description: The older metadata version or protocol that the cluster keeps. Without a pin, undoUntil says when it rises.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               verdict:
                 description: The worst that is true of the cluster and its data.
                 properties:

@@ -127,7 +127,7 @@ void jmx_warn(MrParts *parts, const MrResource *resource, const MrFacts *facts, 
                               "are bound to 127.0.0.1 only; add authentication",
                               where);
         else
-                safe_defaults_advise(parts, facts,
+                safe_defaults_advise(parts,
                                      "every account of a host can control its nodes through JMX",
                                      mr_arena_strf(mr_parts_arena(parts),
                                                    "%s.authentication: {type: password}", where));

@@ -24,7 +24,7 @@ static void give(const Connector *connector, MrPair option, const char *risk, Mr
         if (!running || mr_tree_get(running, option.key))
                 mr_pairs_set(arena, config, option.key, option.value);
         else if (risk)
-                safe_defaults_advise(connector->out->parts, connector->facts,
+                safe_defaults_advise(connector->out->parts,
                                      mr_arena_strf(arena, "%s %s", connector->name, risk),
                                      mr_arena_strf(arena, "%s.config.%s: %s", connector->where,
                                                    option.key, option.value));

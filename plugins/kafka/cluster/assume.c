@@ -9,9 +9,12 @@
 #include "internal/assumed.h"
 #include "plugins/kafka/config/minimum.h"
 #include "plugins/kafka/config/option-table.h"
+#include "plugins/kafka/config/replication.h"
 #include "sdk/loss.h"
 
-#define SPEC_CONFIG "spec_config" /* in the view */
+/* In the view */
+#define SPEC_CONFIG "spec_config"
+#define SPEC_CHOSEN "spec_chosen"
 
 static MrTree *section(MrTree *view, const char *name, const char *id) {
         return mr_tree_need_map(mr_tree_need_map(view, name), id);
@@ -61,6 +64,7 @@ static MrTree *make_view(const KafkaCluster *cluster) {
 
         mr_tree_set_string(view, "cluster_id", cluster->id);
         mr_tree_set(view, SPEC_CONFIG, mr_pairs_tree(&cluster->spec->kafka->config));
+        mr_tree_set(view, SPEC_CHOSEN, mr_pairs_tree(&cluster->chosen));
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 show_node(cluster, &cluster->nodes[i], view);
         if (cluster->is_kraft && metadata)
@@ -132,7 +136,23 @@ static void remark_on_providers(const KafkaCluster *cluster) {
         }
 }
 
+/* The plan takes the cluster for a new one. */
+static void remark_on_defaults(const KafkaCluster *cluster) {
+        const MrTree *old = mr_facts_view(cluster->facts, KAFKA_PROBE);
+
+        MR_EACH (pair, cluster->chosen)
+                if (mr_tree_get(mr_tree_get(old, SPEC_CONFIG), pair->key) &&
+                    !mr_tree_get(mr_tree_get(old, SPEC_CHOSEN), pair->key))
+                        mr_remark(cluster->facts, MR_UNKNOWN,
+                                  "%s leaves the spec; it becomes %s only if the Kafka has "
+                                  "status.safeDefaults, and else Kafka's default",
+                                  pair->key, pair->value);
+}
+
 static void remark_on_node(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!node->kept_because && replication_will_fall(cluster))
+                mr_remark(cluster->facts, MR_LATER, "%s restarts with lower replication factors",
+                          node->name);
         if (node->is_broker && (node->kept_because || node->sheds_broker_role))
                 mr_remark(cluster->facts, MR_DEPENDS,
                           "the broker %s goes only if the others can take its partitions",
@@ -156,6 +176,7 @@ void kafka_assume(const KafkaCluster *cluster) {
         compare_storage(cluster, true, view);
         compare_storage(cluster, false, view);
         remark_on_providers(cluster);
+        remark_on_defaults(cluster);
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 remark_on_node(cluster, &cluster->nodes[i]);
         for (size_t i = 0; i < cluster->n_leftovers; i++)

@@ -82,13 +82,20 @@ static int64_t number_in(const MrTree *map, const char *key, int64_t otherwise) 
         return text && mr_parse_int(text, &number) == 0 ? number : otherwise;
 }
 
+static int64_t brokers_wanted(const KafkaCluster *cluster) {
+        int64_t n = 0;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                n += cluster->nodes[i].is_broker && !cluster->nodes[i].kept_because &&
+                     !cluster->nodes[i].sheds_broker_role;
+        return n;
+}
+
 /* The factor rises with the brokers of the spec. It falls only when brokers are gone, so a
  * scale-down that is refused changes nothing. */
 static int64_t choose_factor(const KafkaCluster *cluster, const Topics *topics) {
-        int64_t wanted = 0, present = 0, last = 0;
+        int64_t wanted = brokers_wanted(cluster), present = 0, last = 0;
 
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                wanted += cluster->nodes[i].is_broker && !cluster->nodes[i].kept_because;
         HOLDER_EACH (holder, cluster->holders) {
                 const MrTree *told = holder->fact ? mr_node_told(holder->fact) : NULL;
                 if (!mr_tree_get(told, "broker.id") &&
@@ -128,6 +135,11 @@ static void choose(KafkaCluster *cluster, const char *key, int64_t value, int64_
                 mr_pairs_set(cluster->arena, &cluster->chosen, key, kafka_id_text(cluster, value));
 }
 
+/* tiered.c chooses the factor of its own topic. */
+static bool is_chosen_here(const KafkaCluster *cluster, const Topics *topics) {
+        return !topics->is_of_tiers && needs_check(cluster, topics);
+}
+
 void replication_choose(KafkaCluster *cluster) {
         bool has_spares = true;
 
@@ -136,7 +148,7 @@ void replication_choose(KafkaCluster *cluster) {
         for (const Topics *topics = all_topics; topics < all_topics + MR_ELEMENTS(all_topics);
              topics++) {
                 int64_t factor = choose_factor(cluster, topics);
-                if (topics->is_of_tiers || !needs_check(cluster, topics))
+                if (!is_chosen_here(cluster, topics))
                         continue;
                 choose(cluster, topics->factor, factor, topics->usual_factor);
                 bool has_spare = factor == USUAL_FACTOR &&
@@ -148,6 +160,18 @@ void replication_choose(KafkaCluster *cluster) {
                         choose(cluster, topics->minimum, has_spare ? 2 : 1, topics->usual_minimum);
         }
         choose(cluster, MINIMUM_OPTION, has_spares && may_raise_minimum(cluster) ? 2 : 1, 1);
+}
+
+bool replication_will_fall(const KafkaCluster *cluster) {
+        for (size_t i = 0; cluster->chosen.n > 0 && i < MR_ELEMENTS(all_topics); i++) {
+                const Topics *topics = &all_topics[i];
+                bool is_ours = mr_pairs_get(&cluster->chosen, topics->factor) ||
+                               !mr_pairs_get(&cluster->spec->kafka->config, topics->factor);
+                if (is_chosen_here(cluster, topics) && is_ours &&
+                    choose_factor(cluster, topics) > brokers_wanted(cluster))
+                        return true;
+        }
+        return false;
 }
 
 /* --- warnings */
@@ -187,7 +211,7 @@ static void advise(const KafkaCluster *cluster, const char *key, int64_t value, 
                    MrParts *parts) {
         if (!mr_pairs_get(&cluster->spec->kafka->config, key) &&
             !mr_pairs_get(&cluster->inherited, key))
-                safe_defaults_advise(parts, cluster->facts, risk,
+                safe_defaults_advise(parts, risk,
                                      mr_arena_strf(cluster->arena, "spec.kafka.config.%s: %" PRId64,
                                                    key, value));
 }

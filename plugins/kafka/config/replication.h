@@ -6,6 +6,8 @@
 
 /* Adds the factors and minimums that its spec leaves out to the chosen options of a new cluster. */
 void replication_choose(KafkaCluster *cluster);
+/* Whether a chosen factor falls once the brokers that the spec has dropped are gone. */
+bool replication_will_fall(const KafkaCluster *cluster);
 
 /* Warns about options that block writes, always or while a broker restarts. */
 void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts);

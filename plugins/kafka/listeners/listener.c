@@ -355,7 +355,7 @@ void listener_advise_peers(const KafkaCluster *cluster, size_t i, MrParts *parts
         if (!is_restricted(cluster, listener) || listener_is_guarded(cluster, listener))
                 return;
         safe_defaults_advise(
-                parts, cluster->facts,
+                parts,
                 mr_arena_strf(cluster->arena,
                               "any address may connect to listener %s, until its peers name the "
                               "networks of its clients",

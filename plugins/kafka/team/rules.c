@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "internal/kafka-rules.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "quantity.h"
 
 #define WORD_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-._"
@@ -242,4 +243,26 @@ bool teams_have_topic(const MrResource *kafka, const char *name) {
                 if (team_has(&teams->items[i], &teams->items[i].topics, name))
                         return true;
         return teams && teams->fault;
+}
+
+int teams_admit(const MrResource *kafka, const MrResource *stored, MrError *err) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const Teams *teams = teams_of(kafka);
+
+        /* The teams of a relocation have their clients already. */
+        if (!teams || policy_of(kafka, NULL, arena).has_acls ||
+            (!stored && mr_pairs_get(&kafka->annotations, JOIN_ANNOTATION)))
+                return 0;
+        const bool was_open = stored && !policy_of(stored, NULL, arena).has_acls;
+        for (size_t i = 0; i < teams->n; i++) {
+                const Team *team = &teams->items[i],
+                           *old = was_open ? team_of(stored, team->ns) : NULL;
+                if (!old || !mr_streq(old->text, team->text))
+                        return mr_fail(err, MR_INVALID, TEAMS_PATH,
+                                       "the brokers would use no ACLs, so the rules for %s would "
+                                       "not bind its clients; set spec.kafka.authorization.type "
+                                       "to simple, or remove that entry",
+                                       team->ns);
+        }
+        return 0;
 }

@@ -64,6 +64,8 @@ const Team *team_of(const MrResource *kafka, const char *ns);
 bool teams_accept(const MrResource *kafka, const char *ns);
 /* Whether a topic is, or may be, a team's. */
 bool teams_have_topic(const MrResource *kafka, const char *name);
+/* Refuses rules that `stored`, which may be NULL, does not have, if the brokers use no ACLs. */
+int teams_admit(const MrResource *kafka, const MrResource *stored, MrError *err) _must_check_;
 /* Stands for a namespace that its cluster no longer accepts. */
 extern const Team team_removed;
 

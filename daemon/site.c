@@ -11,6 +11,7 @@
 #include "reconcile/ignored.h"
 #include "sdk/str.h"
 #include "sdk/timer.h"
+#include "source/admit.h"
 #include "source/resources.h"
 #include "source/source.h"
 #include "store/disk.h"
@@ -47,6 +48,8 @@ static int admit(void *userdata, const MrTree *resource, MrTree *warnings, MrErr
         int r = document_read(site->args.registry, mr_tree_copy(resource), NULL, &document, err);
         if (r >= 0 && !only_protects(site, &document->resource))
                 r = document_admit(site->args.registry, document, err);
+        if (r >= 0)
+                r = source_admit_change(site->args.registry, site->store, document, false, err);
         if (r >= 0 && warnings)
                 ignored_warnings(document, site->platform->platform, warnings);
         return r;

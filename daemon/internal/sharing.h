@@ -99,6 +99,9 @@ typedef struct MrSharingOps {
         bool (*has_teams)(const MrResource *cluster);
         /* Whether the status shows that some cluster has served the tenant. */
         bool (*was_served)(const MrResource *tenant);
+        /* Refuses a write that newly lets clients past a login or the rules. Unlike `admit`, it
+         * passes what the stored resource has already. `stored` is NULL for a new one. */
+        int (*admit_change)(const MrResource *resource, const MrResource *stored, MrError *err);
 } MrSharingOps;
 
 /* Whether a resource has no say in the data of that name. `cluster` may be NULL. */

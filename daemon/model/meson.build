@@ -1,4 +1,5 @@
 library_sources += files(
+  'admit-change.c',
   'adoption.c',
   'annotation-table.c',
   'approvals.c',

@@ -8,6 +8,7 @@
 #include "ignored.h"
 #include "internal/peers.h"
 #include "internal/sharing.h"
+#include "model/admit-change.h"
 #include "model/facts-bound.h"
 #include "model/facts.h"
 #include "paper-time.h"
@@ -339,7 +340,10 @@ static int plan_one(const Paper *paper, MrFacts *facts, const Document *document
         if (!mr_kind_is_planned(document->resource.kind))
                 return 0;
         add_shared_cluster(args, &document->resource, facts);
-        int r = make_desire(args, facts, document, &desire, err);
+        int r = document_admit_change(args->registry, document, NULL, err);
+        if (r < 0)
+                return r;
+        r = make_desire(args, facts, document, &desire, err);
         if (r < 0) {
                 const MrTree *place = err && err->path
                                               ? mr_tree_find(document->tree, err->path, true)

@@ -1,4 +1,5 @@
 daemon_sources += files(
+  'admit.c',
   'grace.c',
   'index.c',
   'log.c',

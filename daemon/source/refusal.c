@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "admit.h"
 #include "base/clock.h"
 #include "internal/frozen-text.h"
 #include "io/command-name.h"
@@ -143,13 +144,17 @@ static bool is_in_force(const MrTree *resource) {
 }
 
 /* A deletion does not make a spec valid. */
-int refusal_check(const Registry *registry, const MrTree *resource, MrError *err) {
+int refusal_check(const Registry *registry, Store *store, const MrTree *resource, MrError *err) {
         _cleanup_(document_freep) Document *document = NULL;
         MrTree *copy = mr_tree_copy(resource);
 
         mr_tree_remove(mr_tree_get(copy, "metadata"), "deletionTimestamp");
         int r = document_read(registry, copy, NULL, &document, err);
-        return r < 0 || is_in_force(resource) ? r : document_admit(registry, document, err);
+        if (r >= 0 && !is_in_force(resource))
+                r = document_admit(registry, document, err);
+        /* A new annotation has no new generation, so only the store shows that it is new. */
+        return r < 0 ? r
+                     : source_admit_change(registry, store, document, is_in_force(resource), err);
 }
 
 /* A refusal alone leaves two fields in the status. */

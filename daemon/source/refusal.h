@@ -1,11 +1,12 @@
 #pragma once
 
-/* The status of a resource that is not valid. Pure. */
+/* The status of a resource that is not valid. */
 
 #include "model/refused.h"
 #include "model/registry.h"
 #include "sdk/error.h"
 #include "sdk/tree.h"
+#include "store/store.h"
 
 /* Why a resource is refused: a map {message, generation, since, is_new, written}. The time is kept
  * if the message equals that of `before` (the previous refusal, may be NULL) or of the status. The
@@ -23,7 +24,7 @@ void refusal_warn_of_expiry(const MrTree *refusal, const char *warning, MrTree *
 /* The refused resource, with the status of `stored` (may be NULL) and the refusal in it. */
 MrTree *refusal_as_written(const MrTree *refusal, const MrTree *stored);
 /* Fails if the resource is to be refused. */
-int refusal_check(const Registry *registry, const MrTree *resource, MrError *err);
+int refusal_check(const Registry *registry, Store *store, const MrTree *resource, MrError *err);
 /* Whether the status says that some spec of the resource was in force. */
 bool refusal_has_run(const MrTree *resource);
 /* Whether a map has the key of this resource. Without `name`, any of its namespace counts. */

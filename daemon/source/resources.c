@@ -231,7 +231,7 @@ static void accepted(Resources *resources, const MrKind *kind, const char *key,
 
 static void put(Resources *resources, const MrKind *kind, const char *key, const MrTree *resource) {
         _cleanup_error_ MrError err = {};
-        int r = refusal_check(resources->registry, resource, &err);
+        int r = refusal_check(resources->registry, resources->store, resource, &err);
 
         if (r < 0) {
                 if (!is_absent(resources, kind, resource))
@@ -257,7 +257,7 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
  * seen it. */
 static void take_down(Resources *resources, const MrKind *kind, const MrTree *resource) {
         const char *ns = namespace_of(resource), *name = name_of(resource);
-        bool is_refused = refusal_check(resources->registry, resource, NULL) < 0;
+        bool is_refused = refusal_check(resources->registry, resources->store, resource, NULL) < 0;
 
         /* After a gap in the watch, a protection arrives together with the deletion. */
         protect_copy(resources->registry, resources->store, resource);

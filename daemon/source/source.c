@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "admit.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "grace.h"
@@ -161,6 +162,9 @@ static int put_all(Source *source, const char *path, const Documents *documents,
                 const MrResource *resource = &documents->items[i]->resource;
                 int r = source_takeover_check(source->store, source->index, source->takeover_usec,
                                               path, resource, err);
+                if (r >= 0)
+                        r = source_admit_change(source->registry, source->store,
+                                                documents->items[i], false, err);
                 if (r < 0)
                         return r;
                 puts[i].object = resource->tree;

@@ -8,6 +8,7 @@
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/config/mirrors.h"
 #include "plugins/kafka/config/option-check.h"
+#include "plugins/kafka/listeners/signatures.h"
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/rebalance/demotion.h"
 #include "plugins/kafka/rebalance/request.h"
@@ -143,6 +144,12 @@ static bool was_served(const MrResource *tenant) {
                         "True");
 }
 
+static int admit_change(const MrResource *resource, const MrResource *stored, MrError *err) {
+        if (resource->kind != &kafka_kind)
+                return 0;
+        return signatures_admit(resource, stored, err) ?: teams_admit(resource, stored, err);
+}
+
 static const MrSharingOps sharing_ops = {
         .decode = teams_decode,
         .limit = limit,
@@ -152,6 +159,7 @@ static const MrSharingOps sharing_ops = {
         .could_own = could_own,
         .has_teams = has_teams,
         .was_served = was_served,
+        .admit_change = admit_change,
 };
 
 static const char *const skipped_kinds[] = {"StrimziPodSet", NULL};

@@ -6,6 +6,7 @@
 #include "internal/sharing.h"
 #include "internal/tenant-notes.h"
 #include "internal/tenants.h"
+#include "model/admit-change.h"
 #include "model/annotations.h"
 #include "model/facts-stored.h"
 #include "model/facts.h"
@@ -275,8 +276,13 @@ static int make_plan(Pass *pass, MrError *err) {
         DesireInput input = input_of(&wrapped);
 
         input.observed = pass->item->objects;
-        int r = desire_make(input.registry, input.platform, input.document, input.facts, NULL,
-                            &pass->desire, err);
+        int r = pass->is_old ? 0
+                             : document_admit_change(input.registry, input.document,
+                                                     pass->item->old ? pass->item->old->tree : NULL,
+                                                     err);
+        if (r >= 0)
+                r = desire_make(input.registry, input.platform, input.document, input.facts, NULL,
+                                &pass->desire, err);
         Desire *desire = pass->desire;
         if (r >= 0 && !pass->document.resource.is_deleted)
                 r = identity_check(desire->wanted, input.observed, desire->owner, err);

@@ -42,24 +42,27 @@ static const char *warn(const Port *port, const char *problem, const char *remed
 }
 
 /* `harm` is what the release does with this fault. NULL: it does not start. */
-static void warn_of_release(const Port *port, const char *fault, const char *harm,
-                            const char *remedy) {
+static const char *warn_of_release(const Port *port, const char *fault, const char *harm,
+                                   const char *remedy) {
         const char *problem = mr_arena_strf(port->cluster->arena, "%s, so Kafka %s %s", fault,
                                             port->cluster->version->name, harm ?: "does not start"),
                    *text = warn(port, problem, remedy);
 
         if (!harm && !port->out->refusal)
                 port->out->refusal = text;
+        return text;
 }
 
 static void warn_of_keys(const Port *port, bool is_default) {
         const char *id =
                 is_default ? advisories_find(port->cluster->version, EXPOSES_NO_KEYS) : NULL;
+        const char *text = warn_of_release(
+                port, "has Kafka's OAuth validator and no source of keys",
+                id ? mr_arena_strf(port->cluster->arena, "checks no signature (%s)", id) : NULL,
+                "set " KEYS_OPTION " in its options");
 
-        warn_of_release(port, "has Kafka's OAuth validator and no source of keys",
-                        id ? mr_arena_strf(port->cluster->arena, "checks no signature (%s)", id)
-                           : NULL,
-                        "set " KEYS_OPTION " in its options");
+        if (id)
+                port->out->no_signature = text;
 }
 
 /* Kafka 4.4 lets a user waive the check. A provider's reference may stand for "true". */
@@ -99,8 +102,9 @@ static unsigned exposure_of_validator(const Port *port) {
         bool is_default = !validator || is_oauth_class(validator, "DefaultJwtValidator");
 
         if (!is_default && is_oauth_class(validator, "ClientJwtValidator"))
-                warn(port, "has ClientJwtValidator, which checks no signature",
-                     "remove " VALIDATOR_OPTION ", and set " KEYS_OPTION);
+                port->out->no_signature =
+                        warn(port, "has ClientJwtValidator, which checks no signature",
+                             "remove " VALIDATOR_OPTION ", and set " KEYS_OPTION);
         if (!is_default && !is_oauth_class(validator, "BrokerJwtValidator"))
                 return 0;
         if (keys) {
@@ -116,8 +120,9 @@ static unsigned exposure_of_tokens(const Port *port) {
         const char *handler = listener_own_option(&port->options, HANDLER_OPTION);
 
         if (!handler || is_oauth_class(handler, "OAuthBearerUnsecuredValidatorCallbackHandler")) {
-                warn(port, "accepts unsigned OAuth tokens, so anyone logs in under any name",
-                     "set " HANDLER_OPTION " in its options to a class that checks them");
+                port->out->no_signature = warn(
+                        port, "accepts unsigned OAuth tokens, so anyone logs in under any name",
+                        "set " HANDLER_OPTION " in its options to a class that checks them");
                 return 0;
         }
         if (!is_oauth_class(handler, "OAuthBearerValidatorCallbackHandler"))
@@ -128,6 +133,26 @@ static unsigned exposure_of_tokens(const Port *port) {
         return exposure_of_validator(port);
 }
 
+/* A provider may give the mechanisms. A login module for tokens then shows what they include. */
+static bool takes_tokens(const ListenerOptions *options) {
+        const MrStrings mechanisms = listener_mechanisms(options);
+
+        for (size_t i = 0; i < mechanisms.n; i++)
+                if (mr_is_word(mechanisms.items[i], "OAUTHBEARER") ||
+                    (strstr(mechanisms.items[i], "${") &&
+                     listener_own_option(options, "oauthbearer.sasl.jaas.config")))
+                        return true;
+        return false;
+}
+
+void exposure_add_listener(const KafkaCluster *cluster, const MrPairs *properties, const char *name,
+                           ClusterExposure *exposure) {
+        const Port port = {cluster, {cluster->arena, properties, name}, exposure};
+
+        if (takes_tokens(&port.options))
+                exposure->bits |= exposure_of_tokens(&port);
+}
+
 void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
                        ClusterExposure *exposure) {
         MrStrings bound = inherited_words(cluster->arena, properties, OPTION_BOUND);
@@ -135,14 +160,11 @@ void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
         exposure->bits |= EXPOSES_BROKER;
         if (!mr_is_empty(mr_pairs_get(properties, "authorizer.class.name")))
                 exposure->bits |= EXPOSES_ACLS;
-        for (size_t i = 0; i < bound.n; i++) {
-                const char *name = mr_arena_strndup(cluster->arena, bound.items[i],
-                                                    strcspn(bound.items[i], ":"));
-                const Port port = {cluster, {cluster->arena, properties, name}, exposure};
-                MrStrings mechanisms = listener_mechanisms(&port.options);
-                if (mr_strings_has(&mechanisms, "OAUTHBEARER"))
-                        exposure->bits |= exposure_of_tokens(&port);
-        }
+        for (size_t i = 0; i < bound.n; i++)
+                exposure_add_listener(cluster, properties,
+                                      mr_arena_strndup(cluster->arena, bound.items[i],
+                                                       strcspn(bound.items[i], ":")),
+                                      exposure);
 }
 
 void exposure_warn(const KafkaCluster *cluster, const ClusterExposure *exposure, MrParts *parts) {

@@ -16,6 +16,7 @@ kafka_sources += listener_effect_sources + files(
   'rules.c',
   'sasl-check.c',
   'services.c',
+  'signatures.c',
   'spec.c',
   'template.c',
 )

@@ -5,6 +5,8 @@
 #include "listener.h"
 #include "plugins/kafka/adoption/inherited.h"
 
+/* Kafka trims a value, such as the line break after a folded text of YAML. */
+#define BLANKS "[[:cntrl:] ]*"
 #define PACKAGE "org\\.apache\\.kafka\\.common\\.security\\.oauthbearer\\."
 
 const char *listener_own_option(const ListenerOptions *options, const char *key) {
@@ -19,7 +21,7 @@ const char *listener_oauth_option(const ListenerOptions *options, const char *ke
                 listener_own_option(options, mr_arena_strf(options->arena, "oauthbearer.%s", key))
                         ?: listener_own_option(options, key) ?: mr_pairs_get(options->properties, key);
 
-        return value && value[strspn(value, " ")] ? value : NULL;
+        return value && value[strspn(value, " \t\r\n")] ? value : NULL;
 }
 
 MrStrings listener_mechanisms(const ListenerOptions *options) {
@@ -33,7 +35,7 @@ MrStrings listener_mechanisms(const ListenerOptions *options) {
 }
 
 bool is_oauth_class(const char *value, const char *pattern) {
-        _cleanup_free_ char *whole = mr_strf(" *" PACKAGE "([a-z]+\\.)*(%s) *", pattern);
+        _cleanup_free_ char *whole = mr_strf(BLANKS PACKAGE "([a-z]+\\.)*(%s)" BLANKS, pattern);
 
         return mr_matches(value, whole);
 }

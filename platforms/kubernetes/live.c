@@ -12,6 +12,7 @@
 #include "kubernetes/events/recorder.h"
 #include "kubernetes/foreign/others.h"
 #include "kubernetes/foreign/shown.h"
+#include "kubernetes/lower/environment.h"
 #include "kubernetes/observe/keep.h"
 #include "kubernetes/observe/observe.h"
 #include "timer.h"
@@ -247,6 +248,17 @@ static int add_watches(MrPlatform *platform, const MrTree *config, MrError *err)
         return r;
 }
 
+/* A daemon in a pod is there also if it logs in with a kubeconfig. */
+static void note_namespace(MrTree *host) {
+        KubeConfig pod = {};
+
+        if (!mr_tree_get(host, KUBE_KEY(daemon_namespace)) &&
+            kubeconfig_of_pod(getenv("KUBERNETES_SERVICE_HOST"), NULL, ACCOUNT_DIRECTORY, &pod,
+                              NULL) >= 0)
+                mr_tree_set_string(host, KUBE_KEY(daemon_namespace), pod.ns);
+        kubeconfig_done(&pod);
+}
+
 static int read_config(MrPlatform *platform, const MrPlatformOps *ops, const MrTree *config,
                        MrError *err) {
         const char *path = mr_tree_get_string(config, "kubeconfig");
@@ -255,6 +267,7 @@ static int read_config(MrPlatform *platform, const MrPlatformOps *ops, const MrT
         int r = kubernetes_settings(ops, config, platform->host, err);
         if (r < 0)
                 return r;
+        note_namespace(platform->host);
         if (path)
                 return kubeconfig_read(path, mr_tree_get_string(config, "context"),
                                        &platform->config, err);

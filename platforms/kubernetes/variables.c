@@ -156,6 +156,7 @@ static const struct {
         {MR_VARIABLE_PREFIX "DEFAULT_BUILDAH_IMAGE", MEMBER(builder_image), read_text},
         {MR_VARIABLE_PREFIX "DEFAULT_MAVEN_BUILDER", MEMBER(fetch_image), read_text},
         {MR_VARIABLE_PREFIX "NETWORK_POLICY_GENERATION", MEMBER(network_policies), read_switch},
+        {MR_VARIABLE_PREFIX "OPERATOR_NAMESPACE", MEMBER(daemon_namespace), read_text},
         {MR_VARIABLE_PREFIX "POD_DISRUPTION_BUDGET_GENERATION", MEMBER(disruption_budgets),
          read_switch},
         {MR_VARIABLE_PREFIX "IMAGE_PULL_POLICY", MEMBER(image_pull_policy), read_policy},

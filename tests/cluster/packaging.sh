@@ -59,7 +59,7 @@ is_modest() { # OBJECTS: one a line
 }
 check "the daemon's pod is non-root, read-only, unprivileged, small and has probes" eval 'kustomized kubernetes/namespaced | is_modest'
 check "the check of the daemon's pod detects a writable root file system" refuses false eval 'kustomized kubernetes/namespaced | sed "s/\"readOnlyRootFilesystem\": *true/\"readOnlyRootFilesystem\": false/" | is_modest'
-# Beside nodes, the policies of a cluster let in whoever has certain labels, in any namespace.
+# Beside nodes, the policies of a cluster let in whoever has certain labels in the daemon's namespace.
 peers() { # KIND-OF-CLUSTER
         millctl plan --platform kubernetes -f "$MILLRACE_REPOSITORY/etc/examples/$1.yaml" -o manifests | documents objects |
                 jq -cs '[.[] | select(.kind == "NetworkPolicy") | .spec.ingress[].from[]? | select(.namespaceSelector) | .podSelector.matchLabels] | unique'

@@ -12,6 +12,7 @@ const MrFactField kube_environment_fields[] = {
         MR_FACT("network_policies", KubeEnvironment, network_policies),
         MR_FACT("disruption_budgets", KubeEnvironment, disruption_budgets),
         MR_FACT("aliases", KubeEnvironment, aliases),
+        MR_FACT("daemon_namespace", KubeEnvironment, daemon_namespace),
         MR_FACT("tells_labels", KubeEnvironment, tells_labels),
         MR_FACT("lowers_claims", KubeEnvironment, lowers_claims),
         MR_FACT("resizes", KubeEnvironment, resizes),

@@ -16,7 +16,8 @@ typedef struct KubeEnvironment {
         const char *labels_exclusion; /* an expression for the labels that objects do not inherit */
         MrTruth network_policies;     /* whether they are created */
         MrTruth disruption_budgets;
-        MrTruth aliases; /* whether new clusters get them */
+        MrTruth aliases;              /* whether new clusters get them */
+        const char *daemon_namespace; /* NULL: it runs outside of the cluster, or not at all */
 
         /* Of the API server. */
         MrTruth tells_labels;    /* a pod gets the topology labels of its machine */

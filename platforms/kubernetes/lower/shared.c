@@ -72,25 +72,37 @@ void lower_account(Lowering *lowering, const MrAccount *account) {
                         account->name);
 }
 
-static void add_peer(MrTree *from, const MrPeer *peer) {
-        MrTree *entry = mr_tree_append(from, mr_tree_new_map());
+/* Any pod can give itself a label, so outside of the resource's namespace only that of the daemon
+ * counts. An offline plan assumes the one of the shipped manifests. */
+static void add_peer(const Lowering *lowering, MrTree *from, const MrPeer *peer) {
+        const char *ns = lowering->kube.daemon_namespace
+                                 ?: lower_is_live(lowering) ? NULL
+                                                            : "millrace";
 
+        if (peer->is_anywhere && !ns)
+                return;
+        MrTree *entry = mr_tree_append(from, mr_tree_new_map());
         object_set_labels(mr_tree_need_map(entry, "podSelector"), "matchLabels", &peer->labels);
         if (peer->is_anywhere)
-                mr_tree_need_map(entry, "namespaceSelector");
+                mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(entry, "namespaceSelector"),
+                                                    "matchLabels"),
+                                   "kubernetes.io/metadata.name", ns);
 }
 
-static void add_access(MrTree *ingress, const MrAccess *access) {
+static void add_access(const Lowering *lowering, MrTree *ingress, const MrAccess *access) {
         MrTree *rule = mr_tree_append(ingress, mr_tree_new_map());
         MrTree *port = mr_tree_append(mr_tree_need_list(rule, "ports"), mr_tree_new_map());
 
         mr_tree_set_int(port, "port", access->port);
         mr_tree_set_string(port, "protocol", "TCP");
         for (size_t i = 0; i < access->n_peers; i++)
-                add_peer(mr_tree_need_list(rule, "from"), &access->peers[i]);
+                add_peer(lowering, mr_tree_need_list(rule, "from"), &access->peers[i]);
         for (size_t i = 0; i < mr_tree_size(access->asked); i++)
                 mr_tree_append(mr_tree_need_list(rule, "from"),
                                mr_tree_copy(mr_tree_at(access->asked, i)));
+        /* An empty list would admit everyone. */
+        if (access->n_peers > 0 && mr_tree_size(mr_tree_get(rule, "from")) == 0)
+                mr_tree_remove_at(ingress, mr_tree_size(ingress) - 1);
 }
 
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall) {
@@ -105,7 +117,7 @@ void lower_firewall(Lowering *lowering, const MrFirewall *firewall) {
                           &firewall->selector);
         mr_tree_append(mr_tree_need_list(spec, "policyTypes"), mr_tree_new_string("Ingress"));
         for (size_t i = 0; i < firewall->n_accesses; i++)
-                add_access(ingress, &firewall->accesses[i]);
+                add_access(lowering, ingress, &firewall->accesses[i]);
         mr_manifests_add(lowering->out, (MrManifest){.kind = "NetworkPolicy",
                                                      .ns = lowering->ns,
                                                      .name = firewall->name,

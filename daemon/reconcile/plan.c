@@ -268,13 +268,21 @@ MrTree *plan_to_tree(const Plan *plan) {
         return list;
 }
 
-static void print_payload(const MrManifest *manifest, const Masks *masks, MrBuf *out) {
+static void print_plain(const MrManifest *manifest, MrTree *body, const Masks *masks, MrBuf *out) {
+        _cleanup_(mr_tree_freep) MrTree *masked =
+                manifest->payload ? masks_copy_file(masks, manifest->name, manifest->payload)
+                                  : NULL;
+
+        /* The digest would confirm a guess of what is masked. */
+        if (masked && !mr_streq(mr_tree_string(masked), manifest->payload))
+                mr_tree_remove(body, "digest");
+        mr_yaml_write(body, out);
+        if (!masked)
+                return;
         if (manifest->is_secret) {
                 mr_buf_puts(out, "content: (secret)\n");
                 return;
         }
-        _cleanup_(mr_tree_freep) MrTree *masked =
-                masks_copy_file(masks, manifest->name, manifest->payload);
         mr_buf_puts(out, "content: |\n");
         for (const char *line = mr_tree_string(masked); *line;) {
                 size_t n = strcspn(line, "\n");
@@ -324,8 +332,6 @@ void manifests_print(const MrManifests *manifests, const Masks *masks, MrBuf *ou
                         print_object(body, out);
                         continue;
                 }
-                mr_yaml_write(body, out);
-                if (manifest->payload)
-                        print_payload(manifest, masks, out);
+                print_plain(manifest, body, masks, out);
         }
 }

@@ -13,6 +13,7 @@ operand_common_sources += effect_sources + files(
   'probe.c',
   'safe-defaults.c',
   'secret-keys.c',
+  'secret-settings.c',
   'tags.c',
   'template-spec.c',
   'tls-change.c',

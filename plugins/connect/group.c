@@ -9,6 +9,7 @@
 #include "plugins/common/effect.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/common/safe-defaults.h"
+#include "plugins/common/secret-settings.h"
 #include "sdk/adoption.h"
 #include "sdk/stored.h"
 #include "strays.h"
@@ -146,8 +147,10 @@ static bool has_same_security(const Workers *workers, const MrTree *told, const 
                 const char *key =
                         i < options->n ? options->items[i].key : mr_tree_key(told, i - options->n);
                 if (mr_matches(key, "(security|ssl|sasl)\\..*") &&
-                    !mr_streq(mr_parts_literal(workers->parts, mr_tree_get_string(told, key)),
-                              mr_pairs_get(options, key)))
+                    !mr_streq(setting_recorded(workers->arena, key,
+                                               mr_parts_literal(workers->parts,
+                                                                mr_tree_get_string(told, key))),
+                              setting_recorded(workers->arena, key, mr_pairs_get(options, key))))
                         return false;
         }
         return true;

@@ -10,6 +10,7 @@
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/migration.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/common/version-choice.h"
 #include "sdk/properties.h"
 #include "version.h"
@@ -254,6 +255,8 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
                 .labels = cluster_labels(arena, ensemble->resource, "zookeeper"),
         };
 
+        for (size_t k = 0; k < config->n; k++)
+                setting_hide(arena, config->items[k].key, config->items[k].value, &workload.notes);
         if (ensemble->last_resigns && i == ensemble->n - 1)
                 mr_pairs_set(arena, &workload.settings, ZOOKEEPER_LEAVING, "true");
         mr_strings_add(arena, &workload.arguments, "@{file:zoo.cfg}");

@@ -139,6 +139,25 @@ static void nodes_keep_their_tiered_storage_until_the_approval(void **state) {
         assert_int_equal(losses_told(sim, "Kafka", "c", "tiered storage is turned off"), 1);
 }
 
+#define WITH_KEY(bucket, key)                                                                      \
+        KAFKA("tieredStorage: {type: custom, remoteStorageManager: {className: a.B, config: "      \
+              "{bucket: " bucket ", secret.key: " key "}}}")
+
+static void a_secret_option_restarts_brokers_and_is_not_recorded(void **state) {
+        Sim *sim = start(state, WITH_KEY("old", "hunter2"), REMOTE);
+        size_t n_actions = sim->n_actions;
+
+        assert_null(strstr(runs_with(sim, "c-b-0", "rsm.config.secret.key"), "hunter2"));
+        apply(sim, WITH_KEY("new", "hunter2"));
+        assert_int_equal(sim->n_actions, n_actions);
+        apply(sim, WITH_KEY("new", "other"));
+        assert_event(sim, "Kafka", "c", "put rsm.config.secret.key back");
+        assert_int_equal(sim->n_actions, n_actions);
+        assert_true(plan_says(sim, WITH_KEY("old", "other"), "steps", "restart"));
+        approve(sim, "Kafka");
+        assert_string_equal(runs_with(sim, "c-b-0", "rsm.config.bucket"), "new");
+}
+
 static void a_variable_that_only_the_spec_had_must_come_back(void **state) {
         Sim *sim = start(state, TIERED("value: hunter2"), REMOTE);
         size_t n_actions = sim->n_actions;
@@ -479,6 +498,7 @@ static void no_connector_cuts_a_backup_unasked(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST_EMPTY(nodes_keep_their_tiered_storage_until_the_approval),
+                TEST_EMPTY(a_secret_option_restarts_brokers_and_is_not_recorded),
                 TEST_EMPTY(a_variable_that_only_the_spec_had_must_come_back),
                 TEST_EMPTY(unused_tiered_storage_goes_at_once),
                 TEST_EMPTY(the_partitions_of_the_metadata_wait_without_remote_topics),

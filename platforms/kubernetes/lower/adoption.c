@@ -184,7 +184,8 @@ static void warn_of_differences(const Adopting *adopting) {
                                 ours.key);
                         if (!is_comparable(ours.value) || !is_comparable(theirs) ||
                             has_same_items(lowering->arena, ours.value, theirs) ||
-                            mr_strings_has(&keys, ours.key))
+                            mr_strings_has(&keys, ours.key) ||
+                            mr_pairs_get(&part->workload.notes, ours.key))
                                 continue;
                         mr_strings_add(lowering->arena, &keys, ours.key);
                         mr_buf_printf(&text, "; %s changes from '%s' to '%s'", ours.key, theirs,

@@ -125,7 +125,7 @@ static int add_running(Lowering *lowering, const MrWorkload *workload, MrBuf *ou
 }
 
 /* Static settings go into the fingerprint, because their files do not trigger restarts. They are
- * also recorded for later safety checks, with references in place of secret values. */
+ * also recorded for later safety checks, with references or masks in place of secret values. */
 static int add_settings(Lowering *lowering, const MrWorkload *workload, MrBuf *out,
                         const char **ret_noted, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *noted = mr_tree_new_map();

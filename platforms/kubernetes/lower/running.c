@@ -1,6 +1,9 @@
 /* In-place changes to a running pod: restores labels and annotations, and resizes it. Services and
  * the StatefulSet controller find the pod by its labels. */
 
+#include <string.h>
+
+#include "inline-secrets.h"
 #include "internal/names.h"
 #include "internal/observed.h"
 #include "lower.h"
@@ -20,6 +23,29 @@ static void add_tags(const MrTree *template, MrTree *pod) {
                     !mr_streq(mr_tree_key(annotations, i), REQUIRED_SCC_ANNOTATION))
                         mr_tree_set(own, mr_tree_key(annotations, i),
                                     mr_tree_copy(mr_tree_at(annotations, i)));
+}
+
+/* A pod of an earlier release has secret values where a new one has masks. Its other settings tell
+ * how it started, so they stay. */
+static void mask_settings(const MrWorkload *workload, MrTree *pod) {
+        MrTree *annotations = mr_tree_need_map(pod, "annotations");
+        _cleanup_(mr_tree_freep) MrTree *settings =
+                mr_json_parse(mr_tree_get_string(annotations, SETTINGS_ANNOTATION));
+        _cleanup_buf_ MrBuf text = {};
+        bool differs = false;
+
+        for (size_t i = 0; i < workload->notes.n; i++) {
+                const MrPair *note = &workload->notes.items[i];
+                const char *old = mr_tree_get_string(settings, note->key);
+                if (!old || !strstr(note->value, MR_SECRET_MASK) || strstr(old, MR_SECRET_MASK))
+                        continue;
+                mr_tree_set_string(settings, note->key, note->value);
+                differs = true;
+        }
+        if (!differs)
+                return;
+        mr_json_write(settings, 0, &text);
+        mr_tree_set_string(annotations, SETTINGS_ANNOTATION, mr_buf_text(&text));
 }
 
 static void add_sizes(const char *fingerprint, MrTree *pod) {
@@ -65,8 +91,10 @@ const char *lower_running(Lowering *lowering, const MrWorkload *workload, const 
             !mr_observed_node(lowering->facts, workload->node)->granted)
                 return stays ? running : fingerprint;
         _cleanup_(mr_tree_freep) MrTree *pod = mr_tree_copy(fact->object);
-        if (stays)
+        if (stays) {
                 add_tags(template, pod);
+                mask_settings(workload, pod);
+        }
         if (!mr_streq(sizes ?: fingerprint, running))
                 add_sizes(sizes ?: fingerprint, pod);
         if (fact->state != MR_NODE_STOPPING && !mr_tree_equal(pod, fact->object))

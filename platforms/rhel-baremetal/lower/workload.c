@@ -282,10 +282,12 @@ static int set_running(Lowering *lowering, const MrWorkload *workload, MrTree *p
                                  &workload->settings, err);
 }
 
-/* Other notes are for volumes without a claim, which a host does not have. */
+/* A note with the key of a setting is its mask. Other notes are for volumes without a claim, which
+ * a host does not have. */
 static void set_notes(const MrWorkload *workload, MrTree *properties) {
         for (size_t i = 0; i < workload->notes.n; i++)
-                if (mr_starts_with(workload->notes.items[i].key, MR_NODE_NOTE))
+                if (mr_starts_with(workload->notes.items[i].key, MR_NODE_NOTE) ||
+                    mr_tree_get(mr_tree_get(properties, "settings"), workload->notes.items[i].key))
                         mr_tree_set_string(mr_tree_get(properties, "settings"),
                                            workload->notes.items[i].key,
                                            workload->notes.items[i].value);

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "plugins/common/secret-settings.h"
+
 /* millrace makes these from other fields of the spec, or they only tune a client. */
 static const EffectRow skipped[] = {
         {"adopted|millrace.*|?(*[. "
@@ -28,13 +30,15 @@ static void pick(const Workers *workers, const MrPairs *options, const MrPairs *
 
 void workers_state_changes(const Workers *workers, const MrWorkload *workload) {
         const MrNodeFact *fact = mr_facts_node(workers->facts, workload->node);
-        const MrPairs told = mr_pairs_of(workers->arena, fact ? mr_node_told(fact) : NULL);
+        const MrPairs stored = mr_pairs_of(workers->arena, fact ? mr_node_told(fact) : NULL),
+                      told = settings_recorded(workers->arena, &stored),
+                      wanted = settings_recorded(workers->arena, &workload->settings);
         MrPairs from = {}, to = {};
 
         if (told.n == 0 || workers->resource->is_deleted)
                 return;
-        pick(workers, &told, &workload->settings, &from);
-        pick(workers, &workload->settings, &told, &to);
+        pick(workers, &told, &wanted, &from);
+        pick(workers, &wanted, &told, &to);
         effects_compare(workers->parts, workers->kind->effects, "", &from, &to);
         effects_state_others(workers->parts, workers->kind->effects, "", &from, &to);
 }

@@ -8,6 +8,7 @@
 #include "plugins/common/advisories.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/common/version-choice.h"
 #include "sdk/adoption.h"
 #include "sdk/properties.h"
@@ -148,9 +149,10 @@ void workers_add_options(const Workers *workers, const char *file, const MrPairs
                 const MrPair *pair = &options->items[i];
                 bool is_servers = mr_streq(pair->key, SERVERS_OPTION) ||
                                   mr_streq(pair->key, "kafka." SERVERS_OPTION);
-                mr_pairs_set(arena, &workload->settings,
-                             is_first ? pair->key : mr_arena_strf(arena, "%s: %s", file, pair->key),
-                             is_servers ? servers : pair->value);
+                const char *key =
+                        is_first ? pair->key : mr_arena_strf(arena, "%s: %s", file, pair->key);
+                mr_pairs_set(arena, &workload->settings, key, is_servers ? servers : pair->value);
+                setting_hide(arena, key, pair->value, &workload->notes);
         }
         mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_FILE,
                                               .file = {.node = workload->node,

@@ -239,8 +239,8 @@ static int64_t stop_timeout(const KafkaNode *node) {
 }
 
 static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
-                         const MrPairs *settings, const LogFile *log, const char *metrics,
-                         MrParts *parts) {
+                         const ServerProperties *properties, const LogFile *log,
+                         const char *metrics, MrParts *parts) {
         MrArena *arena = cluster->arena;
         JavaHeap heap = java_heap(cluster->facts, 50, HEAP_MAX, USUAL_HEAP);
         MrWorkload workload = {
@@ -252,7 +252,8 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                 .software = CLUSTER_SOFTWARE,
                 .version = cluster->version->name,
                 .main_class = "kafka.Kafka",
-                .settings = *settings,
+                .settings = properties->restart,
+                .notes = properties->masks,
                 .stop_timeout_sec = stop_timeout(node),
                 .labels = node_labels(cluster, node),
                 .votes = node->is_controller,
@@ -277,7 +278,7 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
         java_apply_variables(parts, cluster->facts, node->jvm,
                              kafka_template(cluster, node, "kafkaContainer"), &workload);
         mr_strings_add(arena, &workload.jvm_options, log->option);
-        const char *allowed = listeners_allow_urls(cluster, node, settings);
+        const char *allowed = listeners_allow_urls(cluster, node, &properties->restart);
         if (allowed)
                 mr_strings_add(arena, &workload.jvm_options, allowed);
         kafka_metrics_add(cluster, metrics, parts, &workload);
@@ -369,7 +370,7 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                 add_endpoints(cluster, node, parts);
                 kafka_log_restart(cluster, node, &log, &properties.restart);
                 add_files(cluster, node, &properties.all, &log, parts);
-                add_workload(cluster, node, &properties.restart, &log, metrics, parts);
+                add_workload(cluster, node, &properties, &log, metrics, parts);
         }
         certificates_check(cluster, parts);
         inherited_add_origins(cluster, parts);

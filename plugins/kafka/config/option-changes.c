@@ -6,6 +6,7 @@
 #include "minimum.h"
 #include "option-check.h"
 #include "options.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "retention.h"
 #include "sdk/loss.h"
@@ -56,6 +57,8 @@ static void state(const KafkaCluster *cluster, const KafkaNode *node,
                         return;
                 from = mr_tree_get_string(reported(cluster, node) ?: recorded(cluster), key);
         }
+        from = setting_recorded(cluster->arena, key, from);
+        to = setting_recorded(cluster->arena, key, to);
         /* A new field of the spec may bring options that millrace has chosen. */
         if (mr_streq(from, to) || (!from && !mr_pairs_get(&cluster->spec->kafka->config, key)))
                 return;
@@ -112,7 +115,9 @@ static void state_others(const KafkaCluster *cluster, const MrTree *old, const M
         for (size_t i = 0; i < keys.n; i++) {
                 const char *key = keys.items[i].key, *from = mr_tree_get_string(old, key),
                            *to = mr_pairs_get(wanted, key);
-                if (mr_streq(from, to) || (from && to && strstr(to, "@{")))
+                if (mr_streq(setting_recorded(cluster->arena, key, from),
+                             setting_recorded(cluster->arena, key, to)) ||
+                    (from && to && strstr(to, "@{")))
                         continue;
                 mr_parts_caution(cluster->parts,
                                  mr_arena_strf(cluster->arena,

@@ -11,6 +11,7 @@
 #include "metrics.h"
 #include "options.h"
 #include "overrides.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/kafka/adoption/frozen.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/dynamic.h"
@@ -376,9 +377,8 @@ void kafka_warn_of_options(const KafkaCluster *cluster, MrParts *parts) {
                                       config->items[i].key);
 }
 
-/* Restart settings are world-readable and appear in reasons. So a value that may hold a password is
- * replaced by a digest, truncated too far to confirm a guess. */
-static const char *shown(const KafkaCluster *cluster, const char *key, const char *value) {
+/* Fingerprints have some values as digests. Any other choice of them would restart nodes. */
+static const char *compared(const KafkaCluster *cluster, const char *key, const char *value) {
         bool is_inherited = cluster->spec->inherited;
         char digest[MR_DIGEST_MAX];
 
@@ -420,8 +420,13 @@ static const char *of_restart(const Writer *writer, const char *key, const char 
                 return dynamic_kept_servers(writer->cluster, writer->node) ?: value;
         if (writer->node->is_broker || !option_is_of_brokers(key) ||
             (writer->node->mode == MODE_BOTH && mr_starts_with(key, "zookeeper.")))
-                return shown(writer->cluster, key, value);
-        return recorded(writer, key);
+                return compared(writer->cluster, key, value);
+        const char *kept = recorded(writer, key), *now = compared(writer->cluster, key, value);
+        /* The fingerprint has the value for which the mask stands. */
+        return setting_is_masked(kept) &&
+                               mr_streq(kept, setting_recorded(writer->cluster->arena, key, now))
+                       ? now
+                       : kept;
 }
 
 ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *node,
@@ -455,8 +460,13 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
                                                     !providers_are_used(writer.pairs.items[i].value)
                                             ? NULL
                                             : of_restart(&writer, key, writer.pairs.items[i].value);
-                if (value)
-                        mr_pairs_set(cluster->arena, &result.restart, key, value);
+                if (!value)
+                        continue;
+                mr_pairs_set(cluster->arena, &result.restart, key, value);
+                /* A controller could not get an outdated value back from a mask, and would restart.
+                 */
+                if (mr_streq(value, compared(cluster, key, writer.pairs.items[i].value)))
+                        setting_hide(cluster->arena, key, value, &result.masks);
         }
         if (keeps_tiered_factor(&writer) && recorded(&writer, TIERED_FACTOR))
                 mr_pairs_set(cluster->arena, &result.restart, TIERED_FACTOR,

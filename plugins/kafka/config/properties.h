@@ -4,12 +4,10 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-/* Begins the digest for a secret value in the stored settings, so it never changes. */
-#define HIDDEN_SETTING "(hidden, "
-
 typedef struct ServerProperties {
         MrPairs all;     /* the file */
         MrPairs restart; /* those that need a restart to change */
+        MrPairs masks;   /* recorded in place of the secret ones among those */
 } ServerProperties;
 
 ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *node,

@@ -2,10 +2,12 @@
 
 #include <string.h>
 
+#include "inline-secrets.h"
 #include "internal/assumed.h"
 #include "internal/kafka-rules.h"
 #include "plugins/common/effect.h"
 #include "plugins/common/java/variables.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/cluster/objects.h"
@@ -85,6 +87,8 @@ static void pick_options(const KafkaCluster *cluster, const MrTree *told, const 
                 const char *old = mr_tree_get_string(told, key), *new = mr_pairs_get(wanted, key);
                 if (!is_tiered_key(told, key) || (old && new &&strstr(new, "@{file:")))
                         continue;
+                old = setting_recorded(cluster->arena, key, old);
+                new = setting_recorded(cluster->arena, key, new);
                 if (old)
                         mr_pairs_set(cluster->arena, from, key,
                                      mr_parts_literal(cluster->parts, old));
@@ -211,11 +215,10 @@ void tiered_keep_options(const KafkaCluster *cluster, const KafkaNode *node, MrP
                         continue;
                 key = mr_arena_strdup(cluster->arena, key);
                 value = mr_arena_strdup(cluster->arena, value);
-                mr_pairs_set(
-                        cluster->arena, &kept, mr_parts_literal(parts, key),
-                        asked && (mr_starts_with(value, HIDDEN_SETTING) || strstr(asked, "@{file:"))
-                                ? asked
-                                : mr_parts_literal(parts, value));
+                mr_pairs_set(cluster->arena, &kept, mr_parts_literal(parts, key),
+                             asked && (setting_is_masked(value) || strstr(asked, "@{file:"))
+                                     ? asked
+                                     : mr_parts_literal(parts, value));
         }
         if (mr_tree_get_string(told, PROVIDERS))
                 keep_providers(cluster->arena,
@@ -228,6 +231,24 @@ void tiered_keep_options(const KafkaCluster *cluster, const KafkaNode *node, MrP
 
 static MrTree *noted(const MrTree *told) {
         return mr_json_parse(mr_tree_get_string(told, NOTE));
+}
+
+/* A pod keeps its other variables while a change waits. `note` may be NULL. */
+static void hide_secret_variables(MrArena *arena, MrTree *note) {
+        const MrTree *variables = mr_tree_get(note, "env");
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
+
+        for (size_t i = 0; i < mr_tree_size(variables); i++) {
+                MrTree *one = mr_tree_at(variables, i);
+                const char *name = mr_tree_get_string(one, "name"),
+                           *value = mr_tree_get_string(one, "value");
+                if (!name || !setting_is_masked(setting_recorded(arena, name, value)))
+                        continue;
+                mr_buf_printf(&text, "%s=%s\n", name, value);
+                mr_tree_remove(one, "value");
+        }
+        if (text.size > 0)
+                mr_tree_set_string(note, "secrets", setting_mask(arena, mr_buf_text(&text)));
 }
 
 /* Every user of a host can read the note. The digest is too short to confirm a guess. */
@@ -264,6 +285,8 @@ void tiered_note_templates(const KafkaCluster *cluster, const KafkaNode *node,
             !java_is_in_container(cluster->facts))
                 hide_variables(note);
         _cleanup_(mr_tree_freep) MrTree *old = noted(kept_by(cluster, node));
+        hide_secret_variables(cluster->arena, note);
+        hide_secret_variables(cluster->arena, old);
         if (old && node->is_broker && !mr_tree_equal(old, note) && may_be_used(cluster))
                 mr_parts_caution(cluster->parts,
                                  "the brokers get other variables, volumes or credentials: " DOUBT);
@@ -319,15 +342,19 @@ static const char *find_forgotten(const KafkaCluster *cluster, const KafkaNode *
 
         for (size_t i = 0; i < mr_tree_size(told); i++) {
                 const char *key = mr_tree_key(told, i), *value = mr_tree_get_string(told, key);
-                if (!value || !is_tiered_key(told, key))
+                const char *asked = mr_pairs_get(wanted, key);
+                if (!value ||
+                    !(is_tiered_key(told, key) || (!asked && mr_starts_with(key, PROVIDERS))))
                         continue;
-                if (mr_starts_with(value, HIDDEN_SETTING) &&
-                    !mr_streq(value, mr_pairs_get(wanted, key)))
+                if (setting_is_masked(value) &&
+                    !mr_streq(setting_recorded(cluster->arena, key, value),
+                              setting_recorded(cluster->arena, key, asked)))
                         return key;
                 for (size_t k = 0; k < mr_tree_size(env); k++) {
                         const char *name = mr_tree_get_string(mr_tree_at(env, k), "name");
                         if (name && mr_tree_size(mr_tree_at(env, k)) == 1 &&
-                            strstr(value, mr_arena_strf(cluster->arena, ":%s}", name)))
+                            (strstr(value, mr_arena_strf(cluster->arena, ":%s}", name)) ||
+                             (java_is_in_container(cluster->facts) && mr_is_secret_name(name))))
                                 return name;
                 }
         }

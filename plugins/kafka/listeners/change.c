@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "listener.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/kafka/access/kafka-access.h"
 #include "plugins/kafka/acls/rights.h"
 #include "sdk/annotation.h"
@@ -89,7 +90,9 @@ static bool is_pending(const KafkaCluster *cluster) {
                 for (size_t k = 0; told && part && k < part->workload.settings.n; k++) {
                         MrPair pair = part->workload.settings.items[k];
                         if (mr_starts_with(pair.key, "listener.") && !strstr(pair.value, "@{") &&
-                            !mr_streq(pair.value, mr_tree_get_string(told, pair.key)))
+                            !mr_streq(setting_recorded(cluster->arena, pair.key, pair.value),
+                                      setting_recorded(cluster->arena, pair.key,
+                                                       mr_tree_get_string(told, pair.key))))
                                 return true;
                 }
                 for (size_t k = 0; part && k < mr_tree_size(told); k++)

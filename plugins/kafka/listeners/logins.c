@@ -6,6 +6,7 @@
 #include "ids.h"
 #include "internal/closed.h"
 #include "listener.h"
+#include "plugins/common/secret-settings.h"
 #include "plugins/kafka/acls/rights.h"
 #include "sdk/spelling.h"
 
@@ -21,7 +22,8 @@ static bool has_login(const KafkaCluster *cluster, const InForce *one,
         for (size_t i = 0; i < MR_ELEMENTS(options); i++) {
                 const char *old = in_force_get(one, listener_key(arena, running->id, options[i])),
                            *key = listener_key(arena, listener_id(arena, listener), options[i]);
-                if (!mr_streq(old ?: "", mr_pairs_get(wanted, key) ?: ""))
+                if (!mr_streq(setting_recorded(arena, key, old ?: ""),
+                              setting_recorded(arena, key, mr_pairs_get(wanted, key) ?: "")))
                         return false;
         }
         return true;

@@ -1,6 +1,7 @@
 /* What the check of a relocation finds, and what follows after the move. */
 
 #include "relocation.h"
+#include "sim/world/messages/objects.h"
 
 #define KAFKA_PATCH(fields) "{spec: {kafka: {" fields "}}}"
 #define USER(metadata, type)                                                                       \
@@ -64,8 +65,8 @@ static void test_open_internal_ports_beside_a_restricted_listener_warn(void **st
         run(&m, 10);
         CHECK(m.sim, is_in(&m.target, "Waiting") && !status_says(&m.target, "OpenInternalPorts"));
         sim_patch(m.target.sim, "Kafka", "c",
-                  KAFKA_PATCH("listeners: [{name: tls, port: 9093, type: loadbalancer, tls: true, "
-                              "configuration: {loadBalancerSourceRanges: [10.0.0.0/8]}}]"));
+                  KAFKA_PATCH("listeners: [{name: tls, port: 9093, type: route, tls: true, "
+                              "networkPolicyPeers: [{ipBlock: {cidr: 10.0.0.0/8}}]}]"));
         run(&m, 10);
         CHECK(m.sim, status_says(&m.target, "template.perPodService.metadata.annotations"));
         sim_patch(m.target.sim, "Kafka", "c",
@@ -74,6 +75,47 @@ static void test_open_internal_ports_beside_a_restricted_listener_warn(void **st
                           "10.1.0.0/16") "}"));
         run(&m, 10);
         CHECK(m.sim, !status_says(&m.target, "OpenInternalPorts"));
+}
+
+#define ALLOWING(ranges)                                                                           \
+        KAFKA_PATCH("listeners: [{name: tls, port: 9093, type: route, tls: true, configuration: "  \
+                    "{bootstrap: {annotations: {haproxy.router.openshift.io/ip_allowlist: " ranges \
+                    "}}}}]")
+
+static bool is_outer(const Move *m) {
+        RUNNING_EACH (process, m->sim->kafka)
+                if (strstr(mr_tree_get_string(process->file, "advertised.listeners") ?: "",
+                           "-repl"))
+                        return true;
+        return false;
+}
+
+static const char *allowed(const Move *m, const char *route) {
+        const MrTree *object = mr_tree_get(objects_of(m->sim->kafka, "Route"), route);
+
+        return mr_tree_get_string(mr_tree_find(object, "metadata.annotations", false),
+                                  "haproxy.router.openshift.io/ip_allowlist");
+}
+
+static void test_ranges_for_clients_do_not_shut_the_nodes_out(void **state _unused_) {
+        _cleanup_move_ m;
+
+        begin_daemons(&m, false, 0, 1);
+        Sim *pods = m.source.sim;
+        apply_side(pods, COMBINED, false);
+        sim_patch(pods, "Kafka", "c", ANNOTATE("millrace.io/node-addresses", "null"));
+        sim_patch(pods, "Kafka", "c", ALLOWING("10.0.0.0/8"));
+        CHECK(m.sim, sim_kafka_calm(m.sim, 30, 600));
+        sim_patch(pods, "Kafka", "c", ANNOTATE("millrace.io/node-addresses", "route"));
+        run(&m, 120);
+        CHECK(m.sim, status_says(&m.source, "NodesExcluded") && !is_outer(&m));
+        sim_patch(pods, "Kafka", "c", ALLOWING("192.0.2.0/24"));
+        CHECK(m.sim, sim_kafka_calm(m.sim, 60, 900));
+        CHECK(m.sim, !status_says(&m.source, "NodesExcluded") && is_outer(&m));
+        sim_patch(pods, "Kafka", "c", ALLOWING("10.0.0.0/8"));
+        run(&m, 20);
+        CHECK(m.sim, mr_streq(allowed(&m, "c-kafka-tls-bootstrap"), "10.0.0.0/8"));
+        CHECK(m.sim, mr_streq(allowed(&m, "c-p0-0-repl"), "192.0.2.0/24"));
 }
 
 static void test_a_user_that_was_copied_with_its_finalizer_is_no_backup(void **state _unused_) {
@@ -148,6 +190,7 @@ int main(void) {
                         test_the_claims_of_a_deleted_source_name_the_cluster_that_has_left),
                 cmocka_unit_test(test_the_check_names_missing_secrets_and_shows_values),
                 cmocka_unit_test(test_open_internal_ports_beside_a_restricted_listener_warn),
+                cmocka_unit_test(test_ranges_for_clients_do_not_shut_the_nodes_out),
                 cmocka_unit_test(test_a_user_that_was_copied_with_its_finalizer_is_no_backup),
                 cmocka_unit_test(test_an_upgrade_after_a_move_waits_calmly_for_the_old_controllers),
         };

@@ -1,6 +1,7 @@
 kafka_sources += files(
   'checks.c',
   'drain.c',
+  'outer-limits.c',
   'outer.c',
   'phases.c',
   'progress.c',

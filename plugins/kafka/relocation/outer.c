@@ -2,6 +2,7 @@
 
 #include "environment.h"
 #include "internal/names.h"
+#include "outer-limits.h"
 #include "plugins/kafka/cluster/objects.h"
 #include "relocation.h"
 #include "sdk/stored.h"
@@ -40,10 +41,44 @@ const char *outer_name(const KafkaCluster *cluster) {
         return kept ?: mr_pairs_get(&cluster->resource->annotations, OUTER_ANNOTATION);
 }
 
-OuterKind outer_kind(const KafkaCluster *cluster) {
+static OuterKind asked_kind(const KafkaCluster *cluster) {
         return mr_environment(cluster->facts)->has_services && cluster->is_dynamic
                        ? kind_of(outer_name(cluster))
                        : OUTER_NONE;
+}
+
+static const char *template_of(OuterKind kind) {
+        return kind == OUTER_ROUTE ? "perPodRoute" : "perPodService";
+}
+
+static const MrTree *limits_for(const KafkaCluster *cluster, const KafkaNode *node,
+                                OuterKind kind) {
+        return outer_limits_beside(cluster, outer_limits(cluster, kinds[kind]),
+                                   kafka_template(cluster, node, template_of(kind)));
+}
+
+/* The ranges for clients may lack the nodes, which could then no longer replicate. Returns such a
+ * node as long as none has begun to move to the new addresses. */
+static const KafkaNode *excluded_node(const KafkaCluster *cluster) {
+        const OuterKind kind = asked_kind(cluster);
+
+        if (kind < OUTER_ROUTE)
+                return NULL;
+        HOLDER_EACH (holder, cluster->holders)
+                if (holder->fact && mr_tree_get(mr_node_told(holder->fact), OUTER_SETTING))
+                        return NULL;
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+                if (fact && fact->address &&
+                    outer_limits_exclude(cluster, limits_for(cluster, node, kind), fact))
+                        return node;
+        }
+        return NULL;
+}
+
+OuterKind outer_kind(const KafkaCluster *cluster) {
+        return excluded_node(cluster) ? OUTER_NONE : asked_kind(cluster);
 }
 
 bool outer_is_open(const KafkaCluster *cluster) {
@@ -93,6 +128,7 @@ static void add_service(const KafkaCluster *cluster, const KafkaNode *node, cons
                         MrParts *parts) {
         const bool is_route = outer_kind(cluster) == OUTER_ROUTE;
         MrServicePort *port = mr_arena_new_array(cluster->arena, MrServicePort, 1);
+        const MrTree *limits = limits_for(cluster, node, outer_kind(cluster));
         MrService service = {
                 .name = service_of(cluster, node, endpoint),
                 .reach = is_route ? MR_REACH_INSIDE : MR_REACH_BALANCER,
@@ -101,6 +137,7 @@ static void add_service(const KafkaCluster *cluster, const KafkaNode *node, cons
                 .ports = port,
                 .n_ports = 1,
                 .with_unready = true,
+                .options = limits,
                 .template = kafka_template(cluster, node, "perPodService"),
                 .tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka"),
                 .route_tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka"),
@@ -111,23 +148,10 @@ static void add_service(const KafkaCluster *cluster, const KafkaNode *node, cons
         service.route = service.name;
         service.tags.template = service.template;
         service.route_tags.template = kafka_template(cluster, node, "perPodRoute");
+        MrTags *tags = is_route ? &service.route_tags : &service.tags;
+        tags_add(cluster->arena, &tags->labels, mr_tree_get(limits, "labels"));
+        tags_add(cluster->arena, &tags->annotations, mr_tree_get(limits, "annotations"));
         mr_parts_add(parts, (MrPart){.kind = MR_PART_SERVICE, .service = service});
-}
-
-/* Clouds and routers each have their own annotations for this. */
-static bool restricts(const MrTree *tree) {
-        static const char words[] = ".*([Ii]nternal|[Pp]rivate|source-ranges|ip-ranges|allowlist|"
-                                    "whitelist|security-groups).*";
-
-        for (size_t i = 0; i < mr_tree_size(tree); i++) {
-                const char *value = mr_tree_string(mr_tree_at(tree, i)) ?: "";
-                if (!mr_matches(value, "false|0\\.0\\.0\\.0/0") &&
-                    (mr_matches(mr_tree_key(tree, i) ?: "", words) ||
-                     mr_matches(value, "[Ii]nternal|[Pp]rivate|intranet") ||
-                     restricts(mr_tree_at(tree, i))))
-                        return true;
-        }
-        return false;
 }
 
 /* The name of the first one, or NULL. */
@@ -139,22 +163,22 @@ static const char *restricted_listener(const KafkaCluster *cluster) {
         for (size_t i = 0; (listener = mr_tree_at(listeners, i)); i++) {
                 const MrTree *configuration = mr_tree_get(listener, "configuration");
                 if (mr_tree_size(mr_tree_get(listener, "networkPolicyPeers")) > 0 ||
-                    mr_tree_size(mr_tree_get(configuration, "loadBalancerSourceRanges")) > 0 ||
-                    mr_tree_get(configuration, "class") || restricts(configuration))
+                    outer_restricts(configuration))
                         return mr_tree_get_string(listener, "name");
         }
         return NULL;
 }
 
-/* The clients' ranges are not copied, because they would shut the nodes out. */
+/* A listener of another type, or one with only peers, has no limits that could be copied. */
 static void warn_if_open(const KafkaCluster *cluster, MrParts *parts) {
         const bool is_route = outer_kind(cluster) == OUTER_ROUTE;
-        const char *template = is_route ? "perPodRoute" : "perPodService",
+        const char *template = template_of(outer_kind(cluster)),
                    *listener =
                            outer_kind(cluster) >= OUTER_ROUTE ? restricted_listener(cluster) : NULL;
 
         for (size_t i = 0; listener && i < cluster->n_nodes; i++)
-                if (!restricts(kafka_template(cluster, &cluster->nodes[i], template)))
+                if (!outer_restricts(kafka_template(cluster, &cluster->nodes[i], template)) &&
+                    !outer_restricts(limits_for(cluster, &cluster->nodes[i], outer_kind(cluster))))
                         return mr_parts_warn(
                                 parts, "OpenInternalPorts",
                                 "the listener %s is restricted, but the %s for the ports 9090 and "
@@ -166,8 +190,18 @@ static void warn_if_open(const KafkaCluster *cluster, MrParts *parts) {
 }
 
 void outer_add_services(const KafkaCluster *cluster, MrParts *parts) {
+        const KafkaNode *excluded = excluded_node(cluster);
         KafkaNode node;
 
+        if (excluded)
+                mr_parts_block(parts, "NodesExcluded",
+                               OUTER_ANNOTATION
+                               " waits, because the ports 9090 and 9091 would get the ranges of a "
+                               "listener, which lack the address of %s; name the ranges of the "
+                               "nodes and daemons of both sides in "
+                               "spec.kafka.template.%s.metadata.annotations, or in that template "
+                               "of each pool. relocation.md in the manual lists the annotations",
+                               excluded->name, template_of(asked_kind(cluster)));
         warn_if_open(cluster, parts);
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 for (size_t k = 0; k < MR_ELEMENTS(endpoints); k++)
@@ -176,9 +210,11 @@ void outer_add_services(const KafkaCluster *cluster, MrParts *parts) {
 }
 
 void outer_record(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {
-        if (outer_kind(cluster) >= OUTER_ROUTE)
-                mr_pairs_set(cluster->arena, settings, OUTER_SETTING,
-                             mr_arena_strf(cluster->arena, "@{addr:%s}:9090", node->name));
+        if (outer_kind(cluster) < OUTER_ROUTE)
+                return;
+        mr_pairs_set(cluster->arena, settings, OUTER_SETTING,
+                     mr_arena_strf(cluster->arena, "@{addr:%s}:9090", node->name));
+        outer_limits_record(cluster, kinds[outer_kind(cluster)], settings);
 }
 
 bool outer_is_in_force(const KafkaCluster *cluster, const KafkaNode *node) {

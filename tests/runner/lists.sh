@@ -1,6 +1,6 @@
 # The named lists of tests/run. An entry is a suite, a job or another list.
 
-short=(lint runner unit golden/{programs,abi,annotations,before,review,mirrors,effects,teams,commands,completion,crds,deploy,inputs,java,kubectl-plugin,manual,monitoring,needrestart,offline,quickstart,reference,secrets,selinux,usage} {sim,fuzz}/programs journeys/tenants)
+short=(lint runner unit golden/{programs,abi,annotations,before,review,mirrors,effects,teams,commands,completion,crds,deploy,inputs,java,kubectl-plugin,leaks,manual,monitoring,needrestart,offline,quickstart,reference,secrets,selinux,usage} {sim,fuzz}/programs journeys/tenants)
 
 # CI has about 35 minutes on two processors. A new job with real servers belongs in the gate.
 ci=(
@@ -16,7 +16,7 @@ ci=(
 
 release=(
         ci sim/longest sanitized/sim hosts/production-size
-        cluster/{restore,kept-cas,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches,stored-version}
+        cluster/{restore,kept-cas,leaks,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches,stored-version}
         # Losses of data, of a node and of the control host
         journeys/{losing-a-disk,own-topics,every-verb,storage-slips,needed-nodes,tiers-on-a-host} hosts/{slips-long,files,crash,standby,old-backup,replaced-host}
         # Offsets, transactions, share groups and tiered segments; addresses in ACLs, and mirrors that loop

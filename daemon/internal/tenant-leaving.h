@@ -2,6 +2,7 @@
 
 /* What ends when a tenant is deleted, or leaves its cluster by a changed label. */
 
+#include "part.h"
 #include "str.h"
 #include "tenants.h"
 
@@ -29,8 +30,24 @@ static inline bool mr_tenant_is_leaving(const MrResource *tenant) {
 /* {NAME: time} of all tenants that now ask for a record. For a cluster it is in mr_facts_stored(),
  * and for a tenant in its view. */
 #define MR_REVOKED "revoked"
+/* The cluster keeps its record as JSON in a secret, which is kept and removed with the clients CA.
+ * The secret's name is that of the CA with this suffix. */
+#define MR_REVOKED_SUFFIX "-revoked"
+#define MR_REVOKED_SECRET "%s-clients-ca" MR_REVOKED_SUFFIX /* format it with the cluster's name   \
+                                                             */
+#define MR_REVOKED_KEY "users.json"
+/* What that secret has now. It is in the same places as MR_REVOKED. */
+#define MR_REVOKED_RECORD "revoked-record"
+/* In the cluster's notice: those of MR_REVOKED that the secret has. The core leaves it out until
+ * the platform's copy has them too. */
+#define MR_RECORDED "recorded-certificates"
 /* True in the view of a deleted tenant that leaves its entities as they are. */
 #define MR_ABANDONS "abandons"
+
+static inline bool mr_is_revoked_record(const MrSecretPart *part) {
+        return part->tags.owner && !part->tags.owner->kind->about_kind &&
+               mr_ends_with(part->name, "-clients-ca" MR_REVOKED_SUFFIX);
+}
 
 typedef struct MrCertificateEnds {
         int64_t first, latest; /* when they expire, in Unix seconds; 0: there is no certificate */

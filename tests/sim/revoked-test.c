@@ -2,6 +2,8 @@
 
 #include "tenant-cluster.h"
 
+#include "sim/world/clocks.h"
+
 #define MAY                                                                                        \
         ", authorization: {type: simple, acls: [{resource: {type: topic, name: t}, operations: "   \
         "[Read]}]}"
@@ -185,6 +187,102 @@ static void the_wait_ends_with_the_ca(void **state) {
         assert_non_null(sim_entity(sim, "ACL", "User:CN=ann"));
 }
 
+static void a_wrong_clock_does_not_end_the_wait(void **state) {
+        static const SimClocks wrong[] = {{.daemon = 3 * 86400},
+                                          {.daemon = 3 * 86400, .world = 3 * 86400}};
+        Sim *sim = *state;
+
+        make(sim, "ann", "authentication: {type: tls, validityDays: 2, renewalDays: 1}" MAY);
+        drop(sim, "ann");
+        for (size_t i = 0; i < MR_ELEMENTS(wrong); i++) {
+                sim_clocks = wrong[i];
+                make(sim, "ann", EXTERNAL);
+                sim_kick(sim);
+                sim_run(sim, 120 * SIM_SEC);
+                sim_clocks = (SimClocks){};
+                sim_run(sim, 120 * SIM_SEC);
+                assert_waits(sim, "ann");
+                drop(sim, "ann");
+        }
+}
+
+static void a_full_record_forgets_no_certificate(void **state) {
+        Sim *sim = *state;
+        char name[16];
+
+        make(sim, "ann", "authentication: {type: tls, validityDays: 2, renewalDays: 1}" MAY);
+        drop(sim, "ann");
+        for (int i = 0; i < 2600; i++) {
+                (void) snprintf(name, sizeof(name), "u%d", i);
+                put(sim, USER, name, "authentication: {type: tls-external}");
+        }
+        sim_run(sim, 10 * SIM_SEC);
+        for (int i = 0; i < 2600; i++) {
+                (void) snprintf(name, sizeof(name), "u%d", i);
+                sim_delete(sim, USER, name);
+        }
+        sweep(sim);
+        for (int i = 0; i < 2600; i++) {
+                (void) snprintf(name, sizeof(name), "u%d", i);
+                assert_false(sim_is_stored(sim, USER, name));
+        }
+        make(sim, "ann", TLS);
+        assert_waits(sim, "ann");
+        assert_unready(sim, USER, "ann", "too many former users");
+        make(sim, "bob", SCRAM);
+        assert_ready(sim, USER, "bob");
+        approve(sim, "ann");
+        assert_non_null(sim_entity(sim, "ACL", "User:CN=ann"));
+}
+
+static void a_paused_or_stopped_cluster_still_records(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        make(sim, "bob", "authentication: {type: tls}");
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/pause-reconciliation", "true"));
+        drop(sim, "ann");
+        make(sim, "ann", TLS);
+        assert_waits(sim, "ann");
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/pause-reconciliation", "false"));
+        sim->in_deletion = true;
+        sim_patch(sim, "Kafka", "c", ANNOTATION("millrace.io/stop", "default/c"));
+        sim_run(sim, 60 * SIM_SEC);
+        assert_false(sim_node_is_up(sim_node(sim, "c-kafka-0")));
+        drop(sim, "bob");
+}
+
+static void delete_cluster(Sim *sim) {
+        sim->in_deletion = sim->may_delete_data = true;
+        sim_delete(sim, "Kafka", "c");
+        sweep(sim);
+        assert_false(sim_is_stored(sim, "Kafka", "c"));
+}
+
+static void the_record_lasts_as_long_as_the_ca(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *secrets = NULL;
+        Sim *sim = *state;
+
+        make(sim, "ann", TLS);
+        drop(sim, "ann");
+        delete_cluster(sim);
+        sim_crash(sim);
+        sim->in_deletion = false;
+        sim_apply(sim, SPEC("512m") "  entityOperator: {userOperator: {}}\n");
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {authorization: {type: simple}}}");
+        assert_true(sim_settle(sim, 300));
+        make(sim, "ann", TLS);
+        assert_waits(sim, "ann");
+        drop(sim, "ann");
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {kafka: {storage: {deleteClaim: true}}, zookeeper: {storage: "
+                  "{deleteClaim: true}}}");
+        sweep(sim);
+        delete_cluster(sim);
+        assert_true(store_secret_list(sim->store, NULL, &secrets, NULL) >= 0);
+        assert_int_equal(mr_tree_size(secrets), 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TENANT_TEST(a_wrong_label_takes_the_access_and_the_right_one_returns_it),
@@ -193,6 +291,10 @@ int main(void) {
                 TENANT_TEST(another_authentication_revokes_the_certificate),
                 TENANT_TEST(a_second_resource_does_not_inherit_the_certificate),
                 TENANT_TEST(a_declined_deletion_revokes_nothing),
+                TENANT_TEST(a_wrong_clock_does_not_end_the_wait),
+                TENANT_TEST(a_full_record_forgets_no_certificate),
+                TENANT_TEST(a_paused_or_stopped_cluster_still_records),
+                TENANT_TEST(the_record_lasts_as_long_as_the_ca),
                 TENANT_TEST(the_wait_ends_with_the_ca),
                 TENANT_TEST(the_wait_ends_with_the_certificate),
         };

@@ -10,6 +10,7 @@
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "reconcile/readiness.h"
+#include "reconcile/secrets/left.h"
 #include "sdk/restart.h"
 #include "sdk/retained.h"
 
@@ -468,8 +469,13 @@ int applier_begin(Applier *applier, Tracked *tracked, Desire **desire, Plan **pl
         batch->facts = NULL;
         if (r > 0)
                 return 1;
+        /* Each deleted user changes the record, and thousands of others need no pass for that. */
+        const bool is_record =
+                batch->n == 1 && left_is_record(batch->desire->parts, batch->steps[0]->manifest);
         give_back(batch, desire, plan);
-        if (stage && r == 0)
+        if (stage && r == 0 && is_record)
+                workqueue_add(tracked, 0, "its steps have ended");
+        else if (stage && r == 0)
                 applier_queue_related(applier, tracked);
         return r;
 }

@@ -2,6 +2,7 @@
 
 #include "claim-fact.h"
 #include "engine/secrets/aside.h"
+#include "internal/tenant-leaving.h"
 #include "private.h"
 
 /* Returns false unless the batch is part of a deletion. */
@@ -49,7 +50,8 @@ static int set_authority_aside(Batch *batch, const MrManifest *secret, MrError *
 int batch_forget_secrets(Batch *batch, MrError *err) {
         for (size_t i = 0; i < batch->n; i++) {
                 const MrManifest *manifest = batch->steps[i]->manifest;
-                _cleanup_free_ char *public_name = mr_strf("%s-cert", manifest->name);
+                _cleanup_free_ char *public_name = mr_strf("%s-cert", manifest->name),
+                                    *revoked = mr_strf("%s" MR_REVOKED_SUFFIX, manifest->name);
                 int r = set_authority_aside(batch, manifest, err);
                 if (r >= 0)
                         r = store_secret_remove(batch->applier->args->store, manifest->ns,
@@ -63,6 +65,9 @@ int batch_forget_secrets(Batch *batch, MrError *err) {
                 if (r >= 0 && is_authority(manifest))
                         r = store_secret_remove(batch->applier->args->store, manifest->ns,
                                                 public_name, err);
+                if (r >= 0 && is_authority(manifest))
+                        r = store_secret_remove(batch->applier->args->store, manifest->ns, revoked,
+                                                err);
                 if (r < 0)
                         return r;
         }

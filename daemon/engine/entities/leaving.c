@@ -7,6 +7,7 @@
 
 #include "model/annotations.h"
 #include "model/approvals.h"
+#include "model/facts-stored.h"
 #include "private.h"
 
 static const MrTree *record_of(const MrResource *tenant) {
@@ -90,4 +91,50 @@ MrTree *system_revoked(System *system) {
                                             mr_tree_copy(mr_tree_at(own, i)));
         }
         return system->revoked;
+}
+
+/* --- the cluster's record */
+
+static MrTree *read_record(const Tenants *tenants, const Tracked *cluster) {
+        _cleanup_free_ char *name = mr_strf(MR_REVOKED_SECRET, cluster->name);
+        _cleanup_buf_ MrBuf text = {};
+
+        /* A failed read must not begin an empty record. */
+        if (store_secret_get(tenants->args->store, cluster->ns, name, MR_REVOKED_KEY, &text, NULL) <
+            0)
+                return cluster->system && cluster->system->record
+                               ? mr_tree_share(cluster->system->record)
+                               : NULL;
+        _cleanup_(mr_tree_freep) MrTree *record = mr_json_parse(mr_buf_text(&text));
+        return mr_tree_type(record) == MR_TREE_MAP ? TAKE(record) : mr_tree_new_map();
+}
+
+MrTree *system_record(System *system) {
+        if (!system->record && system->cluster)
+                system->record = read_record(system->tenants, system->cluster);
+        return system->record;
+}
+
+void cluster_add_record(Tenants *tenants, const Tracked *cluster, MrFacts *facts) {
+        _cleanup_(mr_tree_freep) MrTree *record = read_record(tenants, cluster);
+        System *system = cluster->system;
+
+        if (mr_tree_size(record) > 0)
+                facts_store(facts, MR_REVOKED_RECORD, record);
+        if (!system || mr_tree_equal(system->record, record))
+                return;
+        mr_tree_free(system->record);
+        system->record = TAKE(record);
+        system_wake_unsettled(system);
+}
+
+bool cluster_has_saved_record(const Tracked *cluster, const Desire *desire) {
+        _cleanup_free_ char *name = mr_strf(MR_REVOKED_SECRET, cluster->name);
+        const MrManifest *wanted = mr_manifests_find(desire->wanted, MR_SECRET_COPY, cluster->ns,
+                                                     name),
+                         *found = mr_manifests_find(desire->found, MR_SECRET_COPY, cluster->ns,
+                                                    name);
+
+        return !wanted || (found && mr_tree_equal(mr_tree_get(wanted->body, "digests"),
+                                                  mr_tree_get(found->body, "digests")));
 }

@@ -169,7 +169,11 @@ void system_follow_notes(System *system, const Desire *desire, const MrFacts *fa
                      (notes->follows && plan_size(plan) > 0)))
                 workqueue_add_after(system->cluster, SEC);
         watch(system, notes, facts);
-        if (replace(&system->notice, notes->notice))
+        _cleanup_(mr_tree_freep) MrTree *notice =
+                notes->notice ? mr_tree_copy(notes->notice) : NULL;
+        if (notice && !cluster_has_saved_record(system->cluster, desire))
+                mr_tree_remove(notice, MR_RECORDED);
+        if (replace(&system->notice, notice))
                 system_wake_unsettled(system);
 }
 

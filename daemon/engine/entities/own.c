@@ -94,6 +94,8 @@ void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                 return;
         System *system = known ? known->system : NULL;
         system_add_notes(tenants, system, facts);
+        if (known)
+                cluster_add_record(tenants, known, facts);
         if (system) {
                 system_add_written(system, facts);
                 facts_store(facts, MR_SURVEY_FACT, system->survey);

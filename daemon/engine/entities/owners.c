@@ -267,6 +267,8 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                 mr_tree_set_bool(view, MR_ABANDONS, true);
         if (!resource->is_deleted && mr_tree_size(system_revoked(system)) > 0)
                 mr_tree_set(view, MR_REVOKED, mr_tree_share(system->revoked));
+        if (!resource->is_deleted && mr_tree_size(system_record(system)) > 0)
+                mr_tree_set(view, MR_REVOKED_RECORD, mr_tree_share(system->record));
         if (system->defaults)
                 mr_tree_set(view, MR_DEFAULTS, mr_tree_copy(system->defaults));
         if (system->notice)

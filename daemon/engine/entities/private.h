@@ -104,7 +104,7 @@ struct System {
         MrTree *serving;  /* see starts.c; may be NULL */
         /* See internal/tenant-notes.h. `notes` is a cache, and `disabled` a set of kinds. */
         MrTree *notes, *notice, *watched, *disabled;
-        MrTree *revoked; /* a cache; see system_revoked() */
+        MrTree *revoked, *record; /* caches; see system_revoked() and system_record() */
         char *watched_kind;
         uint64_t blind_usec; /* since when a watched entity is unknown, or 0 */
         bool follows_notes;
@@ -153,6 +153,12 @@ void tenant_tell_cluster(const Tenant *tenant);
 /* See MR_REVOKED. `revoked` may be NULL. The system owns the map of all its tenants. */
 void tenant_set_revoked(Tenant *tenant, const MrTree *revoked);
 MrTree *system_revoked(System *system);
+/* MR_REVOKED_RECORD as of the cluster's last pass. It is empty if there is none. */
+MrTree *system_record(System *system);
+/* Gives a pass of the cluster the record, and wakes its tenants if that has changed. */
+void cluster_add_record(Tenants *tenants, const Tracked *cluster, MrFacts *facts);
+/* Whether the platform's copy of the record is as wanted. True if there is no copy. */
+bool cluster_has_saved_record(const Tracked *cluster, const Desire *desire);
 
 /* Its write was invalid, so its cluster need not wait for it. */
 void tenant_note_stuck(Tenant *tenant);

@@ -61,6 +61,7 @@ void system_free(System *system) {
         mr_tree_free(system->swept);
         mr_tree_free(system->notes);
         mr_tree_free(system->revoked);
+        mr_tree_free(system->record);
         mr_tree_free(system->notice);
         mr_tree_free(system->watched);
         mr_tree_free(system->disabled);

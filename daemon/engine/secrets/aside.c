@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "internal/tenant-leaving.h"
 #include "reconcile/secrets/existing.h"
 #include "sdk/owner.h"
 #include "store/credentials.h"
@@ -91,17 +92,18 @@ MrTree *aside_claims(const SecretSync *secrets, const char *id) {
 
 /* --- CAs */
 
-/* The names of a CA's two secrets: in use, and set aside. */
+/* The names of a CA's secrets: in use, and set aside. */
 typedef struct Names {
-        const char *used[2], *aside[2];
+        const char *used[3], *aside[3];
 } Names;
 
 static Names names_of(MrArena *arena, const char *id, const char *name) {
-        const char *public = certificate_public_secret(arena, name);
+        Names names = {{name, certificate_public_secret(arena, name),
+                        mr_arena_strf(arena, "%s" MR_REVOKED_SUFFIX, name)}};
 
-        return (Names){{name, public},
-                       {mr_arena_strf(arena, "%s.aside-%s", name, id),
-                        mr_arena_strf(arena, "%s.aside-%s", public, id)}};
+        for (size_t i = 0; i < MR_ELEMENTS(names.used); i++)
+                names.aside[i] = mr_arena_strf(arena, "%s.aside-%s", names.used[i], id);
+        return names;
 }
 
 static bool has_authority(const SecretSync *secrets, const char *id, const char *ns,
@@ -181,7 +183,8 @@ static void drop(SecretSync *secrets, const char *id, const MrTree *record) {
                 Names names = names_of(arena, id, mr_tree_key(authorities, i));
                 int r = store_secret_remove(secrets->args->store, ns, names.aside[0], NULL);
                 if (r < 0 ||
-                    store_secret_remove(secrets->args->store, ns, names.aside[1], NULL) < 0)
+                    store_secret_remove(secrets->args->store, ns, names.aside[1], NULL) < 0 ||
+                    store_secret_remove(secrets->args->store, ns, names.aside[2], NULL) < 0)
                         return;
                 if (r > 0)
                         log_notice(NULL, NULL,

@@ -4,6 +4,7 @@
 #include "aside.h"
 #include "base/clock.h"
 #include "internal/authorities.h"
+#include "internal/tenant-leaving.h"
 #include "model/annotations.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/request.h"
@@ -306,6 +307,8 @@ void secret_sync_drop_authorities(SecretSync *secrets, const char *ns, const cha
                                    "The CA %s/%s is removed, because %s has no storage left.", ns,
                                    name, owner);
                 (void) store_secret_remove(store, ns, certificate_public_secret(arena, name), NULL);
+                (void) store_secret_remove(
+                        store, ns, mr_arena_strf(arena, "%s" MR_REVOKED_SUFFIX, name), NULL);
                 (void) store_record_set(secrets->args->store, MR_RECORD_SIGNS, ns, name, NULL,
                                         NULL);
                 (void) store_remember(store, mr_tree_key(kept, i), NULL, NULL);

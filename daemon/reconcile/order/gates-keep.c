@@ -3,6 +3,7 @@
 #include "gates.h"
 
 #include "claim-fact.h"
+#include "reconcile/secrets/left.h"
 #include "reconcile/secrets/withhold.h"
 #include "sdk/adoption.h"
 #include "str.h"
@@ -37,6 +38,8 @@ void gates_keep_paused(const PlanInput *input, Plan *plan) {
                 return;
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (!protects_data(input, plan_at(plan, i)) && !plan_at(plan, i)->is_of_drain &&
+                    !(!input->is_deleted &&
+                      left_is_record(input->parts, plan_at(plan, i)->manifest)) &&
                     !(input->parts && !input->is_deleted &&
                       withhold_removes_copy(input->parts, input->facts,
                                             plan_at(plan, i)->manifest)))

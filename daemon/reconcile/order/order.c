@@ -33,6 +33,7 @@
 #include "naming.h"
 #include "pace.h"
 #include "reconcile/renewal.h"
+#include "reconcile/secrets/left.h"
 #include "reconcile/secrets/withhold.h"
 #include "renew.h"
 #include "resize.h"
@@ -469,6 +470,7 @@ static void plan_stopped(Order *order) {
                 if ((updates_claim(order, change) && change->wanted->keep != change->found->keep) ||
                     (change->verb != MR_VERB_REMOVE &&
                      drains_wait_at(order->input->wanted, change->wanted)) ||
+                    left_is_record(order->input->parts, change->wanted) ||
                     (change->verb == MR_VERB_CREATE &&
                      mr_streq(change->wanted->kind, MR_SECRET_COPY)))
                         order_add_change(order, change, NULL, false);

@@ -297,7 +297,8 @@ void existing_spare(const MrFacts *facts, const MrManifests *observed, Desire *d
                                                                        wanted->ns, wanted->name)
                                                    : wanted;
                 if ((secret && other_owner(desire, facts, secret)) ||
-                    (wanted->rank == RANK_AUTHORITY && left_keeps(desire, wanted)))
+                    (wanted->rank == RANK_AUTHORITY && left_keeps(desire, wanted)) ||
+                    (wanted == secret && left_is_record(desire->parts, wanted)))
                         edit(desire->wanted, wanted)->keep = true;
                 else if (wanted->rank == RANK_AUTHORITY && !has_copies(facts) &&
                          (wanted->keep || keeps_storage(desire, facts, wanted->ns, observed)))

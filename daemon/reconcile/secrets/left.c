@@ -2,6 +2,7 @@
 
 #include "claim-fact.h"
 #include "internal/authorities.h"
+#include "internal/tenant-leaving.h"
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/diff.h"
@@ -38,6 +39,15 @@ bool left_keeps(const Desire *desire, const MrManifest *secret) {
                 mr_manifests_find(desire->wanted, MR_SECRET_COPY, secret->ns, secret->name);
 
         return copy && copy->keep;
+}
+
+bool left_is_record(const MrParts *parts, const MrManifest *manifest) {
+        if (!parts || !manifest || !mr_ends_with(manifest->name, MR_REVOKED_SUFFIX))
+                return false;
+        PART_EACH (part, parts, MR_PART_SECRET)
+                if (mr_streq(part->secret.name, manifest->name))
+                        return mr_is_revoked_record(&part->secret);
+        return false;
 }
 
 static bool is_owned_by(const MrManifest *copy, const char *uid) {

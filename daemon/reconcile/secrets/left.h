@@ -11,6 +11,9 @@ int left_check(const MrFacts *facts, const MrManifests *observed, const Desire *
                MrError *err) _must_check_;
 /* Whether the platform keeps the copy of this wanted secret. */
 bool left_keeps(const Desire *desire, const MrManifest *secret);
+/* Whether this is the record of revoked certificates, or its copy. No step of a deletion removes
+ * that secret, because it goes with its CA. Both arguments may be NULL. */
+bool left_is_record(const MrParts *parts, const MrManifest *manifest);
 /* Adds the steps to the plan of a deletion that leave the copies to the claims. An API server may
  * refuse them for good, so the deletion goes on without them after this many failures. */
 #define LEFT_FAILURES_MAX 2U

@@ -10,6 +10,7 @@
 #include "binding.h"
 #include "claim-fact.h"
 #include "internal/authorities.h"
+#include "internal/tenant-leaving.h"
 #include "kubernetes/observe/keep.h"
 #include "owner.h"
 
@@ -161,7 +162,9 @@ int kubernetes_lower_secrets(const MrPlatformOps *ops, const char *ns, const MrP
 
         for (size_t i = 0; i < mr_parts_size(parts); i++) {
                 const MrPart *part = mr_parts_at(parts, i);
-                if (part->kind == MR_PART_SECRET)
+                if (part->kind == MR_PART_SECRET && mr_is_revoked_record(&part->secret))
+                        copy_authority(&lowering, part->secret.name, &part->secret.tags);
+                else if (part->kind == MR_PART_SECRET)
                         fill_secret(&lowering, part->secret.name, &part->secret.tags);
                 else if (part->kind == MR_PART_TRUST)
                         fill_secret(&lowering, part->trust.name, &part->trust.tags);

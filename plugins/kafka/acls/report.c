@@ -4,6 +4,7 @@
 
 #include "internal/assumed.h"
 #include "internal/clocks.h"
+#include "internal/tenant-leaving.h"
 #include "internal/tenant-notes.h"
 #include "plugins/kafka/user/user.h"
 #include "sdk/restart.h"
@@ -276,9 +277,11 @@ void rollout_report(const KafkaCluster *cluster, MrDesired *out) {
         warn_of_demotion(cluster, demotion);
         notes->needs_all =
                 rollout->is_starting || (rollout->leniency.ends && rollout->leniency.is_everywhere);
-        notes->follows = revoked_desire(cluster, out, notice) || !rollout->can_store ||
-                         rollout->has_open || rollout->in_files || notes->watched_kind ||
-                         demotion.users || rollout->leniency.ends || is_closing || is_deferred ||
+        if (rollout->recorded)
+                mr_tree_set(notice, MR_RECORDED, mr_tree_share(rollout->recorded));
+        notes->follows = !rollout->can_store || rollout->has_open || rollout->in_files ||
+                         notes->watched_kind || demotion.users || rollout->leniency.ends ||
+                         is_closing || is_deferred ||
                          mr_tree_size(rollout->users[ACLS_LEAVING]) > 0;
         if (!rollout->uses_acls)
                 return;

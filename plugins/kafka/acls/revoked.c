@@ -4,13 +4,14 @@
 
 #include <string.h>
 
-#include "internal/tenant-notes.h"
+#include "internal/authorities.h"
 #include "node-notes.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/common/tags.h"
 #include "rollout.h"
 #include "sdk/stored.h"
 
-/* An entry takes about 70 bytes, and an API server stores about 1.5 MB for a resource. */
+/* An entry takes about 70 bytes, and a Secret holds 1 MiB. */
 #define NAMES_MAX 2000U
 /* Further names wait until the users before them have gone. */
 #define BATCH_MAX 500U
@@ -82,32 +83,48 @@ static void make_room(MrTree *names, const MrTree *asked) {
         }
 }
 
-bool revoked_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice) {
+/* The Secret stays as long as the CA would. A user's own CA may stay for good. */
+static void add_secret(const KafkaCluster *cluster, const MrTree *record) {
+        const CertificateAuthority *ca = cluster->spec->clients_ca;
+        MrSecretPart secret = {
+                .name = mr_arena_strf(cluster->arena, MR_REVOKED_SECRET, cluster->resource->name),
+                .tags = cluster_own_tags(cluster->arena, cluster->resource, "revoked-users")};
+        _cleanup_buf_ MrBuf text = {};
+
+        secret.tags.stays = ca && (ca->goes_with_cluster == 0 ||
+                                   (ca->generate == 0 && ca->type != AUTHORITY_CERT_MANAGER));
+        if (ca && ca->goes_with_cluster == 1)
+                tags_annotate(cluster->arena, &secret.tags, MR_KEPT_WITH_CLAIMS, "false");
+        mr_json_write(record, 0, &text);
+        mr_pairs_set(cluster->arena, &secret.values, MR_REVOKED_KEY,
+                     mr_parts_literal(cluster->parts,
+                                      mr_arena_strdup(cluster->arena, mr_buf_text(&text))));
+        mr_parts_add(cluster->parts, (MrPart){.kind = MR_PART_SECRET, .secret = secret});
+}
+
+MrTree *revoked_settle(const KafkaCluster *cluster) {
         const MrTree *asked = mr_facts_stored(cluster->facts, MR_REVOKED),
-                     *last = mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
-                                          REVOKED_PATH, false);
+                     *last = mr_facts_stored(cluster->facts, MR_REVOKED_RECORD);
 
         if (!asked && !last)
-                return false;
+                return NULL;
         const MrCertificateEnds bundle = mr_certificate_ends(
                 cluster->arena,
                 mr_facts_secret(cluster->facts, cluster_trust(cluster->arena, cluster->resource),
                                 CLIENTS_TRUST_KEY));
-        MrTree *record = mr_tree_set(mr_tree_need_map(out->status, EFFECT_RECORD), REVOKED_KEY,
-                                     last ? mr_tree_copy(last) : mr_tree_new_map());
+        _cleanup_(mr_tree_freep) MrTree *record = last ? mr_tree_copy(last) : mr_tree_new_map();
         const MrTree *trusted = note_trust(cluster, bundle.keys, record);
-        MrTree *names = mr_tree_need_map(record, "names");
+        MrTree *names = mr_tree_need_map(record, "names"),
+               *recorded = mr_parts_own(cluster->parts, mr_tree_new_map());
         for (size_t i = 0; i < mr_tree_size(asked); i++) {
                 const char *name = mr_tree_key(asked, i);
                 const int64_t until = mr_tree_int(mr_tree_at(asked, i), REVOKED_UNSEEN);
                 if (mr_tree_size(names) >= NAMES_MAX + BATCH_MAX && !mr_tree_get(names, name))
                         continue;
-                if (extend(names, name, until == REVOKED_UNSEEN ? bundle.latest : until, trusted) ||
-                    mr_facts_remembered(cluster->facts, MR_UNSAVED_STATUS_FACT))
-                        out->recheck_sec = 1;
-                else
-                        mr_tree_set_int(mr_tree_need_map(notice, NOTICE_REVOKED), name, until);
+                if (!extend(names, name, until == REVOKED_UNSEEN ? bundle.latest : until, trusted))
+                        mr_tree_set_int(recorded, name, until);
         }
         make_room(names, asked);
-        return asked;
+        add_secret(cluster, record);
+        return asked ? recorded : NULL;
 }

@@ -1,25 +1,20 @@
 #pragma once
 
 /* Kafka cannot revoke a certificate. It only loses its rights, and would get those of the next user
- * with its name. So the cluster's status records the names whose certificates may still be valid.
+ * with its name. So the cluster records the names whose certificates may still be valid.
  *
  * No time removes a name from that record, because a clock may be wrong. */
 
 #include "internal/tenant-leaving.h"
-#include "plugins/common/effect.h"
 #include "plugins/kafka/user/user.h"
 
-/* In the status of a cluster: {trusted: [KEY], names: {NAME: {until, keys: [KEY]}}}. The keys are
- * those of the clients CAs that nodes trust now, and that they trusted when the name was revoked.
- */
-#define REVOKED_KEY "revokedUsers"
-#define REVOKED_PATH EFFECT_RECORD "." REVOKED_KEY
+/* The record is {trusted: [KEY], names: {NAME: {until, keys: [KEY]}}}. The keys are those of the
+ * clients CAs that nodes trust now, and that they trusted when the name was revoked. */
+
 /* Stands for the names that did not fit into the record. No user can have it. */
 #define REVOKED_OTHERS "*"
 /* The end of a certificate that millrace has not seen. The record has that of its CA instead. */
 #define REVOKED_UNSEEN 0
-/* In the cluster's notice: those of MR_REVOKED that a saved status has. */
-#define NOTICE_REVOKED "revoked"
 
 /* ../user/revoked.c. Call the first after the Secret was added, and the last after the sections. */
 void user_record_certificate(const User *user);

@@ -224,6 +224,7 @@ void rollout_settle(KafkaCluster *cluster) {
              leftovers_are_awaited(cluster)))
                 rollout->wanted = rollout->in_files;
         settle_leniency(cluster, rollout);
+        rollout->recorded = revoked_settle(cluster);
 }
 
 void rollout_add_options(const KafkaCluster *cluster, MrPairs *properties) {

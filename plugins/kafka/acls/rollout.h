@@ -21,6 +21,7 @@ typedef struct AclRollout {
         const char *in_files, *wanted; /* the list of temporary super users; each may be NULL */
         MrTree *listed;                /* those of either list */
         MrTree *awaited;               /* the second roll waits for their ACLs */
+        MrTree *recorded;              /* see revoked_settle() */
 } AclRollout;
 
 /* rollout.c. Call the first before the nodes' files are made. */
@@ -46,5 +47,6 @@ void leftovers_add(const KafkaCluster *cluster, const char *principal, MrDesired
  * waits for. */
 MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice);
 
-/* revoked.c: keeps the record of revoked.h. Returns whether any user asks for an entry. */
-bool revoked_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *notice);
+/* revoked.c: adds the Secret with the record of revoked.h. Returns MR_RECORDED, which the parts
+ * own, or NULL if no user asks for an entry. */
+MrTree *revoked_settle(const KafkaCluster *cluster);

@@ -33,7 +33,7 @@ static const MrTree *view_of(const User *user) {
         return mr_facts_view(user->facts, MR_SYSTEM_VIEW);
 }
 
-/* Only a cluster with a status has a record, and only a daemon writes it. */
+/* A standalone cluster has no record, and only a daemon writes it. */
 static bool has_record(const User *user) {
         return user->policy.kafka && view_of(user) && !mr_assumed(user->facts);
 }
@@ -105,8 +105,7 @@ static bool is_trusted(const MrTree *record, const MrTree *entry) {
 /* The seconds for which a revoked certificate of this name may still be valid, or 0. A broker's
  * clock may be a little behind, and a jump of all clocks does not count. */
 static int64_t seconds_left(const User *user, const char *name) {
-        const MrTree *record =
-                             mr_tree_find(user->policy.kafka->tree, "status." REVOKED_PATH, false),
+        const MrTree *record = mr_tree_get(view_of(user), MR_REVOKED_RECORD),
                      *entry = mr_tree_get(mr_tree_get(record, "names"), name);
         const int64_t left = mr_tree_get_int(entry, "until", 0) + MR_CLOCK_TOLERANCE_SEC -
                              (mr_facts_now(user->facts) - mr_facts_jump(user->facts));
@@ -134,8 +133,7 @@ static bool await_name(User *user, const char *name) {
         const char *waits = NULL;
 
         if (is_being_recorded(user, name))
-                waits = "the status of the cluster first records the revoked certificate of this "
-                        "name";
+                waits = "the cluster first records the revoked certificate of this name";
         else if (left > 0)
                 waits = mr_approval_wait(
                         user->out->parts, user->facts,
@@ -189,7 +187,7 @@ static void forget(const User *user) {
 /* Returns whether the cluster has recorded the name. */
 static bool ask_cluster(const User *user, const char *name) {
         MrTree *asked = mr_parts_own(user->out->parts, mr_tree_new_map());
-        const MrTree *saved = mr_tree_get(mr_tree_get(view_of(user), MR_NOTICE), NOTICE_REVOKED);
+        const MrTree *saved = mr_tree_get(mr_tree_get(view_of(user), MR_NOTICE), MR_RECORDED);
 
         mr_tree_set_int(asked, name, recorded_end(user));
         mr_parts_notes(user->out->parts)->revoked = asked;
@@ -206,8 +204,7 @@ void user_revoke_certificate(const User *user) {
                 if (!ask_cluster(user, name)) {
                         if (is_deleted)
                                 desired_lacks(user->out, NULL,
-                                              "the status of the cluster first records that its "
-                                              "certificate is "
+                                              "the cluster first records that its certificate is "
                                               "revoked; to go on without that, annotate this "
                                               "resource with " USER_DELETION_ANNOTATION "=false");
                         return;

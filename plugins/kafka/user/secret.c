@@ -31,7 +31,7 @@ static bool is_taken(const char *rest, const char *cluster, const MrFacts *facts
         if (mr_matches(
                     rest,
                     "cluster-ca|cluster-ca-cert|clients-ca|clients-ca-cert|cluster-operator-certs|"
-                    "trustbundle|kafka-jmx|zookeeper-jmx"))
+                    "clients-ca" MR_REVOKED_SUFFIX "|trustbundle|kafka-jmx|zookeeper-jmx"))
                 return true;
         size_t n = mr_facts_members(facts, POOL_KIND, cluster, &pools);
         for (size_t i = 0; i < n; i++)

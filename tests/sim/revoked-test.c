@@ -146,6 +146,32 @@ static void a_second_resource_does_not_inherit_the_certificate(void **state) {
         assert_waits(sim, "eve");
 }
 
+static void a_certificate_without_acls_is_recorded_too(void **state) {
+        static const char *const specs[] = {"authentication: {type: tls}",
+                                            "authentication: {type: tls-external}"};
+        static const char *const names[] = {"ann", "bob"};
+        Sim *sim = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(specs); i++) {
+                use_finalizers(sim);
+                make(sim, names[i], specs[i]);
+                assert_true(finalizer()->is_set);
+                drop(sim, names[i]);
+                make(sim, names[i], TLS);
+                assert_unready(sim, USER, names[i], "may still be valid");
+        }
+}
+
+static void a_short_certificate_does_not_hide_an_external_one(void **state) {
+        Sim *sim = *state;
+
+        make(sim, "ann", EXTERNAL);
+        make(sim, "ann", "authentication: {type: tls, validityDays: 2, renewalDays: 1}" MAY);
+        drop(sim, "ann");
+        make(sim, "ann", TLS);
+        assert_unready(sim, USER, "ann", "expires in 365");
+}
+
 static void a_declined_deletion_revokes_nothing(void **state) {
         Sim *sim = *state;
 
@@ -290,6 +316,8 @@ int main(void) {
                 TENANT_TEST(a_name_that_returns_waits_for_an_approval),
                 TENANT_TEST(another_authentication_revokes_the_certificate),
                 TENANT_TEST(a_second_resource_does_not_inherit_the_certificate),
+                TENANT_TEST(a_certificate_without_acls_is_recorded_too),
+                TENANT_TEST(a_short_certificate_does_not_hide_an_external_one),
                 TENANT_TEST(a_declined_deletion_revokes_nothing),
                 TENANT_TEST(a_wrong_clock_does_not_end_the_wait),
                 TENANT_TEST(a_full_record_forgets_no_certificate),

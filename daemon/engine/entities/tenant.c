@@ -155,6 +155,8 @@ void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts)
         if (desire->recheck_sec > 0)
                 workqueue_add_after(tenant->tracked, (uint64_t) desire->recheck_sec * SEC);
         tenant_set_note(tenant, note_of(&tenant->tracked->document->resource, desire->parts));
+        tenant->is_certified |=
+                !!mr_tree_find(desire->status, STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
         tenant_set_revoked(tenant, mr_parts_notes(desire->parts)->revoked);
         retry_unknown(tenant, facts);
         tenant->awaits_budget =
@@ -238,7 +240,8 @@ static void add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, Plan *
         }
 }
 
-/* A finalizer with nothing to remove would only block a deletion while the daemon is away. */
+/* A finalizer with nothing to remove or record would only block a deletion while the daemon is
+ * away. */
 void tenant_set_finalizer(const Tenant *tenant, Plan *plan) {
         const Tenants *tenants = tenant->tenants;
         const MrPlatformOps *ops = tenants->args->platform->platform;
@@ -248,7 +251,7 @@ void tenant_set_finalizer(const Tenant *tenant, Plan *plan) {
         if (tenant->is_passive || has_lost_cluster(tenant) || declines_finalizers(tenant))
                 ops->release(observer_platform(tenants->observer), tenant->tracked->kind->name,
                              tenant->tracked->ns, tenant->tracked->name);
-        else if (tenant->n_entries > 0)
+        else if (tenant->n_entries > 0 || tenant->is_certified)
                 add_finalizer(tenant, ops, plan);
 }
 

@@ -65,6 +65,12 @@ static const char *kept_digest(const User *user) {
         return mr_arena_strndup(user->arena, digest, 16);
 }
 
+/* One that still waits for its ACLs must not prolong its own wait by a deletion. */
+static bool may_have_external(const User *user) {
+        return user_has_type(user->spec, USER_TLS_EXTERNAL) &&
+               (has_acls(user) || !user->spec->authorization);
+}
+
 void user_record_certificate(const User *user) {
         const char *name = recorded(user, MR_CERTIFIED_NAME), *certificate = certificate_of(user);
 
@@ -73,11 +79,13 @@ void user_record_certificate(const User *user) {
         if (name && !mr_streq(name, user->name) && !user->resource->is_deleted)
                 mr_tree_set_string(record_of(user), ENDED, "true");
         if (recorded(user, ENDED) || (name && !mr_streq(name, user->name)) ||
-            !(certificate || (user_has_type(user->spec, USER_TLS_EXTERNAL) && has_acls(user))))
+            !(certificate || may_have_external(user)))
                 return;
+        /* Without an end, the name has had a certificate that millrace has not seen. */
+        const bool is_unseen = !certificate || (name && !recorded(user, UNTIL));
         const int64_t end = mr_certificate_ends(user->arena, certificate).first;
         mr_tree_set_string(record_of(user), MR_CERTIFIED_NAME, user->name);
-        if (!certificate)
+        if (is_unseen)
                 mr_tree_remove(record_of(user), UNTIL);
         else if (end > recorded_end(user))
                 mr_tree_set_string(record_of(user), UNTIL,

@@ -100,6 +100,12 @@ edit "another ACL is an update" 's/orders/other/' 0 '^update .*"orders" removed'
 edit "a removed rule gets a warning" 's/orders/oders/' 0 '^warning +u loses the rule: allow Read on topic "orders"'
 edit "a user without authorization is unknown" 's/spec: .*/spec: {}}/' 1 '^unknown .*ACLs'
 edit "an empty list of ACLs is unknown" 's/acls: .*]/acls: []/' 1 '^unknown .*ACLs'
+edit "another label takes a user's access" 's|cluster: c|cluster: d|' 1 '^loss .*rights of u'
+for i in 1 2 3 4 5; do sed "s/name: u,/name: u$i,/" old.yaml; done >many.yaml
+{ cluster 'authorization: {type: simple}' && cat many.yaml; } >old.yaml
+edit "another label for many users needs an approval" '/KafkaUser/s|cluster: c|cluster: d|' 1 '^approval .*many resources'
+sed '/KafkaUser/s|cluster: c}|cluster: d}, annotations: {millrace.io/confirm-deletion: "false"}|' old.yaml >new.yaml
+verdict "a user that declines keeps its access under another label" "$(plan --before old.yaml -f new.yaml | grep '^loss')"
 cluster '' 'strimzi.io/skip-broker-scaledown-check: "true"' >old.yaml
 edit "a scale-down without its check loses messages" 's/replicas: 4/replicas: 3/' 1 '^loss .*c-b-3 goes without a move'
 cluster '' 'strimzi.io/pause-reconciliation: "true"' >old.yaml

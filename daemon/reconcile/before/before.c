@@ -291,6 +291,7 @@ static void compare(World *world, Item *item, bool is_filled, MrTree *reports) {
         }
         if (is_filled)
                 drop_unfilled(mr_tree_get(report, "warnings"));
+        findings_of_departure(world, item, report);
         findings_of_annotations(world, item, report);
         findings_of_successor(world, item, report);
         findings_of_namespace(world, item, report);
@@ -330,6 +331,8 @@ MrTree *before_plan(const OfflineArgs *args, const BeforeInput *input, MrTree *w
                 if (!item->old || !is_planned(&world, item))
                         continue;
                 settle(&world, item);
+                if (item_leaves(item))
+                        before_world_count_deletion(&world, item);
                 if (!mend_cluster(&world, item))
                         continue;
                 item->baseline = mr_tree_free(item->baseline);

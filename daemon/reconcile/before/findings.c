@@ -263,6 +263,23 @@ static void add_label(const Item *item, MrTree *report) {
                            "the label %s names another cluster, and no data moves there", label);
 }
 
+/* Its former cluster sees a deletion, but with the new annotations. */
+void findings_of_departure(World *world, const Item *item, MrTree *report) {
+        if (!item_leaves(item))
+                return;
+        Document old = *item->old;
+        Item gone = *item;
+        old.resource.annotations = item->next->resource.annotations;
+        gone.old = &old;
+        gone.any = &old.resource;
+        gone.next = NULL;
+        gone.home = item->old_home;
+        _cleanup_(paper_pass_done) Pass pass = {world, &gone};
+        paper_pass_run(&pass);
+        if (pass.plan)
+                add_removals(&pass, report);
+}
+
 void findings_of_change(const Pass *pass) {
         const Item *item = pass->item;
         MrTree *report = pass->assumed.report;

@@ -73,11 +73,15 @@ const Item *before_world_find(const World *world, const char *kind, const char *
                               const char *name);
 /* Counts the tenants of this kind in the same cluster. */
 MrTree *before_world_siblings(const World *world, const Item *tenant);
+void before_world_count_deletion(const World *world, const Item *tenant);
 const MrTenantOps *before_world_tenant_ops(const World *world, const MrResource *resource);
 /* The new value of an annotation that asks for an action, or NULL. `item` may be NULL. */
 const char *item_request(const Item *item, const char *annotation);
 bool item_is_old_request(const Item *item);
 bool item_is_edited(const Item *item);
+/* Whether a changed label ends what this tenant has in its cluster; see internal/tenant-leaving.h.
+ * The old files must have been planned. */
+bool item_leaves(const Item *item);
 /* Whether this is a tenant that the edit can affect only through other resources. */
 bool item_is_bystander(const Item *item);
 
@@ -129,6 +133,7 @@ void paper_pass_keep(Pass *pass);
 /* findings.c. The first adds what the daemon's preview would show to the report of the pass. */
 void findings_of_plan(const Pass *pass);
 void findings_of_change(const Pass *pass);
+void findings_of_departure(World *world, const Item *item, MrTree *report);
 void findings_of_annotations(const World *world, const Item *item, MrTree *report);
 void findings_of_successor(const World *world, const Item *item, MrTree *report);
 void findings_of_namespace(const World *world, const Item *item, MrTree *report);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "annotation.h"
+#include "internal/tenants.h"
 #include "private.h"
 #include "str.h"
 
@@ -51,13 +52,20 @@ MrTree *before_world_siblings(const World *world, const Item *tenant) {
         return mr_tree_need_map(world->tenants, key);
 }
 
+void before_world_count_deletion(const World *world, const Item *tenant) {
+        MrTree *counts = before_world_siblings(world, tenant);
+
+        mr_tree_set_int(counts, "deleted", mr_tree_get_int(counts, "deleted", 0) + 1);
+}
+
 static void index_item(const World *world, Item *item) {
         item_find_homes(world, item);
         if (!item->old || !item->any->kind->about_kind)
                 return;
         MrTree *counts = before_world_siblings(world, item);
         mr_tree_set_int(counts, "total", mr_tree_get_int(counts, "total", 0) + 1);
-        mr_tree_set_int(counts, "deleted", mr_tree_get_int(counts, "deleted", 0) + !item->next);
+        if (!item->next)
+                before_world_count_deletion(world, item);
 }
 
 static void drop_flawed(World *world, const BeforeInput *input) {
@@ -174,6 +182,15 @@ bool item_is_edited(const Item *item) {
         if (!differs)
                 mr_tree_diff(item->old->tree, item->next->tree, note_difference, &differs);
         return differs;
+}
+
+bool item_leaves(const Item *item) {
+        const char *label = item->any->kind->about_label;
+
+        return label && item->old && item->next && mr_tree_get(item->status, STATUS_MANAGES) &&
+               (!item->old_home.cluster || item->old_home.cluster->next) &&
+               !mr_streq(mr_pairs_get(&item->old->resource.labels, label),
+                         mr_pairs_get(&item->next->resource.labels, label));
 }
 
 bool item_is_bystander(const Item *item) {

@@ -13,8 +13,14 @@ cluster() { # NAME [STORAGE] [MORE-OF-SPEC]
  spec: {replicas: 2, roles: [controller, broker], storage: {${2:-type: persistent-claim, size: 1Gi}}}}
 ---
 {apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: $1},
- spec: {${3:+$3,} kafka: {version: 4.3.1, listeners: [{name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}]}}}"
+ spec: {${3:+$3,} kafka: {version: 4.3.1, authorization: {type: simple},
+        listeners: [{name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}]}}}"
 }
+put_user() { # NAME CLUSTER [MORE-OF-SPEC]
+        kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: $1, labels: {strimzi.io/cluster: $2}},
+                spec: {authentication: {type: tls}, ${3:-}}}"
+}
+is_held() { field "kafkauser/$1" '{.metadata.finalizers}' | contains millrace.io/user; } # NAME
 create() { cluster "$@" | kubectl apply -f -; }
 value() { kubectl get secret "$1" -o json | jq -er --arg key "$2" '.data[$key] | @base64d'; } # SECRET KEY
 secrets() { kubectl get secret "$1"-{cluster,clients}-ca{,-cert} --ignore-not-found "${@:2}"; } # NAME OPTION...
@@ -67,6 +73,11 @@ check "the CAs last ten years" eval 'lasts plain-cluster-ca-cert ca.crt 3650 && 
 check "the certificates of a node and a user last a year" eval 'lasts plain-plain-0 plain-plain-0.crt 365 && lasts ann user.crt 365'
 check "no step on a CA is left" eval 'soon are_shared plain && soon is_planned plain && soon is_planned filed'
 
+check "users without ACLs get a finalizer" eval 'put_user bob plain && put_user eve earlier && soon is_held bob && soon is_held eve'
+must "they are deleted without a daemon" eval 'daemon_down; kubectl delete kafkauser bob eve --wait=false && daemon_up'
+check "they go when their clusters have a record" eval 'kubectl wait --for=delete kafkauser bob eve --timeout=60s &&
+        kubectl get secret {plain,earlier}-clients-ca-revoked'
+
 # --- deleted while the daemon runs
 
 check "the CAs of an earlier release get their claims as owners" eval 'soon are_shared earlier && as_before earlier && soon are_shared earlier'
@@ -83,6 +94,7 @@ check "an explicit generateSecretOwnerReference wins" eval 'soon is_gone explici
 check "the CAs stay while one claim does" eval 'kubectl delete pvc data-earlier-earlier-0 --timeout=60s &&
         soon eval "secrets earlier -o json | lacks data-earlier-earlier-0 -- cat" && keys earlier'
 check "the CAs go with the last claim" eval 'delete_claims earlier && soon has_no_cas earlier'
+check "so does the record of revoked certificates" soon is_absent kubectl get secret earlier-clients-ca-revoked
 check "a new cluster of that name gets new CAs" eval 'create earlier && has_new_cas earlier'
 check "the CAs of a cluster from a file go with its claims" eval 'delete_claims filed && soon has_no_cas filed'
 check "a cluster that replaces another and its claims at once gets new CAs" eval 'kubectl delete kafka hasty && delete_claims hasty && create hasty &&
@@ -98,5 +110,7 @@ for name in plain unseen; do check "the cluster $name returns with its CAs" eval
 check "the first ca.crt accepts a node's new certificate" is_signed_by cluster plain-plain-0 plain-plain-0.crt
 value plain-trustbundle clients-ca.crt >"$scratch/trusted.crt"
 check "the nodes trust the user's first certificate" eval 'same "$user" "$(value ann user.crt)" && is_signed_by trusted ann user.crt'
+check "the name of a deleted user still waits for an approval" eval 'put_user bob plain "authorization: {type: simple, acls: [{resource: {type: cluster}, operations: [Describe]}]}" &&
+        soon prints RevokedCertificate field kafkauser/bob "{.status.approvals[0].reason}"'
 check "a deleted CA of the returned cluster comes back" eval 'soon are_shared plain && kubectl delete secret plain-cluster-ca && has_first_cas plain'
 check "the daemon ends cleanly" daemon_down

@@ -101,6 +101,20 @@ static void a_deleted_cluster_comes_back_whole_despite_crashes(void **state _unu
         assert_string_equal(same_id, id);
 }
 
+static void the_record_of_revoked_certificates_is_set_aside_with_its_ca(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(HOST_SETS_ASIDE);
+        _cleanup_buf_ MrBuf record = {};
+
+        put(sim, USER, "ann", "authentication: {type: tls}");
+        run(sim, 10);
+        sim_delete(sim, USER, "ann");
+        run(sim, 10);
+        delete (sim);
+        assert_false(sim_secret(sim, "c-clients-ca-revoked", "users.json", &record));
+        assert_int_equal(sim_undelete(sim, "c", NULL), 0);
+        assert_true(sim_secret(sim, "c-clients-ca-revoked", "users.json", &record));
+}
+
 static void a_deleted_cluster_leaves_no_record_of_its_nodes(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(HOST_SETS_ASIDE);
 
@@ -349,6 +363,7 @@ int main(void) {
                 cmocka_unit_test(a_deleted_cluster_leaves_no_record_of_its_nodes),
                 cmocka_unit_test(a_new_cluster_takes_the_name_and_is_never_overwritten),
                 cmocka_unit_test(discarding_the_wrong_restore_keeps_the_right_one),
+                cmocka_unit_test(the_record_of_revoked_certificates_is_set_aside_with_its_ca),
                 cmocka_unit_test(a_discard_by_id_purges_only_that_data),
                 cmocka_unit_test(a_node_whose_claim_was_purged_does_not_start_empty),
                 cmocka_unit_test(an_undelete_names_the_claims_that_it_lacks_and_can_be_finished),

@@ -26,6 +26,22 @@ static void test_a_cluster_moves_to_the_other_platform(void **state _unused_) {
                 }
 }
 
+static void test_the_record_of_revoked_certificates_moves_too(void **state _unused_) {
+        _cleanup_buf_ MrBuf record = {};
+        _cleanup_move_ m;
+
+        begin(&m, true, COMBINED, 1);
+        sim_apply(m.source.sim,
+                  "{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: ann, "
+                  "labels: {strimzi.io/cluster: c}}, spec: {authentication: {type: tls}}}");
+        run(&m, 10);
+        sim_delete(m.source.sim, "KafkaUser", "ann");
+        run(&m, 10);
+        finish(&m);
+        CHECK(m.sim, sim_secret(m.target.sim, "c-clients-ca-revoked", "users.json", &record));
+        CHECK(m.sim, strstr(record.data, "CN=ann"));
+}
+
 static void test_a_move_ends_although_both_daemons_keep_crashing(void **state _unused_) {
         for (uint64_t seed = 0; seed < (getenv("MILLRACE_QUICK") ? 2 : 8); seed++) {
                 _cleanup_move_ m;
@@ -312,6 +328,7 @@ static void test_a_malformed_annotation_freezes_nothing(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_a_cluster_moves_to_the_other_platform),
+                cmocka_unit_test(test_the_record_of_revoked_certificates_moves_too),
                 cmocka_unit_test(test_a_move_ends_although_both_daemons_keep_crashing),
                 cmocka_unit_test(test_a_crash_around_each_phase_stops_neither_a_move_nor_an_undo),
                 cmocka_unit_test(test_an_undo_brings_everything_back),

@@ -79,12 +79,13 @@ bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts) {
         return past == PAST_MARKED || (past == PAST_NONE && !comes_from_elsewhere(resource, facts));
 }
 
-/* A first pass may not see the claims of a restore yet, so it leaves no mark in the status. */
+/* Until Kafka has answered, a user may still put the volumes of a restore in place. So the status
+ * gets the mark only then. */
 void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesired *out) {
         if (!safe_defaults_apply(resource, facts))
                 return;
         mr_parts_mark_defaults(out->parts);
-        if (shows_a_run(out->status) || past_of(resource, facts) == PAST_MARKED)
+        if (shows_a_run(out->status))
                 mr_tree_set_bool(out->status, SAFE_DEFAULTS_KEY, true);
 }
 

@@ -59,6 +59,8 @@ edit "a lower minimum of in-sync replicas is a loss" 's/min.insync.replicas: 2/m
 verdict "a loss fails only with the option" "$(gives 0 '^loss ' --before old.yaml -f new.yaml)"
 verdict "JSON has the loss" "$(plan --before old.yaml -f new.yaml -o json | errors_of jq -e '.plans[0].losses[0].reason == "FaultTolerance"')"
 edit "a removed minimum is unknown, because the cluster may have the former defaults" 's/min.insync.replicas: 2//' 1 '^unknown .*min.insync.replicas leaves'
+{ cluster | sed 's/min.insync.replicas: 2//' && topic pairs 'replicas: 2'; } >short.yaml
+verdict "a topic with two replicas loses nothing by itself" "$(gives 0 '0 losses' --before short.yaml -f short.yaml --fail-on-loss)"
 edit "unclean elections are a loss" 's/config: {/&unclean.leader.election.enable: true, /' 1 '^loss .*unclean'
 edit "an upgrade names its later phases" 's/4.3.2/4.4.0/' 0 '^later .*upgrade'
 edit "a downgrade below the metadata version is refused" 's/4.3.2/4.1.1/' 1 '^error .*cannot read'

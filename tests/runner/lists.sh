@@ -51,6 +51,8 @@ release=(
         journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.8 hosts/rpm-signed
         # A spec that names no option
         journeys/defaults-{on-hosts,in-pods}
+        # A certificate whose name returns
+        journeys/revoked-{on-a-host,in-pods}
         # What other machines have: Python 3.9, Java 11, the newest OpenSSH, and a proxy
         golden/old-python hosts/{proxy,quickstart-proxy}
         # The recovery of a quorum with the tools of apache/kafka, and the rights of a project's users

@@ -46,8 +46,10 @@ check "the topic with two replicas needs one in sync" prints 1 minimum_of pairs
 check "the topic with three replicas needs two" prints 2 minimum_of orders
 must "the load starts" load_start counted
 
-before=$(processes_of dual-0)
-must "a broker is killed" signal_node KILL my-cluster-dual-0
+victim=my-cluster-dual-0
+on_hosts || victim=$(kubectl get pods -l strimzi.io/cluster=my-cluster --field-selector spec.nodeName=node1 -o 'jsonpath={.items[0].metadata.name}' | sed 's/-0$//')
+before=$(processes_of "${victim#my-cluster-}")
+must "a broker is killed" signal_node KILL "$victim"
 must "the killed broker comes back" eval 'wait_for 120 "the broker" has_restarted "$before" && settled'
 
 on_hosts || must "the cluster may be drained" status_becomes 'conditions[] | select(.type == "Drainable").status' True 180

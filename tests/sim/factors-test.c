@@ -100,6 +100,36 @@ static void a_minimum_that_rises_with_the_replicas_blocks_no_writes(void **state
         assert_string_equal(in_kafka(*state, "Topic", "t", "config[\"min.insync.replicas\"]"), "3");
 }
 
+#define OWN_MINIMUM in_kafka(sim, "Topic", "t", "config[\"min.insync.replicas\"]")
+
+static void a_short_topic_has_its_own_minimum_until_it_has_three_replicas(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(7);
+
+        sim_start(sim);
+        sim_apply(sim,
+                  "{apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: c}, spec: {"
+                  "kafka: {version: 3.9.1, replicas: 3, storage: {type: persistent-claim, size: "
+                  "1Gi}, "
+                  "listeners: [{name: plain, port: 9092, type: internal, tls: false}]}, "
+                  "zookeeper: {replicas: 1, storage: {type: persistent-claim, size: 1Gi}}}}");
+        must_settle(sim, 300);
+        sim_add_topic(sim, (SimTopic){"t", 9, 1, 50 * MIB});
+        mr_tree_set_bool(sim->replicas, "resizes", true);
+        put(sim, TOPIC, "t", "replicas: 1");
+        run(sim, 20);
+        assert_string_equal(OWN_MINIMUM, "1");
+        /* The export of a relocation writes the same line. */
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {config: {min.insync.replicas: 2}}}");
+        sweep(sim);
+        sweep(sim);
+        assert_string_equal(OWN_MINIMUM, "1");
+        begin_slowly(sim);
+        assert_string_equal(OWN_MINIMUM, "1");
+        assert_ends_with(sim, "t", 3);
+        run(sim, 20);
+        assert_string_equal(in_kafka(sim, "Topic", "t", "config"), "{}");
+}
+
 static void the_former_number_undoes_finished_batches_too(void **state) {
         begin_slowly(*state);
         run(*state, 60);
@@ -342,6 +372,7 @@ static void the_index_of_remote_segments_follows_its_factor(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST_TOPIC(replicas_are_added_and_dropped_in_batches),
+                cmocka_unit_test(a_short_topic_has_its_own_minimum_until_it_has_three_replicas),
                 TEST_TOPIC(a_minimum_that_rises_with_the_replicas_blocks_no_writes),
                 TEST_TOPIC(the_former_number_undoes_finished_batches_too),
                 TEST_TOPIC(a_crash_keeps_the_copy_and_its_rate),

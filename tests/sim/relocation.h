@@ -126,7 +126,8 @@ static inline void apply_kafka(Sim *daemon, bool joins, const char *fields) {
         _cleanup_free_ char *yaml =
                 mr_strf("apiVersion: kafka.strimzi.io/v1\nkind: Kafka\n"
                         "metadata: {name: c, annotations: {%s %s}}\n"
-                        "spec: {%s kafka: {version: 4.3.1, config: {min.insync.replicas: 2}, "
+                        "spec: {%s kafka: {version: 4.3.1, config: {min.insync.replicas: 2, "
+                        "default.replication.factor: 3}, "
                         "listeners: [{name: tls, port: 9093, type: %s, tls: true}]}}\n"
                         "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\n"
                         "metadata: {name: orders, labels: {strimzi.io/cluster: c}}\n"

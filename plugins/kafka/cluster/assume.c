@@ -57,6 +57,16 @@ static void show_setting(const MrTree *body, MrTree *view) {
                         mr_tree_set_string(mr_tree_at(configs, i), key, value);
 }
 
+/* In an upgrade, the brokers learn a new option only with the new release. */
+static bool comes_with_release(const KafkaCluster *cluster, const char *key) {
+        HOLDER_EACH (holder, cluster->holders)
+                if (holder->fact && holder->fact->version)
+                        return option_find(key, cluster->version) &&
+                               !option_find(key, kafka_version_named(cluster->arena,
+                                                                     holder->fact->version));
+        return false;
+}
+
 static MrTree *make_view(const KafkaCluster *cluster) {
         const MrTree *last = mr_facts_view(cluster->facts, KAFKA_PROBE);
         const KafkaMetadata *metadata = kafka_metadata(cluster->metadata_version);
@@ -78,7 +88,8 @@ static MrTree *make_view(const KafkaCluster *cluster) {
                 show_setting(part->entity.wanted, view);
                 /* A running broker also lists the options that are not set. */
                 const char *id = strchr(mr_tree_get_string(part->entity.wanted, "scope"), '/') + 1;
-                if (*id ? mr_tree_get(mr_tree_get(last, "brokers"), id) : last)
+                if ((*id ? mr_tree_get(mr_tree_get(last, "brokers"), id) : last) &&
+                    !comes_with_release(cluster, mr_tree_get_string(part->entity.wanted, "key")))
                         part->entity.is_unknown = false;
         }
         return view;

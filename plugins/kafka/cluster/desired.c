@@ -279,8 +279,10 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                              kafka_template(cluster, node, "kafkaContainer"), &workload);
         mr_strings_add(arena, &workload.jvm_options, log->option);
         const char *allowed = listeners_allow_urls(cluster, node, &properties->restart);
-        if (allowed)
+        if (allowed) {
                 mr_strings_add(arena, &workload.jvm_options, allowed);
+                mr_workload_note(arena, &workload, ALLOWED_URLS_NOTE, "true");
+        }
         kafka_metrics_add(cluster, metrics, parts, &workload);
         if (node->is_broker)
                 oauth_add_jar(cluster, &workload.jars);

@@ -26,14 +26,6 @@ static const char *missing_limit(const KafkaCluster *cluster) {
 void decompression_limit(KafkaCluster *cluster) {
         const char *limit = missing_limit(cluster);
 
-        /* In an upgrade, the brokers learn the option only with the new release. */
-        HOLDER_EACH (holder, cluster->holders)
-                if (holder->fact && holder->fact->version &&
-                    !advisories_need_option(
-                            kafka_version_named(cluster->arena, holder->fact->version)
-                                    ?: cluster->version,
-                            OPTION))
-                        return;
         if (limit)
                 mr_pairs_set(cluster->arena, &cluster->chosen, OPTION, limit);
 }
@@ -41,8 +33,7 @@ void decompression_limit(KafkaCluster *cluster) {
 void decompression_advise(const KafkaCluster *cluster, MrParts *parts) {
         const char *limit = missing_limit(cluster);
 
-        if (limit && !cluster->resource->is_deleted &&
-            !safe_defaults_apply(cluster->resource, cluster->facts))
+        if (limit && !cluster->resource->is_deleted)
                 safe_defaults_advise(
                         parts, "one crafted batch can stop a broker",
                         mr_arena_strf(cluster->arena, "spec.kafka.config." OPTION ": %s", limit));

@@ -25,8 +25,13 @@ const char *listeners_allow_urls(const KafkaCluster *cluster, const KafkaNode *n
                 urls = urls ? mr_arena_strf(cluster->arena, "%s,%s", urls, url) : url;
         }
         const Sasl sasl = {.resources = {cluster->resource, kafka_node_pool(cluster, node)}};
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        /* An older node would restart for it. One that a restore or a relocation creates needs it.
+         */
         if (!urls || sasl_setting(&sasl, ALLOWED_URLS) ||
-            !safe_defaults_apply(cluster->resource, cluster->facts))
+            (told && !mr_tree_get(told, ALLOWED_URLS_NOTE) &&
+             !safe_defaults_apply(cluster->resource, cluster->facts)))
                 return NULL;
         return mr_arena_strf(cluster->arena, "-D" ALLOWED_URLS "=%s", urls);
 }

@@ -3,6 +3,10 @@
 /* Finds SASL and TLS options with which a listener's authentication cannot work. */
 
 #include "plugins/kafka/cluster/cluster.h"
+#include "sdk/node-notes.h"
+
+/* On a node that has got the option of listeners_allow_urls(). */
+#define ALLOWED_URLS_NOTE MR_NODE_NOTE "allowed-urls"
 
 /* Kafka 4 reads OAuth keys only from the URLs in a system property. Returns the JVM option that
  * allows those in `properties`, or NULL if the user has to set it or none is needed. */

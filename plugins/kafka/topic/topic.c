@@ -17,6 +17,8 @@
 #define ID_ANNOTATION "millrace.io/topic-id"
 #define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
 #define OFFLINE_RECHECK_SEC 5
+#define GIVEN_MINIMUM "givenMinimum" /* in status.sync: the topic's minimum is not from its spec   \
+                                      */
 
 static bool is_managed(const MrResource *resource) {
         return !mr_streq(mr_pairs_get(&resource->annotations, MANAGED_ANNOTATION), "false");
@@ -143,29 +145,48 @@ static void keep_status(const Topic *topic) {
         desired_keep_status(topic->out, topic->resource);
 }
 
-static bool is_short(const char *replicas) {
-        return mr_streq(replicas, "1") || mr_streq(replicas, "2");
+static bool is_short(int64_t replicas) {
+        return replicas == 1 || replicas == 2;
 }
 
 /* The minimum that millrace gives the brokers would stop the writes to a topic with fewer than
- * three replicas, so that topic gets its own. It keeps it until a rise of its replicas has ended. A
- * first sync adds none, because that would need an approval. */
+ * three replicas, so that topic gets its own. It keeps it until a rise of its replicas has ended,
+ * even if the brokers' minimum moves into the spec, as in a relocation. */
+static bool gets_minimum(const Topic *topic, const MrPairs *spec) {
+        const MrTree *found = topic->fact.found;
+        const int64_t now = mr_tree_get_int(found, TOPIC_REPLICAS, 0),
+                      next = mr_tree_get_int(topic->spec, TOPIC_REPLICAS, now);
+        const bool is_chosen = topic->policy.has_chosen_minimum, has_base = topic_has_base(topic);
+
+        if (mr_pairs_get(spec, MINIMUM_OPTION))
+                return false;
+        if (!mr_streq(mr_tree_get_string(mr_tree_get(found, "config"), MINIMUM_OPTION), "1")) {
+                if (!is_chosen || !is_short(next))
+                        return false;
+                /* A first sync would need an approval. A review has planned the old topic before
+                 * its cluster. */
+                if (!found || (has_base && !(mr_assumed(topic->facts) && is_short(now))))
+                        return true;
+                topic->out->recheck_sec = OFFLINE_RECHECK_SEC;
+                return false;
+        }
+        if (!is_chosen &&
+            (has_base ? !mr_tree_get(mr_tree_get(topic->old, "sync"), GIVEN_MINIMUM)
+                      : mr_streq(mr_pairs_get(&topic->policy.brokers, MINIMUM_OPTION) ?: "1", "1")))
+                return false;
+        if (is_short(next))
+                return true;
+        if (!is_short(now) && !topic_is_in_procedure(topic->old))
+                return false;
+        topic->out->recheck_sec = OFFLINE_RECHECK_SEC;
+        return true;
+}
+
 static MrPairs spec_fields(const Topic *topic) {
         MrPairs fields = topic_fields(topic->spec, topic->arena);
 
-        if (!topic->policy.has_chosen_minimum || mr_pairs_get(&fields, MINIMUM_OPTION))
-                return fields;
-        const MrPairs kafka = topic_fields(topic->fact.found, topic->arena);
-        const char *replicas = mr_pairs_get(&kafka, TOPIC_REPLICAS);
-        const bool has_it = mr_streq(mr_pairs_get(&kafka, MINIMUM_OPTION), "1"),
-                   needs_it = is_short(mr_pairs_get(&fields, TOPIC_REPLICAS) ?: replicas);
-        const bool gets_it =
-                has_it ? needs_it || is_short(replicas) || topic_is_in_procedure(topic->old)
-                       : needs_it && (!topic->fact.found || topic_has_base(topic));
-        if (gets_it)
+        if (gets_minimum(topic, &fields))
                 mr_pairs_set(topic->arena, &fields, MINIMUM_OPTION, "1");
-        if (gets_it != needs_it)
-                topic->out->recheck_sec = OFFLINE_RECHECK_SEC;
         return fields;
 }
 
@@ -360,6 +381,9 @@ static void synchronize(const Topic *topic) {
                 topic_guard_drift(&change, &losing, topic->fact.found, topic->out);
         const char *waits = topic->fact.found ? topic_await_defaults(topic, &change) : NULL;
         topic_merge_record(&merge, mr_tree_need_map(status, "sync"));
+        if (mr_pairs_get(&merge.spec, MINIMUM_OPTION) &&
+            !mr_tree_get(mr_tree_get(topic->spec, "config"), MINIMUM_OPTION))
+                mr_tree_set_bool(mr_tree_get(status, "sync"), GIVEN_MINIMUM, true);
         mr_tree_set_string(status, "topicName", topic->name);
         mr_tree_set_string(status, "topicId", mr_tree_get_string(topic->fact.found, "id"));
         mr_tree_set_string(status, "clusterId", topic->cluster_id);

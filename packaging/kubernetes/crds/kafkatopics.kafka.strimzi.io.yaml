@@ -174,6 +174,9 @@ spec:
                   deletedInKafka:
                     description: The topic is gone, so the resource is being deleted.
                     type: boolean
+                  givenMinimum:
+                    description: millrace has set min.insync.replicas to 1, because the topic has fewer than three replicas.
+                    type: boolean
                   recreated:
                     description: Another client deleted the topic and created it again, so deleting the resource keeps it.
                     type: boolean
@@ -359,6 +362,9 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                   deletedInKafka:
                     description: The topic is gone, so the resource is being deleted.
+                    type: boolean
+                  givenMinimum:
+                    description: millrace has set min.insync.replicas to 1, because the topic has fewer than three replicas.
                     type: boolean
                   recreated:
                     description: Another client deleted the topic and created it again, so deleting the resource keeps it.
@@ -546,6 +552,9 @@ spec:
                   deletedInKafka:
                     description: The topic is gone, so the resource is being deleted.
                     type: boolean
+                  givenMinimum:
+                    description: millrace has set min.insync.replicas to 1, because the topic has fewer than three replicas.
+                    type: boolean
                   recreated:
                     description: Another client deleted the topic and created it again, so deleting the resource keeps it.
                     type: boolean
@@ -731,6 +740,9 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                   deletedInKafka:
                     description: The topic is gone, so the resource is being deleted.
+                    type: boolean
+                  givenMinimum:
+                    description: millrace has set min.insync.replicas to 1, because the topic has fewer than three replicas.
                     type: boolean
                   recreated:
                     description: Another client deleted the topic and created it again, so deleting the resource keeps it.

@@ -57,13 +57,12 @@ static void show_setting(const MrTree *body, MrTree *view) {
                         mr_tree_set_string(mr_tree_at(configs, i), key, value);
 }
 
-/* In an upgrade, the brokers learn a new option only with the new release. */
+/* In an upgrade, the brokers learn a newly chosen option only with the new release. */
 static bool comes_with_release(const KafkaCluster *cluster, const char *key) {
         HOLDER_EACH (holder, cluster->holders)
                 if (holder->fact && holder->fact->version)
-                        return option_find(key, cluster->version) &&
-                               !option_find(key, kafka_version_named(cluster->arena,
-                                                                     holder->fact->version));
+                        return mr_pairs_get(&cluster->chosen, key) &&
+                               !mr_streq(holder->fact->version, cluster->version->name);
         return false;
 }
 

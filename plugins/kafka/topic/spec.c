@@ -44,6 +44,9 @@ static const MrField sync_rows[] = {
                    .doc = "Fields that are being changed in the resource."),
         MR_BOOL("deletedInKafka", MrUnread, word,
                 .doc = "The topic is gone, so the resource is being deleted."),
+        MR_BOOL("givenMinimum", MrUnread, word,
+                .doc = "millrace has set min.insync.replicas to 1, because the topic has fewer "
+                       "than three replicas."),
         MR_BOOL("recreated", MrUnread, word,
                 .doc = "Another client deleted the topic and created it again, so deleting the "
                        "resource keeps it."),

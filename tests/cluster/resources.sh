@@ -5,7 +5,10 @@
 . "$(dirname "$0")/daemons-lib.sh"
 
 server_up
-example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml
+# With these options, more brokers change no default. No pod runs here, so a restart would wait for good.
+example=$scratch/example.yaml
+sed 's/^  kafka:/&\n    config: {default.replication.factor: 1, offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: 1,\
+      share.coordinator.state.topic.replication.factor: 1}/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$example"
 set_of=my-cluster-dual-role-0
 kinds=statefulset,persistentvolumeclaim,service,configmap,secret,poddisruptionbudget,networkpolicy,serviceaccount
 

@@ -357,7 +357,7 @@ static void a_start_renews_what_has_expired(void **state) {
 
         CHECK(sim, sim_secret(sim, "c-cluster-ca-cert", "ca.crt", &old));
         sim_stop(sim);
-        sim->now += 800 * DAY_USEC;
+        sim->now += 4000 * DAY_USEC;
         sim_start(sim);
         check_stopped(go(state, "wait 10"));
         check_serves(go(state, "start-cluster"));

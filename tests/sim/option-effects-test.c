@@ -153,6 +153,9 @@ static Case case_of(MrArena *arena, const Option *option, bool is_topic) {
         } else if (mr_ends_with(option->key, ".key")) {
                 c.from = "hunter2";
         }
+        /* A new cluster has a lower default than Kafka. */
+        if (mr_streq(c.key, "max.decompressed.message.bytes"))
+                c.from = usual;
         return c;
 }
 

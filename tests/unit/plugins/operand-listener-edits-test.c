@@ -47,6 +47,7 @@ static void plan(Cluster *cluster, const char *listeners) {
                         listeners, cluster->options ?: "", cluster->authorization ?: "");
 
         mr_json_write(cluster->nodes, 0, &nodes);
+        mr_tree_set_bool(cluster->status, "safeDefaults", true);
         mr_json_write(cluster->status, 0, &status);
         mr_tree_free(cluster->status);
         world_free(cluster->world);
@@ -76,7 +77,6 @@ static void roll(Cluster *cluster, const char *listeners, size_t restarts) {
                 mr_tree_set_string(node, "role", "kafka");
                 mr_tree_set_string(node, "owner", "Kafka/default/c");
                 mr_tree_set(node, "settings", mr_pairs_tree(settings_of(cluster, i)));
-                mr_tree_set_bool(cluster->status, "safeDefaults", true);
                 plan(cluster, listeners);
         }
         /* No broker has to restart again. */

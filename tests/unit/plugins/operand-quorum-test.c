@@ -129,7 +129,9 @@ static void nobody_founds_a_quorum_that_was_seen(void **state _unused_) {
 
         world_see_view(before, "kafka", "{\"quorum\": {\"voters\": {\"0\": {}, \"1\": {}}}}");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(before);
-        assert_int_equal(workload_of(parts, "c-a-0")->notes.n, 0);
+        const MrPairs notes = workload_of(parts, "c-a-0")->notes;
+        assert_int_equal(notes.n, 1);
+        assert_string_equal(notes.items[0].key, "millrace.note.safe-defaults");
         see_made(later, parts, "c-a-0");
         assert_nodes(later, "c-a-0");
 }

@@ -4,6 +4,8 @@
 
 #include <time.h>
 
+#include "internal/authorities.h"
+#include "kubernetes/observe/keep.h"
 #include "objects.h"
 #include "rights.h"
 #include "sim/world/clocks.h"
@@ -77,12 +79,24 @@ MrTree *object_add(SimKafka *kafka, const char *kind, MrTree *take_object) {
         return mr_tree_set(objects_of(kafka, kind), object_name(take_object), take_object);
 }
 
+/* This world tells the daemon of a Secret only when it goes with the last claim that owns it. */
+static void report_left_secret(Sim *sim, const MrTree *object, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *kept = object ? keep_read(object) : NULL;
+
+        if (!sim->engine || !mr_tree_get(kept, MR_LEFT_NOTE))
+                return;
+        secret_sync_take(&sim->engine->secrets, "default", name, kept);
+        secret_sync_take(&sim->engine->secrets, "default", name, NULL);
+}
+
 void object_drop(SimKafka *kafka, const char *kind, const char *name) {
         const MrTree *object = mr_tree_get(objects_of(kafka, kind), name);
         _cleanup_free_ char *copy = mr_strdup(name),
                             *uid = mr_strdup(
                                     mr_tree_string(mr_tree_find(object, "metadata.uid", false)));
 
+        if (mr_streq(kind, MR_SECRET_COPY))
+                report_left_secret(kafka->sim, object, copy);
         sim_watch_drop(kafka->kubernetes->watch, kind, copy);
         mr_tree_remove(objects_of(kafka, kind), copy);
         if (uid && mr_streq(kind, CLAIM))

@@ -27,7 +27,7 @@ typedef struct Losses {
         size_t n_missed; /* documents whose preview did not come in time */
 } Losses;
 
-/* What an apply does to a resource. The values of a Secret are not compared, so it counts as new.
+/* What an apply does to a resource. A Secret is not compared, and is previewed only with a cluster.
  */
 typedef enum Change { CHANGE_NONE, CHANGE_NEW, CHANGE_OTHER } Change;
 
@@ -86,9 +86,9 @@ static MrTree *find_stored(Losses *losses, const MrResource *resource) {
 }
 
 static Change change_of(Losses *losses, const Document *document) {
-        _cleanup_(mr_tree_freep) MrTree *stored =
-                document->resource.kind->is_data ? NULL : find_stored(losses, &document->resource);
-
+        if (document->resource.kind->is_data)
+                return CHANGE_NONE;
+        _cleanup_(mr_tree_freep) MrTree *stored = find_stored(losses, &document->resource);
         return !stored ? CHANGE_NEW : differs(stored, document) ? CHANGE_OTHER : CHANGE_NONE;
 }
 

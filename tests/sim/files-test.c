@@ -195,7 +195,10 @@ static void each_file_may_be_away_across_a_restart(void **state) {
                 put_back(w, i);
         }
         put_all_back(w);
-        assert_int_equal(w->sim->n_actions, n_actions);
+        /* The only step has recorded the certificate of the user whose file was away. */
+        assert_int_equal(w->sim->n_actions, n_actions + 1);
+        assert_string_equal(w->sim->happened[w->sim->sequence[n_actions]].what, "create Secret");
+        assert_ready(w->sim, USER, "ann");
         assert_null(strstr(stored(w->sim, "KafkaNodePool", "p", "status"), "FileRemoved"));
 }
 

@@ -32,7 +32,7 @@ cluster_tenants() {
         else
                 pool dual 1 "controller, broker" && pool more 1 broker
         fi
-        kafka_resource "auto.create.topics.enable: false, offsets.topic.replication.factor: 1, min.insync.replicas: 1" \
+        kafka_resource "auto.create.topics.enable: false, default.replication.factor: 1, offsets.topic.replication.factor: 1, min.insync.replicas: 1" \
                 "$brokers authorization: {type: simple, superUsers: [ANONYMOUS]}" \
                 "entityOperator: {topicOperator: {reconciliationIntervalMs: 2000}, userOperator: {}}"
         resource KafkaTopic orders "partitions: 2, replicas: 1, config: {retention.ms: 7200000, min.cleanable.dirty.ratio: '0.50'}"

@@ -33,8 +33,8 @@ static inline bool mr_tenant_is_leaving(const MrResource *tenant) {
 /* The cluster keeps its record as JSON in a secret, which is kept and removed with the clients CA.
  * The secret's name is that of the CA with this suffix. */
 #define MR_REVOKED_SUFFIX "-revoked"
-#define MR_REVOKED_SECRET "%s-clients-ca" MR_REVOKED_SUFFIX /* format it with the cluster's name   \
-                                                             */
+/* Format it with the cluster's name. */
+#define MR_REVOKED_SECRET "%s-clients-ca" MR_REVOKED_SUFFIX
 #define MR_REVOKED_KEY "users.json"
 /* What that secret has now. It is in the same places as MR_REVOKED. */
 #define MR_REVOKED_RECORD "revoked-record"

@@ -17,7 +17,7 @@ the_kafka() { # [FIELDS-OF-KAFKA]
                 share.coordinator.state.topic.num.partitions: 2, group.share.heartbeat.interval.ms: 1000,
                 group.share.min.heartbeat.interval.ms: 1000, rlmm.config.remote.log.metadata.topic.replication.factor: 2" "${tiered_fields[0]}${1:+, $1}"
 }
-cluster_full() { pool dual 1 "controller, broker" && pool more 1 broker && the_kafka; }
+cluster_full() { pool dual 1 "controller, broker" && pool more 1 broker && the_kafka ""; }
 lose_disk() { # NODE
         ctl hold "$1" && h1 systemctl mask "kafka@$1" && signal_node KILL "$1" && h1 systemctl stop "kafka@$1" &&
                 h1 rm -r "/var/lib/millrace-data/data-$1" && h1 systemctl unmask "kafka@$1" && ctl release "$1"

@@ -17,8 +17,8 @@
 #define ID_ANNOTATION "millrace.io/topic-id"
 #define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
 #define OFFLINE_RECHECK_SEC 5
-#define GIVEN_MINIMUM "givenMinimum" /* in status.sync: the topic's minimum is not from its spec   \
-                                      */
+/* In status.sync: the topic's minimum is not from its spec. */
+#define GIVEN_MINIMUM "givenMinimum"
 
 static bool is_managed(const MrResource *resource) {
         return !mr_streq(mr_pairs_get(&resource->annotations, MANAGED_ANNOTATION), "false");

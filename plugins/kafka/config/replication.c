@@ -229,6 +229,18 @@ static void advise_former(const KafkaCluster *cluster, int64_t brokers, MrParts 
                        "a message may be acknowledged while only one broker has it", parts);
 }
 
+/* Topics keep their replicas when the cluster grows. Only their owner knows whether they need more.
+ */
+static void warn_of_short_topics(const KafkaCluster *cluster, MrParts *parts) {
+        if (cluster->view->partitions.below_three > 0 &&
+            mr_streq(mr_pairs_get(&cluster->chosen, DEFAULT_FACTOR), "3") &&
+            mr_streq(mr_pairs_get(&cluster->chosen, MINIMUM_OPTION), "1"))
+                mr_parts_warn(parts, "Replication",
+                              "some topics have fewer than three replicas, so " MINIMUM_OPTION
+                              " stays 1; find them with 'millctl kafka topics', and give each a "
+                              "KafkaTopic with replicas: 3");
+}
+
 void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {
         int64_t brokers = (int64_t) kafka_brokers(cluster);
 
@@ -237,5 +249,6 @@ void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < MR_ELEMENTS(all_topics); i++)
                 if (needs_check(cluster, &all_topics[i]))
                         warn_of_topics(cluster, &all_topics[i], brokers, parts);
+        warn_of_short_topics(cluster, parts);
         advise_former(cluster, brokers, parts);
 }

@@ -142,11 +142,20 @@ static void an_older_cluster_gets_one_warning_with_all_lines(void **state _unuse
         assert_true(is_warned(parts, "FormerDefaults", "listeners[0].networkPolicyPeers"));
 }
 
+static void a_grown_cluster_is_told_what_holds_its_minimum(void **state _unused_) {
+        _cleanup_(mr_parts_freep) MrParts *parts =
+                check((Case){"grown", 3, .nodes = THREE_NODES(MARKED), .status = RUN,
+                             .view = VIEW(", \"below_three\": 1"), .expected = "31-"});
+
+        assert_true(is_warned(parts, "Replication", "fewer than three replicas"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_new_cluster_follows_its_brokers),
                 cmocka_unit_test(only_a_cluster_that_began_empty_is_new),
                 cmocka_unit_test(the_minimum_rises_only_when_every_topic_has_three_replicas),
+                cmocka_unit_test(a_grown_cluster_is_told_what_holds_its_minimum),
                 cmocka_unit_test(an_older_cluster_gets_one_warning_with_all_lines),
         };
 

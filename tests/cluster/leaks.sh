@@ -7,7 +7,7 @@
 server_up
 set_of=my-cluster-dual-role-0 pod=pod/my-cluster-dual-role-0-0 option=delegation.token.secret.key
 example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml
-with_secret() { { cat "$example" && echo "      $option: $1"; } | kubectl apply -f -; } # VALUE
+with_secret() { { cat "$example" && echo "    config: {$option: $1}"; } | kubectl apply -f -; } # VALUE
 status() { field kafka/my-cluster '{.status.conditions[*].message}'; }
 annotations() { kubectl get "$pod" "sts/$set_of" -o json | jq -c '.items[] | .metadata.annotations, .spec.template.metadata.annotations'; }
 fingerprint() { field "sts/$set_of" '{.spec.template.metadata.annotations.millrace\.io/fingerprint}'; }

@@ -28,7 +28,7 @@ done
 {
         sed 's/^  storage:/  jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: "1"}}\n&/
                 s/^      tls: true/&\n      authentication: {type: tls}/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
-        printf '%s\n' "      plugin.password: CANARY-first" "  entityOperator: {topicOperator: {}, userOperator: {}}" --- \
+        printf '%s\n' "    config:" "      plugin.password: CANARY-first" "  entityOperator: {topicOperator: {}, userOperator: {}}" --- \
                 "{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaUser, metadata: {name: app, labels: {strimzi.io/cluster: my-cluster}}," \
                 " spec: {authentication: {type: tls}}}" --- "{apiVersion: v1, kind: ConfigMap, metadata: {name: old}}"
 } >"$home/cluster.yaml"

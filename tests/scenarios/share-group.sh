@@ -9,7 +9,7 @@
 workers() {
         resource KafkaConnect pipes "replicas: 0, bootstrapServers: 'my-cluster-kafka-bootstrap:9093', groupId: pipes"
 }
-without_share_options() { example kraft-single-node | sed /share.coordinator/d; }
+too_many_replicas() { example kraft-single-node | sed 's/^    config:/&\n      share.coordinator.state.topic.replication.factor: 3/'; }
 says_of() { wait_for 60 "the warning" eval "ctl get $1 -o json | jq -r '.status.conditions[]?.message' | contains ${2@Q}"; } # RESOURCE TEXT
 
 must "the example's cluster starts" settle apply example kraft-single-node
@@ -21,5 +21,5 @@ state_is_kept "in the example"
 must "workers and a topic are applied" eval 'apply workers && apply resource KafkaTopic large "config: {max.message.bytes: 200000000}"'
 check "the workers' status says that the listener needs TLS" says_of kafkaconnect/pipes "the listener tls of the Kafka my-cluster needs TLS"
 check "the topic's status says that no request holds its largest message" says_of kafkatopic/large "more than socket.request.max.bytes"
-must "the options for share groups are removed" apply without_share_options
-check "the cluster's status names the missing option" warns "share.coordinator.state.topic.replication.factor is 3"
+must "the topic of share groups is given three replicas" apply too_many_replicas
+check "the cluster's status names that option" warns "share.coordinator.state.topic.replication.factor is 3"

@@ -74,7 +74,7 @@ check "a new key of the cluster CA is requested" ctl apply -f - <<-YAML
 	kind: Secret
 	metadata: {name: my-cluster-cluster-ca, annotations: {strimzi.io/force-replace: "true"}}
 YAML
-check "the wait for the new key warns of another CA" eval 'ctl wait kafka/my-cluster --timeout 8m 2>&1 | contains "another CA: my-cluster-cluster-ca gets a new key"'
+check "the wait for the new key warns of another CA" eval 'ctl wait kafka/my-cluster --for=condition=Ready --timeout 8m 2>&1 | contains "another CA: my-cluster-cluster-ca gets a new key"'
 h1 systemctl stop millraced
 check "the backup is restored again" ctl restore /root/millrace.backup --passphrase-file /root/passphrase
 h1 systemctl start millraced

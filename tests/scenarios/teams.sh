@@ -180,7 +180,7 @@ check "a deleted user's certificate has no rights" eval 'as billing delete --tim
 
 if on_hosts; then
         must "the cluster gets a super user, and opens what has no ACL" \
-                cluster 's/^    authorization:/&\n      superUsers: [CN=root]/; s/^      min.insync.replicas.*/&\n      allow.everyone.if.no.acl.found: true/'
+                cluster 's/^    authorization:/&\n      superUsers: [CN=root]/; s/^    config:/&\n      allow.everyone.if.no.acl.found: true/'
         check "the ACLs of a group without any say that everyone may use it" wait_for 90 "the restart" says "User:* no-acl free" listed --group free
         check "the ACLs of a group include the owner's super user" wait_for 90 "the list" says "User:CN=root super-user" listed --group shop.readers
         check "a group with an ACL is not open to everyone" wait_for 90 "the list" lacks no-acl -- listed --group shop.readers

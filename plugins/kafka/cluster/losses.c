@@ -116,12 +116,13 @@ static const char *brokers_text(const KafkaCluster *cluster, size_t n) {
         if (n == 1)
                 return "the cluster stops while that broker is down, and loses its messages with "
                        "that disk";
-        if (minimum_asked(cluster) >= (int64_t) n)
+        /* What millrace has chosen falls with the brokers. */
+        if (!mr_pairs_get(&cluster->chosen, MINIMUM) && minimum_asked(cluster) >= (int64_t) n)
                 return mr_arena_strf(cluster->arena,
                                      "with " MINIMUM " %" PRId64
                                      ", writes with acks=all fail while any broker is down",
                                      minimum_asked(cluster));
-        if (factor_asked(cluster) > (int64_t) n)
+        if (!mr_pairs_get(&cluster->chosen, FACTOR) && factor_asked(cluster) > (int64_t) n)
                 return mr_arena_strf(cluster->arena,
                                      "no topic can have more than %zu replicas, but " FACTOR
                                      " is %" PRId64,

@@ -72,7 +72,8 @@ check "a KRaft cluster gets its claim" eval 'with_kraft a && soon are_bound c 1 
 claim=$(uid_of pvc/data-c-a-0)
 check "the cluster is deleted, and applied under another pool name" eval 'delete_kraft a && with_kraft b'
 check "the status names the claim of the former pool" soon cluster_says c "data-c-a-0; apply each pool as it was, such as a "
-check "no node, claim or certificate is made under the other pool name" eval 'are sts c "" && are pvc c data-c-a-0 && are secret c "$cas"'
+check "no node, claim or node's certificate is made under the other pool name" eval 'are sts c "" && are pvc c data-c-a-0 &&
+        soon are secret c "$cas c-cluster-operator-certs c-trustbundle"'
 check "the former pool is applied again" eval 'kubectl delete kafkanodepool b && with_kraft a'
 check "the node returns" soon are sts c c-a-0
 check "the node has its former claim" same "$claim" "$(uid_of pvc/data-c-a-0)"

@@ -51,7 +51,7 @@ example() { # NAME
                 -e "s/version: 4.3.2/version: $release/" "$MILLRACE_REPOSITORY/etc/examples/$1.yaml" | with_config
 }
 # A filter that gives a Kafka without options the line "    config:", after which a script adds its own.
-with_config() { sed -z '/\n    config:/! s/\n  kafka:\n/&    config:\n/'; }
+with_config() { sed -z '/\n    config:/! s/\n    listeners:\n/\n    config:&/'; }
 
 # Prints the block that a page of the manual marks with "checked: MARK".
 manual_block() { sed -n "/checked: $2 /,/^\`\`\`\$/p" "$MILLRACE_REPOSITORY/packaging/doc/$1.md" | sed '1,2d; $d'; } # PAGE MARK

@@ -155,7 +155,7 @@ static Case case_of(MrArena *arena, const Option *option, bool is_topic) {
         }
         /* A new cluster has a lower default than Kafka. */
         if (mr_streq(c.key, "max.decompressed.message.bytes"))
-                c.from = usual;
+                c.to = "1048576";
         return c;
 }
 

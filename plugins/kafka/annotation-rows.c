@@ -1,6 +1,6 @@
 /* This operand's rows in the table of annotations. */
 
-#include "annotation-rows.h"
+#include "plugins/kafka/annotation-rows.h"
 
 #include "internal/kafka-rules.h"
 

@@ -1,21 +1,25 @@
 kafka_sources += files(
   'annotation-rows.c',
-  'lacks.c',
   'plugin.c',
-  'policy.c',
 )
 
-subdir('access')
-subdir('acls')
-subdir('adoption')
+# From the bottom up. tests/lint/layers checks that no folder uses a later one.
+subdir('spec')
 subdir('cluster')
+subdir('options')
+subdir('listeners')
+subdir('adoption')
+subdir('policy')
+subdir('acls')
+subdir('quorum')
+subdir('certificates')
 subdir('config')
 subdir('health')
-subdir('listeners')
-subdir('migration')
 subdir('rebalance')
-subdir('relocation')
-subdir('spec')
-subdir('team')
 subdir('topic')
 subdir('user')
+subdir('access')
+subdir('team')
+subdir('relocation')
+subdir('migration')
+subdir('desire')

@@ -5,8 +5,8 @@
 #include <inttypes.h>
 
 /* The plugin does not export its tables. */
-#include "plugins/kafka/config/option-table.c" // NOLINT(bugprone-suspicious-include)
-#include "plugins/kafka/topic/option-table.c"  // NOLINT(bugprone-suspicious-include)
+#include "plugins/kafka/options/table.c"       // NOLINT(bugprone-suspicious-include)
+#include "plugins/kafka/options/topic-table.c" // NOLINT(bugprone-suspicious-include)
 #include "several-hosts.h"
 
 #define POOL                                                                                       \
@@ -94,7 +94,7 @@ static void each_option_has_an_effect(void **state _unused_) {
         for (size_t t = 0; t < MR_ELEMENTS(tables); t++)
                 for (size_t i = 0; (option = tables[t](i)); i++) {
                         if (option->effect.kind == EFFECT_UNDECLARED)
-                                fail_msg("%s has no effect; name one of option-effects.h",
+                                fail_msg("%s has no effect; name one of options/effects.h",
                                          option->key);
                         /* Only tiered storage has code that holds an option back. */
                         if (option->effect.kind >= EFFECT_HIDES)

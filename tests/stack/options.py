@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the tables of Kafka's options, plugins/kafka/*/option-table.c, with the releases that are at hand.
+"""Compares the tables of Kafka's options, plugins/kafka/options/*table.c, with the releases that are at hand.
 
     options.py [--write] [--starts]
 
@@ -7,7 +7,7 @@ Of each line of releases (4.3) the newest distribution in $MILLRACE_TEST_CACHE/d
 what they take. Differences are printed, a line each. With --write the table gets what the releases say; what it says
 of others stays. These are ours: `.dynamic`, which a new option has from Kafka and which is then a person's to correct,
 which pools of threads may only double or halve (KIND_THREADS), and the effect of a change. A new option is UNDECLARED, which fails
-a test. Read in Kafka's source what it does, name an effect of option-effects.h, and write again, which adds Kafka's default.
+a test. Read in Kafka's source what it does, name an effect of options/effects.h, and write again, which adds Kafka's default.
 A new option of topics is also UNDECIDED for teams, until its `.team` says what they may set.
 
 --starts records in tests/golden/kafka/starts.tsv which single values the releases from 3.8 on refuse at their start."""
@@ -25,7 +25,7 @@ dist = os.path.join(os.environ.get("MILLRACE_TEST_CACHE", "/var/cache/millrace-t
 most = "MOST"
 kinds = {"BOOLEAN": "KIND_BOOLEAN", "SHORT": "KIND_SHORT", "INT": "KIND_INT", "LONG": "KIND_LONG", "DOUBLE": "KIND_REAL",
          "LIST": "KIND_LIST"}
-arrays = {"options": f"{plugin}/config/option-table.c", "topic_options": f"{plugin}/topic/option-table.c"}
+arrays = {"options": f"{plugin}/options/table.c", "topic_options": f"{plugin}/options/topic-table.c"}
 without_default = ("NONE", "UNDECLARED")
 begin, end = "static const Option {}[] = {{\n", "};\n"
 

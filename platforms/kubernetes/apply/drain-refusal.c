@@ -1,5 +1,5 @@
 /* Safe drains need a label on each pod, and a second budget. A missing right, a quota or a policy
- * may refuse either. That fails no pass: lower/guard.c keeps the plain budget, and successors.c
+ * may refuse either. That fails no pass: lower/budget.c keeps the plain budget, and successors.c
  * repeats the write as a dry run until the server accepts it.
  *
  * Object.drain_refusal is {why, name, body} of that write. The pod has it, or the first budget. */

@@ -28,7 +28,7 @@
 #define FINGERPRINT_ANNOTATION "millrace.io/fingerprint"
 /* On every object: the key of its resource, "KIND/NS/NAME". */
 #define RESOURCE_ANNOTATION "millrace.io/resource"
-/* On a budget that keeps drains waiting, and on a pod that an open one counts; see guard.c. */
+/* On a budget that keeps drains waiting, and on a pod that an open one counts; see budget.c. */
 #define CLOSED_ANNOTATION "millrace.io/closed"
 #define CAUGHT_UP_LABEL "millrace.io/caught-up"
 #define RETURNING_SUFFIX "-returning" /* of the budget for the pods without that label */

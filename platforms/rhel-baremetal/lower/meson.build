@@ -2,7 +2,7 @@ rhel_baremetal_sources += files(
   'agent.c',
   'artifacts.c',
   'environment.c',
-  'guard.c',
+  'filter.c',
   'host.c',
   'networks.c',
   'origin.c',

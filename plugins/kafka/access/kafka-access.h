@@ -69,8 +69,6 @@ extern const MrKind kafka_access_kind;
 
 /* values.c: fills `values`. Unless they are complete, it reports what they lack. */
 AccessState kafka_access_collect(KafkaAccess *access);
-/* Whether a KafkaAccess that names no listener takes `a` before `b`. */
-bool kafka_access_prefers(const Listener *a, const Listener *b);
 /* After a wait: applications keep the addresses that they have, but follow the user and the CA. */
 MrPairs kafka_access_keep(KafkaAccess *access, MrPairs stored);
 

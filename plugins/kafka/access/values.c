@@ -69,13 +69,6 @@ static bool suits(const Listener *listener, const UserSpec *user) {
                                               : AUTHENTICATION_TLS);
 }
 
-bool kafka_access_prefers(const Listener *a, const Listener *b) {
-        bool is_internal = a->type == LISTENER_INTERNAL;
-
-        return is_internal != (b->type == LISTENER_INTERNAL) ? is_internal
-                                                             : strcmp(a->name, b->name) < 0;
-}
-
 /* Why the brokers do not serve the listener of the spec yet, or NULL. */
 static const char *why_not_open(const KafkaAccess *access, const MrResource *kafka,
                                 const Listener *listener) {
@@ -103,7 +96,7 @@ static const Listener *choose_listener(const KafkaAccess *access, const MrResour
                     (listener->type != awaited->type || why_not_open(access, kafka, listener)))
                         continue;
                 if (suits(listener, user) && (!named || mr_streq(listener->name, named)) &&
-                    (!best || kafka_access_prefers(listener, best)))
+                    (!best || listener_is_preferred(listener, best)))
                         best = listener;
         }
         return named || !user || user->authentication ? best : NULL;

@@ -8,7 +8,7 @@
 
 #include "internal/tenant-notes.h"
 #include "plugins/common/effect.h"
-#include "plugins/kafka/user/user.h"
+#include "plugins/kafka/policy/policy.h"
 #include "sdk/stored.h"
 
 #define RECORD_KEY "acls" /* in EFFECT_RECORD */

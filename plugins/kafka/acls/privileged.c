@@ -1,11 +1,12 @@
 /* Who needs no ACL. Kafka's protocol does not show these options, so `millctl kafka acls list` gets
  * them from the daemon. */
 
-#include "rights.h"
+#include "plugins/kafka/options/authorizer.h"
 
 #include <string.h>
 
 #include "internal/sharing.h"
+#include "rollout.h"
 #include "str.h"
 
 static void add_super_users(MrTree *principals, const char *list) {

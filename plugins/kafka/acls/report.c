@@ -6,7 +6,7 @@
 #include "internal/clocks.h"
 #include "internal/tenant-leaving.h"
 #include "internal/tenant-notes.h"
-#include "plugins/kafka/user/user.h"
+#include "plugins/kafka/policy/policy.h"
 #include "sdk/restart.h"
 #include "sdk/spelling.h"
 

@@ -6,7 +6,6 @@
  * No time removes a name from that record, because a clock may be wrong. */
 
 #include "internal/tenant-leaving.h"
-#include "plugins/kafka/user/user.h"
 
 /* The record is {trusted: [KEY], names: {NAME: {until, keys: [KEY]}}}. The keys are those of the
  * clients CAs that nodes trust now, and that they trusted when the name was revoked. */
@@ -15,9 +14,3 @@
 #define REVOKED_OTHERS "*"
 /* The end of a certificate that millrace has not seen. The record has that of its CA instead. */
 #define REVOKED_UNSEEN 0
-
-/* ../user/revoked.c. Call the first after the Secret was added, and the last after the sections. */
-void user_record_certificate(const User *user);
-/* Whether the ACLs of the spec must wait for an approval. It then says so. */
-bool user_await_revoked(User *user);
-void user_revoke_certificate(const User *user);

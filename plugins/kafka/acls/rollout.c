@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "internal/tenant-notes.h"
-#include "plugins/kafka/policy.h"
+#include "plugins/kafka/policy/policy.h"
 #include "sdk/stored.h"
 
 /* The list is also in an annotation of each pod, and twice for each node in a host's report. */

@@ -3,7 +3,7 @@
 /* The order between a cluster's restarts and the ACLs of its users. */
 
 #include "plugins/kafka/cluster/cluster.h"
-#include "rights.h"
+#include "plugins/kafka/options/authorizer.h"
 
 /* Each tree is a set of principals. */
 typedef struct AclRollout {
@@ -50,3 +50,6 @@ MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *no
 /* revoked.c: adds the Secret with the record of revoked.h. Returns MR_RECORDED, which the parts
  * own, or NULL if no user asks for an entry. */
 MrTree *revoked_settle(const KafkaCluster *cluster);
+
+/* privileged.c: sets `privileged` in MrShared. */
+void privileged_state(const MrFacts *facts, const MrResource *kafka, MrParts *parts);

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "claim-fact.h"
-#include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "sdk/adoption.h"
 
 #define SETTING_DIRECTORIES "inherited.directories"

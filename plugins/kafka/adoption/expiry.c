@@ -4,6 +4,7 @@
 #include "inherited.h"
 
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/spec/listener-lists.h"
 
 #define WARNING_DAYS 30
 #define DAY_SEC INT64_C(86400)

@@ -13,9 +13,3 @@ bool frozen_has_control_plane(const KafkaCluster *cluster);
 /* False while an adoption runs the node on the data of its old unit. After `start-empty` there is
  * none, and only a formatted directory lets either unit start. */
 bool frozen_may_format(const KafkaCluster *cluster, const KafkaNode *node);
-/* retention.c: no broker gets a shorter retention without an approval. Call these in this order:
- * before the nodes' files, for each of them, and after kafka_health(). */
-void frozen_settle_retention(KafkaCluster *cluster, MrDesired *out);
-void frozen_keep_retention(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
-                           MrPairs *restart);
-void frozen_guard_retention(const KafkaCluster *cluster, MrDesired *out);

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "plugins/kafka/spec/listener-lists.h"
 #include "retained.h"
 #include "sdk/records.h"
 

@@ -6,12 +6,6 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-#define OPTION_BOUND "listeners"
-#define OPTION_ADVERTISED "advertised.listeners"
-#define OPTION_PROTOCOLS "listener.security.protocol.map"
-#define OPTION_OF_BROKERS "inter.broker.listener.name"
-#define OPTION_OF_CONTROLLERS "controller.listener.names"
-#define OPTION_CONTROL_PLANE "control.plane.listener.name"
 #define OPTION_AUTO_JOIN "controller.quorum.auto.join.enable"
 #define OPTION_VOTERS "controller.quorum.voters"
 /* A restart setting of every node of such a cluster. */
@@ -20,40 +14,14 @@
 
 /* --- nodes.c */
 
-const InheritedNode *inherited_entry(const Inherited *inherited, int64_t id); /* may be NULL */
 /* Gives listeners their names, and nodes their entries and options. */
 int inherited_settle(KafkaCluster *cluster, MrError *err);
-/* The existing directory that the volume of this id stands for, or NULL. `entry` may be NULL. */
-const char *inherited_path(const InheritedNode *entry, int64_t id);
-/* The same by the volume's index. */
-const char *inherited_directory(const KafkaNode *node, size_t volume);
 bool inherited_has_metadata(const KafkaNode *node, size_t volume);
 bool inherited_has_only_metadata(const KafkaNode *node, size_t volume);
 void inherited_add_origins(const KafkaCluster *cluster, MrParts *parts);
 
 /* --- listeners.c */
 
-typedef struct OldListener {
-        const char *name; /* in upper case; NULL: there is none */
-        const char *host; /* without brackets; may be empty */
-        int64_t port;
-} OldListener;
-
-/* The trimmed items of a list with commas, which may be NULL. */
-MrStrings inherited_split(MrArena *arena, const char *list);
-/* The same for an option, in upper case. */
-MrStrings inherited_words(MrArena *arena, const MrPairs *options, const char *key);
-/* "NAME://HOST:PORT" */
-OldListener inherited_parse(MrArena *arena, const char *text);
-/* The port of the listener `name` in a value of OPTION_BOUND, which may be NULL. 0: it has none. */
-int64_t inherited_port(MrArena *arena, const char *list, const char *name);
-/* The names of the listeners that these options open. */
-MrStrings inherited_names(MrArena *arena, const MrPairs *options);
-const char *inherited_protocol(MrArena *arena, const MrPairs *options, const char *name);
-const char *inherited_between_brokers(MrArena *arena, const MrPairs *options);
-bool inherited_is_of_controllers(MrArena *arena, const MrPairs *options, const char *name);
-/* None if the node was added later, or if `name` is NULL. */
-OldListener inherited_advertised(MrArena *arena, const KafkaNode *node, const char *name);
 /* The listener of the spec with this inherited name, or NULL. */
 const Listener *inherited_listener(const KafkaCluster *cluster, const char *name);
 /* The names of the inherited listeners that the node should have now. */
@@ -68,8 +36,6 @@ typedef struct Addresses {
 
 void inherited_add_addresses(const KafkaCluster *cluster, const KafkaNode *node,
                              Addresses *addresses);
-/* `list` may be NULL. */
-const char *list_append(MrArena *arena, const char *list, const char *item);
 
 /* --- options.c */
 
@@ -124,15 +90,3 @@ void inherited_guard_hosts(const KafkaCluster *cluster, MrDesired *out);
 /* Adds "NODE/ENDPOINT" for each listener with an inherited certificate. */
 void inherited_add_handshakes(const KafkaCluster *cluster, MrStrings *endpoints);
 void inherited_warn_of_expiry(const KafkaCluster *cluster, MrParts *parts);
-
-/* --- kept.c */
-
-#define KEPT_STATUS_KEY "inheritedOverrides"
-
-/* Whether a broker has this dynamic option from spec.inherited, so that only a restart changes it.
- */
-bool inherited_sets(const KafkaCluster *cluster, const char *key);
-/* Whether millrace leaves this dynamic option or default quota as Kafka has it. */
-bool inherited_keeps(const KafkaCluster *cluster, const char *key);
-/* Withdraws the settings that would change those, and records them in the status. */
-void inherited_keep_overrides(const KafkaCluster *cluster, MrDesired *out);

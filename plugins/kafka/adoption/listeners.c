@@ -1,120 +1,12 @@
-/* Reads inherited listeners from their options, with Kafka's defaults, and keeps them open. A
- * broker lists only peers with a listener of the same name, so later brokers get those names too.
- */
+/* Keeps inherited listeners open. A broker lists only peers with a listener of the same name, so
+ * later brokers get those names too. */
 
 #include "inherited.h"
 
 #include <ctype.h>
-#include <string.h>
 
 #include "plugins/kafka/listeners/listener.h"
-
-const char *list_append(MrArena *arena, const char *list, const char *item) {
-        return list ? mr_arena_strf(arena, "%s,%s", list, item) : item;
-}
-
-MrStrings inherited_split(MrArena *arena, const char *list) {
-        static const char separators[] = ", \t\r\n";
-        MrStrings items = {};
-
-        while (list && *(list += strspn(list, separators))) {
-                size_t n = strcspn(list, separators);
-                mr_strings_add(arena, &items, mr_arena_strndup(arena, list, n));
-                list += n;
-        }
-        return items;
-}
-
-/* Kafka ignores the case of names and protocols, and blanks around them. */
-static const char *normal(MrArena *arena, const char *text) {
-        char *copy = mr_arena_strdup(arena, text ?: ""), *to = copy;
-
-        for (const char *from = copy; *from; from++)
-                if (!isspace((unsigned char) *from))
-                        *to++ = (char) toupper((unsigned char) *from);
-        *to = '\0';
-        return copy;
-}
-
-MrStrings inherited_words(MrArena *arena, const MrPairs *options, const char *key) {
-        return inherited_split(arena, normal(arena, mr_pairs_get(options, key)));
-}
-
-OldListener inherited_parse(MrArena *arena, const char *text) {
-        int64_t port;
-
-        if (!mr_matches(text, "[-_.A-Za-z0-9]+://\\[?[-%._:A-Za-z0-9]*]?:[0-9]+"))
-                return (OldListener){};
-        size_t n_name = strcspn(text, ":");
-        const char *host = text + n_name + strlen("://"), *colon = strrchr(text, ':');
-        if (mr_parse_int(colon + 1, &port) < 0 || port < 1 || port > UINT16_MAX)
-                return (OldListener){};
-        host += *host == '[';
-        return (OldListener){
-                normal(arena, mr_arena_strndup(arena, text, n_name)),
-                mr_arena_strndup(arena, host, (size_t) (colon - host) - (colon[-1] == ']')), port};
-}
-
-static const char *bound_of(const MrPairs *options) {
-        return mr_pairs_get(options, OPTION_BOUND) ?: "PLAINTEXT://:9092";
-}
-
-static OldListener find(MrArena *arena, const char *list, const char *name) {
-        MrStrings items = inherited_split(arena, list);
-
-        for (size_t i = 0; i < items.n; i++) {
-                OldListener listener = inherited_parse(arena, items.items[i]);
-                if (mr_streq(listener.name, name))
-                        return listener;
-        }
-        return (OldListener){};
-}
-
-int64_t inherited_port(MrArena *arena, const char *list, const char *name) {
-        return find(arena, list, name).port;
-}
-
-MrStrings inherited_names(MrArena *arena, const MrPairs *options) {
-        MrStrings items = inherited_split(arena, bound_of(options)), names = {};
-
-        for (size_t i = 0; i < items.n; i++) {
-                const char *name = inherited_parse(arena, items.items[i]).name;
-                if (name)
-                        mr_strings_add(arena, &names, name);
-        }
-        return names;
-}
-
-const char *inherited_protocol(MrArena *arena, const MrPairs *options, const char *name) {
-        MrStrings items = inherited_words(arena, options, OPTION_PROTOCOLS);
-
-        for (size_t i = 0; i < items.n; i++)
-                if (mr_starts_with(items.items[i], name) && items.items[i][strlen(name)] == ':')
-                        return items.items[i] + strlen(name) + 1;
-        return mr_matches(name, "SSL|SASL_SSL|SASL_PLAINTEXT") ? name : "PLAINTEXT";
-}
-
-const char *inherited_between_brokers(MrArena *arena, const MrPairs *options) {
-        const char *name = mr_pairs_get(options, OPTION_OF_BROKERS)
-                                   ?: mr_pairs_get(options, "security.inter.broker.protocol");
-
-        return normal(arena, name ?: "PLAINTEXT");
-}
-
-bool inherited_is_of_controllers(MrArena *arena, const MrPairs *options, const char *name) {
-        MrStrings names = inherited_words(arena, options, OPTION_OF_CONTROLLERS);
-
-        return mr_strings_has(&names, name);
-}
-
-OldListener inherited_advertised(MrArena *arena, const KafkaNode *node, const char *name) {
-        const char *list = mr_pairs_get(&node->inherited, OPTION_ADVERTISED);
-
-        if (!name || !inherited_is_adopted(node->entry) ||
-            (!list && inherited_is_of_controllers(arena, &node->inherited, name)))
-                return (OldListener){};
-        return find(arena, list ?: bound_of(&node->inherited), name);
-}
+#include "plugins/kafka/spec/listener-lists.h"
 
 const Listener *inherited_listener(const KafkaCluster *cluster, const char *name) {
         const Listener *listeners = cluster->spec->kafka->listeners.items;
@@ -138,7 +30,8 @@ static bool is_open(const KafkaCluster *cluster, const KafkaNode *node, const ch
                 return node->is_controller && cluster->traffic < TRAFFIC_OWN;
         bool is_internal =
                 mr_streq(name, inherited_between_brokers(arena, options)) ||
-                mr_streq(name, normal(arena, mr_pairs_get(options, OPTION_CONTROL_PLANE)));
+                mr_streq(name,
+                         inherited_normal(arena, mr_pairs_get(options, OPTION_CONTROL_PLANE)));
         return node->is_broker && (cluster->is_adopting || inherited_listener(cluster, name) ||
                                    (is_internal && cluster->traffic < TRAFFIC_OWN));
 }
@@ -178,9 +71,9 @@ void inherited_add_endpoints(const KafkaCluster *cluster, const KafkaNode *node,
                                  : (MrEndpoint){.name = inherited_endpoint(cluster, names.items[i]),
                                                 .is_ready_check = true};
                 if (is_adopted || !listener) {
-                        endpoint.port = find(cluster->arena, bound_of(model_of(cluster, node)),
-                                             names.items[i])
-                                                .port;
+                        endpoint.port = inherited_port(cluster->arena,
+                                                       inherited_bound(model_of(cluster, node)),
+                                                       names.items[i]);
                         endpoint.is_fixed = is_adopted;
                 }
                 kafka_add_endpoint(cluster, node, endpoint, parts);
@@ -199,11 +92,12 @@ static void copy_items(MrArena *arena, const char *from, const MrStrings *names,
 
 static void add_of_adopted(MrArena *arena, const KafkaNode *node, const MrStrings *names,
                            Addresses *addresses) {
-        const char *bound = bound_of(&node->inherited);
+        const char *bound = inherited_bound(&node->inherited);
         MrStrings advertised = {};
 
         for (size_t i = 0; i < names->n; i++)
-                if (inherited_advertised(arena, node, names->items[i]).name)
+                if (inherited_advertised(arena, node->entry, &node->inherited, names->items[i])
+                            .name)
                         mr_strings_add(arena, &advertised, names->items[i]);
         copy_items(arena, bound, names, &addresses->bound);
         copy_items(arena, mr_pairs_get(&node->inherited, OPTION_ADVERTISED) ?: bound, &advertised,

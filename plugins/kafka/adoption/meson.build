@@ -3,11 +3,8 @@ kafka_sources += files(
   'expiry.c',
   'frozen.c',
   'hosts.c',
-  'kept.c',
   'listeners.c',
   'nodes.c',
   'options.c',
-  'retention.c',
-  'spec.c',
   'traffic.c',
 )

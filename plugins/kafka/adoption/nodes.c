@@ -5,14 +5,8 @@
 #include <inttypes.h>
 
 #include "claim-fact.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "sdk/adoption.h"
-
-const InheritedNode *inherited_entry(const Inherited *inherited, int64_t id) {
-        INHERITED_EACH (entry, inherited)
-                if (entry->id == id)
-                        return entry;
-        return NULL;
-}
 
 static const KafkaSpec *with_names(MrArena *arena, const KafkaSpec *spec) {
         KafkaSpec *copy = mr_arena_new_array(arena, KafkaSpec, 1);
@@ -46,22 +40,6 @@ int inherited_settle(KafkaCluster *cluster, MrError *err) {
                 cluster->control_listener = "CONTROLPLANE-MTLS";
         }
         return inherited_settle_traffic(cluster, err);
-}
-
-const char *inherited_path(const InheritedNode *entry, int64_t id) {
-        if (!entry || id < 0 || id > (int64_t) entry->log_dirs.n)
-                return NULL;
-        if (id < (int64_t) entry->log_dirs.n)
-                return entry->log_dirs.items[id];
-        return entry->metadata_dir && !mr_strings_has(&entry->log_dirs, entry->metadata_dir)
-                       ? entry->metadata_dir
-                       : NULL;
-}
-
-const char *inherited_directory(const KafkaNode *node, size_t volume) {
-        return inherited_path(node->entry, node->storage->type == STORAGE_JBOD
-                                                   ? storage_volume_at(node->storage, volume)->id
-                                                   : 0);
 }
 
 bool inherited_has_metadata(const KafkaNode *node, size_t volume) {

@@ -5,8 +5,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/spec/listener-lists.h"
 
 static const char *secret_name(const KafkaCluster *cluster) {
         return mr_arena_strf(cluster->arena, "%s-inherited", cluster->resource->name);

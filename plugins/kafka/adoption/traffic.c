@@ -4,6 +4,7 @@
 #include "inherited.h"
 
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "retained.h"
 #include "sdk/login.h"
 #include "sdk/records.h"
@@ -202,9 +203,10 @@ void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe, MrParts *pa
                 if (!node.is_broker)
                         continue;
                 /* It may not listen at the address of its host, or lack it in its certificate. */
-                OldListener own = inherited_is_away(cluster, &node)
-                                          ? (OldListener){}
-                                          : inherited_advertised(arena, &node, name);
+                OldListener own =
+                        inherited_is_away(cluster, &node)
+                                ? (OldListener){}
+                                : inherited_advertised(arena, node.entry, &node.inherited, name);
                 if (i >= cluster->n_nodes &&
                     !kafka_leftover_address(cluster, &cluster->leftovers[i - cluster->n_nodes],
                                             name, &own.host, &own.port))

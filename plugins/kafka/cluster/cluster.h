@@ -3,7 +3,7 @@
 /* One cluster as it should run now: its mode, its identity and its nodes. Everything else in this
  * plugin starts here. */
 
-#include "plugins/kafka/kafka.h"
+#include "plugins/kafka/spec/kafka.h"
 
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/holders.h"
@@ -16,6 +16,11 @@
 #define MIGRATION_PROBE "kafka-controllers"
 #define LISTENER_CONTROL "CONTROLPLANE-9090"
 #define LISTENER_REPLICATION "REPLICATION-9091"
+#define BOOTSTRAP_SERVERS "controller.quorum.bootstrap.servers"
+#define QUORUM_ANNOTATION "millrace.io/quorum"
+/* "manual": the user moves the partitions. "automatic": millrace also empties brokers and volumes
+ * that it has never seen in the spec. */
+#define SCALE_DOWN_ANNOTATION "millrace.io/scale-down"
 
 typedef struct KafkaNode {
         const char *name;
@@ -138,6 +143,8 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
 /* See mr_parts_await(). */
 #define kafka_await(cluster, ...)                                                                  \
         (mr_assumed((cluster)->facts) ? (void) 0 : kafka_block((cluster), __VA_ARGS__))
+/* Whether the view has no partitions, and a node has started within `sec`. */
+bool kafka_view_is_early(const KafkaCluster *cluster, const ClusterView *view, int64_t sec);
 /* Whether a view without partitions may come from a broker that does not know them yet. */
 bool kafka_may_lack_topics(const KafkaCluster *cluster);
 /* Partitions on a broker; -1 while that is not known. */
@@ -147,15 +154,9 @@ int64_t kafka_hosted(const KafkaCluster *cluster, int64_t id);
 int64_t kafka_kept_by(const KafkaCluster *cluster, int64_t id);
 /* "it hosts 12 partitions of orders" */
 const char *kafka_hosted_topics(const KafkaCluster *cluster, int64_t id);
-/* Says which topics keep a broker, and how to move them. */
-const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id);
 const char *kafka_id_text(const KafkaCluster *cluster, int64_t id);
 const char *kafka_claim(const KafkaCluster *cluster, const KafkaNode *node, size_t volume);
 
-/* work.c: declares the long work that is under way, and then lets each kind decide. */
-void kafka_work_settle(KafkaCluster *cluster);
-/* Call it after the other parts and the health are made, because it changes them. */
-void kafka_work_desire(const KafkaCluster *cluster, MrDesired *out);
 /* mr_forbidden() for this cluster. Do not ask before kafka_work_settle(). */
 const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes);
 /* Before kafka_work_settle(), it knows only the work that decides which nodes there are. */
@@ -165,8 +166,6 @@ bool kafka_uses_zookeeper(const KafkaCluster *cluster);
 /* mr_work_declare() for it. Outside work.c, it only gives a phase its own words. */
 MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage);
 
-/* nodes.c: the nodes the spec asks for, and those that must stay. */
-int kafka_nodes_make(KafkaCluster *cluster, MrError *err);
 /* Explains why a pool that was probably meant for this cluster does not belong to it, or NULL. */
 const char *kafka_stray_pool(const KafkaCluster *cluster);
 /* leftovers.c: the nodes that exist outside the spec. */
@@ -185,62 +184,8 @@ bool kafka_leftover_address(const KafkaCluster *cluster, const KafkaLeftover *le
 /* The host that a node advertises now, or NULL. It may be a variable. `fact` may be NULL. */
 const char *kafka_advertised(MrArena *arena, const MrNodeFact *fact, const char *listener,
                              int64_t *ret_port);
-/* spec/hidden.c: warns about cluster-wide fields that a pool overrides. */
-void kafka_note_hidden(KafkaCluster *cluster);
-/* storage.c: brings a node's storage in line with what exists. */
-void kafka_storage_settle(KafkaCluster *cluster, KafkaNode *node);
-/* Refuses brokers with several volumes where the metadata cannot tell them apart. */
-int kafka_storage_check(const KafkaCluster *cluster, MrError *err);
-/* quorum.c: the kind of quorum, and which nodes may be controllers. */
-int kafka_quorum_check(KafkaCluster *cluster, MrError *err);
-void kafka_roles_settle(KafkaCluster *cluster);
-/* Records the initial voters, so that one created late is still recognized. */
-void kafka_note_founders(const KafkaCluster *cluster, MrPairs *notes);
-/* The voter list in the first configured controller: "0@host:9090,1@host:9090". NULL if there is
- * none, as in a dynamic quorum. */
-const char *kafka_told_voters(const KafkaCluster *cluster);
-/* "ID/DIRECTORY" of the disk that votes for the id; NULL: none does, or it is not known. */
-const char *kafka_vote_of(const KafkaCluster *cluster, int64_t id);
-/* Whether the id votes; unknown counts as a yes. */
-bool kafka_may_vote(const KafkaCluster *cluster, int64_t id);
-/* voters.c: sets `voters`, and records them in the status. */
-void kafka_voters_settle(KafkaCluster *cluster);
-void kafka_voters_record(const KafkaCluster *cluster, MrTree *status);
-/* Whether the node ever held data of this cluster. */
-bool kafka_had_data(const KafkaCluster *cluster, const KafkaNode *node);
-/* Whether an empty controller needs a new directory id. With its old one it would vote as if it
- * still had its log, and could help to elect a leader that lacks records. */
-bool kafka_must_join(const KafkaCluster *cluster, const KafkaNode *node);
-/* Why an emptied controller may neither format its disk nor start; NULL: it may. */
-const char *kafka_format_waits(const KafkaCluster *cluster, const KafkaNode *node);
-/* members.c */
-size_t kafka_voters_stage(const KafkaCluster *cluster);
-/* Adds settings that add and remove voters and unregister removed brokers. */
-void kafka_add_members(const KafkaCluster *cluster, MrParts *parts);
-/* registrations.c: removed brokers, and status.registeredNodeIds. */
-void kafka_unregister_brokers(const KafkaCluster *cluster, MrParts *parts);
-void kafka_registrations_record(const KafkaCluster *cluster, MrTree *status);
-/* Whether removed brokers are still registered. */
-bool kafka_has_gone(const KafkaCluster *cluster);
-/* release.c: versions of protocol and metadata, never below what storage has. */
-int kafka_release_check(KafkaCluster *cluster, MrError *err);
-size_t kafka_upgrade_stage(const KafkaCluster *cluster);
-/* Keeps the protocol during a pause, and while other work forbids an upgrade. */
-void kafka_hold_protocol(KafkaCluster *cluster);
-/* The running release. It is the old one until the last node has been upgraded. */
-const char *kafka_version_now(const KafkaCluster *cluster);
-/* upgrade.c: warns before an upgrade makes an irreversible change. */
-void kafka_note_upgrade(KafkaCluster *cluster);
-/* The metadata version of the running cluster if known, otherwise that of the spec. */
-const char *kafka_metadata_now(const KafkaCluster *cluster);
-bool kafka_metadata_is_seen(const KafkaCluster *cluster);
-/* Adds a restart setting for a broker that must register again after an upgrade. */
-void kafka_record_registration(const KafkaCluster *cluster, const KafkaNode *node,
-                               MrPairs *settings);
-/* Raises the metadata version once all nodes run the new release. */
-void kafka_add_metadata(const KafkaCluster *cluster, MrParts *parts);
 
-/* health/look.c: whether the caught-up voters form a majority while this node is down. */
+/* look.c: whether the caught-up voters form a majority while this node is down. */
 bool kafka_majority_without(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether they form a majority of the smaller quorum after this voter is removed. With two voters,
  * the remaining one is enough. */
@@ -248,8 +193,6 @@ bool kafka_majority_after(const KafkaCluster *cluster, const KafkaNode *node);
 
 /* Refuses spec.zookeeper with a Kafka release that no longer supports ZooKeeper. */
 int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError *err);
-/* Derives the rest from `resource`, `spec`, `facts`, `parts` and `stays_on`. */
-int kafka_cluster_make(KafkaCluster *given, MrError *err);
 /* Gives the cluster a copy of spec.kafka that the caller may change. */
 KafkaServer *kafka_edit_server(KafkaCluster *cluster);
 /* "my-cluster-kafka": name of the group, common name of the certificates. */
@@ -267,8 +210,14 @@ void kafka_add_endpoint(const KafkaCluster *cluster, const KafkaNode *node, MrEn
                         MrParts *parts);
 /* Whether the node ran before millrace came, or still does. */
 bool kafka_is_adopted(const KafkaCluster *cluster, const KafkaNode *node);
-/* health/health.c */
-void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret);
-void kafka_health(const KafkaCluster *cluster, MrHealth *ret);
-/* status.c */
-void kafka_status(const KafkaCluster *cluster, MrTree *status);
+
+/* inherited_path() by the volume's index. */
+const char *inherited_directory(const KafkaNode *node, size_t volume);
+/* The endpoint to probe to learn whether the image can serve metrics. NULL if that is known already
+ * or metrics are off. */
+const char *kafka_metrics_looked_at(const KafkaCluster *cluster);
+
+/* missing.c: why a resource cannot be ready, and what to do. NULL: the cluster lacks nothing. */
+const char *kafka_lacks(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
+                        MrArena *arena);
+const char *kafka_missing(const char *name, const MrFacts *facts, const char *ns, MrArena *arena);

@@ -6,6 +6,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/common/nodes/pools.h"
+#include "strays.h"
+
 static bool is_known(const KafkaCluster *cluster, const IdHolder *holder) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (cluster->nodes[i].id == holder->id &&
@@ -36,6 +39,30 @@ static KafkaLeftover leftover_of(const KafkaCluster *cluster, const IdHolder *ho
                 .has_data = holder->claim != NULL,
                 .has_lost_id = holder_yields_to(cluster->holders, holder) != NULL,
         };
+}
+
+const char *kafka_stray_pool(const KafkaCluster *cluster) {
+        const char *name = cluster->resource->name, *ns = cluster->resource->ns, *why = NULL;
+        const MrResource *pool;
+
+        for (size_t cursor = 0;
+             !why && (pool = mr_facts_next_resource(cluster->facts, POOL_KIND, &cursor));) {
+                const char *label = mr_pairs_get(&pool->labels, CLUSTER_LABEL);
+                if (!label)
+                        continue;
+                if (!mr_streq(pool->ns, ns) && mr_streq(label, name))
+                        why = mr_arena_strf(cluster->arena,
+                                            "the pool %s is in the namespace %s, the cluster in "
+                                            "%s; name the same namespace in both, or use -n %s",
+                                            pool->name, pool->ns, ns, ns);
+                else if (mr_streq(pool->ns, ns) &&
+                         !mr_facts_resource(cluster->facts, "Kafka", label))
+                        why = mr_arena_strf(cluster->arena,
+                                            "the pool %s has the label " CLUSTER_LABEL
+                                            "=%s, and there is no such cluster; did you mean %s?",
+                                            pool->name, label, name);
+        }
+        return why;
 }
 
 /* Without pools, the brokers are those of spec.kafka. A pool named kafka continues them. */

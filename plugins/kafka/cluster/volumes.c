@@ -3,8 +3,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
 

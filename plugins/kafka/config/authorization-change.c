@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "plugins/common/effect.h"
-#include "plugins/kafka/acls/rights.h"
+#include "plugins/kafka/options/authorizer.h"
 
 #define CLASS "authorizer.class.name"
 #define EVERYONE "allow.everyone.if.no.acl.found"

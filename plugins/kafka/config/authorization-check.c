@@ -6,9 +6,8 @@
 #include "plugins/common/java/sasl.h"
 #include "plugins/common/java/syntax.h"
 #include "plugins/common/java/variables.h"
-#include "plugins/kafka/acls/rights.h"
-#include "plugins/kafka/cluster/objects.h"
-#include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/cluster/templates.h"
+#include "plugins/kafka/options/authorizer.h"
 #include "str.h"
 
 #define OAUTH "io.strimzi.kafka.oauth.server."

@@ -7,7 +7,7 @@
 
 #include "plugins/common/java/software.h"
 #include "plugins/kafka/acls/rollout.h"
-#include "plugins/kafka/cluster/issuers.h"
+#include "plugins/kafka/certificates/issuers.h"
 #include "plugins/kafka/cluster/trust.h"
 #include "sdk/properties.h"
 #include "str.h"
@@ -15,29 +15,6 @@
 #define TRUST_FILE "authorizer.crt"
 #define KEYCLOAK "strimzi.authorization."
 #define OPA "opa.authorizer."
-
-int authorization_rule(const void *object, MrError *err) {
-        const Authorization *authorization = object;
-        bool is_keycloak = authorization->type == AUTHORIZATION_KEYCLOAK;
-
-        if (authorization->type == AUTHORIZATION_CUSTOM &&
-            mr_is_empty(authorization->authorizer_class))
-                return mr_fail(err, MR_INVALID, "authorizerClass",
-                               "a custom authorization needs a class; name one");
-        if (is_keycloak && (!authorization->token_uri || !authorization->client_id))
-                return mr_fail(err, MR_INVALID,
-                               authorization->token_uri ? "clientId" : "tokenEndpointUri",
-                               "is needed to get permissions from Keycloak; add it");
-        if (authorization->type == AUTHORIZATION_OPA && !authorization->url)
-                return mr_fail(err, MR_INVALID, "url",
-                               "is needed to reach Open Policy Agent; add it");
-        /* The OPA plugin reads only Java key stores, not PEM text. */
-        if (authorization->type == AUTHORIZATION_OPA && authorization->trusted.n > 0)
-                return mr_fail(err, MR_INVALID, "tlsTrustedCertificates",
-                               "Open Policy Agent's plugin cannot read them; add the server's CA "
-                               "to Java's truststore, or run the agent beside the broker");
-        return 0;
-}
 
 static const char *jar_of(const Authorization *authorization) {
         switch (authorization ? authorization->type : AUTHORIZATION_SIMPLE) {

@@ -7,7 +7,6 @@
 #define OF_ZOOKEEPER "kafka.security.authorizer.AclAuthorizer"
 #define OF_KRAFT "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 
-int authorization_rule(const void *object, MrError *err);
 /* Refuses a distribution without the plugin, because no node would start. */
 int authorization_check(const KafkaCluster *cluster, MrError *err);
 void authorization_add_jar(const KafkaCluster *cluster, MrStrings *jars);

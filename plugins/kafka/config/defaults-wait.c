@@ -8,12 +8,12 @@
 
 #include <string.h>
 
+#include "inherited.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "overrides.h"
 #include "plugins/common/effect.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/health/look.h"
+#include "plugins/kafka/cluster/look.h"
 #include "sdk/stored.h"
 
 /* In EFFECT_RECORD, from the edit until the wait has ended. Brokers may keep a longer retention for

@@ -1,45 +1,12 @@
 #include "defaults.h"
 
 #include "internal/tenants.h"
-#include "option-table.h"
-#include "options.h"
 #include "overrides.h"
 #include "plugins/common/effect.h"
+#include "plugins/kafka/options/options.h"
 #include "sdk/stored.h"
 
 #define RECORDED_MAX 8
-
-/* Without `usual`, the table of topic options has Kafka's default. */
-static const Retention others[] = {
-        {"compression.type", "compression.type"},
-        {"log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms",
-         .usual = "9223372036854775807"},
-        {"log.message.downconversion.enable", "message.downconversion.enable"},
-        {"log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms"},
-        {"log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms"},
-        {"log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms"},
-        {"log.message.timestamp.type", "message.timestamp.type"},
-        {"log.segment.bytes", "segment.bytes", .usual = "1073741824"},
-        {"max.decompressed.message.bytes", "max.decompressed.message.bytes"},
-        {"message.max.bytes", "max.message.bytes"},
-        {"min.insync.replicas", "min.insync.replicas"},
-        {"unclean.leader.election.enable", "unclean.leader.election.enable"},
-};
-
-bool default_at(size_t i, const KafkaVersion *version, Retention *ret) {
-        size_t n = 0;
-
-        while (retention_at(n))
-                n++;
-        if (i >= n + MR_ELEMENTS(others))
-                return false;
-        *ret = i < n ? *retention_at(i) : others[i - n];
-        if (!ret->usual)
-                ret->usual = (topic_option_find(ret->topic_key, version)
-                                      ?: topic_option_find(ret->topic_key, NULL))
-                                     ->effect.usual;
-        return true;
-}
 
 /* NULL: the broker does not run, or has not told its options. */
 static const char *value_of(const KafkaCluster *cluster, const KafkaNode *node,

@@ -7,7 +7,7 @@
  * - A topic names the defaults that it still needs, and defaults-wait.c waits for those. */
 
 #include "plugins/kafka/cluster/cluster.h"
-#include "retention.h"
+#include "plugins/kafka/options/retention.h"
 
 /* The subject in MrNotes.unwritten of all options of retention.h, which take effect only
  * together. Any other default has its topic_key. */
@@ -15,10 +15,6 @@
 #define DEFAULTS_REASON "TopicDefault"
 #define DEFAULTS_EARLY_TEXT                                                                        \
         "a retention that shortens through a default waits 30 seconds for the rest of the commit"
-
-/* The options of retention.h, then those that decide which writes Kafka accepts. `version` may be
- * NULL. Returns false beyond the last. */
-bool default_at(size_t i, const KafkaVersion *version, Retention *ret);
 
 /* The values that brokers run, or may run when they are back. */
 MrStrings defaults_running(const KafkaCluster *cluster, const Retention *option);

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "internal/kafka-rules.h"
-#include "plugins/kafka/config/entity.h"
+#include "plugins/kafka/cluster/entity.h"
 
 /* The static setting that names the loggers a node has to be started with. */
 #define STARTED_WITH "log4j.loggers"

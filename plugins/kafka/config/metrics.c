@@ -99,12 +99,6 @@ static const char *jmx_secret(const KafkaCluster *cluster) {
         return mr_arena_strf(cluster->arena, "%s-kafka-jmx", cluster->resource->name);
 }
 
-const char *kafka_metrics_looked_at(const KafkaCluster *cluster) {
-        return cluster->spec->kafka->metrics && java_is_in_container(cluster->facts)
-                       ? METRICS_ENDPOINT
-                       : NULL;
-}
-
 /* Whether every probed broker refuses connections on the metrics port. An image's content is
  * unknown, so this is the only sign that the launcher found no jar. */
 static bool is_silent(const KafkaCluster *cluster) {

@@ -13,6 +13,3 @@ int kafka_metrics_prepare(const KafkaCluster *cluster, MrParts *parts, const cha
 /* Agent and JMX port of one node. */
 void kafka_metrics_add(const KafkaCluster *cluster, const char *rules, MrParts *parts,
                        MrWorkload *workload);
-/* The endpoint to probe to learn whether the image can serve metrics. NULL if that is known already
- * or metrics are off. */
-const char *kafka_metrics_looked_at(const KafkaCluster *cluster);

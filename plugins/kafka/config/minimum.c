@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "plugins/kafka/quorum/quorum.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
 

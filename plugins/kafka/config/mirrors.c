@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "internal/assumed.h"
-#include "option-table.h"
-#include "options.h"
 #include "plugins/common/mirrored.h"
 #include "plugins/common/nodes/pools.h"
-#include "plugins/kafka/topic/topic.h"
-#include "retention.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/options/retention.h"
+#include "plugins/kafka/options/table.h"
+#include "plugins/kafka/policy/policy.h"
 #include "sdk/approval.h"
 #include "sdk/interim.h"
 #include "sdk/loss.h"

@@ -5,8 +5,8 @@
 #include "environment.h"
 #include "node-notes.h"
 #include "plugins/common/java/variables.h"
-#include "plugins/kafka/cluster/objects.h"
-#include "plugins/kafka/listeners/template.h"
+#include "plugins/kafka/cluster/templates.h"
+#include "plugins/kafka/spec/listener-template.h"
 
 typedef struct Mounts {
         const KafkaCluster *cluster;

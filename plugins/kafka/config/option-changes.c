@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "authorization.h"
+#include "inherited.h"
 #include "minimum.h"
 #include "option-check.h"
-#include "options.h"
 #include "plugins/common/secret-settings.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "retention.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/options/retention.h"
 #include "sdk/loss.h"
 #include "sdk/stored.h"
 

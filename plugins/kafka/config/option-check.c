@@ -6,9 +6,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "option-table.h"
-#include "options.h"
 #include "plugins/common/client-options.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/options/table.h"
 #include "providers.h"
 #include "quotas.h"
 #include "spelling.h"

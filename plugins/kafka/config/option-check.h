@@ -3,8 +3,8 @@
 /* Finds values in spec.kafka.config with which a broker would not start. Options that Kafka does
  * not know belong to plugins, and references (${env:…}) are resolved by the broker: both pass. */
 
-#include "option-table.h"
 #include "plugins/kafka/cluster/cluster.h"
+#include "plugins/kafka/options/table.h"
 
 /* The default limit of a message is so much above 1 MiB, the smallest size of a segment. */
 #define BATCH_OVERHEAD 12

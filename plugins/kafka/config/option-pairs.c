@@ -10,9 +10,9 @@
 #include <string.h>
 
 #include "internal/kafka-rules.h"
-#include "options.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/options/retention.h"
 #include "providers.h"
-#include "retention.h"
 
 #define MIB (INT64_C(1) << 20)
 #define BUFFER "log.cleaner.dedupe.buffer.size"

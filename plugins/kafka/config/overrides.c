@@ -12,13 +12,13 @@
 #include <string.h>
 
 #include "claim-fact.h"
-#include "entity.h"
+#include "inherited.h"
 #include "internal/tenants.h"
-#include "options.h"
 #include "plugins/common/effect.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/health/look.h"
-#include "retention.h"
+#include "plugins/kafka/cluster/entity.h"
+#include "plugins/kafka/cluster/look.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/options/retention.h"
 #include "sdk/approval.h"
 #include "sdk/interim.h"
 #include "sdk/stored.h"

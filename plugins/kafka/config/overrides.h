@@ -4,7 +4,7 @@
  * old and the new spec keep. */
 
 #include "plugins/kafka/cluster/cluster.h"
-#include "retention.h"
+#include "plugins/kafka/options/retention.h"
 
 #define OVERRIDES_STATUS_KEY "specifiedRetention"
 

@@ -6,7 +6,7 @@
 #include "mounts.h"
 #include "plugins/common/java/providers.h"
 #include "plugins/common/java/variables.h"
-#include "plugins/kafka/cluster/objects.h"
+#include "plugins/kafka/cluster/templates.h"
 
 /* "${NAME:-DEFAULT}" is a shell's, and Kafka leaves it as it is. */
 bool providers_are_used(const char *value) {

@@ -1,15 +1,14 @@
-/* The fields of spec.kafka.quotas, and the options and settings they produce. */
+/* The options and settings that spec.kafka.quotas produces. */
 
 #include "quotas.h"
 
 #include <inttypes.h>
 #include <math.h>
-#include <string.h>
 
-#include "options.h"
 #include "plugins/common/java/software.h"
-#include "plugins/kafka/cluster/issuers.h"
-#include "plugins/kafka/config/entity.h"
+#include "plugins/kafka/certificates/issuers.h"
+#include "plugins/kafka/cluster/entity.h"
+#include "plugins/kafka/options/options.h"
 
 #define PLUGIN_JAR "kafka-quotas-plugin"
 #define MUTATION_RATE "controller_mutation_rate"
@@ -17,61 +16,6 @@
 #define PREFIX "client.quota.callback.static."
 #define ADMIN PREFIX "kafka.admin."
 #define VOLUME PREFIX "storage.per.volume.limit.min.available."
-
-static const MrEnum types[] = {
-        {"kafka", QUOTAS_KAFKA, "Kafka's own quotas, for each user."},
-        {"strimzi", QUOTAS_STRIMZI, "Strimzi's plugin: for all clients of a broker together."},
-        {},
-};
-
-#define MOST (INT64_C(1) << 53)
-
-const MrField quotas_fields[] = {
-        MR_ENUM("type", Quotas, type, types, .flags = MR_REQUIRED,
-                .doc = "What enforces the limits: kafka or strimzi."),
-        MR_INT("producerByteRate", Quotas, producer_byte_rate, .max = MOST, .unit = "bytes/s",
-               .doc = "What producers may send: each user with type kafka, all of them together "
-                      "to one broker with type strimzi."),
-        MR_INT("consumerByteRate", Quotas, consumer_byte_rate, .max = MOST, .unit = "bytes/s",
-               .doc = "What consumers may fetch, counted likewise."),
-        MR_INT("requestPercentage", Quotas, request_percentage, .max = MOST, .unit = "%",
-               .doc = "With type kafka: processor time of a broker each user may take."),
-        MR_NUMBER("controllerMutationRate", Quotas, controller_mutation_rate, .unit = "mutations/s",
-                  .doc = "With type kafka: partitions each user may create or delete."),
-        MR_INT("minAvailableBytesPerVolume", Quotas, min_available_bytes, .max = MOST,
-               .unit = "bytes",
-               .doc = "With type strimzi: producers stop when a volume has less room than this."),
-        MR_NUMBER("minAvailableRatioPerVolume", Quotas, min_available_ratio,
-                  .doc = "With type strimzi: producers stop when a smaller part of a volume than "
-                         "this is free."),
-        MR_STRINGS("excludedPrincipals", Quotas, excluded,
-                   .doc = "With type strimzi: users that are exempt from the limits, such as "
-                          "User:my-user."),
-        {},
-};
-
-int quotas_rule(const void *object, MrError *err) {
-        const Quotas *quotas = object;
-
-        if (!isnan(quotas->controller_mutation_rate) && quotas->controller_mutation_rate < 0)
-                return mr_fail(err, MR_INVALID, "controllerMutationRate",
-                               "a rate cannot be negative; use 0 or more");
-        if (!isnan(quotas->min_available_ratio) &&
-            (quotas->min_available_ratio < 0 || quotas->min_available_ratio > 1))
-                return mr_fail(
-                        err, MR_INVALID, "minAvailableRatioPerVolume",
-                        "the free share of a volume must be between 0 and 1; use for example 0.1");
-        if (!isnan(quotas->min_available_ratio) && quotas->min_available_bytes != MR_INT_UNSET)
-                return mr_fail(err, MR_INVALID, "minAvailableRatioPerVolume",
-                               "minAvailableBytesPerVolume sets the same limit in bytes; keep one "
-                               "of them");
-        for (size_t i = 0; i < quotas->excluded.n; i++)
-                if (strchr(quotas->excluded.items[i], ';'))
-                        return mr_fail(err, MR_INVALID, "excludedPrincipals",
-                                       "a semicolon separates principals; write them as elements "
-                                       "of the list");
-        return 0;
-}
 
 typedef struct Limit {
         const char *field, *key; /* its name in the spec and in Kafka */

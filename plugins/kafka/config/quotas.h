@@ -5,8 +5,6 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-extern const MrField quotas_fields[];
-int quotas_rule(const void *object, MrError *err);
 /* Refuses quotas that Kafka refuses. This is an admission check and not a rule, because an earlier
  * millrace accepted them. `quotas` may be NULL. */
 int quotas_admit(const MrResource *resource, const Quotas *quotas, MrError *err);

@@ -1,19 +1,19 @@
 /* Turns dynamic options into settings: per broker, or cluster-wide if controllers also read
  * them. */
 
-#include "options.h"
+#include "plugins/kafka/options/options.h"
 
 #include <inttypes.h>
-#include <string.h>
 
-#include "option-table.h"
 #include "overrides.h"
-#include "plugins/kafka/config/entity.h"
-#include "plugins/kafka/health/look.h"
+#include "plugins/kafka/cluster/entity.h"
+#include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/listeners/listener.h"
-#include "plugins/kafka/rebalance/cordon.h"
+#include "plugins/kafka/options/retention.h"
+#include "plugins/kafka/options/table.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "providers.h"
-#include "retention.h"
+#include "settings.h"
 
 #define NO_LIMIT "2147483647"
 
@@ -288,6 +288,40 @@ static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
                               "%s keeps using %s, which was removed from the spec, until it "
                               "restarts; request a restart if that matters",
                               node->name, list);
+}
+
+/* Takes the volumes that a running broker no longer has out of its cordon. Until that restart, the
+ * cordon keeps new partitions off the volume. */
+static void cordon_drop_removed(const KafkaCluster *cluster, const KafkaNode *node,
+                                MrParts *parts) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const char *id = kafka_id_text(cluster, node->id), *kept = NULL,
+                   *stored = mr_tree_get_string(view_tree(cluster->raw_view->overrides, id),
+                                                CORDON_OPTION),
+                   *in_force = mr_tree_get_string(view_tree(cluster->raw_view->configs, id),
+                                                  CORDON_OPTION);
+        MrArena *arena = cluster->arena;
+
+        /* A list that is in force is valid, whatever an older observation of the node says. */
+        if (!stored || !mr_is_empty(in_force) || !fact || !mr_tree_get(fact->settings, "log.dirs"))
+                return;
+        MrStrings paths = inherited_split(arena, stored),
+                  present = inherited_split(arena, mr_tree_get_string(fact->settings, "log.dirs"));
+        bool has_removed = false;
+        for (size_t i = 0; i < paths.n; i++)
+                if (mr_streq(paths.items[i], CORDON_ALL) ||
+                    mr_strings_has(&present, paths.items[i]))
+                        kept = mr_arena_strf(arena, "%s%s%s", kept ?: "", kept ? "," : "",
+                                             paths.items[i]);
+                else
+                        has_removed = true;
+        if (!has_removed)
+                return;
+        MrEntity entity = kafka_setting_entity((KafkaSetting){mr_arena_strf(arena, "broker/%s", id),
+                                                              CORDON_OPTION, kept, .repairs = true},
+                                               stored, parts);
+        entity.reason = "it names a removed volume, so the broker refuses every dynamic change";
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
 static void add_of_broker(const KafkaCluster *cluster, const MrPairs *of_spec,

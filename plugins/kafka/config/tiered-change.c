@@ -6,22 +6,19 @@
 #include "internal/assumed.h"
 #include "internal/kafka-rules.h"
 #include "plugins/common/effect.h"
-#include "plugins/common/java/variables.h"
 #include "plugins/common/secret-settings.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/cluster/ids.h"
-#include "plugins/kafka/cluster/objects.h"
+#include "plugins/kafka/cluster/templates.h"
+#include "plugins/kafka/quorum/ids.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "properties.h"
 #include "sdk/adoption.h"
 #include "sdk/loss.h"
-#include "sdk/node-notes.h"
 #include "sdk/stored.h"
 #include "sdk/strays.h"
 #include "sdk/verdict.h"
 #include "tiered.h"
 
 #define PROVIDERS "config.providers"
-#define NOTE MR_NODE_NOTE "tiered-storage"
 #define PARTITIONS "rlmm.config.remote.log.metadata.topic.num.partitions"
 #define USED "remoteTopics"
 
@@ -46,16 +43,6 @@ static const EffectRow rows[] = {
          {EFFECT_HIDES, .what = LOST}},
         {"*", {EFFECT_CLIENTS, .what = DOUBT}, .hides_values = true},
         {},
-};
-
-/* Where a plugin may get its jars and credentials. `id` tells the elements of a list apart. */
-static const struct {
-        const char *template, *field, *id;
-} needs[] = {
-        {"kafkaContainer", "env", "name"},   {"kafkaContainer", "volumeMounts", "mountPath"},
-        {"pod", "volumes", "name"},          {"pod", "templatedVolumes", "name"},
-        {"pod", "imagePullSecrets", "name"}, {"pod", "automountServiceAccountToken"},
-        {"serviceAccount", "metadata"},
 };
 
 /* --- options */
@@ -117,10 +104,6 @@ static bool is_broker(const MrNodeFact *node) {
         return roles ? !!strstr(roles, "broker") : !!mr_tree_get(mr_node_told(node), "broker.id");
 }
 
-static bool has_tiers(const MrNodeFact *node) {
-        return node && is_true(mr_tree_get_string(mr_node_told(node), TIERED_STORAGE_OPTION));
-}
-
 static const MrNodeFact *next_broker(const KafkaCluster *cluster, size_t *cursor) {
         const MrNodeFact *node;
 
@@ -145,8 +128,8 @@ static const MrNodeFact *present_broker(const KafkaCluster *cluster) {
         const MrNodeFact *node, *best = NULL;
 
         for (size_t i = 0; (node = next_broker(cluster, &i));)
-                if (has_tiers(node) && (!best || is_foreign(cluster, best) ||
-                                        (is_left_behind(best) && !is_foreign(cluster, node))))
+                if (tiered_is_on(node) && (!best || is_foreign(cluster, best) ||
+                                           (is_left_behind(best) && !is_foreign(cluster, node))))
                         best = node;
         return best;
 }
@@ -168,18 +151,11 @@ static bool has_begun(const KafkaCluster *cluster, const MrPairs *wanted, MrPart
 
         for (size_t i = 0; (node = next_broker(cluster, &i));)
                 if (!is_left_behind(node) &&
-                    (has_tiers(node) ? !compare(cluster, mr_node_told(node), wanted, scratch).text
-                                     : !is_true(mr_pairs_get(wanted, TIERED_STORAGE_OPTION))))
+                    (tiered_is_on(node)
+                             ? !compare(cluster, mr_node_told(node), wanted, scratch).text
+                             : !is_true(mr_pairs_get(wanted, TIERED_STORAGE_OPTION))))
                         return true;
         return false;
-}
-
-/* A new node has no settings of its own. */
-static const MrTree *kept_by(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = node ? mr_facts_node(cluster->facts, node->name) : NULL;
-
-        return has_tiers(fact) && !is_foreign(cluster, fact) ? mr_node_told(fact)
-                                                             : cluster->kept_tiers;
 }
 
 /* The kept options may use a provider that has left the spec. */
@@ -229,10 +205,6 @@ void tiered_keep_options(const KafkaCluster *cluster, const KafkaNode *node, MrP
 
 /* --- templates */
 
-static MrTree *noted(const MrTree *told) {
-        return mr_json_parse(mr_tree_get_string(told, NOTE));
-}
-
 /* A pod keeps its other variables while a change waits. `note` may be NULL. */
 static void hide_secret_variables(MrArena *arena, MrTree *note) {
         const MrTree *variables = mr_tree_get(note, "env");
@@ -269,22 +241,23 @@ void tiered_note_templates(const KafkaCluster *cluster, const KafkaNode *node,
         if (!is_true(mr_pairs_get(&workload->settings, TIERED_STORAGE_OPTION)))
                 return;
         _cleanup_(mr_tree_freep) MrTree *note =
-                cluster->kept_tiers ? noted(kept_by(cluster, node)) : mr_tree_new_map();
+                cluster->kept_tiers ? tiered_note_of(tiered_kept_settings(cluster, node))
+                                    : mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 
-        for (size_t i = 0; !cluster->kept_tiers && i < MR_ELEMENTS(needs); i++) {
-                const MrTree *value =
-                        mr_tree_get(mr_streq(needs[i].template, "pod")
-                                            ? workload->pod
-                                            : kafka_template(cluster, node, needs[i].template),
-                                    needs[i].field);
+        for (size_t i = 0; !cluster->kept_tiers && tiered_needs[i].field; i++) {
+                const MrTree *value = mr_tree_get(
+                        mr_streq(tiered_needs[i].template, "pod")
+                                ? workload->pod
+                                : kafka_template(cluster, node, tiered_needs[i].template),
+                        tiered_needs[i].field);
                 if (value)
-                        mr_tree_set(note, needs[i].field, mr_tree_copy(value));
+                        mr_tree_set(note, tiered_needs[i].field, mr_tree_copy(value));
         }
         if (!cluster->kept_tiers && mr_tree_get(note, "env") &&
             !java_is_in_container(cluster->facts))
                 hide_variables(note);
-        _cleanup_(mr_tree_freep) MrTree *old = noted(kept_by(cluster, node));
+        _cleanup_(mr_tree_freep) MrTree *old = tiered_note_of(tiered_kept_settings(cluster, node));
         hide_secret_variables(cluster->arena, note);
         hide_secret_variables(cluster->arena, old);
         if (old && node->is_broker && !mr_tree_equal(old, note) && may_be_used(cluster))
@@ -293,45 +266,8 @@ void tiered_note_templates(const KafkaCluster *cluster, const KafkaNode *node,
         if (mr_tree_size(note) == 0)
                 return;
         mr_json_write(note, 0, &text);
-        mr_pairs_set(cluster->arena, &workload->notes, NOTE,
+        mr_pairs_set(cluster->arena, &workload->notes, TIERED_NOTE,
                      mr_arena_strdup(cluster->arena, mr_buf_text(&text)));
-}
-
-/* The old elements keep their order, or the node would restart. Other options may need the new. */
-static MrTree *joined(const MrTree *old, const MrTree *asked, const char *id) {
-        MrTree *list = mr_tree_new_list();
-
-        for (size_t i = 0; i < mr_tree_size(old); i++) {
-                const MrTree *one = mr_tree_at(old, i),
-                             *new = mr_tree_element(asked, id, mr_tree_get_string(one, id));
-                mr_tree_append(list, mr_tree_copy(new &&mr_tree_size(one) == 1 ? new : one));
-        }
-        for (size_t i = 0; i < mr_tree_size(asked); i++)
-                if (!mr_tree_element(old, id, mr_tree_get_string(mr_tree_at(asked, i), id)))
-                        mr_tree_append(list, mr_tree_copy(mr_tree_at(asked, i)));
-        return list;
-}
-
-const MrTree *tiered_keep_template(const KafkaCluster *cluster, const KafkaNode *node,
-                                   const char *name, const MrTree *asked) {
-        _cleanup_(mr_tree_freep) MrTree *note =
-                cluster->kept_tiers ? noted(kept_by(cluster, node)) : NULL;
-        MrTree *kept = NULL;
-
-        for (size_t i = 0; note && i < MR_ELEMENTS(needs); i++) {
-                const MrTree *old = mr_tree_get(note, needs[i].field);
-                if (!old || !mr_streq(needs[i].template, name))
-                        continue;
-                if (!kept)
-                        kept = mr_parts_own(cluster->parts, mr_tree_size(asked) > 0
-                                                                    ? mr_tree_copy(asked)
-                                                                    : mr_tree_new_map());
-                mr_tree_set(kept, needs[i].field,
-                            needs[i].id
-                                    ? joined(old, mr_tree_get(asked, needs[i].field), needs[i].id)
-                                    : mr_tree_copy(old));
-        }
-        return kept ?: asked;
 }
 
 /* An option or a variable that the brokers need, and whose secret value only the spec had. */

@@ -8,11 +8,9 @@
 
 /* Sets `kept_tiers` while a change waits. Fails if the nodes cannot keep what they have. */
 int tiered_settle(KafkaCluster *cluster, MrError *err) _must_check_;
-/* These two change nothing unless a change waits. The second takes NULL for the cluster. */
+/* It changes nothing unless a change waits. */
 void tiered_keep_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *options,
                          MrParts *parts);
-const MrTree *tiered_keep_template(const KafkaCluster *cluster, const KafkaNode *node,
-                                   const char *name, const MrTree *asked);
 /* These two record what a later change needs to know. */
 void tiered_note_templates(const KafkaCluster *cluster, const KafkaNode *node,
                            MrWorkload *workload);

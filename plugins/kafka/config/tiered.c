@@ -1,8 +1,7 @@
-/* Rows of tieredStorage, and the options they stand for. */
+/* The options that tieredStorage stands for. */
 
 #include "tiered.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "sdk/properties.h"
@@ -14,43 +13,6 @@
 #define CLIENT METADATA_PREFIX METADATA "common.client."
 #define TOPIC_REPLICATION METADATA_PREFIX METADATA "topic.replication.factor"
 #define USUAL_REPLICATION 3
-
-static const MrField storage_manager_fields[] = {
-        MR_STRING("className", StorageManager, class_name,
-                  .pattern = "^[A-Za-z_$][A-Za-z0-9_$]*(\\.[A-Za-z_$][A-Za-z0-9_$]*)*$",
-                  .form = "the name of a Java class with its package",
-                  .doc = "Class of the plugin."),
-        MR_STRING("classPath", StorageManager, class_path,
-                  .doc = "Where its jars are, as Java writes a class path. Not needed for jars in "
-                         "libs or extras of the distribution."),
-        MR_MAP("config", StorageManager, config,
-               .doc = "Its options, with the prefix rsm.config. added."),
-        {},
-};
-
-static const MrEnum types[] = {
-        {"custom", 0, "A plugin of your own."},
-        {},
-};
-
-const MrField tiered_storage_fields[] = {
-        MR_ENUM("type", TieredStorage, type, types, .flags = MR_REQUIRED,
-                .doc = "Where older segments are kept."),
-        MR_OBJECT("remoteStorageManager", TieredStorage, manager, StorageManager,
-                  storage_manager_fields, .doc = "The plugin that keeps them."),
-        {},
-};
-
-int tiered_storage_rule(const void *object, MrError *err) {
-        const StorageManager *manager = ((const TieredStorage *) object)->manager;
-
-        if (manager && !mr_is_empty(manager->class_name))
-                return 0;
-        return mr_fail(err, MR_INVALID,
-                       manager ? "remoteStorageManager.className" : "remoteStorageManager",
-                       "the type custom needs the class of a plugin; name it in "
-                       "remoteStorageManager.className");
-}
 
 /* The metadata manager is a client of the cluster's own brokers. */
 static void add_client(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *properties) {

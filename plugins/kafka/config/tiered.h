@@ -5,9 +5,6 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-extern const MrField tiered_storage_fields[];
-int tiered_storage_rule(const void *object, MrError *err);
-
 void tiered_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *properties,
                         MrParts *parts);
 /* For options that were copied from another node: makes them name the files of this one. */

@@ -5,6 +5,7 @@
 #include "plugins/common/tls-change.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/spec/listener-lists.h"
 
 static bool has_tls(MrArena *arena, const char *protocols, const char *listener) {
         MrPairs options = {};

@@ -11,6 +11,7 @@
 #include "consent.h"
 #include "internal/observed.h"
 #include "plugins/kafka/cluster/set-aside.h"
+#include "plugins/kafka/quorum/quorum.h"
 #include "probe.h"
 #include "records.h"
 #include "sdk/empty.h"

@@ -4,7 +4,7 @@
 
 #include "claim-fact.h"
 #include "environment.h"
-#include "look.h"
+#include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/cluster/volumes.h"
 #include "probe.h"
 #include "sdk/records.h"

@@ -6,7 +6,7 @@
 #include "plugins/common/nodes/ensemble-tls.h"
 #include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
-#include "plugins/kafka/cluster/certificates.h"
+#include "plugins/kafka/certificates/certificates.h"
 #include "sdk/verdict.h"
 
 #define PROBE "kafka-sessions"

@@ -4,7 +4,7 @@
  * Only ZooKeeper or the active controller knows better. Where millrace cannot reach them, the
  * metadata has to do. */
 
-#include "look.h"
+#include "plugins/kafka/cluster/look.h"
 
 /* Adds the probe of ZooKeeper, if the cluster has one that serves. `secured` has the credentials.
  */

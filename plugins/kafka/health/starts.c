@@ -1,7 +1,7 @@
 #include "starts.h"
 
 #include "internal/clocks.h"
-#include "look.h"
+#include "plugins/kafka/cluster/look.h"
 #include "probe.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"

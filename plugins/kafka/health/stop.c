@@ -2,19 +2,18 @@
 
 #include "stop.h"
 
-#include "plugins/kafka/rebalance/scale-down.h"
-
 #include "alias.h"
 #include "faults.h"
+#include "findings.h"
 #include "internal/clocks.h"
-#include "plugins/kafka/cluster/certificates.h"
-#include "plugins/kafka/cluster/findings.h"
+#include "plugins/kafka/certificates/certificates.h"
 #include "plugins/kafka/listeners/listener.h"
-#include "plugins/kafka/relocation/relocation.h"
 #include "sessions.h"
 #include "starts.h"
 
 #include <inttypes.h>
+
+#include "plugins/kafka/cluster/relocation.h"
 
 /* How long Java caches a DNS answer; see networkaddress.cache.ttl in "Networking Properties" of the
  * JDK. */
@@ -278,21 +277,6 @@ static const char *stop_of_controller(const KafkaCluster *cluster, const KafkaNo
                              "only %" PRId64
                              " of the other controllers have caught up, the quorum needs %" PRId64,
                              n, total / 2 + 1);
-}
-
-#define TOPICS_NAMED 5
-
-const char *kafka_hosted_topics(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *topics = view_tree(cluster->view->partitions.topics, ID_KEY(id));
-        int64_t n = kafka_hosted(cluster, id);
-        _cleanup_buf_ MrBuf names = {};
-
-        for (size_t i = 0; i < mr_tree_size(topics) && i < TOPICS_NAMED; i++)
-                mr_buf_printf(&names, "%s%s", i > 0 ? ", " : " of ", mr_tree_key(topics, i));
-        if (mr_tree_size(topics) > TOPICS_NAMED)
-                mr_buf_puts(&names, " and other topics");
-        return mr_arena_strf(cluster->arena, "it hosts %" PRId64 " partition%s%s", n,
-                             n == 1 ? "" : "s", mr_buf_text(&names));
 }
 
 const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id) {

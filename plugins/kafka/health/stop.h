@@ -2,7 +2,7 @@
 
 /* Decides whether a node can stop without breaking guarantees to clients. */
 
-#include "look.h"
+#include "plugins/kafka/cluster/look.h"
 
 /* Returns what blocks the stop, or NULL. *ret_passes_sec is the number of seconds until the block
  * expires, or 0 if it does not expire. */
@@ -13,3 +13,6 @@ const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *no
 bool stop_may_cure_followers(const KafkaCluster *cluster, const KafkaNode *node);
 /* For how long clients may still look for the broker at its former address. */
 int64_t stop_cached_address_sec(const KafkaCluster *cluster, const KafkaNode *node);
+
+/* Says which topics keep a broker, and how to move them. */
+const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id);

@@ -1,8 +1,8 @@
 #include "survivors.h"
 
 #include "claim.h"
+#include "plugins/kafka/cluster/entity.h"
 #include "plugins/kafka/cluster/set-aside.h"
-#include "plugins/kafka/config/entity.h"
 #include "probe.h"
 #include "records.h"
 

@@ -2,7 +2,7 @@
 
 /* The other copies of the partitions that depend on one broker. */
 
-#include "look.h"
+#include "plugins/kafka/cluster/look.h"
 
 typedef struct Survivors {
         size_t n_alone;     /* partitions with no other copy */

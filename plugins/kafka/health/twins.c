@@ -6,8 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "plugins/kafka/cluster/findings.h"
-#include "plugins/kafka/relocation/relocation.h"
+#include "findings.h"
+#include "plugins/kafka/cluster/relocation.h"
 #include "sdk/adoption.h"
 #include "sdk/stored.h"
 #include "sdk/verdict.h"

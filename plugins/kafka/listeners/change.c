@@ -5,8 +5,7 @@
 
 #include "listener.h"
 #include "plugins/common/secret-settings.h"
-#include "plugins/kafka/access/kafka-access.h"
-#include "plugins/kafka/acls/rights.h"
+#include "plugins/kafka/options/authorizer.h"
 #include "sdk/annotation.h"
 #include "sdk/loss.h"
 #include "sdk/stored.h"
@@ -135,7 +134,7 @@ static const Listener *first_like(const KafkaCluster *cluster, const Listener *l
                 if ((like->authentication ? listener_has(one, like->authentication->type)
                                           : !one->authentication) &&
                     (!recorded || mr_tree_get(recorded, one->name)) &&
-                    (!first || kafka_access_prefers(one, first)))
+                    (!first || listener_is_preferred(one, first)))
                         first = one;
         }
         return first;

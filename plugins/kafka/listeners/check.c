@@ -7,11 +7,10 @@
 
 #include "environment.h"
 #include "internal/certificates.h"
+#include "plugins/kafka/spec/listener-template.h"
 #include "spelling.h"
-#include "template.h"
 
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
-#define PRINCIPAL_BUILDER "principal.builder.class"
 #define LABEL "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 
 static const Listener *listener_at(const KafkaCluster *cluster, size_t i) {
@@ -343,14 +342,6 @@ static void warn_of_authentication(const KafkaCluster *cluster, size_t i, MrPart
                                       i, authentication->config.items[k].key);
 }
 
-bool listener_is_anonymous(const Listener *listener) {
-        const ListenerAuthentication *login = listener->authentication;
-
-        return !login || (login->type == AUTHENTICATION_CUSTOM && login->sasl <= 0 &&
-                          !mr_pairs_get(&login->config, "ssl.client.auth") &&
-                          !mr_pairs_get(&login->config, PRINCIPAL_BUILDER));
-}
-
 /* Other authorizers have rules of their own, and an adopted cluster has inherited options. */
 static void warn_of_anonymous(const KafkaCluster *cluster, size_t i, MrParts *parts) {
         const KafkaServer *server = cluster->spec->kafka;
@@ -381,4 +372,11 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_of_anonymous(cluster, i, parts);
                 listener_advise_peers(cluster, i, parts);
         }
+}
+
+bool listener_is_preferred(const Listener *a, const Listener *b) {
+        bool is_internal = a->type == LISTENER_INTERNAL;
+
+        return is_internal != (b->type == LISTENER_INTERNAL) ? is_internal
+                                                             : strcmp(a->name, b->name) < 0;
 }

@@ -5,8 +5,7 @@
 #include "listener.h"
 #include "options.h"
 #include "plugins/common/advisories.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/cluster/objects.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "spelling.h"
 
 #define HANDLER_OPTION "oauthbearer.sasl.server.callback.handler.class"

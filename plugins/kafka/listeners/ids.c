@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "listener.h"
-#include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/spec/listener-lists.h"
 
 /* Their values are names of listeners. */
 #define NAMING_OPTIONS "early.start.listeners|remote.log.metadata.manager.listener.name"

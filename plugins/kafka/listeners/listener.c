@@ -11,8 +11,8 @@
 #include "internal/peers.h"
 #include "moved.h"
 #include "plugins/common/safe-defaults.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "template.h"
+#include "plugins/kafka/spec/listener-lists.h"
+#include "plugins/kafka/spec/listener-template.h"
 
 /* --- names */
 
@@ -35,10 +35,6 @@ const char *listener_id(MrArena *arena, const Listener *listener) {
         for (char *c = id; *c; c++)
                 *c = (char) toupper((unsigned char) *c);
         return id;
-}
-
-bool listener_has(const Listener *listener, AuthenticationType type) {
-        return listener->authentication && listener->authentication->type == (int) type;
 }
 
 const char *listener_protocol(const Listener *listener) {
@@ -149,7 +145,9 @@ static bool asks_router(const KafkaCluster *cluster, const Listener *listener) {
 }
 
 const char *listener_host(MrArena *arena, const Listener *listener, const KafkaNode *node) {
-        const char *old = inherited_advertised(arena, node, listener->inherited).host,
+        const char *old = inherited_advertised(arena, node->entry, &node->inherited,
+                                               listener->inherited)
+                                  .host,
                    *host = mr_is_empty(old) ? advertised_host(arena, listener, node) : old;
 
         if (!host)
@@ -180,8 +178,9 @@ static int64_t declared_port(const Listener *listener, int64_t id) {
 
 const char *listener_advertised_port(MrArena *arena, const Listener *listener,
                                      const KafkaNode *node) {
-        int64_t port = inherited_advertised(arena, node, listener->inherited).port
-                               ?: declared_port(listener, node->id);
+        int64_t port =
+                inherited_advertised(arena, node->entry, &node->inherited, listener->inherited).port
+                        ?: declared_port(listener, node->id);
 
         if (port > 0)
                 return mr_arena_strf(arena, "%" PRId64, port);

@@ -10,11 +10,8 @@
 const char *listener_endpoint(MrArena *arena, const Listener *listener);
 /* "PLAIN-9092", or the name that it has kept; see ids.h */
 const char *listener_id(MrArena *arena, const Listener *listener);
-bool listener_has(const Listener *listener, AuthenticationType type);
-bool listener_is_anonymous(const Listener *listener); /* it asks for no login */
 /* "none", or the type of its authentication */
 const char *listener_login(const Listener *listener);
-const char *listener_type_name(int type);           /* "cluster-ip" */
 bool listener_is_outside(const Listener *listener); /* its type is for clients outside */
 /* "PLAINTEXT", "SASL_SSL" … */
 const char *listener_protocol(const Listener *listener);
@@ -78,3 +75,6 @@ void listener_add_limits(MrArena *arena, const Listener *listener, MrPairs *pair
 /* Checks that need the nodes: missing hosts, colliding ports and unusable Secrets. */
 int listeners_check_nodes(const KafkaCluster *cluster, MrError *err);
 void listeners_warn(const KafkaCluster *cluster, MrParts *parts);
+
+/* Whether a KafkaAccess that names no listener takes `a` before `b`. */
+bool listener_is_preferred(const Listener *a, const Listener *b);

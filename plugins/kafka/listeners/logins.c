@@ -7,7 +7,7 @@
 #include "internal/closed.h"
 #include "listener.h"
 #include "plugins/common/secret-settings.h"
-#include "plugins/kafka/acls/rights.h"
+#include "plugins/kafka/options/authorizer.h"
 #include "sdk/spelling.h"
 
 #define OUTSIDE "route|tlsroute|ingress|loadbalancer|nodeport"

@@ -1,7 +1,6 @@
 listener_effect_sources = files('effects.c')
 
 kafka_sources += listener_effect_sources + files(
-  'authentication-spec.c',
   'change.c',
   'check.c',
   'exposure.c',
@@ -11,12 +10,9 @@ kafka_sources += listener_effect_sources + files(
   'moved.c',
   'oauth.c',
   'options.c',
-  'own-names.c',
+  'outer-limits.c',
+  'outer.c',
   'reach.c',
-  'rules.c',
   'sasl-check.c',
-  'services.c',
   'signatures.c',
-  'spec.c',
-  'template.c',
 )

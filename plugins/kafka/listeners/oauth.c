@@ -10,77 +10,12 @@
 #include "plugins/common/java/jaas.h"
 #include "plugins/common/java/software.h"
 #include "plugins/kafka/cluster/trust.h"
-#include "str.h"
 
 #define BEARER_MODULE "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule"
 #define PLAIN_MODULE "org.apache.kafka.common.security.plain.PlainLoginModule"
 #define HANDLERS "io.strimzi.kafka.oauth.server."
 
-/* In seconds: the JWKS defaults, and the margin by which expiry must exceed refresh. */
-#define USUAL_REFRESH 300
-#define USUAL_EXPIRY 360
-#define EXPIRY_MARGIN 60
-
 /* --- rules, as in Strimzi: a violation stops the broker from starting or admits any client */
-
-static int fail(MrError *err, const char *field, const char *message) {
-        return mr_fail(err, MR_INVALID, field, "%s", message);
-}
-
-static int check_keys(const OAuth *oauth, MrError *err) {
-        int64_t refresh = oauth->refresh_sec == MR_INT_UNSET ? USUAL_REFRESH : oauth->refresh_sec,
-                expiry = oauth->expiry_sec == MR_INT_UNSET ? USUAL_EXPIRY : oauth->expiry_sec;
-        bool is_said = oauth->refresh_sec != MR_INT_UNSET || oauth->expiry_sec != MR_INT_UNSET ||
-                       oauth->pause_sec != MR_INT_UNSET;
-
-        if (!oauth->keys_uri)
-                return is_said ? fail(err, "jwksEndpointUri",
-                                      "jwksRefreshSeconds, jwksExpirySeconds and "
-                                      "jwksMinRefreshPauseSeconds need it; add it")
-                               : 0;
-        if (!oauth->is_jwt)
-                return fail(err, "accessTokenIsJwt",
-                            "with jwksEndpointUri tokens are JSON Web Tokens; set it to true, or "
-                            "use introspectionEndpointUri");
-        if (expiry < refresh + EXPIRY_MARGIN)
-                return fail(err, "jwksExpirySeconds",
-                            "keys would expire before new ones are fetched; make it at least 60 "
-                            "seconds longer than jwksRefreshSeconds");
-        return 0;
-}
-
-static int check_introspection(const OAuth *oauth, MrError *err) {
-        if (oauth->introspection_uri && (!oauth->client_id || !oauth->client_secret))
-                return fail(err, oauth->client_id ? "clientSecret" : "clientId",
-                            "the broker must authenticate at introspectionEndpointUri; add "
-                            "clientId and clientSecret");
-        if (!oauth->introspection_uri && (oauth->user_info_uri || oauth->valid_token_type))
-                return fail(err, oauth->user_info_uri ? "userInfoEndpointUri" : "validTokenType",
-                            "it has an effect only with introspectionEndpointUri; add that");
-        if (!oauth->checks_type && (oauth->introspection_uri || !oauth->is_jwt))
-                return fail(err, "checkAccessTokenType",
-                            "it can be false only for JSON Web Tokens that the broker checks "
-                            "itself; set it to true");
-        return 0;
-}
-
-int oauth_rule(const OAuth *oauth, MrError *err) {
-        if (!oauth->has_bearer && !oauth->has_plain)
-                return fail(err, "enableOauthBearer",
-                            "no client could connect; set it or enablePlain to true");
-        if (!oauth->keys_uri && !oauth->introspection_uri)
-                return fail(err, "jwksEndpointUri",
-                            "tokens cannot be validated without it; add it, or "
-                            "introspectionEndpointUri");
-        if (!oauth->issuer && oauth->checks_issuer)
-                return fail(err, "validIssuerUri",
-                            "tokens of any issuer would be accepted; add it, or set checkIssuer to "
-                            "false");
-        if (oauth->checks_audience && !oauth->client_id)
-                return fail(err, "clientId", "checkAudience looks for it in the tokens; add it");
-        int r = check_keys(oauth, err);
-        return r < 0 ? r : check_introspection(oauth, err);
-}
 
 static size_t listeners_with_tokens(const KafkaCluster *cluster, size_t *ret_first) {
         const MrList *listeners = &cluster->spec->kafka->listeners;

@@ -7,7 +7,6 @@
 
 #define OAUTH_JAR "kafka-oauth-server"
 
-int oauth_rule(const OAuth *oauth, MrError *err);
 /* Refuses a distribution without these jars, because no broker would start. */
 int oauth_check(const KafkaCluster *cluster, MrError *err);
 void oauth_add_jar(const KafkaCluster *cluster, MrStrings *jars);

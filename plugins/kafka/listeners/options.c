@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "listener.h"
-#include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/spec/listener-lists.h"
 
 /* Kafka trims a value, such as the line break after a folded text of YAML. */
 #define BLANKS "[[:cntrl:] ]*"

@@ -16,7 +16,7 @@
 
 #include "internal/reach.h"
 #include "listener.h"
-#include "plugins/kafka/health/look.h"
+#include "plugins/kafka/cluster/look.h"
 #include "sdk/environment.h"
 #include "sdk/java-properties.h"
 #include "sdk/stored.h"

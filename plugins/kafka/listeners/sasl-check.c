@@ -8,7 +8,7 @@
 #include "plugins/common/java/syntax.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/safe-defaults.h"
-#include "plugins/kafka/cluster/objects.h"
+#include "plugins/kafka/cluster/templates.h"
 #include "spelling.h"
 
 const char *listeners_allow_urls(const KafkaCluster *cluster, const KafkaNode *node,

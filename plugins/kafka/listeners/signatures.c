@@ -4,9 +4,9 @@
 
 #include "exposure.h"
 #include "listener.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/config/options.h"
-#include "plugins/kafka/relocation/relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/spec/listener-lists.h"
 #include "sdk/properties.h"
 
 static void add_all(MrArena *arena, const MrPairs *more, MrPairs *options) {

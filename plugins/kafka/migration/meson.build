@@ -2,6 +2,7 @@ kafka_sources += files(
   'adopted.c',
   'compare.c',
   'controllers.c',
+  'dynamic-quorum.c',
   'modes.c',
   'phases.c',
   'znodes.c',

@@ -80,3 +80,7 @@ bool znodes_have_copy(const KafkaCluster *cluster);
 const char *znodes_reset(const KafkaCluster *cluster, MrDesired *out);
 /* After znodes_reset(): whether the brokers have elected a controller. */
 const char *znodes_await_election(const KafkaCluster *cluster);
+
+size_t dynamic_stage(const KafkaCluster *cluster);
+/* Raises kraft.version if the annotation asks for it. Call it after kafka_health(). */
+void dynamic_convert(const KafkaCluster *cluster, MrDesired *out);

@@ -3,8 +3,8 @@
 #include "migration.h"
 
 #include "plugins/common/nodes/ensemble.h"
+#include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/config/authorization.h"
-#include "plugins/kafka/health/look.h"
 #include "plugins/kafka/health/probe.h"
 #include "plugins/kafka/health/starts.h"
 #include "sdk/stored.h"

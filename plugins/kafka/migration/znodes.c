@@ -4,7 +4,7 @@
 
 #include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
-#include "plugins/kafka/health/look.h"
+#include "plugins/kafka/cluster/look.h"
 
 #define PROBE "znodes"
 /* Records. An idle quorum writes two a second, and the two views are not of the same instant. */

@@ -6,7 +6,7 @@
 #include "disks.h"
 #include "limits.h"
 #include "lowered.h"
-#include "plugins/kafka/config/entity.h"
+#include "plugins/kafka/cluster/entity.h"
 #include "proposal.h"
 #include "room.h"
 #include "throttle.h"

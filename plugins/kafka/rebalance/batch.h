@@ -5,7 +5,7 @@
  * lowered.h. */
 
 #include "layout.h"
-#include "record.h"
+#include "plugins/kafka/cluster/moves-record.h"
 
 typedef struct Mover {
         const KafkaCluster *cluster;

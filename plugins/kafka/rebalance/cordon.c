@@ -3,16 +3,14 @@
 #include <string.h>
 
 #include "moves.h"
-#include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/config/entity.h"
+#include "plugins/kafka/cluster/entity.h"
+#include "plugins/kafka/options/options.h"
+#include "plugins/kafka/quorum/quorum.h"
 #include "sdk/stored.h"
-
-#define OPTION "cordoned.log.dirs"
-#define ALL "*"
 
 static const char *option_of(const KafkaCluster *cluster, int64_t id) {
         const char *value = mr_tree_get_string(
-                view_tree(cluster->view->overrides, kafka_id_text(cluster, id)), OPTION);
+                view_tree(cluster->view->overrides, kafka_id_text(cluster, id)), CORDON_OPTION);
 
         return mr_is_empty(value) ? NULL : value;
 }
@@ -20,7 +18,8 @@ static const char *option_of(const KafkaCluster *cluster, int64_t id) {
 static bool is_cordoned(const KafkaCluster *cluster, int64_t id) {
         SeenDisk disks = MR_GET(cluster->view->disks, ID_KEY(id)).sum;
 
-        return mr_streq(option_of(cluster, id), ALL) || (disks.n_cordoned > 0 && disks.n_open == 0);
+        return mr_streq(option_of(cluster, id), CORDON_ALL) ||
+               (disks.n_cordoned > 0 && disks.n_open == 0);
 }
 
 bool cordon_refuses(const KafkaCluster *cluster, int64_t id) {
@@ -46,9 +45,10 @@ static void record(int64_t id, MrDesired *out) {
 
 static void add_step(const KafkaCluster *cluster, int64_t id, const char *value, MrDesired *out) {
         const char *key = kafka_id_text(cluster, id);
-        MrEntity entity = kafka_setting_entity(
-                (KafkaSetting){mr_arena_strf(cluster->arena, "broker/%s", key), OPTION, value},
-                option_of(cluster, id), out->parts);
+        MrEntity entity =
+                kafka_setting_entity((KafkaSetting){mr_arena_strf(cluster->arena, "broker/%s", key),
+                                                    CORDON_OPTION, value},
+                                     option_of(cluster, id), out->parts);
 
         entity.reason = mr_arena_strf(cluster->arena,
                                       value ? "broker %s leaves, so it gets no new partitions"
@@ -63,9 +63,9 @@ static void follow(const KafkaCluster *cluster, int64_t id, bool is_wanted, MrDe
         bool stays = moves_is_target(cluster, id) || kafka_hosted(cluster, id) > 0;
 
         if (view_has_answer(cluster->view, id) && is_wanted && !seen)
-                add_step(cluster, id, ALL, out);
+                add_step(cluster, id, CORDON_ALL, out);
         if (view_has_answer(cluster->view, id) && !is_wanted && stays) {
-                if (!mr_streq(seen, ALL))
+                if (!mr_streq(seen, CORDON_ALL))
                         return;
                 add_step(cluster, id, NULL, out);
         }
@@ -81,14 +81,13 @@ static bool can_cordon(const KafkaCluster *cluster) {
 }
 
 static void warn(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
-        mr_parts_warn(
-                parts, "Cordoned",
-                "%s is cordoned, so it gets no replicas%s; to end that, delete its option " OPTION
-                " with kafka-configs.sh",
-                node->name,
-                cordon_refuses(cluster, node->id)
-                        ? ", and Kafka moves its partitions only if they leave it"
-                        : "");
+        mr_parts_warn(parts, "Cordoned",
+                      "%s is cordoned, so it gets no replicas%s; to end that, delete its "
+                      "option " CORDON_OPTION " with kafka-configs.sh",
+                      node->name,
+                      cordon_refuses(cluster, node->id)
+                              ? ", and Kafka moves its partitions only if they leave it"
+                              : "");
 }
 
 void cordon_desire(const KafkaCluster *cluster, Replicas leaving, bool begins, MrDesired *out) {
@@ -119,36 +118,6 @@ const char *cordon_unlifted(const KafkaCluster *cluster) {
 }
 
 /* --- the cordons of users */
-
-void cordon_drop_removed(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const char *id = kafka_id_text(cluster, node->id), *kept = NULL,
-                   *stored =
-                           mr_tree_get_string(view_tree(cluster->raw_view->overrides, id), OPTION),
-                   *in_force =
-                           mr_tree_get_string(view_tree(cluster->raw_view->configs, id), OPTION);
-        MrArena *arena = cluster->arena;
-
-        /* A list that is in force is valid, whatever an older observation of the node says. */
-        if (!stored || !mr_is_empty(in_force) || !fact || !mr_tree_get(fact->settings, "log.dirs"))
-                return;
-        MrStrings paths = inherited_split(arena, stored),
-                  present = inherited_split(arena, mr_tree_get_string(fact->settings, "log.dirs"));
-        bool has_removed = false;
-        for (size_t i = 0; i < paths.n; i++)
-                if (mr_streq(paths.items[i], ALL) || mr_strings_has(&present, paths.items[i]))
-                        kept = mr_arena_strf(arena, "%s%s%s", kept ?: "", kept ? "," : "",
-                                             paths.items[i]);
-                else
-                        has_removed = true;
-        if (!has_removed)
-                return;
-        MrEntity entity = kafka_setting_entity((KafkaSetting){mr_arena_strf(arena, "broker/%s", id),
-                                                              OPTION, kept, .repairs = true},
-                                               stored, parts);
-        entity.reason = "it names a removed volume, so the broker refuses every dynamic change";
-        mr_parts_add(parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
-}
 
 /* --- planning */
 

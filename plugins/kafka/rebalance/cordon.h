@@ -13,9 +13,6 @@
 void cordon_desire(const KafkaCluster *cluster, Replicas leaving, bool begins, MrDesired *out);
 /* Names a broker of the spec that still has a cordon of millrace. NULL: there is none. */
 const char *cordon_unlifted(const KafkaCluster *cluster);
-/* Takes the volumes that a running broker no longer has out of its cordon. Until that restart, the
- * cordon keeps new partitions off the volume. */
-void cordon_drop_removed(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);
 /* Whether Kafka refuses each reassignment that lists this broker, even to keep a replica. */
 bool cordon_refuses(const KafkaCluster *cluster, int64_t id);
 /* As rebalance_plan(), but no move lists a refused broker. A partition that must move leaves such

@@ -1,5 +1,5 @@
 /* Empties the JBOD volumes that the spec has dropped, one broker after another. It never removes
- * one: cluster/storage.c does that, and only when Kafka shows it empty. */
+ * one: desire/storage.c does that, and only when Kafka shows it empty. */
 
 #include <inttypes.h>
 

@@ -4,7 +4,7 @@
 #include <strings.h>
 
 #include "demotion.h"
-#include "plugins/kafka/config/entity.h"
+#include "plugins/kafka/cluster/entity.h"
 #include "plugins/kafka/health/probe.h"
 #include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/health/stop.h"

@@ -2,7 +2,7 @@
 
 #include <inttypes.h>
 
-#include "plugins/kafka/policy.h"
+#include "plugins/kafka/policy/policy.h"
 #include "request.h"
 #include "throttle.h"
 #include "user-pattern.h"

@@ -1,4 +1,4 @@
-# Tests link with the planner and the record directly.
+# Tests link with the planner directly.
 rebalance_planner_sources = files(
   'disk-planner.c',
   'leader-writes.c',
@@ -7,7 +7,6 @@ rebalance_planner_sources = files(
   'move-text.c',
   'packing.c',
   'planner.c',
-  'record.c',
   'shares.c',
   'spread.c',
 )
@@ -25,6 +24,7 @@ kafka_sources += rebalance_planner_sources + files(
   'lowered.c',
   'moves.c',
   'proposal.c',
+  'relocation.c',
   'replay.c',
   'request-spec.c',
   'request.c',

@@ -7,13 +7,12 @@
 #include "factor.h"
 #include "limits.h"
 #include "lowered.h"
+#include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/health/faults.h"
 #include "plugins/kafka/health/probe.h"
 #include "plugins/kafka/health/starts.h"
-#include "plugins/kafka/relocation/relocation.h"
 #include "scale-down.h"
 #include "scale-up.h"
-#include "sdk/stored.h"
 
 #define NAMED_MAX 10
 
@@ -24,13 +23,6 @@ static const Purpose *const purposes[] = {
 };
 
 #define N_PURPOSES MR_ELEMENTS(purposes)
-
-bool moves_throttle(const KafkaCluster *cluster, int64_t id) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        MovesRecord record = moves_record_stored(cluster->facts, arena);
-
-        return MR_FIND(record.batch.rates, ID_KEY(id));
-}
 
 /* --- for purposes */
 

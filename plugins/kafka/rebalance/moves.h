@@ -43,8 +43,6 @@ typedef struct Purpose {
 /* Sets the procedure, and adds its steps and its question to the probe. `out` must have the probes
  * and the health. */
 void moves_desire(const KafkaCluster *cluster, MrDesired *out);
-/* Whether the current batch has a rate on the broker. Only a running broker can drop it. */
-bool moves_throttle(const KafkaCluster *cluster, int64_t id);
 
 /* Whether the spec wants this id as a broker. */
 bool moves_is_target(const KafkaCluster *cluster, int64_t id);
@@ -55,3 +53,8 @@ const char *moves_obstacle(const Mover *mover);
 const char *moves_lack(const Rebalance *planned, MrArena *arena);
 /* Names the topics that get less even racks, for the warning UNEVEN_RACKS. NULL: there are none. */
 const char *moves_weakness(const Rebalance *planned, MrArena *arena);
+
+/* relocation.c */
+extern const struct Purpose relocation_purpose;
+/* The source removes the reassignments and throttles that the target has left. */
+void relocation_clean_up(const KafkaCluster *cluster);

@@ -4,7 +4,7 @@
 
 #include "cordon.h"
 #include "internal/assumed.h"
-#include "plugins/kafka/cluster/dynamic.h"
+#include "plugins/kafka/quorum/dynamic.h"
 #include "proposal.h"
 #include "scale-up.h"
 #include "sdk/approval.h"

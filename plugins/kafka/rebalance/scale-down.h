@@ -1,13 +1,9 @@
 #pragma once
 
-/* Empties the brokers that a lower `replicas` has dropped. It never removes one: cluster/nodes.c
+/* Empties the brokers that a lower `replicas` has dropped. It never removes one: desire/nodes.c
  * does that, and only when Kafka shows it empty. */
 
 #include "moves.h"
-
-/* "manual": the user moves the partitions. "automatic": millrace also empties brokers and volumes
- * that it has never seen in the spec. */
-#define SCALE_DOWN_ANNOTATION "millrace.io/scale-down"
 
 extern const Purpose scale_down_purpose, disk_removal_purpose;
 

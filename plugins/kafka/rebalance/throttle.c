@@ -5,8 +5,8 @@
 
 #include "disks.h"
 #include "lowered.h"
-#include "plugins/kafka/policy.h"
-#include "plugins/kafka/relocation/relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
+#include "plugins/kafka/policy/policy.h"
 #include "proposal.h"
 
 #define MINIMUM "min.insync.replicas"

@@ -1,19 +1,20 @@
 /* What keeps a relocation from beginning. */
 
-#include "relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "environment.h"
 #include "inline-secrets.h"
-#include "outer.h"
 #include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/cluster/objects.h"
-#include "plugins/kafka/cluster/removed-controllers.h"
-#include "plugins/kafka/health/look.h"
+#include "plugins/kafka/cluster/look.h"
+#include "plugins/kafka/cluster/templates.h"
 #include "plugins/kafka/health/starts.h"
+#include "plugins/kafka/listeners/outer.h"
+#include "plugins/kafka/quorum/removed-controllers.h"
 #include "plugins/kafka/rebalance/layout.h"
+#include "relocation.h"
 #include "sdk/chain.h"
 #include "sdk/stored.h"
 

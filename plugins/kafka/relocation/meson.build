@@ -1,8 +1,5 @@
 kafka_sources += files(
   'checks.c',
-  'drain.c',
-  'outer-limits.c',
-  'outer.c',
   'phases.c',
   'progress.c',
   'side.c',

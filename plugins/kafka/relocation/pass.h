@@ -2,7 +2,7 @@
 
 /* What the phases of both sides share within one pass. */
 
-#include "relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
 
 typedef struct Pass {
         const KafkaCluster *cluster;

@@ -1,11 +1,12 @@
 /* Derives the phase of a relocation. Without a view, the phase of the last status holds. */
 
-#include "relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
 
 #include <string.h>
 
-#include "claim-fact.h"
 #include "pass.h"
+#include "plugins/kafka/quorum/quorum.h"
+#include "relocation.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
 
@@ -21,21 +22,6 @@ const char *relocation_mark_key(const KafkaCluster *cluster, const char *mark) {
 bool relocation_has_mark(const KafkaCluster *cluster, const char *mark) {
         return cluster->relocation->is_seen && mr_tree_get(view_tree(cluster->view->overrides, ""),
                                                            relocation_mark_key(cluster, mark));
-}
-
-static bool has_id(const Side *side, int64_t id) {
-        MR_EACH (node, side->nodes)
-                if (node->id.value == id)
-                        return true;
-        return false;
-}
-
-/* A pool of the source may grow into the ids of the target, so there only what exists counts. */
-bool relocation_is_own(const KafkaCluster *cluster, int64_t id) {
-        for (size_t i = 0; relocation_is_target(cluster) && i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == id && !has_id(&cluster->relocation->peer, id))
-                        return true;
-        return holders_of_id(cluster->holders, id).n > 0;
 }
 
 /* --- the claims */
@@ -324,17 +310,8 @@ static bool is_wanted(const KafkaCluster *cluster, const KafkaNode *node) {
         if (relocation_is_between(cluster, RELOCATION_FREEZING, RELOCATION_RETURNING) ||
             r->phase == RELOCATION_UNDOING)
                 return holder;
-        return !relocation_is_target(cluster) || !r->has_nodes || !has_id(&r->peer, node->id);
-}
-
-const MrWork *relocation_work(const KafkaCluster *cluster) {
-        if (relocation_is_between(cluster, RELOCATION_FREEZING, RELOCATION_LEAVING))
-                return &hand_over_work;
-        if (relocation_phase(cluster) == RELOCATION_RETURNING)
-                return &take_back_work;
-        if (relocation_phase(cluster) == RELOCATION_RETURNED && !cluster->relocation->has_nodes)
-                return NULL;
-        return relocation_is_target(cluster) ? &join_work : NULL;
+        return !relocation_is_target(cluster) || !r->has_nodes ||
+               !side_has_node(&r->peer, node->id);
 }
 
 static RelocationPhase phase_named(const char *name) {

@@ -4,6 +4,7 @@
 
 #include "internal/clocks.h"
 #include "pass.h"
+#include "relocation.h"
 #include "sdk/stored.h"
 
 /* The last node of the source may need its whole stop timeout. */

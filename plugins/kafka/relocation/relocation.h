@@ -1,105 +1,22 @@
 #pragma once
 
-/* Moves a running cluster to another daemon. The target's nodes join the cluster, and the target
- * empties the source's brokers while the source is frozen. An undo gives the cluster back, and the
- * source then empties the target's brokers in the same way.
- *
- * The daemons never talk to each other. They leave marks among Kafka's cluster-wide options, and
- * each derives its phase from those, its claims and its last status. */
+/* The steps of a move to another daemon. cluster/relocation.h has its state. */
 
-#include "plugins/common/safe-defaults.h"
-#include "plugins/kafka/cluster/cluster.h"
-#include "sdk/relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
 
-/* A restart setting of a broker that has the source's controllers among its bootstrap servers. */
-#define JOIN_SETTING "relocation.id"
-#define RELOCATION_REASON "Relocation"
-
-/* Addresses are "HOST:PORT", and NULL while the platform has not assigned them. */
-typedef struct SideNode {
-        const char *name;
-        MrNumber id;
-        bool is_broker, is_controller;
-        const char *replication, *control;
-        const MrTree *clients; /* listener → address */
-} SideNode;
-
-/* What one daemon tells the other. */
-typedef struct Side {
-        const char *id;  /* of the relocation */
-        const char *key; /* the target's certificate */
-        const char *cluster_id, *version;
-        const MrTree *terms;    /* a map of what must be equal on both sides */
-        const MrTree *values;   /* a map: what the digests among those stand for */
-        const MrTree *names;    /* a list: the bootstrap names in its certificates */
-        const MrTree *problems; /* a list */
-        MR_LIST_OF(SideNode) nodes;
-        MrNumber room;    /* bytes of the brokers' volumes */
-        MrNumber rate;    /* of its throttle */
-        bool lacks_names; /* the names of its nodes resolve only once those run */
-} Side;
-
-typedef struct Relocation {
-        RelocationPhase phase, before;
-        const char *id;      /* NULL while the target has no key */
-        Side peer;           /* without nodes if it is unknown */
-        const char *refused; /* why the other side's description cannot be read, or NULL */
-        MrWorkRequest request;
-        bool is_deleted;
-        bool has_nodes;   /* some exist on this side */
-        bool has_tenants; /* see MR_HAS_TENANTS_KEY */
-
-        /* The rest is from the view, and zero unless `is_seen`. */
-        bool is_seen;
-        Ids foreign; /* the brokers of the other side that are registered or have replicas */
-        int64_t own_replicas, foreign_replicas;
-        size_t own_voters, foreign_voters;
-} Relocation;
-
-/* Also while the deletion waits for the relocation. */
-static inline bool relocation_is_deleted(const KafkaCluster *cluster) {
-        return cluster->resource->is_deleted || mr_parts_relocation(cluster->parts)->is_deleted;
-}
-
-static inline RelocationPhase relocation_phase(const KafkaCluster *cluster) {
-        return cluster->relocation ? cluster->relocation->phase : RELOCATION_NONE;
-}
-
-static inline bool relocation_is_between(const KafkaCluster *cluster, RelocationPhase first,
-                                         RelocationPhase last) {
-        return relocation_phase(cluster) >= first && relocation_phase(cluster) <= last;
-}
-
-static inline const MrStage *relocation_stage(RelocationPhase phase) {
-        return &(phase < RELOCATION_WAITING ? &hand_over_work : &join_work)->stages[phase];
-}
-
-static inline bool relocation_is_target(const KafkaCluster *cluster) {
-        return relocation_stage(relocation_phase(cluster))->flags & KAFKA_JOINS;
-}
-
-static inline bool relocation_is_frozen(const KafkaCluster *cluster) {
-        return relocation_stage(relocation_phase(cluster))->flags & KAFKA_FROZEN;
-}
+#define MARK_OPEN "open"         /* by the source, once it is frozen */
+#define MARK_REACHED "reached"   /* by the source: each broker of the target answers it */
+#define MARK_RETURNED "returned" /* by either, for good: the source manages the cluster */
 
 /* phases.c. Sets `relocation`. A target also takes the source's cluster id and release. */
 void relocation_settle(KafkaCluster *cluster);
 /* Takes out the nodes that this side no longer wants. */
 void relocation_select_nodes(KafkaCluster *cluster);
-/* NULL if no work is under way in this phase. */
-const MrWork *relocation_work(const KafkaCluster *cluster);
 const char *relocation_secret(const KafkaCluster *cluster, const char *suffix);
-bool relocation_is_own(const KafkaCluster *cluster, int64_t id);
 /* Whether Kafka shows that a frozen side may remove this node. */
 bool relocation_releases(const KafkaCluster *cluster, int64_t id);
 /* Whether every claim of its nodes has the mark. */
 bool relocation_has_marked_claims(const KafkaCluster *cluster);
-
-#define MARK_OPEN "open"       /* by the source, once it is frozen */
-#define MARK_REACHED "reached" /* by the source: each broker of the target answers it */
-#define MARK_RETURNED                                                                              \
-        "returned" /* by either: the source manages the cluster. It stays for good                 \
-                    */
 const char *relocation_mark_key(const KafkaCluster *cluster, const char *mark);
 bool relocation_has_mark(const KafkaCluster *cluster, const char *mark);
 
@@ -112,10 +29,6 @@ bool side_read(const MrTree *tree, MrArena *arena, Side *ret);
 /* The id of the relocation to the owner of this certificate. */
 const char *side_id_of_key(const char *key, MrArena *arena);
 size_t side_count_brokers(const Side *side);
-/* The source's controllers for the bootstrap servers, or NULL. */
-const char *relocation_servers(const KafkaCluster *cluster);
-/* Lets the probe ask the other side's brokers. */
-void relocation_redirect(const KafkaCluster *cluster, MrProbe *probe);
 
 /* checks.c. Each text has its remedy. */
 MrStrings relocation_problems(const KafkaCluster *cluster, const MrDesired *out);
@@ -123,13 +36,6 @@ void relocation_compare(const Side *source, const Side *target, MrArena *arena,
                         MrStrings *blockers);
 /* Also sets the size and the time of the copy in `status`. */
 void relocation_check_room(const KafkaCluster *cluster, MrTree *status, MrStrings *blockers);
-
-/* drain.c */
-extern const struct Purpose relocation_purpose;
-/* The voter of the other side that may go next, or -1. */
-int64_t relocation_next_voter(const KafkaCluster *cluster);
-/* The source removes the reassignments and throttles that the target has left. */
-void relocation_clean_up(const KafkaCluster *cluster);
 
 /* steps.c. For both sides. It changes the parts and the health. */
 void relocation_desire(const KafkaCluster *cluster, MrDesired *out);

@@ -1,16 +1,15 @@
 /* The description that one side of a relocation gives the other. */
 
-#include "relocation.h"
+#include "plugins/kafka/cluster/relocation.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "environment.h"
 #include "inline-secrets.h"
-#include "outer.h"
 #include "plugins/kafka/listeners/listener.h"
-#include "plugins/kafka/policy.h"
-#include "retained.h"
+#include "plugins/kafka/listeners/outer.h"
+#include "plugins/kafka/policy/policy.h"
+#include "relocation.h"
 #include "sdk/chain.h"
 
 #define ID_LENGTH 12
@@ -303,49 +302,3 @@ Side side_describe(const KafkaCluster *cluster, MrStrings problems) {
 }
 
 /* --- the other side's addresses */
-
-const char *relocation_servers(const KafkaCluster *cluster) {
-        const char *list = NULL;
-
-        if (!relocation_is_target(cluster))
-                return NULL;
-        MR_EACH (node, cluster->relocation->peer.nodes)
-                if (node->control)
-                        list = list ? mr_arena_strf(cluster->arena, "%s,%s", list, node->control)
-                                    : node->control;
-        return list;
-}
-
-static void add_to_probe(const KafkaCluster *cluster, const SideNode *node, MrStrings *nodes) {
-        const char *colon = strrchr(node->replication, ':');
-        const size_t brackets = node->replication[0] == '[';
-        MrAddress address = {
-                .node = mr_arena_strf(cluster->arena, "broker %" PRId64, node->id.value),
-                .endpoint = ENDPOINT_REPLICATION,
-                .host = mr_arena_strndup(cluster->arena, node->replication + brackets,
-                                         (size_t) (colon - node->replication) - 2 * brackets),
-        };
-
-        if (mr_parse_int(colon + 1, &address.port) < 0)
-                return;
-        mr_parts_add_address(cluster->parts, address);
-        mr_strings_add(cluster->arena, nodes, address.node);
-        mr_parts_relocation(cluster->parts)->probes_peer = true;
-}
-
-/* A side that leaves asks only the other, because its own brokers may be fenced. */
-void relocation_redirect(const KafkaCluster *cluster, MrProbe *probe) {
-        const RelocationPhase phase = relocation_phase(cluster);
-        const bool leaves = phase == RELOCATION_LEAVING ||
-                            (phase == RELOCATION_RETURNED && cluster->relocation->has_nodes);
-        MrStrings nodes = leaves || phase == RELOCATION_JOINING ? (MrStrings){} : probe->nodes;
-
-        if (!leaves && phase != RELOCATION_UNDOING &&
-            !relocation_is_between(cluster, RELOCATION_JOINING, RELOCATION_AWAITING_FINISH))
-                return;
-        MR_EACH (node, cluster->relocation->peer.nodes)
-                if (node->replication)
-                        add_to_probe(cluster, node, &nodes);
-        if (nodes.n > 0)
-                probe->nodes = nodes;
-}

@@ -4,6 +4,8 @@
 
 #include "pass.h"
 #include "plugins/kafka/rebalance/layout.h"
+#include "plugins/kafka/rebalance/moves.h"
+#include "relocation.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
 #include "sdk/verdict.h"

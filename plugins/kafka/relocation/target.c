@@ -2,6 +2,7 @@
 
 #include "pass.h"
 #include "plugins/kafka/health/starts.h"
+#include "relocation.h"
 #include "sdk/stored.h"
 #include "tags.h"
 

@@ -1,7 +1,7 @@
 /* Rows of what may run beside a cluster: the entity operator, Cruise Control, Kafka Exporter, and
  * JmxTrans, which is gone. They are checked and kept. */
 
-#include "plugins/kafka/kafka.h"
+#include "kafka.h"
 
 #include "template-spec.h"
 

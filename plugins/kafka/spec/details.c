@@ -1,6 +1,6 @@
 /* Rows of spec.kafka.template and of the template of a pool. */
 
-#include "plugins/kafka/kafka.h"
+#include "kafka.h"
 
 #include "template-spec.h"
 

@@ -1,9 +1,14 @@
 kafka_sources += files(
+  'authentication.c',
   'companions.c',
   'details.c',
-  'hidden.c',
-  'names.c',
+  'inherited.c',
+  'listener-lists.c',
+  'listener-rules.c',
+  'listener-template.c',
+  'listeners.c',
   'old-forms.c',
+  'plugins.c',
   'pool.c',
   'spec.c',
 )

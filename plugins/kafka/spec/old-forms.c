@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "alloc.h"
-#include "plugins/kafka/kafka.h"
+#include "kafka.h"
 #include "str.h"
 
 /* --- listeners, which were a map of three */

@@ -1,9 +1,8 @@
-/* KafkaNodePool: rows, rules and status. Its nodes are made by the cluster it belongs to. */
+/* KafkaNodePool: rows and rules. Its nodes are made by the cluster it belongs to. */
 
-#include "plugins/kafka/kafka.h"
+#include "kafka.h"
 
 #include "plugins/common/nodes/pools.h"
-#include "plugins/kafka/cluster/view.h"
 #include "str.h"
 
 static const MrField pool_fields[] = {
@@ -77,34 +76,3 @@ const MrKind pool_kind = {
         .doc = "A group of identical nodes of a Kafka cluster; the label strimzi.io/cluster names "
                "the cluster.",
 };
-
-int pool_status(const MrResource *resource, const PoolSpec *spec, const MrFacts *facts,
-                MrTree *status, MrError *err _unused_) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const char *cluster = mr_pairs_get(&resource->labels, CLUSTER_LABEL);
-        const char *id = view_read(mr_facts_view(facts, KAFKA_PROBE), arena)->cluster_id;
-        int64_t n = 0;
-
-        if (!cluster)
-                return 0;
-        PoolNodes nodes = pool_nodes(cluster, facts, arena);
-        MrTree *ids = mr_tree_need_list(status, "nodeIds"),
-               *roles = mr_tree_need_list(status, "roles");
-        for (size_t i = 0; i < nodes.n; i++)
-                if (mr_streq(nodes.items[i].pool->name, resource->name)) {
-                        mr_tree_append(ids, mr_tree_new_int(nodes.items[i].id));
-                        n++;
-                }
-        for (size_t i = 0; i < spec->roles.n; i++)
-                mr_tree_append(roles, mr_tree_new_string(spec->roles.items[i]));
-        mr_tree_set_int(status, "replicas", n);
-        mr_tree_set_string(status, "clusterId", id);
-        mr_tree_set_string(
-                status, "labelSelector",
-                mr_arena_strf(
-                        arena,
-                        "strimzi.io/cluster=%s,strimzi.io/name=%s-kafka,strimzi.io/kind=Kafka,"
-                        "strimzi.io/pool-name=%s",
-                        cluster, cluster, resource->name));
-        return 0;
-}

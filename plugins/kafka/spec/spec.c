@@ -1,15 +1,11 @@
 /* Rows of Kafka.spec, except the listeners. */
 
+#include "kafka.h"
 #include "plugins/common/safe-defaults.h"
-#include "plugins/kafka/kafka.h"
 
 #include "cron.h"
 #include "internal/kafka-rules.h"
 #include "plugins/common/nodes/cluster.h"
-#include "plugins/kafka/config/authorization.h"
-#include "plugins/kafka/config/metrics.h"
-#include "plugins/kafka/config/quotas.h"
-#include "plugins/kafka/config/tiered.h"
 #include "probe.h"
 #include "secret-keys.h"
 #include "version.h"

@@ -6,8 +6,8 @@
  * An old copy of the Kafka or a misspelled entry looks the same, so only an approval revokes. */
 
 #include "plugins/kafka/cluster/cluster.h"
+#include "plugins/kafka/policy/team.h"
 #include "plugins/kafka/user/user.h"
-#include "team.h"
 
 #define NOT_SEPARATED "TeamsNotSeparated"
 

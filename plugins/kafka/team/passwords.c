@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "internal/tenant-notes.h"
-#include "plugins/kafka/acls/rights.h"
+#include "plugins/kafka/options/authorizer.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
 #include "sdk/verdict.h"

@@ -1,10 +1,11 @@
 /* What a refused topic or user could own once it is corrected. Its spec is not decoded, so every
  * name in it counts. */
 
-#include "team.h"
+#include "plugins/kafka/policy/team.h"
 
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
+#include "usage.h"
 
 typedef struct Refused {
         const MrResource *tenant;

@@ -1,6 +1,6 @@
 /* What the owner of a cluster sees of its teams: their usage, and what does not separate them. */
 
-#include "team.h"
+#include "plugins/kafka/policy/team.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -8,18 +8,19 @@
 
 #include "former.h"
 #include "internal/assumed.h"
-#include "options.h"
 #include "paper-time.h"
 #include "plugins/common/advisories.h"
 #include "plugins/kafka/adoption/inherited.h"
-#include "plugins/kafka/cluster/issuers.h"
+#include "plugins/kafka/certificates/issuers.h"
 #include "plugins/kafka/health/probe.h"
+#include "plugins/kafka/policy/options.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
 #include "sdk/loss.h"
 #include "sdk/spelling.h"
 #include "sdk/stored.h"
 #include "sdk/verdict.h"
+#include "usage.h"
 
 #define QUOTA_CALLBACK "client.quota.callback.class"
 #define SIZED_KEY "teamsSizedAt"

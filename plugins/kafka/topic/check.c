@@ -12,6 +12,7 @@
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/config/option-check.h"
+#include "plugins/kafka/options/options.h"
 #include "spelling.h"
 
 #define LAST_OF_KAFKA_3 309

@@ -11,7 +11,7 @@
 #include "internal/tenants.h"
 #include "plugins/kafka/config/defaults.h"
 #include "plugins/kafka/config/minimum.h"
-#include "plugins/kafka/config/option-table.h"
+#include "plugins/kafka/options/table.h"
 
 /* One option of the topic. */
 typedef struct Value {

@@ -3,7 +3,7 @@
 
 #include "topic.h"
 
-#include "plugins/kafka/config/retention.h"
+#include "plugins/kafka/options/retention.h"
 #include "sdk/approval.h"
 
 #define DEFAULTS_RECHECK_SEC 60

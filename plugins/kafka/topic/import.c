@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "plugins/common/nodes/pools.h"
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/policy/team.h"
 
 #define STEM_MAX 200U
 

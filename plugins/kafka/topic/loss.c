@@ -10,7 +10,7 @@
 #include "internal/kafka-rules.h"
 #include "internal/tenants.h"
 #include "plugins/kafka/config/option-check.h"
-#include "plugins/kafka/config/retention.h"
+#include "plugins/kafka/options/retention.h"
 #include "sdk/loss.h"
 
 #define MINIMUM "min.insync.replicas"

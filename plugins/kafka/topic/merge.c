@@ -10,12 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "plugins/kafka/options/options.h"
+
 bool topic_is_count(const char *field) {
         return mr_streq(field, TOPIC_PARTITIONS) || mr_streq(field, TOPIC_REPLICAS);
-}
-
-bool topic_is_throttle(const char *field) {
-        return mr_ends_with(field, ".replication.throttled.replicas");
 }
 
 static void add_field(MrPairs *fields, const char *field, const MrTree *value, MrArena *arena) {

@@ -6,7 +6,6 @@ kafka_sources += files(
   'import.c',
   'loss.c',
   'merge.c',
-  'option-table.c',
   'replicas.c',
   'spec.c',
   'state.c',

@@ -96,7 +96,7 @@ static void explain_name(const MrTree *document, MrTree *warnings _unused_, MrEr
 const MrKind topic_kind = {
         .group = "kafka.strimzi.io",
         .versions = versions,
-        .name = "KafkaTopic",
+        .name = TOPIC_KIND,
         .plural = "kafkatopics",
         .short_names = short_names,
         .spec = topic_rows,

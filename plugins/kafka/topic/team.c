@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "plugins/kafka/config/option-check.h"
-#include "plugins/kafka/team/options.h"
+#include "plugins/kafka/policy/options.h"
 
 #define RETENTION "retention.ms"
 

@@ -8,8 +8,8 @@
 #include "internal/assumed.h"
 #include "internal/tenants.h"
 #include "plugins/kafka/config/minimum.h"
+#include "plugins/kafka/policy/team.h"
 #include "plugins/kafka/rebalance/throttle.h"
-#include "plugins/kafka/team/team.h"
 #include "sdk/adoption.h"
 #include "sdk/approval.h"
 

@@ -4,13 +4,7 @@
 
 #include "internal/sharing.h"
 #include "plugins/common/version.h"
-#include "plugins/kafka/policy.h"
-
-#define TOPIC_ENTITY "Topic"
-#define TOPIC_PARTITIONS "partitions"
-#define TOPIC_REPLICAS "replicas"
-#define TOPIC_POLICY "cleanup.policy"
-#define TOPIC_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+#include "plugins/kafka/policy/policy.h"
 
 typedef struct TopicSpec {
         const char *name;
@@ -64,8 +58,6 @@ void topic_set_field(MrTree *topic, const char *field, const char *value);
 void topic_take_field(MrTree *spec, const char *field, const char *value);
 /* Whether it is the partitions or the replicas. */
 bool topic_is_count(const char *field);
-/* Whether a key of the config lists throttled replicas. Reassignments own those keys. */
-bool topic_is_throttle(const char *field);
 
 typedef struct TopicMerge {
         MrPairs spec, kafka;

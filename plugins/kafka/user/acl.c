@@ -6,7 +6,8 @@
 
 #include "internal/assumed.h"
 #include "internal/kafka-rules.h"
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/options/authorizer.h"
+#include "plugins/kafka/policy/team.h"
 #include "plugins/kafka/topic/topic.h"
 #include "sdk/loss.h"
 #include "sdk/spelling.h"
@@ -231,18 +232,6 @@ bool user_allows_anything(const User *user) {
                 if (((const AclRule *) authorization->acls.items)[i].type != RULE_DENY)
                         return true;
         return false;
-}
-
-char *user_acl_words(const MrTree *entry) {
-        const char *host = mr_tree_get_string(entry, "host");
-        bool is_prefix = mr_streq(mr_tree_get_string(entry, "pattern"), "prefix"),
-             is_anywhere = mr_streq(host, "*");
-
-        return mr_strf("%s %s on %s %s\"%s\"%s%s", mr_tree_get_string(entry, "type"),
-                       mr_tree_get_string(entry, "operation"),
-                       mr_tree_get_string(entry, "resource"), is_prefix ? "prefix " : "",
-                       mr_tree_get_string(entry, "name"), is_anywhere ? "" : " from ",
-                       is_anywhere ? "" : host);
 }
 
 /* A set of entries is a map from each entry in words to the entry. */

@@ -5,7 +5,7 @@
 
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
-#include "plugins/kafka/acls/rights.h"
+#include "plugins/kafka/options/authorizer.h"
 
 static const char *wait_text(const User *user) {
         return mr_arena_strf(user->arena,

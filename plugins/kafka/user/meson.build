@@ -1,4 +1,7 @@
 kafka_sources += files(
+  'acl-entries.c',
+  'acl-kept.c',
+  'acl-order.c',
   'acl.c',
   'ca-key.c',
   'drift.c',

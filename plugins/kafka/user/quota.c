@@ -5,7 +5,7 @@
 
 #include <math.h>
 
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/policy/team.h"
 
 static const MrTree *found_of(const User *user) {
         return mr_facts_entity(user->facts, QUOTA_ENTITY, user->name).found;

@@ -11,6 +11,7 @@
 #include "internal/tenant-notes.h"
 #include "plugins/common/in-force.h"
 #include "sdk/approval.h"
+#include "user.h"
 
 /* Keys of status.manages, beside MR_CERTIFIED_NAME. */
 #define UNTIL "certificateUntil"   /* the latest end of its certificates, in Unix seconds */

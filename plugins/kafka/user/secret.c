@@ -10,8 +10,8 @@
 #include "internal/tenant-leaving.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
-#include "plugins/kafka/relocation/relocation.h"
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/cluster/relocation.h"
+#include "plugins/kafka/policy/team.h"
 #include "secret-notes.h"
 
 #define RENEW_ANNOTATION "strimzi.io/force-renew"

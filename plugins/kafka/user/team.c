@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "internal/tenant-leaving.h"
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/policy/team.h"
 
 /* A key of status.manages: the name that the clients CA has signed. */
 #define CERTIFICATE_KEY "certificate"

@@ -11,8 +11,8 @@
 #include "internal/assumed.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/kafka/acls/revoked.h"
-#include "plugins/kafka/acls/rights.h"
-#include "plugins/kafka/team/team.h"
+#include "plugins/kafka/options/authorizer.h"
+#include "plugins/kafka/policy/team.h"
 #include "sdk/adoption.h"
 
 #define REVISION_LENGTH 16U

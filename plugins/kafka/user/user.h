@@ -3,12 +3,8 @@
 /* KafkaUser. */
 
 #include "internal/sharing.h"
-#include "plugins/kafka/policy.h"
+#include "plugins/kafka/policy/policy.h"
 
-#define ACL_ENTITY "ACL"
-#define PASSWORD_ENTITY "Password"
-#define QUOTA_ENTITY "Quota"
-#define PRINCIPAL_PREFIX "User:"
 #define FORMER_ACLS_KEY "formerAcls" /* in status.manages; see move_acls() */
 #define PASSWORD_KEY "password"
 #define ITERATIONS_KEY "iterations"         /* in the body of a password */
@@ -214,7 +210,7 @@ const char *user_authority_in(const User *user, const char *secret, const char *
 /* Warns while a CA has the key that the user's Secret holds or held. Sets user->copied_key. */
 void user_warn_of_copied_key(User *user);
 
-/* ../acls/user.c: whether Kafka can neither show nor change the ACLs of a principal. */
+/* acl-order.c: whether Kafka can neither show nor change the ACLs of a principal. */
 bool user_acls_are_off(const User *user, const char *principal);
 bool user_gets_all_rights(const User *user); /* by the cluster's spec */
 /* Whether a node needs the user's removed ACLs until it restarts. It then says so. */
@@ -240,10 +236,10 @@ bool user_leave_acls(User *user, const char *principal);
 /* Call it last. `has_ended`: the user was refused before its sections. */
 void user_tell_cluster(const User *user, bool has_ended);
 
-/* ../acls/kept.c: what stays after its deletion, in words, or NULL. Call it after the sections. */
+/* acl-kept.c: what stays after its deletion, in words, or NULL. Call it after the sections. */
 const char *user_kept_access(const User *user);
 
-/* ../acls/entries.c: changes the set of wanted entries to what the nodes allow now. */
+/* acl-entries.c: changes the set of wanted entries to what the nodes allow now. */
 void user_order_acls(const User *user, const MrTree *found, MrTree *wanted);
 /* The found body for a removal of all its ACLs. NULL: only placeholders are left, and must stay. */
 const MrTree *user_close_acls(const User *user, const MrTree *body);
@@ -257,8 +253,6 @@ void user_want_acls(const User *user, MrEntity *entity);
 int user_check_acls(const MrResource *resource, MrError *err);
 /* The same, with the checks that apply only to new writes. */
 int user_admit_acls(const MrResource *resource, MrError *err);
-/* One entry in words. The caller frees it. */
-char *user_acl_words(const MrTree *entry);
 /* For a team's user: why the rules refuse a new entry of the spec, or one that Kafka has; or NULL.
  */
 const char *user_why_acls_refused(const User *user);
@@ -269,3 +263,9 @@ void user_warn_of_acls(const User *user);
 const char *user_why_no_acls(const User *user);
 /* The same for an inherited user, whose clients may rely on rules that were set by hand. */
 const char *user_why_not_adopted(const User *user, const char *principal);
+
+/* revoked.c. Call the first after the Secret was added, and the last after the sections. */
+void user_record_certificate(const User *user);
+/* Whether the ACLs of the spec must wait for an approval. It then says so. */
+bool user_await_revoked(User *user);
+void user_revoke_certificate(const User *user);

@@ -7,7 +7,7 @@
 #include "kafka/view/migration.h"
 #include "plugins/common/nodes/members.h"
 #include "plugins/common/nodes/migration.h"
-#include "plugins/kafka/rebalance/record.h"
+#include "plugins/kafka/cluster/moves-record.h"
 #include "sdk/verdict.h"
 #include "unit/kafka/kafka-fixture.h"
 

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "model/facts.h"
-#include "plugins/kafka/config/entity.c"
+#include "plugins/kafka/cluster/entity.c"
 #include "reconcile/entities.h"
 #include "str.h"
 

@@ -8,7 +8,7 @@ unit_tests += [
   'platforms/rhel-baremetal/fleet/signer',
   'platforms/rhel-baremetal/lower/artifacts',
   'platforms/rhel-baremetal/lower/files',
-  'platforms/rhel-baremetal/lower/guard',
+  'platforms/rhel-baremetal/lower/filter',
   'platforms/rhel-baremetal/lower/host',
   'platforms/rhel-baremetal/lower/lower',
   'platforms/rhel-baremetal/lower/origin',

@@ -1,0 +1,6 @@
+kafka_sources += files(
+  'certificates.c',
+  'check.c',
+  'ciphers.c',
+  'issuers.c',
+)

@@ -1,0 +1,18 @@
+kafka_sources += files(
+  'assume.c',
+  'build.c',
+  'claims.c',
+  'desired.c',
+  'hidden.c',
+  'losses.c',
+  'names.c',
+  'nodes.c',
+  'objects.c',
+  'own-names.c',
+  'pitfalls.c',
+  'refusals.c',
+  'services.c',
+  'status.c',
+  'storage.c',
+  'work.c',
+)

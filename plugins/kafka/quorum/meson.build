@@ -1,0 +1,11 @@
+kafka_sources += files(
+  'dynamic.c',
+  'ids.c',
+  'members.c',
+  'quorum.c',
+  'registrations.c',
+  'release.c',
+  'undo.c',
+  'upgrade.c',
+  'voters.c',
+)

@@ -35,6 +35,8 @@ jobs_for() { # FILE
 		daemon/.*/before|tests/golden/review/           golden/{before,review,teams}
 		plugins/.*/(mirror|filters)                     golden/mirrors
 		plugins/.*/(sasl|syntax|.*-check|metrics-rules)  golden/start-checks
+		plugins/kafka/certificates/check                golden/start-checks
+		(daemon/engine|plugins/kafka)/meson\.build$     lint/layers
 		packaging/site/                                 golden/site
 		(daemon|plugins|platforms|packaging/site)/      golden/reference
 		packaging/selinux/                              golden/selinux

@@ -50,8 +50,8 @@ static int check_header(const char *path, const MrPlugin *plugin, MrError *err) 
                                "%s is not a millrace plugin (wrong magic); remove it", path);
         if (plugin->abi_major != MR_PLUGIN_ABI_MAJOR || plugin->abi_minor > MR_PLUGIN_ABI_MINOR)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s was built for plugin ABI %u.%u, this program has %u.%u; install "
-                               "matching versions",
+                               "%s was built for plugin ABI %u.%u, this program has %u.%u; rebuild "
+                               "it with this release's development package",
                                path, plugin->abi_major, plugin->abi_minor, MR_PLUGIN_ABI_MAJOR,
                                MR_PLUGIN_ABI_MINOR);
         if (plugin->struct_size < sizeof(MrPlugin))

@@ -256,10 +256,18 @@ static int on_expiry(sd_event_source *event_source _unused_, uint64_t usec _unus
         return 0;
 }
 
+/* Without its plugin, a document is skipped like that of another program. So its file cannot show
+ * that a stored resource has left it. */
+static bool lacks_plugin(const Source *source, const char *key) {
+        _cleanup_free_ char *kind = mr_strndup(key, strcspn(key, "/"));
+
+        return !registry_find(source->registry, kind);
+}
+
 static int drop(Source *source, const char *key, const char *path, MrError *err) {
         /* An earlier hand-over takes all resources of the refused file at once. */
         int r = source_index_is_stored(source->index, key, path, err);
-        if (r <= 0)
+        if (r <= 0 || lacks_plugin(source, key))
                 return r;
         r = hand_over(source, key, path, err);
         if (r != 0)
@@ -298,6 +306,8 @@ static int check_emptied(Source *source, const char *path, MrError *err) {
         char *ns, *name;
 
         int r = source_index_stored(source->index, path, &stored, err);
+        while (mr_tree_size(stored) > 0 && lacks_plugin(source, mr_tree_key(stored, 0)))
+                mr_tree_remove_at(stored, 0);
         if (r < 0 || mr_tree_size(stored) == 0)
                 return r;
         _cleanup_free_ char *kind = mr_strdup(mr_tree_key(stored, 0));

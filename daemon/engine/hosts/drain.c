@@ -7,6 +7,24 @@
 #include "reconcile/order/gates.h"
 #include "store/records.h"
 
+bool hosts_is_unmanaged(const Hosts *hosts, const char *key) {
+        const char *owner = observer_node_by_key(hosts->observer, key).fact.owner;
+        const Tracked *tracked = owner ? cache_get_key(hosts->cache, owner) : NULL;
+
+        return tracked && !tracked->document;
+}
+
+const char *hosts_why_unmanaged(const Hosts *hosts, const char *key, MrArena *arena) {
+        const MrNodeFact node = observer_node_by_key(hosts->observer, key).fact;
+
+        if (!gates_is_up(node.state) || !hosts_is_unmanaged(hosts, key))
+                return NULL;
+        return mr_arena_strf(arena,
+                             "%s still runs, and the daemon lacks the plugin or a valid spec for "
+                             "%s; provide that, or run 'systemctl stop %s' on %s",
+                             key, node.owner, node.where, node.host);
+}
+
 /* `key` is "NS/NODE". A node without a home has left the spec. */
 static bool is_leaving(const Hosts *hosts, const char *host, const char *key) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
@@ -17,6 +35,8 @@ static bool is_leaving(const Hosts *hosts, const char *host, const char *key) {
 
         if (is_here ? gates_is_up(node.state) : node.state == MR_NODE_RUNNING)
                 return is_here;
+        if (hosts_is_unmanaged(hosts, key))
+                return false;
         if (store_record_get(hosts->args->store, MR_RECORD_HOME, ns, mr_below(key, ns) ?: "", &text,
                              NULL) < 0)
                 return true;

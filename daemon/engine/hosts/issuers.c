@@ -52,7 +52,7 @@ void hosts_check_issuers(Hosts *hosts, Tracked *tracked, const Desire *desire) {
         if (before ? mr_tree_equal(before, used) : mr_tree_size(used) == 0)
                 return;
         TRACKED_EACH (host, cache_resources(hosts->cache))
-                if (host->kind->is_machine)
+                if (host->kind && host->kind->is_machine)
                         workqueue_add(host, 0, "the issuers of a cluster changed");
 }
 

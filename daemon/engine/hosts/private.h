@@ -12,6 +12,11 @@ typedef struct HostState {
 void hosts_inhibit(Hosts *hosts, const char *machine);
 
 #define HOST_LEAVING "leaving"
+/* Whether the resource of "NS/NODE" cannot be read, as without its plugin. No plan then stops or
+ * moves the node. */
+bool hosts_is_unmanaged(const Hosts *hosts, const char *key);
+/* Why such a node holds a drain up, and the ways out. NULL for any other, or if it is down. */
+const char *hosts_why_unmanaged(const Hosts *hosts, const char *key, MrArena *arena);
 /* Adds that list to the new status of a drained Host, unless the drain is done. */
 void hosts_report_leaving(const Hosts *hosts, const Tracked *tracked, MrTree *status);
 

@@ -17,7 +17,7 @@ static const MrTree *stops_of(const Tracked *owner) {
         return owner->hosts ? owner->hosts->stops : NULL;
 }
 
-/* The resources with a node on the machine. The caller frees `items`. */
+/* The readable resources with a node on the machine. The caller frees `items`. */
 static TrackedList owners_on(const Hosts *hosts, const char *machine) {
         const MrTree *nodes = observer_machine(hosts->observer, machine).nodes;
         TrackedList owners = {};
@@ -27,7 +27,7 @@ static TrackedList owners_on(const Hosts *hosts, const char *machine) {
                         mr_tree_get(observer_last(hosts->observer)->nodes, mr_tree_key(nodes, i)),
                         MR_NODE_KEY(fact.owner));
                 Tracked *owner = key ? tracked_list_find(cache_resources(hosts->cache), key) : NULL;
-                if (owner && !tracked_list_find(&owners, key))
+                if (owner && owner->document && !tracked_list_find(&owners, key))
                         tracked_list_add(&owners, owner);
         }
         return owners;
@@ -127,6 +127,16 @@ static void add_verdict(Hosts *hosts, Tracked *owner, const char *machine, uint6
         add_reasons(mr_tree_get(answer, "breaks"), owner, machine, "breaks");
 }
 
+static void add_unmanaged(const Hosts *hosts, const MrTree *nodes, MrTree *waits) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+
+        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
+                const char *why = hosts_why_unmanaged(hosts, mr_tree_key(nodes, i), arena);
+                if (why)
+                        mr_tree_append(waits, mr_tree_new_string(why));
+        }
+}
+
 int hosts_ok_to_stop(Hosts *hosts, const char *kind, const char *ns, const char *name,
                      uint64_t since, MrTree **ret, MrError *err) {
         Tracked *host = cache_get(hosts->cache, kind, ns, name);
@@ -146,6 +156,7 @@ int hosts_ok_to_stop(Hosts *hosts, const char *kind, const char *ns, const char 
         if (machine.offline)
                 mr_tree_append(waits, mr_tree_new_string("the host is offline, so the state of "
                                                          "its nodes is unknown"));
+        add_unmanaged(hosts, machine.nodes, waits);
         TrackedList owners = owners_on(hosts, name);
         for (size_t i = 0; i < owners.n; i++)
                 add_verdict(hosts, owners.items[i], name, since, *ret);

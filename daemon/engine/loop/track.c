@@ -92,6 +92,14 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
         Document *document = NULL;
 
         int r = document_read(engine->args.registry, take_tree, NULL, &document, &err);
+        /* Its status stays as it is, because that tells later whether its spec was in force. */
+        if (r < 0 && !tracked->kind) {
+                log_warning(NULL, NULL,
+                            "No plugin for %s is loaded, so it and its nodes are left unchanged; "
+                            "install or rebuild the plugin, and restart millraced.",
+                            tracked->key);
+                return;
+        }
         if (r < 0) {
                 status_report_failure(&engine->reporter, tracked, &(Failure){.r = r, .err = &err},
                                       false, NULL, NULL);

@@ -48,22 +48,47 @@ static bool is_all_in_force(const NodeRecords *records, const Tracked *tracked) 
         return tracked->is_in_force;
 }
 
+/* A resource without its plugin is upgraded only when that returns. Until then it has its own
+ * record of the version. The caller frees the key. */
+static char *own_key(const Tracked *tracked) {
+        return mr_strf(VERSION_KEY "/%s", tracked->key);
+}
+
+static void keep_version(NodeRecords *records, const Tracked *tracked, const MrTree *known) {
+        _cleanup_free_ char *key = own_key(tracked);
+        const bool is_kept = mr_tree_get(known, key);
+
+        if (!tracked->kind && !is_kept)
+                (void) store_remember(records->args->store, key,
+                                      mr_tree_get_string(known, VERSION_KEY) ?: "earlier", NULL);
+        else if (tracked->kind && is_kept)
+                (void) store_remember(records->args->store, key, NULL, NULL);
+}
+
 void records_begin_upgrade(NodeRecords *records) {
         _cleanup_(mr_tree_freep) MrTree *known = NULL;
 
         if (store_remembered(records->args->store, VERSION_KEY, &known, NULL) < 0)
                 return;
         TRACKED_EACH (tracked, cache_resources(records->cache)) {
+                _cleanup_free_ char *key = own_key(tracked);
                 tracked->is_inherited =
                         tracked->document && mr_kind_is_planned(tracked->document->resource.kind) &&
-                        is_of_another(records, tracked, mr_tree_get_string(known, VERSION_KEY)) &&
+                        is_of_another(records, tracked,
+                                      mr_tree_get_string(known, key)
+                                              ?: mr_tree_get_string(known, VERSION_KEY)) &&
                         is_all_in_force(records, tracked);
         }
 }
 
 void records_end_upgrade(NodeRecords *records) {
+        _cleanup_(mr_tree_freep) MrTree *known = NULL;
         _cleanup_free_ char *own = own_version();
 
+        if (store_remembered(records->args->store, VERSION_KEY, &known, NULL) < 0)
+                return;
+        TRACKED_EACH (tracked, cache_resources(records->cache))
+                keep_version(records, tracked, known);
         (void) store_remember(records->args->store, VERSION_KEY, own, NULL);
 }
 

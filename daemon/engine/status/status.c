@@ -400,6 +400,8 @@ void status_report_failure(Reporter *reporter, Tracked *tracked, const Failure *
 
 void status_report_unobserved(Reporter *reporter, const char *why) {
         TRACKED_EACH (tracked, cache_resources(reporter->cache)) {
+                if (!tracked->kind)
+                        continue;
                 _cleanup_(draft_done) Draft draft = draft_from_store(reporter, tracked);
                 if (tracked->kind->is_machine) {
                         _cleanup_(mr_tree_freep) MrTree *fields = fields_of(draft.old);

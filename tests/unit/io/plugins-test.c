@@ -176,6 +176,13 @@ static void another_major_version(void **state) {
         assert_refused(*state, copy.data, copy.size, 0644, words);
 }
 
+static void an_older_major_version(void **state) {
+        _cleanup_buf_ MrBuf copy = copy_of(*state);
+
+        header_in(&copy)->abi_major--;
+        assert_refused(*state, copy.data, copy.size, 0644, "; rebuild it");
+}
+
 static void a_newer_minor_version(void **state) {
         _cleanup_buf_ MrBuf copy = copy_of(*state);
 
@@ -339,6 +346,7 @@ int main(void) {
                 TEST(a_shorter_table_lacks_the_later_operations),
                 TEST(wrong_magic),
                 TEST(another_major_version),
+                TEST(an_older_major_version),
                 TEST(a_newer_minor_version),
                 TEST(a_header_that_is_too_small),
                 TEST(a_name_that_is_not_the_files),

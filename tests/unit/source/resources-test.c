@@ -392,6 +392,23 @@ static void what_went_meanwhile_is_deleted(void **state) {
         assert_true(gone.is_deleting);
 }
 
+static void a_missing_plugin_deletes_and_releases_nothing(void **state) {
+        Fixture *fixture = *state;
+        _cleanup_(registry_freep) Registry *whole = fixture->registry;
+        _cleanup_resource_ StoreResource stored = {};
+
+        see(fixture, "u-1", 1, "red", "");
+        resources_free(fixture->resources);
+        fixture->registry = registry_new();
+        begin(fixture);
+        const MrFollowing *following = resources_following(fixture->resources);
+        for (size_t i = 0; following->kinds[i]; i++)
+                following->listed(following->userdata, following->kinds[i], NULL);
+        assert_true(is_stored(fixture, &stored));
+        assert_false(stored.is_deleting);
+        assert_int_equal(fixture->platform.n_released, 0);
+}
+
 static void what_is_not_followed_is_forgotten_untouched(void **state) {
         Fixture *fixture = *state;
         const MrFollowing *following = resources_following(fixture->resources);
@@ -684,6 +701,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(an_unlisted_kind_holds_back_only_its_own, set_up,
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(what_went_meanwhile_is_deleted, set_up, tear_down),
+                cmocka_unit_test_setup_teardown(a_missing_plugin_deletes_and_releases_nothing,
+                                                set_up, tear_down),
                 cmocka_unit_test_setup_teardown(what_is_not_followed_is_forgotten_untouched, set_up,
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(a_refusal_outlasts_the_store, set_up, tear_down),

@@ -258,6 +258,27 @@ static void leave_beside_a_broken_file(const World *w) {
         assert_false(is_deleting(w, "b"));
 }
 
+static void a_missing_plugin_takes_nothing_down(void **state) {
+        World *w = *state;
+        _cleanup_(registry_freep) Registry *whole = w->registry;
+
+        put(w, "f", FISH("a", "{}"));
+        put(w, "g", FISH("b", "{}") "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}");
+        scan(w, false);
+        w->registry = registry_new();
+        restart(w);
+        assert_false(is_deleting(w, "a"));
+        assert_false(is_deleting(w, "b"));
+        assert_int_equal(source_errors(w->source), 0);
+        /* A removal counts once the plugin is back. */
+        put(w, "f", NULL);
+        scan(w, false);
+        assert_int_equal(registry_add(w->registry, &plugin, NULL), 0);
+        restart(w);
+        assert_true(is_deleting(w, "a"));
+        assert_false(is_deleting(w, "b"));
+}
+
 static void what_left_its_file_goes_when_a_broken_one_is_fixed(void **state) {
         leave_beside_a_broken_file(*state);
         put(*state, "g", FISH("c", "{}"));
@@ -434,6 +455,7 @@ int main(void) {
                 TEST(a_file_with_only_others_left_takes_nothing_down),
                 TEST(a_refused_file_tells_what_it_may_have),
                 TEST(each_error_has_its_entry),
+                TEST(a_missing_plugin_takes_nothing_down),
                 TEST(what_left_its_file_goes_when_a_broken_one_is_fixed),
                 TEST(or_is_removed),
                 TEST(a_file_from_before_the_upgrade_takes_over_only_when_written_again),

@@ -8,6 +8,7 @@
 
 #include "ctl/relay.h"
 #include "ctl/remote.h"
+#include "internal/oldest.h"
 #include "io/command-name.h"
 #include "model/api-cause.h"
 #include "sdk/alloc.h"
@@ -132,9 +133,38 @@ static int read_reply(HttpClient *client, ApiReply *reply, MrError *err) {
         return r;
 }
 
-static int open_call(const Ctl *ctl, const HttpCall *call, HttpClient **ret, MrError *err) {
+static int open_unchecked(const Ctl *ctl, const HttpCall *call, HttpClient **ret, MrError *err) {
         return ctl->remote ? http_client_open_remote(&ctl->remote->http, call, ret, err)
                            : http_client_open(ctl->socket, call, ret, err);
+}
+
+/* An older daemon may ignore a part of a request, even dryRun. If a server refuses this question,
+ * the call itself says why. */
+static int check_daemon(Ctl *ctl, MrError *err) {
+        _cleanup_(http_client_freep) HttpClient *client = NULL;
+        _cleanup_reply_ ApiReply reply = {};
+
+        int r = open_unchecked(ctl, &(HttpCall){.method = "GET", .target = "/version"}, &client,
+                               err);
+        if (r < 0 || read_reply(client, &reply, NULL) < 0)
+                return r;
+        const char *version = mr_tree_get_string(reply.body, "millrace");
+        if (version && release_is_too_old(version))
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "the running millraced is %.32s, and this millctl needs " OLDEST_RELEASE
+                        " or newer; upgrade and restart the daemon, or use its own millctl",
+                        version);
+        ctl->has_checked_daemon = true;
+        return 0;
+}
+
+static int open_call(Ctl *ctl, const HttpCall *call, HttpClient **ret, MrError *err) {
+        int r = ctl->has_checked_daemon || mr_streq(call->target, "/version")
+                        ? 0
+                        : check_daemon(ctl, err);
+
+        return r < 0 ? r : open_unchecked(ctl, call, ret, err);
 }
 
 static int call_daemon(Ctl *ctl, const char *method, const char *target, const char *type,

@@ -259,8 +259,8 @@ static int read_globals(Ctl *ctl, int argc, char *argv[], const char **ret_verb,
 
 /* These would mix the files, keys and packages of this machine with the state of another. */
 static bool needs_control_host(const Verb *verb, const Options *options) {
-        static const char *const local[] = {"backup",  "check",          "install", "kubeconfig",
-                                            "recover", "recover-quorum", "restore", "review"};
+        static const char *const local[] = {"backup",         "check",   "install", "kubeconfig",
+                                            "recover-quorum", "restore", "review"};
         static const char *const remote[] = {"drain", "maintain", "ok-to-stop", "remove",
                                              "undrain"};
 

@@ -38,7 +38,8 @@ typedef struct Ctl {
         const char *verb; /* whose help a wrong use names; may be NULL */
         Options options;  /* of the verb */
         Relay relay;
-        char *unknown_kind; /* what ctl_kind() has refused; ctl_fail() gives a hint for it */
+        bool has_checked_daemon; /* its release is not too old */
+        char *unknown_kind;      /* what ctl_kind() has refused; ctl_fail() gives a hint for it */
 } Ctl;
 
 void ctl_done(Ctl *ctl);
@@ -111,7 +112,7 @@ typedef struct VerbGroup {
 } VerbGroup;
 
 extern const VerbGroup verb_groups[]; /* NULL title at the end */
-/* Also finds former names. */
+/* Also finds the verbs that the help leaves out. */
 const Verb *verb_find(const char *name);
 const Verb *verb_find_among(const Verb *verbs, const char *name);
 /* If `words` begin with a subcommand, it prints only the help of that. */
@@ -161,8 +162,6 @@ int verb_relocate(Ctl *ctl);
 int verb_relocation_step(Ctl *ctl);
 int verb_start_empty(Ctl *ctl);
 int verb_delete_data(Ctl *ctl);
-int verb_renew(Ctl *ctl);
-int verb_discard(Ctl *ctl);
 int verb_undelete(Ctl *ctl);
 int verb_free_reserve(Ctl *ctl);
 int verb_migrate(Ctl *ctl);

@@ -52,6 +52,18 @@ const Habit habits[] = {
          "For a machine, use 'kubectl uncordon'."},
         {"host (list|ls|status)|hosts", "Did you mean 'millctl get hosts'?",
          "For machines, use 'kubectl get nodes'."},
+        /* Former names. */
+        {"renew", "It is now 'millctl start-empty NODE --yes'."},
+        {"discard",
+         "It is now 'millctl delete-data NODE --yes', and without a node 'millctl list retained'."},
+        {"recover",
+         "It is now 'millctl recover-quorum CLUSTER', with --yes in place of --lose-data.",
+         "It is now recover-quorum. Run it with the package's millctl, on a Linux machine where "
+         "'kubectl exec' works."},
+        {"host takeover", "It is now 'millctl host promote'.",
+         "For the replicas of the daemon, use 'kubectl get lease'."},
+        {"adopt undo", "It is now 'millctl procedure undo kafka NAME'."},
+        {"adopt finish", "It is now 'millctl procedure finish kafka NAME'."},
         {},
 };
 
@@ -133,7 +145,7 @@ void hint_print(Ctl *ctl, const char *typed) {
                 if (mr_tree_get(mr_tree_at(all, i), first))
                         return (void) fprintf(ctl->errors, "Did you mean 'millctl %s %s'?\n",
                                               mr_tree_key(all, i), first);
-        /* A former name of a verb is no error, although it is not among the commands. */
+        /* A verb that the help leaves out is no error, although it is not among the commands. */
         if ((mr_tree_get(all, first) || !verb_find(first)) && correct(all, words, &meant))
                 fprintf(ctl->errors, "Did you mean 'millctl%s'?\n", mr_buf_text(&meant));
 }

@@ -146,12 +146,9 @@ static void print_news(Losses *losses, const MrTree *preview) {
                 print_once(losses, preview, error);
 }
 
-static int print(Losses *losses, const MrTree *answer) {
+static void print(Losses *losses, const MrTree *answer) {
         const MrTree *previews = mr_tree_get(answer, "items");
 
-        /* An older daemon has previewed an apply. That comes close only to an update. */
-        if (mr_streq(losses->write, "delete") && !mr_tree_get(answer, "write"))
-                return -EOPNOTSUPP;
         for (size_t i = 0; i < mr_tree_size(previews); i++) {
                 print_list(losses, mr_tree_at(previews, i), "losses", NULL);
                 /* These become a loss only with their approval. */
@@ -160,7 +157,6 @@ static int print(Losses *losses, const MrTree *answer) {
                 if (!mr_streq(losses->write, "delete"))
                         print_news(losses, mr_tree_at(previews, i));
         }
-        return 0;
 }
 
 /* Empties the batch. */
@@ -175,7 +171,7 @@ static void preview(Losses *losses, MrTree *batch) {
                 r = api_call(losses->ctl, "POST", "/apis/millrace.io/v1/previews",
                              "application/json", batch, &reply, &err);
                 if (r >= 0)
-                        r = print(losses, reply.body);
+                        print(losses, reply.body);
                 else if (reply.status == 0) /* The daemon is away. */
                         break;
                 else if (r == -EAGAIN)

@@ -18,7 +18,7 @@ static const struct Bare {
 } bare_verbs[] = {
         {"adopt", "start|undo|finish", .needs_before = true},
         {"rebalance", .after = "full|disks|leaders|add-brokers|remove-brokers|approve|stop"},
-        {"recover|recover-quorum|undelete"},
+        {"recover-quorum|undelete"},
         {"relocate", ".*"},
         {"top", "brokers|topics|groups"},
 };

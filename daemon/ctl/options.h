@@ -39,7 +39,7 @@ typedef struct Options {
                 *key; /* of `create`; the last of each */
         bool update, all_hosts;
         bool lose_data;
-        bool dry_run, yes, finalize, rollback;
+        bool dry_run, yes;
         const char *host;                            /* of `logs` */
         const char *from, *sha512;                   /* of `install` */
         const char *role, *expires, *revoke;         /* of `kubeconfig` */

@@ -19,9 +19,9 @@ bool option_is_listed(const char *names, const char *name) {
 }
 
 bool option_is_taken(const char *names, const char *name) {
-        _cleanup_free_ char *former = mr_strf("(%s)", name);
+        _cleanup_free_ char *hidden = mr_strf("(%s)", name);
 
-        return option_is_listed(names, name) || option_is_listed(names, former) ||
+        return option_is_listed(names, name) || option_is_listed(names, hidden) ||
                (mr_streq(name, "yes") && option_is_listed(names, "dry-run"));
 }
 
@@ -69,6 +69,9 @@ static int refuse(const Syntax *syntax, int c, const char *word, CommandLine *li
         if (mr_matches(word, "--(kubeconfig|socket)(=.*)?"))
                 return mr_fail(err, MR_INVALID, NULL, "write %s before the verb %s", word,
                                syntax->command);
+        if (mr_streq(syntax->command, "migrate") && mr_matches(word, "--(finalize|rollback)"))
+                return mr_fail(err, MR_INVALID, NULL, "%s is now 'millctl procedure %s kafka NAME'",
+                               word, mr_streq(word, "--finalize") ? "finish" : "undo");
         return mr_fail(err, MR_INVALID, NULL, "%s has no option %s", syntax->command, word);
 }
 

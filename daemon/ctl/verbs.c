@@ -114,7 +114,7 @@ static const Verb changes[] = {
          "With a resource, it withdraws those of all its nodes, and its approvals.\n"
          "With tokens, it withdraws only those.\n",
          verb_withdraw, .examples = "withdraw my-cluster-kafka-1"},
-        {"migrate", "namespace dry-run (finalize) (rollback) timeout", "kafka NAME",
+        {"migrate", "namespace dry-run timeout", "kafka NAME",
          "switch a cluster from ZooKeeper to KRaft",
          "It adds a pool of controllers, switches the brokers to KRaft, and prints the resources "
          "to\n"
@@ -302,17 +302,8 @@ const VerbGroup verb_groups[] = {
         {},
 };
 
-/* Released under these names, which scripts use. The help and completion leave them out. */
-static const Verb former[] = {
-        {"renew", "namespace reason lose-data dry-run", "NODE",
-         "the former name of 'start-empty --yes'", NULL, verb_renew},
-        {"discard", "namespace reason dry-run", "[NODE]",
-         "the former name of 'delete-data --yes', and without a node of 'list retained'", NULL,
-         verb_discard},
-        {"recover", "namespace lose-data user timeout dry-run", "CLUSTER",
-         "the former name of recover-quorum; --lose-data stands for --yes", NULL,
-         verb_recover_quorum},
-        /* No former names, but no user needs them either. */
+/* millctl runs these itself. The help and completion leave them out. */
+static const Verb steps[] = {
         {"relocation-step", "", "", "what relocate runs beside another daemon", NULL,
          verb_relocation_step},
         {"recovery-step", "namespace", "CLUSTER STEP [WORD]",
@@ -327,7 +318,7 @@ const Verb *verb_find_among(const Verb *verbs, const char *name) {
 }
 
 const Verb *verb_find(const char *name) {
-        const Verb *verb = verb_find_among(former, name);
+        const Verb *verb = verb_find_among(steps, name);
 
         for (const VerbGroup *group = verb_groups; !verb && group->title; group++)
                 verb = verb_find_among(group->verbs, name);

@@ -21,9 +21,6 @@
 /* In a platform's `pending`, if only the user can install what is missing. ctl/obstacles.c */
 #define FROZEN_INSTALL "run 'millctl install "
 
-/* Begins an answer of a daemon up to 0.5, which sends no API_CAUSE_ABSENT. ctl/relocate/step.c */
-#define FROZEN_ABSENT "there is no "
-
 /* In the launcher's termination message, before the path, the free bytes and the size.
  * kubernetes/observe/state-down.c */
 #define FROZEN_FULL_PATH "the volume of "

@@ -39,6 +39,7 @@ typedef struct MachineFact {
                 const char *path, *version;
         } java;
         const MrTree *issuers;
+        const char *outdated; /* see mr_facts_outdated() */
         bool has_final_stop;
 } MachineFact;
 
@@ -64,6 +65,11 @@ bool mr_node_fails_check(const MrFacts *facts, const char *node);
 /* Makes the value of MR_LIMITS_KEY from a map, which may be NULL and may have quantities. The
  * caller frees the result. */
 MrTree *mr_limits_copy(const MrTree *map);
+
+#define OUTDATED_KEY "outdated"
+/* Why no step may run there, with the command that upgrades it; or NULL. Without a `machine`, it is
+ * about the launcher of pods. */
+const char *mr_facts_outdated(const MrFacts *facts, const char *machine);
 
 /* Such as 17, or 0 if it is unknown. A NULL `machine` is the only host. */
 long mr_facts_java_release(const MrFacts *facts, const char *machine);

@@ -13,8 +13,8 @@
         "annotate|apply|delete|edit|logs|migrate|pause|procedure|resume|scale|start|stop"
 #define VERBS_OF_PLUGIN                                                                            \
         VERBS_WITH_KUBECTL                                                                         \
-        "|approve|bundle|crd|delete-data|describe|discard|explain|get|help|hold|kafka"             \
-        "|list|plan|rebalance|release|renew|restart|review|secret|start-empty"                     \
+        "|approve|bundle|crd|delete-data|describe|explain|get|help|hold|kafka"                     \
+        "|list|plan|rebalance|release|restart|review|secret|start-empty"                           \
         "|top|version|wait|withdraw"
 
 /* Whether this process runs in the daemon's container. */

@@ -91,6 +91,7 @@ static const MrFactField machine_fields[] = {
         MR_FACT(MR_SERIAL, MachineFact, serial),
         MR_FACT_NESTED(MR_JAVA_KEY, MachineFact, java, java_fields),
         MR_FACT(MR_ISSUERS_FACT, MachineFact, issuers),
+        MR_FACT(OUTDATED_KEY, MachineFact, outdated),
         MR_FACT(MR_FINAL_STOP, MachineFact, has_final_stop),
         {},
 };
@@ -189,6 +190,10 @@ bool mr_facts_has_final_stop(const MrFacts *facts) {
 static MachineFact machine_of(const MrFacts *facts, const char *name) {
         return facts_read_machine(name ? mr_tree_get(facts->environment.machines, name)
                                        : facts->host);
+}
+
+const char *mr_facts_outdated(const MrFacts *facts, const char *machine) {
+        return machine_of(facts, machine).outdated;
 }
 
 const char *mr_facts_java(const MrFacts *facts, const char *machine) {

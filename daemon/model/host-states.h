@@ -9,6 +9,7 @@
 #define HOST_DRAINED "Drained"
 #define HOST_MAINTENANCE "Maintenance"
 #define HOST_MISCONFIGURED "Misconfigured"
+#define HOST_OUTDATED "Outdated"
 #define HOST_OFFLINE "Offline"
 #define HOST_REPLACED "Replaced"
 #define HOST_DELETING "Deleting"
@@ -23,7 +24,7 @@
 static inline bool host_state_answers(const char *reason) {
         return mr_streq(reason, HOST_ONLINE) || mr_streq(reason, HOST_DRAINING) ||
                mr_streq(reason, HOST_DRAINED) || mr_streq(reason, HOST_MISCONFIGURED) ||
-               mr_streq(reason, HOST_MAINTENANCE);
+               mr_streq(reason, HOST_MAINTENANCE) || mr_streq(reason, HOST_OUTDATED);
 }
 
 /* The status of the condition Drained. */

@@ -109,8 +109,8 @@ _millctl() {
         create) if ((${#words[@]} > 1)); then _millctl_words names secrets; else _millctl_words commands create "${words[@]}"; fi ;;
         relocate) if ((${#words[@]} > 0)); then _millctl_words names kafkas; else _millctl_words commands relocate; fi ;;
         list) ((${#words[@]} > 0)) || _millctl_words lists ;;
-        recover-quorum | recover | rebalance) ((${#words[@]} > 0)) || _millctl_words names kafkas ;;
-        hold | release | logs | start-empty | delete-data | free-reserve | renew | discard) _millctl_words nodes ;;
+        recover-quorum | rebalance) ((${#words[@]} > 0)) || _millctl_words names kafkas ;;
+        hold | release | logs | start-empty | delete-data | free-reserve) _millctl_words nodes ;;
         move) if ((${#words[@]} > 0)); then _millctl_words names hosts; else _millctl_words nodes; fi ;;
         backup | restore | bundle) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
         install) ((${#words[@]} > 0)) || mapfile -t COMPREPLY < <(compgen -W kafka -- "$cur") ;;

@@ -7,6 +7,8 @@
 
 #include "alloc.h"
 #include "field.h"
+#include "internal/observed.h"
+#include "internal/oldest.h"
 #include "kubernetes/lease/lease.h"
 #include "kubernetes/lower/lower.h"
 #include "variables.h"
@@ -162,11 +164,29 @@ int kubernetes_chosen_by(const MrTree *config, MrTree **ret, MrError *err) {
         return labels ? read_selector("platform_config.namespace_selector", labels, ret, err) : 0;
 }
 
+/* Only a tag such as 0.8.0 or v0.8.0-1 tells the release. */
+void kubernetes_check_launcher(MrTree *host) {
+        const char *image = mr_tree_get_string(host, KUBE_KEY(launcher_image)) ?: "";
+        _cleanup_free_ char *name = mr_strndup(image, strcspn(image, "@"));
+        const char *colon = strrchr(name, ':');
+
+        mr_tree_remove(host, OUTDATED_KEY);
+        if (!colon || !mr_matches(colon, ":v?[0-9]+\\.[0-9]+\\.[0-9]+[^/]*") ||
+            !release_is_too_old(colon + strspn(colon, ":v")))
+                return;
+        _cleanup_free_ char *why = mr_strf(
+                "no pod is changed, because the launcher's image %s is older than " OLDEST_RELEASE
+                "; name the daemon's own image in MILLRACE_LAUNCHER_IMAGE or launcher_image",
+                image);
+        mr_tree_set_string(host, OUTDATED_KEY, why);
+}
+
 int kubernetes_settings(const MrPlatformOps *ops _unused_, const MrTree *config, MrTree *ret_host,
                         MrError *err) {
         int r = read_config(config, ret_host, err);
 
         for (char **variable = environ; r >= 0 && *variable; variable++)
                 r = variable_read(*variable, ret_host, err);
+        kubernetes_check_launcher(ret_host);
         return r;
 }

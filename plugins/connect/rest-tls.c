@@ -57,34 +57,16 @@ static bool lacks_stores(const MrNodeFact *fact) {
         return fact && fact->settings && !mr_tree_get(fact->settings, SSL "keystore.location");
 }
 
-/* An older launcher would refuse the stores, after its worker has stopped. */
-static const char *old_host_of(const Workers *workers, const MrNodeFact *fact) {
-        const MrTree *machines = mr_environment(workers->facts)->machines;
-        const char *package =
-                fact->host ? mr_machine_read(mr_tree_get(machines, fact->host)).package : NULL;
-
-        return package && strverscmp(package, "0.4") < 0 ? fact->host : NULL;
-}
-
 RestTls rest_tls_of(const Workers *workers) {
         const MrResource *resource = workers->resource;
         RestTls tls = {
                 workers,
                 mr_is_word(mr_pairs_get(&resource->annotations, REST_TLS_ANNOTATION), "true")};
         const MrNodeFact *fact;
-        const char *old_host = NULL;
 
         for (size_t i = 0; (fact = mr_facts_next_node_of(workers->facts, resource, &i));) {
                 tls.n_without_stores += lacks_stores(fact);
                 tls.n_serving += serves(fact);
-                old_host = old_host ?: old_host_of(workers, fact);
-        }
-        if (tls.is_asked && old_host && tls.n_serving == 0) {
-                mr_parts_block(workers->parts, "HostTooOld",
-                               "the REST API stays open, because the package of millrace on %s is "
-                               "too old for TLS; run 'millctl host upgrade %s'",
-                               old_host, old_host);
-                tls.is_asked = false;
         }
         return tls;
 }

@@ -75,7 +75,7 @@ is_missed_disk() { condition Ready | contains "the disk of a known node is empty
 check "the Ready condition reports an empty disk after a broker's claim is deleted" lost
 check "a broker whose claim is deleted gets no new one by itself" eval 'sleep 10; is_gone "pvc/$claim" && are_ready 2'
 check "writes are acknowledged while a broker has no disk" goes_on
-survives "millctl renew accepts the broker that lost its claim" millctl renew my-cluster-dual-2
+survives "millctl start-empty accepts the broker that lost its claim" millctl start-empty --yes my-cluster-dual-2
 check "the Ready condition reports an empty disk after a second loss of the claim" lost
 check "the Ready condition advises the delete-pod-and-pvc annotation" eval 'condition Ready | contains "StatefulSet my-cluster-dual-2 with strimzi.io/delete-pod-and-pvc=true"'
 survives "the StatefulSet without a claim is annotated with delete-pod-and-pvc" kubectl annotate statefulset my-cluster-dual-2 strimzi.io/delete-pod-and-pvc=true

@@ -1,6 +1,6 @@
 """commands.py CHECK BUILD: runs millctl in a terminal, against a mock of the daemon that records each write.
 
-commands.json is what `commands.py record BUILD` printed for a build of 366c17f6. Never record it from a later one.
+commands.json is what `commands.py record BUILD` printed for a build of c7aa1b46. Never record it from a later one.
 """
 import fcntl
 import json
@@ -15,12 +15,13 @@ import threading
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 
-LINES = """discard; discard c-a-0; discard c-a-2 -n other --reason why; discard --names=other c-a-0 --re why; discard a b;
-renew c-a-0; renew -nother --reason=why -- c-a-0; renew; move c-a-0 h2; hold; hold c-a-0 --reason why; release c-a-0;
+LINES = """list retained; delete-data c-a-0 --yes; delete-data c-a-2 -n other --reason why --yes; delete-data c-a-0;
+delete-data --names=other c-a-0 --re why --yes; delete-data a b; start-empty c-a-0 --yes; start-empty c-a-0 --lose-data --yes;
+start-empty -nother --reason=why --yes -- c-a-0; start-empty; move c-a-0 h2; hold; list holds; hold c-a-0 --reason why; release c-a-0;
 restart c-a-0; restart kafka c; delete kafka c; delete kafkatopic t u --no-wait; pause kafka c; resume kafka c;
 annotate kafka c a=b; scale kafkanodepool a --replicas 1; kubeconfig; kubeconfig --revoke ann; review accept kafka/c;
-host drain h2; host maintain h2; host undrain h2; host remove h2; migrate kafka c --finalize --dry-run;
-migrate kafka c --finalize; kafka topics delete t; kafka groups delete g; kafka users delete u"""
+host drain h2; host maintain h2; host undrain h2; host remove h2; withdraw c-a-0; approve kafka c TOKEN;
+stop kafka c --no-wait; delete kafka c --dry-run; kafka topics delete t; kafka groups delete g; kafka users delete u"""
 RESOURCE = {"metadata": {"name": "c"}, "spec": {"replicas": 3}, "status": {"kafkaMetadataState": "KRaft"}}
 ANSWERS = {
     "kafkas": {"items": [RESOURCE]},
@@ -34,7 +35,7 @@ ANSWERS = {
 }
 # Each verb that takes a cluster. The first ones also take its bare name.
 BARE = """rebalance {}; rebalance {} approve; rebalance {} add-brokers 3; top {}; top groups {}; undelete {}; recover-quorum {} --dry-run;
-recover {} --dry-run; adopt start {}; adopt undo {}; adopt finish {}; relocate export {} --network hosts;""" + ";".join(
+adopt start {}; relocate export {} --network hosts;""" + ";".join(
     f"relocate {command} {{}} --target-namespace b" for command in ("check", "start", "hand-over", "clean-up", "delete-data"))
 WITH_KIND = """get {}; describe {}; plan {}; wait {} --timeout 0; restart {}; scale {} --replicas 1; approve {} TOKEN; delete {} --no-wait;
 edit {}; annotate {} a=b; withdraw {}; withdraw {} TOKEN; migrate {} --dry-run; stop {}; start {}; pause {}; resume {}; review accept {};
@@ -45,7 +46,8 @@ writes, requests = [], []
 class Daemon(BaseHTTPRequestHandler):
     def answer(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        requests.append(f"{self.command} {self.path} {body.decode()}")
+        if self.path != "/version":
+            requests.append(f"{self.command} {self.path} {body.decode()}")
         if self.command != "GET" and not self.path.endswith(("?dryRun=All", "/previews")):
             writes.append([self.command, self.path, None if "yaml" in self.headers.get("Content-Type", "") else json.loads(body or "null")])
         words = self.path.split("?")[0].split("/")
@@ -74,8 +76,9 @@ def options(command):
 
 
 def record():
-    commands = re.findall(r"^  (\w+)", millctl("help").stdout, re.MULTILINE)
-    commands += [f"kafka {words}" for words in re.findall(r"^  ([a-z][a-z-]+(?: [a-z]+)?)", millctl("kafka --help").stdout, re.MULTILINE)]
+    commands = millctl("completion verbs").stdout.split()
+    commands += [f"kafka {words}" for words in re.findall(r"^  (?!millctl)([a-z][a-z-]+(?: [a-z]+)?)",
+                                                         millctl("kafka --help").stdout, re.MULTILINE)]
     facts = {f"help {command}": options(command) for command in commands}
     facts["host commands"] = millctl("completion host").stdout.split()
     facts |= {f"run {line.strip()}": effect(line) for line in LINES.split(";")}
@@ -91,11 +94,10 @@ def released(prefix):
 
 def released_options():
     for command, wanted in released("help ").items():
-        assert set(wanted) - {"--finalize", "--rollback"} <= set(options(command)), (command, wanted)
+        assert set(wanted) <= set(options(command)), (command, wanted)
         done = millctl(f"{command} --help {' '.join(wanted)}")
         assert done.returncode == 0, done
-    for command in set(released("host ")["commands"]) - set(millctl("completion host").stdout.split()):
-        assert "usage: millctl host" in millctl(f"host {command} too many words").stdout, command
+    assert set(released("host ")["commands"]) <= set(millctl("completion host").stdout.split())
 
 
 def released_effects():
@@ -103,33 +105,42 @@ def released_effects():
         assert effect(line) == wanted, (line, effect(line), wanted)
 
 
-def new_names():
-    for former, new in [("renew c-a-0 --reason why --lose-data", "start-empty c-a-0 --reason why --lose-data --yes"),
-                        ("discard c-a-0 --reason why", "delete-data c-a-0 --reason why --yes"),
-                        ("delete kafka c", "delete kafka c --yes"), ("discard", "list retained"), ("hold", "list holds"),
-                        ("kubeconfig", "list kubeconfigs")]:
-        assert (effect(new), millctl(new).stdout) == (effect(former), millctl(former).stdout) and effect(new)[0] == 0, new
-    assert not re.search(r"^ *(renew|discard|recover|takeover) ", millctl("help all").stdout + millctl("help host").stdout, re.MULTILINE)
+def former_names():
+    for former, new in [("renew c-a-0 --lose-data", "start-empty NODE --yes"), ("discard c-a-0", "delete-data NODE --yes"),
+                        ("discard", "list retained"), ("recover c --lose-data", "recover-quorum CLUSTER"), ("host takeover", "host promote"),
+                        ("adopt undo c", "procedure undo kafka NAME"), ("adopt finish c", "procedure finish kafka NAME"),
+                        ("migrate kafka c --rollback", "procedure undo kafka NAME"), ("migrate kafka c --finalize", "procedure finish kafka NAME")]:
+        done = millctl(former)
+        assert (done.returncode, requests) == (2, []) and f"'millctl {new}'" in done.stdout, done
+
+
+def older_daemon():
+    ANSWERS["version"] = {"millrace": "0.8.0"}
+    for line in "delete kafka c --dry-run", "get kafkas", "get kafkas -w", "wait kafka/c", "restart c-a-0", "host drain h2":
+        done = millctl(line)
+        assert (done.returncode, requests) == (1, []) and "upgrade and restart the daemon" in done.stdout, done
+    assert "millraced 0.8.0" in millctl("version").stdout
+    ANSWERS["version"] = {"millrace": "0.10.0"}
+    assert effect("restart c-a-0")[0] == 0 and writes
 
 
 def previews():
     for line, code, text in [("delete-data c-a-0", 1, "add --yes"), ("start-empty c-a-0 --lose-data", 1, "add --yes"),
                              ("delete-data c-a-0 --dry-run --yes", 0, "data-c-a-0 on h1"),
                              ("start-empty c-a-0 --dry-run", 0, "may have the only copy"),
-                             ("discard c-a-2 --dry-run", 0, "cannot be undone\n  claim data-c-a-2\nNothing was changed."),
+                             ("delete-data c-a-2 --dry-run", 0, "cannot be undone\n  claim data-c-a-2\nNothing was changed."),
                              ("delete-data 17 --dry-run", 0, "older-c-a-2"), ("delete-data typo --dry-run", 1, "no node typo"),
                              ("delete-data 17 --dry-run", 0, "may have the only copy"),
                              ("delete-data --yes", 2, "name one node"), ("move c-a-0 h2 --dry-run", 0, "empty on h2"),
                              ("delete kafka c --dry-run", 0, "c-a-0 would be removed\n    data-c-a-0 would be deleted"),
                              ("describe kafka c", 0, "c-gone-4  running"),
                              ("host remove h2 --dry-run", 2, "no option"), ("kafka topics create t --dry-run", 2, "no option"),
-                             ("delete kafkatopic t u --dry-run", 0, "2 deletions could not be previewed"),
                              ("list retained c-a-2", 2, "one list"), ("list retained", 0, "data-c-a-2"),
                              ("list set-aside", 0, "older-c-a-2"), ("list approvals", 0, "Nothing waits")]:
         done = millctl(line)
         assert (done.returncode, writes) == (code, []) and text in done.stdout, (done, writes)
-    ANSWERS["version"] = {"millrace": "0.1.0"}
-    assert "too old" in millctl("delete kafka c --dry-run").stdout
+    ANSWERS["previews"] = {"code": 500}
+    assert "2 deletions could not be previewed" in millctl("delete kafkatopic t u --dry-run").stdout
 
 
 def waits():
@@ -195,7 +206,6 @@ def held_requests():
     for annotations, status, line, text in [
             ({"millrace.io/procedure": "undo"}, {}, "rebalance c", "an earlier undo"),
             ({"millrace.io/procedure": "pause"}, {}, "rebalance c approve", "'millctl procedure resume'"),
-            ({"millrace.io/procedure": "pause"}, migrating, "migrate kafka c --finalize", "'millctl procedure resume'"),
             ({}, migrating, "rebalance c", "until you finish or undo"),
             (*paused, "rebalance c", "'millctl resume'"), (*paused, "procedure resume kafka c", "'millctl resume'")]:
         ANSWERS["c"] = {"metadata": {"name": "c", "annotations": annotations}, "status": status}
@@ -254,9 +264,7 @@ def stops():
 
 
 def absent():
-    """The second answer is that of 0.5."""
     for answer, is_absent in [({"message": "no", "details": {"cause": "Absent"}}, True),
-                              ({"message": "there is no Kafka c in namespace default"}, True),
                               ({"message": "the daemon has no valid spec of the Kafka c"}, False)]:
         ANSWERS["c"] = answer | {"code": 404}
         text = subprocess.check_output([f"{build}/millctl", "--socket", socket, "relocation-step"],

@@ -1,6 +1,6 @@
 #!/bin/bash
 # `millctl adopt` on one host: a broker with SCRAM over TLS, JKS stores and a JAAS file is inspected, handed back and adopted.
-# `millctl procedure` steers it. hosts/adopt has the released `adopt undo` and `adopt finish`.
+# `millctl procedure` steers it.
 # patience: 1200
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/own-units-lib.sh"

@@ -66,7 +66,7 @@ stage_adopt() {
         must "adopt inspect writes a spec under a new name" h1 sh -c 'millctl adopt inspect --name second >/root/kafka.yaml'
         must "adopt start moves all nodes" ctl adopt start -f /root/kafka.yaml --timeout 15m
         check "the old units have stopped" prints_nothing running 'kafka@my-cluster-*'
-        must "the adoption finishes" ctl adopt finish second --timeout 5m
+        must "the adoption finishes" ctl procedure finish kafka second --timeout 5m
         check "the daemon cannot delete the old claims" refuses "nothing to discard" on h1 millctl delete-data my-cluster-dual-0 --yes
         check "a quorum recovery can read an adopted log" says voter.2= on h1 /usr/libexec/millrace/millrace-recover --instance second-kafka-0 inspect
 }

@@ -35,7 +35,7 @@ hosts_fresh h1 h2
 must "the hosts are added" ctl host add root@h1 root@h2
 must "Kafka runs in hand-written units" eval 'install_nodes && eventually prints "h1 h1" brokers'
 must "the cluster in hand-written units is adopted" eval 'h1 sh -c "millctl adopt inspect >/root/kafka.yaml" && ctl adopt start -f /root/kafka.yaml --timeout 10m &&
-        ctl adopt finish my-cluster --timeout 5m && eventually is_settled'
+        ctl procedure finish kafka my-cluster --timeout 5m && eventually is_settled'
 check "an inherited certificate that expires soon gets a warning" eventually warning "CONTROLLER of my-cluster-kafka-1 expires within"
 check "a metric has the expiry of the inherited certificate" eval 'api /metrics | grep "^millrace_certificate_expiration_timestamp_seconds.*old-controller"'
 must "the producer starts" eval 'ctl kafka -b h1:9092 topics create counted -p 4 -r 2 && DELIVERY_TIMEOUT=300000 producer start h1 h1:9092 counted 5'

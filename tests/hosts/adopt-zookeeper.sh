@@ -69,7 +69,7 @@ stage_adopt() {
 }
 
 stage_finish() {
-        must "the adoption is finished" ctl adopt finish my-cluster
+        must "the adoption is finished" ctl procedure finish kafka my-cluster
         must "the adopted cluster is ready" eventually is_settled
         check "the topic is imported" wait_for 60 "the topic" slowly ctl get kafkatopic counted
 }
@@ -106,7 +106,7 @@ stage_acls() {
 
 stage_migrate() {
         must "the brokers move to KRaft" ctl migrate kafka my-cluster --timeout 30m
-        must "the migration is finalized" ctl migrate kafka my-cluster --finalize --timeout 30m
+        must "the migration is finalized" ctl procedure finish kafka my-cluster --timeout 30m
         must "the migrated cluster is ready" eventually is_settled
         check "ZooKeeper is gone" everywhere is_closed 2182
         check "ZooKeeper's snapshots and transaction logs stay after the migration" everywhere on sh -c 'ls /var/lib/zookeeper/version-2/snapshot.* /srv/zookeeper-log/version-2/log.*'

@@ -130,7 +130,7 @@ stage_one() {
 }
 
 stage_undo() {
-        must "the adoption is undone" ctl adopt undo my-cluster --timeout 15m
+        must "the adoption is undone" ctl procedure undo kafka my-cluster --timeout 15m
         check "the old units run all nodes after the undo" supervise 3 0
 }
 
@@ -153,7 +153,7 @@ stage_adopt() {
 stage_finish() {
         local before
         before=$(all_pids)
-        must "the adoption is finished" ctl adopt finish my-cluster --timeout 5m
+        must "the adoption is finished" ctl procedure finish kafka my-cluster --timeout 5m
         must "the adopted cluster is ready" eventually is_settled
         check "an adopted broker reports the same options as before" is_as_before options
         check "an existing topic is imported as a KafkaTopic" wait_for 60 "the topics" slowly ctl get kafkatopic by-password

@@ -56,7 +56,7 @@ check "the clone's hosts say so too" host_is_down twin h2 "shut that one down"
 check "the retention grows on the original" eval 'ctl apply -f - < <(topic orders -1) && ctl wait kafkatopic/orders'
 check "the clone refuses an edit" refuses "another millraced" on twin millctl apply -f - < <(topic orders 1000)
 check "waiting on the clone fails with the reason" refuses "another millraced" on twin millctl wait kafkatopic/orders --timeout 2s
-batch=$(jq -c '{version: 5, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
+batch=$(jq -c '{version: 7, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
 check "hostd refuses a batch of this identity from another connection" refuses "holds this host" \
         on h2 busctl call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Apply s "$batch"
 on h2 systemctl restart millrace-hostd

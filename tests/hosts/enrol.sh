@@ -19,7 +19,7 @@ mv "$(root_of h1)"/var/tmp/packages/*.deb "$scratch/millrace.deb"
 
 # --- add
 
-check "a host that no daemon manages accepts a batch of protocol 2" h1 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
+check "a host that no daemon manages accepts a batch without a brain" h1 busctl call "${hostd[@]}" Apply s '{"version":7,"steps":[]}'
 check "host add refuses an ssh option in place of a login" refuses "is not a login" on h1 millctl host add -- root@-oProxyCommand=true
 check "host add refuses fewer zones than hosts" refuses "one zone for each host" on h1 millctl host add root@h2 root@h3 --zones a
 check "host add suggests host invite when a login fails" refuses "millctl host invite" on h1 millctl host add root@h2 root@h3:2222
@@ -140,7 +140,7 @@ h3 systemctl start millraced
 check "another daemon cannot add a managed host" refuses "the millraced on h1 manages h2" on h3 millctl host add root@h2
 check "a second daemon logs that its own host is managed from h1" wait_for 20 "the refusal" says "the millraced on h1" on h3 journalctl -u millraced -o cat
 h3 systemctl stop millraced
-check "a managed host refuses a local batch that names no daemon" refuses "the millraced on h1" on h2 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
+check "a managed host refuses a local batch that names no daemon" refuses "the millraced on h1" on h2 busctl call "${hostd[@]}" Apply s '{"version":7,"steps":[]}'
 
 echo "correct horse" | tee "$(root_of h1)/root/phrase" >"$(root_of h2)/root/phrase"
 h1 millctl backup --passphrase-file /root/phrase /root/backup >/dev/null
@@ -153,7 +153,7 @@ for name in h1 h2 h3; do
         check "$name is ready and managed from h2 after the restore" wait_for 30 "$name" eval "host_is_ready h2 $name && follows $name h2"
         check "a host refuses the old daemon on h1 after the restore on h2" wait_for 30 "$name" host_is_down h1 "$name" "the millraced on h2"
 done
-former=$(jq -c '{version: 3, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
+former=$(jq -c '{version: 7, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
 h2 systemctl stop millraced
 host crash h3 && host boot h3
 check "a host keeps the term through a power failure" refuses "the millraced on h2" on h3 busctl call "${hostd[@]}" Apply s "$former"

@@ -47,7 +47,7 @@ check "the broker is restarted exactly once for the enlarged disk" same 1 "$(res
 check "the partition on the enlarged volume still has over 30000 messages" test "$(count logs -p "$(on_small)")" -gt 30000
 check "the partition on the enlarged volume accepts new messages" write logs "$(on_small)" 10
 check "the cluster with two volumes is deleted" eval 'cluster "{id: 0, $claim}" | ctl delete --timeout 300s -f -'
-check "the deleted cluster's data is purged" ctl discard "$(ctl list set-aside | awk '/my-cluster/ {print $1; exit}')"
+check "the deleted cluster's data is purged" ctl delete-data --yes "$(ctl list set-aside | awk '/my-cluster/ {print $1; exit}')"
 check "the small disk has no partition after the purge" wait_for 60 "the purge" prints_nothing on_small
 
 check "a broker with one volume starts" starts "{id: 0, class: small, $claim}" || exit

@@ -92,7 +92,7 @@ check "the broker has loaded the native codecs" has_native_codecs h1 sh -c 'cat 
 check "host unstandby names the command for a standby without a login" refuses "'millctl host leave --standby'" on h1 millctl host unstandby h2
 before=$(all_pids)
 h1 systemctl stop millraced
-check "the invited standby takes over" h2 millctl host takeover
+check "the invited standby takes over" h2 millctl host promote
 check "the new control host reaches the former one" wait_for 20 h1 host_is_ready h2 h1
 check "the node keeps running through the takeover" kept_running "$before"
 check "a standby deletes its own copies and key" h2 millctl host leave --standby

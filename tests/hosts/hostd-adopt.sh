@@ -181,7 +181,7 @@ test_upgrade() {
         local earlier
         earlier=$(MILLRACE_UPGRADE_FROM=1377447d "$MILLRACE_REPOSITORY/tests/stack/earlier") || bail "the earlier release does not build"
         use_hostd "$earlier/build/package/meson" "$earlier/units"
-        check "the earlier release admits a broker without consent" apply "$(prepare broker)" "$(claim)"
+        check "the earlier release admits a broker without consent" eval 'protocol=4 apply "$(prepare broker)" "$(claim)"'
         use_hostd "$MILLRACE_BUILD" "$units"
         check "an adoption that the earlier release began goes on without consent" eval 'apply "$(move take broker)" && run_ours'
         check "a node that was adopted without consent keeps all its groups" prints "adm docker kafka lxd streams" groups_of_node

@@ -108,10 +108,10 @@ subscriber() {
 said() { h1 cat /run/said | jq -Rc --arg member "$1" 'fromjson? | select(.type == "signal" and .member == $member) | .payload.data'; }
 
 # Sends a batch as user millrace and waits for the end of its job: succeeds when all steps did.
-apply() { # STEP...
+apply_once() { # STEP...
         local steps job
         steps=$(IFS=,; echo "$*")
-        job=$(call millrace Apply "{\"version\":${protocol:-1},\"steps\":[$steps]}" | jq -r '.data[0]') && [ -n "$job" ] || return 1
+        job=$(call millrace Apply "{\"version\":${protocol:-7},\"steps\":[$steps]}" | jq -r '.data[0]') && [ -n "$job" ] || return 1
         wait_for 60 "the end of $job" ended "$job" || return 1
         said JobDone | jq -r --arg job "$job" 'select(.[0] == $job) | .[1]' >"$scratch/outcome"
         cat "$scratch/outcome"
@@ -119,8 +119,18 @@ apply() { # STEP...
 }
 ended() { said JobDone | jq -e --arg job "$1" 'select(.[0] == $job)' >/dev/null; }
 
+# Like the daemon, it waits for a slow stop, and then sends the remaining steps.
+apply() { # STEP...
+        while apply_once "$@"; do
+                jq -e .stopping "$scratch/outcome" >/dev/null || return 0
+                shift "$(jq .done "$scratch/outcome")"
+                wait_for 120 "the stop" observes '[.instances[], .host.origins[]? | select(.state == "stopping" or .stopping)] | length' 0 || return
+        done
+        return 1
+}
+
 ends_early() { # DONE STEP...: a slow stop ends the batch after so many steps
-        protocol=5 apply "${@:2}" && same "$1 true" "$(jq -r '"\(.done) \(.stopping)"' "$scratch/outcome")"
+        apply_once "${@:2}" && same "$1 true" "$(jq -r '"\(.done) \(.stopping)"' "$scratch/outcome")"
 }
 
 apply_fails() { # KIND TEXT STEP...
@@ -132,7 +142,7 @@ apply_fails() { # KIND TEXT STEP...
 }
 
 refused() { # TEXT STEP: before anything is done
-        ! call millrace Apply "{\"version\":1,\"steps\":[$2]}" >"$scratch/refused" 2>&1 || { echo "accepted: $2"; return 1; }
+        ! call millrace Apply "{\"version\":7,\"steps\":[$2]}" >"$scratch/refused" 2>&1 || { echo "accepted: $2"; return 1; }
         contains "$1" <"$scratch/refused"
 }
 

@@ -96,7 +96,7 @@ check "no child of hostd is left" wait_for 20 "the children" eval 'same 0 "$(chi
 
 # A node whose process is stuck in the kernel leaves the frozen disk.
 step() { jq -cn --arg op "$1" "{\$op, instance: \"frozen\", class: \"kafka\"} + {${2:-}}"; } # OP [MEMBERS]
-abandon() { protocol=6 apply "{\"op\":\"claim.remove\",\"claim\":\"data-$1\",\"cluster_id\":\"$id\",\"abandon\":true}"; } # NODE
+abandon() { apply_once "{\"op\":\"claim.remove\",\"claim\":\"data-$1\",\"cluster_id\":\"$id\",\"abandon\":true}"; } # NODE
 crash() { h1 systemctl kill -s KILL millrace-hostd && h1 systemctl restart millrace-hostd; }
 is_stuck() { same deactivating "$(h1 systemctl show -P ActiveState kafka@frozen)"; }
 sed -i "s|signal.pause()|open('$data/data-frozen/data/log', 'a').write('x'); __import__('time').sleep(.1)|" "$root/opt/fake/bin/java"
@@ -105,9 +105,9 @@ must "a node writes to its disk" eval 'apply "$(unit frozen directory | jq -c ".
 must "its disk is frozen" eval 'h1 cp /etc/hostname $data/data-frozen/data/kept && disk_freeze frozen && comes_to "$silent" "[\"frozen\"]" 60'
 check "the host names the silent disk" observes '.host.silent | tojson' "[\"$data/data-frozen\"]"
 check "a stop that hangs is no kill" eval 'ends_early 1 "$(step stop)" && observes .instances.frozen.state stopping'
-check "a killed node counts as stopped" eval 'protocol=6 apply "$(step stop "kill: true")" && is_stuck && observes .instances.frozen.state stopped'
+check "a killed node counts as stopped" eval 'apply_once "$(step stop "kill: true")" && is_stuck && observes .instances.frozen.state stopped'
 check "its claim is abandoned, and no longer listed" eval 'abandon frozen && observes "[.claims | has(\"data-frozen\")] | tojson" "[false]"'
-check "its unit is removed while the kernel keeps the process" eval 'protocol=6 apply "$(step unit.remove)" && is_stuck'
+check "its unit is removed while the kernel keeps the process" eval 'apply_once "$(step unit.remove)" && is_stuck'
 must "hostd crashes beside the frozen disk" eval 'crash && comes_to ".host.silent | length" 1 60'
 check "the next hostd shows nothing of that node" observes '[.instances.frozen, .claims["data-frozen"], .host.problems] | tojson' '[null,null,[]]'
 check "a claim on a disk that answers is removed at once" eval 'apply "$(claim spare directory)" && abandon spare && h1 test ! -e $data/data-spare'
@@ -116,7 +116,7 @@ check "the abandoned data is then set aside" comes_to '[.host.aside[].claim] | t
 
 must "the disk of a node is missing" eval 'disk_new missing 16M && disk_mount missing h1 $data/data-missing && node missing directory &&
         observe .version && h1 umount $data/data-missing'
-must "the node leaves without it" eval 'protocol=6 apply "$(step unit.remove "instance: \"missing\", abandon: true")" &&
+must "the node leaves without it" eval 'apply_once "$(step unit.remove "instance: \"missing\", abandon: true")" &&
         h1 sh -c "mount /dev/test-missing $data/data-missing"'
 check "its claim is not listed when the disk is mounted again" observes '[.claims | has("data-missing")] | tojson' '[false]'
 

@@ -29,11 +29,11 @@ check "a slow removal is not done" ends_early 0 "$(verb unit.remove 0)" "$(verb 
 check "its nodes keep their units, which are disabled" observes '[.instances["a-0", "a-1"] | "\(.unit.fingerprint) \(.enabled)"] | join(" ")' "f false f false"
 check "a final stop begins" ends_early 1 "$(verb stop 2 ',"final":true')"
 check "removed nodes that still listen are killed after their batch" eval 'becomes 0 failed && becomes 1 failed'
-check "their removal is then done" eval 'protocol=5 apply "$(verb unit.remove 0)" "$(verb unit.remove 1)" && observes ".instances | keys | join(\" \")" "a-2 a-3"'
+check "their removal is then done" eval 'apply_once "$(verb unit.remove 0)" "$(verb unit.remove 1)" && observes ".instances | keys | join(\" \")" "a-2 a-3"'
 
 check "a node that never stopped reports no kill" was_killed 3 "running false"
 check "a restart that timed out reports the kill" eval 'apply "$(verb restart 3)" && was_killed 3 "running true"'
-check "an older daemon's stop returns when the node is down" eval 'apply "$(verb stop 3)" && is 3 failed && was_killed 3 "failed true"'
+check "a node that does not end in time is killed" eval 'apply "$(verb stop 3)" && is 3 failed && was_killed 3 "failed true"'
 must "a node starts, and never becomes ready" eval 'apply "$(unit 4 7 9199)" "$(verb start 4)" &&
         comes_to ".instances[\"a-4\"].message" "waiting for port 9199" 60 && wait_for 60 "its process" says :9104 h1 ss -ltn'
 check "the timeout of its stop is not extended" eval 'h1 systemctl stop --no-block kafka@a-4 && becomes 4 failed 30'

@@ -53,7 +53,7 @@ test_links() {
         check "the host changes to multi-user.target" h1 systemctl isolate multi-user.target
         check "'systemctl isolate' stops no new node" same "$before" "$(pids)"
         listen
-        check "a node stops for good" eval 'runs 3 1 && protocol=5 apply "$(verb stop 3 ,\"lasting\":true)"'
+        check "a node stops for good" eval 'runs 3 1 && apply_once "$(verb stop 3 ,\"lasting\":true)"'
         check "systemd knows that it is disabled" lacks kafka@a-3 -- property multi-user.target Wants
         check "the other nodes need no repair" same intact "$(dropins)"
         h1 systemctl enable -q --no-reload millraced && h1 systemctl disable -q --no-reload millraced

@@ -1,5 +1,5 @@
 #!/bin/bash
-# millctl recover over ssh. Two of four voters with two volumes each are lost with their host, which is replaced; the first
+# millctl recover-quorum over ssh. Two of four voters with two volumes each are lost with their host, which is replaced; the first
 # recovery is interrupted. Then the only controller of a static quorum loses its disk, and gets the log of a broker.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
@@ -19,7 +19,7 @@ cluster_begin() { # REPLICATION
 }
 
 recovers() { # WHAT
-        check "$1: recover succeeds" ctl recover my-cluster --lose-data || bail "there is no quorum"
+        check "$1: recover succeeds" ctl recover-quorum my-cluster --yes || bail "there is no quorum"
         sed 's/^/# /' "$scratch/check"
         calm "$1: the cluster is ready"
         check "$1: no node is held" says "No node is held" on h1 millctl hold
@@ -28,7 +28,7 @@ recovers() { # WHAT
 
 # Ends the command in its first wait after this line of its output.
 interrupt_at() { # TEXT
-        h1 sh -c 'millctl recover my-cluster --lose-data >/root/said 2>&1 & echo $! >/root/pid'
+        h1 sh -c 'millctl recover-quorum my-cluster --yes >/root/said 2>&1 & echo $! >/root/pid'
         wait_for 120 "the recovery" h1 sh -c "cat /root/said; grep -A1 '$1' /root/said | grep -q Waiting" && h1 sh -c 'kill $(cat /root/pid)'
 }
 
@@ -41,7 +41,7 @@ cluster_begin 3
 # A shutdown would fence its brokers, and the recovery would have nothing to wait for.
 host crash h2 && host down h2
 check "the lost host is noticed" wait_for 60 "h2" host_is_down h1 h2 ""
-check "recover refuses while a host may come back" refuses "may have the newest log" on h1 millctl recover my-cluster --lose-data
+check "recover refuses while a host may come back" refuses "may have the newest log" on h1 millctl recover-quorum my-cluster --yes
 check "the host is replaced" ctl host replace h2 root@h3 --lose-data
 check "the status reports the lost majority" wait_for 60 "the warning" warning "QuorumLost: 2 of 4"
 check "a recovery is interrupted" interrupt_at "temporary controllers"

@@ -170,7 +170,7 @@ test_foreign() {
 
 test_empty() {
         local claim=$data/data-0-my-cluster-broker-1
-        check "millctl renew fails for a node that has lost no data" refuses "is known to have lost its data" ctl renew my-cluster-broker-1
+        check "millctl start-empty fails for a node that has lost no data" refuses "is known to have lost its data" ctl start-empty --yes my-cluster-broker-1
         h1 systemctl stop millraced
         down broker-1
         h1 sh -c "rm -rf $claim/data/*"
@@ -180,7 +180,7 @@ test_empty() {
         check "the plan says that the disk of a known node is empty" wait_for 60 "the reason" step_waits "the disk of a known node is empty"
         check "the broker with the empty disk stays down" is_down "$(unit broker-1)"
         check "clients see the other broker while the one with the empty disk is down" eval 'same 1 "$(broker_count $(bootstrap))"'
-        check "millctl renew accepts the broker with the empty disk" ctl renew my-cluster-broker-1 --reason "its disk died"
+        check "millctl start-empty accepts the broker with the empty disk" ctl start-empty --yes my-cluster-broker-1 --reason "its disk died"
         calm "the cluster settles after a broker is renewed"
         check "the renewed broker's disk has the old node id" same 1 "$(meta data-0-my-cluster-broker-1 node.id)"
         check "messages are written and read after a broker is renewed" passes "$(bootstrap)" demo

@@ -28,7 +28,7 @@ hosts_fresh h1 h2 h3
 check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
 check "a cluster is applied" ctl apply -f - < <(plain_cluster 3)
 check "the cluster warns that there is no standby" wait_for 60 "the warning" warning NoStandby
-check "a host without a standby copy cannot take over" refuses "run this on a standby" on h2 millctl host takeover
+check "a host without a standby copy cannot take over" refuses "run this on a standby" on h2 millctl host promote
 check "the manual's commands set up standbys" typed standby h1 || bail "there is no standby"
 check "the NoStandby warning ends once there is a standby" wait_for 30 "its end" no_warning
 check "the cluster becomes ready" settled 300 || bail "there is no cluster"
@@ -58,7 +58,7 @@ check "the lost control host is listed as a stale standby" wait_for 30 "the stat
 check "the NoStandby warning returns after the takeover" wait_for 60 "the warning" warning NoStandby
 topic orders -1 3 >"$(root_of h2)$orders"
 check "the new control host changes a topic's retention" wait_for 60 "the retention" retention_is orders -1
-check "a second takeover is refused while the daemon runs" refuses "millraced is running" on h2 millctl host takeover
+check "a second takeover is refused while the daemon runs" refuses "millraced is running" on h2 millctl host promote
 
 # --- it returns before the new control host can reach it
 
@@ -75,7 +75,7 @@ check "the former control host's standby copy follows a change" copy_follows h1
 
 # --- back again, while the control host runs
 
-check "the former control host takes over again" says "Nothing waits for a review" on h1 millctl host takeover --timeout 3m
+check "the former control host takes over again" says "Nothing waits for a review" on h1 millctl host promote --timeout 3m
 brain=h1
 check "the second takeover replaces an outdated resource file with the newer one" h1 grep -e "retention.ms: -1" $orders
 check "a host refuses the displaced daemon after the second takeover" wait_for 30 "the refusal" host_is_down h2 h3 "the millraced on h1"

@@ -59,7 +59,7 @@ before=$(pid)
 [ "$before" -gt 0 ] || bail "the broker is not on h2"
 check "the control host is upgraded" upgrade
 check "a warning asks for the upgrade of the broker's host" wait_for 120 "the warning" warns "millctl host upgrade"
-calm "the cluster is ready after the control host's upgrade"
+check "the cluster is ready after the control host's upgrade" ctl wait kafka/my-cluster --for=condition=Ready
 check "the broker's host is upgraded" ctl host upgrade
 check "a warning asks for a restart to load the metrics agent" wait_for 120 "the warning" warns "millctl restart"
 calm "the cluster is ready after the upgrade of the broker's host"

@@ -1,5 +1,6 @@
 # An upgrade from the package of $MILLRACE_UPGRADE_FROM, with clusters running, restarts no node. A plugin that was built against that
-# release's development package keeps working. A cluster that names no version keeps its release, although the new default is installed.
+# release's development package is refused, and takes its node up again once it is rebuilt. A cluster that names no version keeps its
+# release, although the new default is installed.
 MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2"
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
@@ -22,9 +23,9 @@ install() {
         h1 dpkg --force-confold -i /var/tmp/this.deb
 }
 
-# Only the finished plugin stays, so nothing of this version can have a part in it.
-plugin_build() {
-        cp "$earlier"/build/packages/optional/millrace-dev_*.deb "$(root_of h1)/var/tmp/dev.deb" && h1 sh -ec '
+# Only the finished plugin stays, so nothing of another version can have a part in it.
+plugin_build() { # FOLDER-OF-PACKAGES
+        cp "$1"/optional/millrace-dev_*.deb "$(root_of h1)/var/tmp/dev.deb" && h1 sh -ec '
                 dpkg -i /var/tmp/dev.deb
                 cc -shared -fPIC -o /var/tmp/heartbeat.so /usr/share/millrace-sdk/heartbeat.c $(pkg-config --cflags --libs millrace)
                 install -m 0644 /var/tmp/heartbeat.so "$(pkg-config --variable=plugindir millrace)"
@@ -54,7 +55,7 @@ check "two clusters are applied under the earlier release" ctl apply -f - <"$scr
 check "a cluster with ZooKeeper becomes ready" settled
 check "a KRaft cluster becomes ready" settled 600 other
 if has_plugin; then
-        check "the example plugin is built against the earlier development package" plugin_build
+        check "the example plugin is built against the earlier development package" plugin_build "$earlier/build/packages"
         check "the plugin's producer writes under the earlier release" beats before
         beating=$(producer_pid)
 fi
@@ -72,10 +73,14 @@ check "the cluster without a version keeps its release of Kafka" same "$release"
 check "a running node has lost its MemoryHigh" same infinity "$(property "$(zookeeper 0)" MemoryHigh)"
 check "the status names this version" same "$(dpkg-deb -f "$package" Version)" "$(last_version)"
 if has_plugin; then
-        check "this version loads the earlier plugin" ctl wait heartbeat/pulse --timeout 5m
+        check "the earlier plugin is refused, with the advice to rebuild it" says "; rebuild it" h1 journalctl -q -u millraced -o cat
+        check "the log names the resource that lacks its plugin" says "No plugin for Heartbeat/default/pulse" h1 journalctl -q -u millraced -o cat
+        check "the refused plugin's producer keeps running" same "$beating" "$(producer_pid)"
+        check "the plugin is rebuilt against this version" plugin_build "$(dirname "$package")"
+        check "the rebuilt plugin takes its resource up again" ctl wait heartbeat/pulse --timeout 5m
         check "the plugin's producer has not been restarted" same "$beating" "$(producer_pid)"
-        check "the earlier plugin carries out a change" beats after
-        check "the earlier plugin's resource is deleted" ctl delete heartbeat pulse
+        check "the rebuilt plugin carries out a change" beats after
+        check "the plugin's resource is deleted" ctl delete heartbeat pulse
 fi
 # That commit derived ZooKeeper's heap from its limit by another rule.
 [ "${MILLRACE_UPGRADE_FROM:-}" != 2d7f5cb ] || check "ZooKeeper keeps its old heap until its next start" eval \

@@ -47,8 +47,8 @@ release=(
         cluster/pods-manual
         # Why a client cannot connect
         journeys/denied-{on-a-host,zookeeper,in-pods}
-        # The stop of a whole cluster, issuers, the upgrade in pods, and the RPM
-        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.8 hosts/rpm-signed
+        # The stop of a whole cluster, issuers, the upgrades in pods and of several hosts, and the RPM
+        journeys/{stop-on-a-host,stop-in-pods,issuers-on-a-host} cluster/pods-upgrade-0.8 hosts/{upgrade-several,rpm-signed}
         # A spec that names no option
         journeys/defaults-{on-hosts,in-pods}
         # A certificate whose name returns

@@ -41,7 +41,7 @@ check "the approved retention from a file is set" eval 'ctl approve kafkatopic/t
 check "approve lists nothing when all is decided" wait_for 30 "the list" outputs "Nothing waits for an approval." ctl approve
 
 before=$(processes)
-check "the discard of the only node is accepted" ctl discard "$node"
+check "the discard of the only node is accepted" ctl delete-data --yes "$node"
 check "a discard that waits can be withdrawn" same "the request to discard $node is withdrawn" "$(ctl withdraw "$node")"
 check "a discard cannot be withdrawn twice" refuses "no request or approval to withdraw" ctl withdraw "$node"
 check "a withdrawn discard leaves the node running" eval 'settled && still_run "$before"'

@@ -18,12 +18,12 @@ wait_for_a_leader() { for i in 0 1 2; do count_of db.autocreate=false node_file 
 waits_for() { own plan | jq -r '.steps[].waits // empty' | contains "$1"; } # TEXT
 # The grace period is over after the sleep.
 stays_down() { sleep 3 && two_rounds && is_down "$(kafka 1)"; }
-is_discarded() { ctl discard "$1" && wait_for 30 "its end" h1 test ! -e "$data/data-$1"; } # NODE
+is_discarded() { ctl delete-data --yes "$1" && wait_for 30 "its end" h1 test ! -e "$data/data-$1"; } # NODE
 
 test_member() {
         check "no member of a new ensemble waits for a leader" same "0 0 0" "$(wait_for_a_leader)"
         mark
-        must "a member is told to discard its data" ctl discard my-cluster-zookeeper-1
+        must "a member is told to discard its data" ctl delete-data --yes my-cluster-zookeeper-1
         must "the member's claim is removed, and the cluster settles" eval \
                 'tells "Normal Removed my-cluster-zookeeper-1: *data-my-cluster-zookeeper-1*" && settles'
         check "only the discarded member waits for a leader with data" same "0 1 0" "$(wait_for_a_leader)"
@@ -54,12 +54,12 @@ test_known_broker() {
         h1 systemctl start millraced
         check "the plan says that a known broker's disk is empty" wait_for 60 "the reason" waits_for "the disk of a known node is empty"
         check "the daemon does not start a known broker on an empty disk" stays_down
-        must "the broker with an empty disk starts when it is renewed" eval 'ctl renew "$broker" && settles'
+        must "the broker with an empty disk starts when it is renewed" eval 'ctl start-empty --yes "$broker" && settles'
         must "a held broker loses its whole claim, and is released" eval \
                 'ctl hold "$broker" && h1 systemctl stop "$(kafka 1)" && h1 rm -r "$data/data-$broker" && two_rounds && ctl release "$broker"'
         check "the plan says that a claim has lost its data" wait_for 60 "the reason" waits_for "data-$broker has lost its data"
         check "the daemon does not start a broker whose claim is lost" stays_down
-        must "the broker with a lost claim starts when it is renewed" eval 'ctl renew "$broker" && settles'
+        must "the broker with a lost claim starts when it is renewed" eval 'ctl start-empty --yes "$broker" && settles'
 }
 
 test_kept() {
@@ -70,7 +70,7 @@ test_kept() {
         check "discard lists a removed broker's claim" outputs "data-$broker" ctl discard
         check "a removed broker's claim can be discarded" is_discarded "$broker"
         must "the cluster is deleted within a minute and a half" eval 'cluster_ensemble 1 | ctl delete --timeout 90s -f - && wait_for 10 "the units to go" no_units'
-        check "the discard of an unknown node names a deleted cluster's nodes" refuses my-cluster-zookeeper-2 ctl discard no-such-node
+        check "the discard of an unknown node names a deleted cluster's nodes" refuses my-cluster-zookeeper-2 ctl delete-data --yes no-such-node
         check "discard lists a deleted cluster's claims" outputs data-my-cluster-zookeeper-2 ctl discard
         check "a deleted cluster's claim can be discarded" is_discarded my-cluster-zookeeper-2
 }

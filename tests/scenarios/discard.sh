@@ -14,7 +14,7 @@ test_command() {
         own=$(processes_of "dual-$id") others=$(processes_of "dual-[^$id]")
         in_log "$id" "touch trace"
         mark
-        must "the node with the only replica is told to discard its data" ctl discard "$(node "$id")" --reason "a damaged disk"
+        must "the node with the only replica is told to discard its data" ctl delete-data --yes "$(node "$id")" --reason "a damaged disk"
         check "the plan names the partition that the discard waits for" plan_says "1 partition is in sync on no other broker: alone-0"
         check "a node with the only replica keeps running" eval 'two_rounds && still_run "$own"'
         check "a node with the only replica keeps its data" in_log "$id" "test -e trace"
@@ -37,7 +37,7 @@ test_annotation() {
         must "delete-pod-and-pvc is removed" annotate kafka my-cluster strimzi.io/delete-pod-and-pvc-
 }
 
-check "the discard of an unknown node is refused" refuses "nothing to discard" ctl discard my-cluster-dual-7
+check "the discard of an unknown node is refused" refuses "nothing to discard" ctl delete-data --yes my-cluster-dual-7
 must "the load starts" eval 'new_topic counted 3 3 "min.insync.replicas: 2" && load_start counted'
 test_command
 test_annotation

@@ -47,7 +47,7 @@ test_renew() {
         before=$(bytes_on 2)
         in_claim "data-$first" "rm -r kafka-log0"
         for id in 1 2 0; do ctl release "my-cluster-kafka-$id" >/dev/null; done
-        must "the broker that was last in sync is renewed" wait_for 60 "the loss to be seen" ctl renew "$first"
+        must "the broker that was last in sync is renewed" wait_for 60 "the loss to be seen" ctl start-empty --yes "$first"
         h1 systemctl start "$(kafka 1)" "$(kafka 2)"
         check "the plan says what an empty start would lose" plan_says "3 of them keep only what the best running replica has; to approve"
         check "the empty broker stays down without an approval" is_down "$(kafka 0)"

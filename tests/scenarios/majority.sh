@@ -8,8 +8,8 @@ recorded() { res get kafka my-cluster -o json | jq -r '.status.quorum.voters[] |
 on_disks() { for i in 0 1 2; do in_claim "data-my-cluster-dual-$i" "sed -n s/^directory.id=//p kafka-log$i/meta.properties"; done; }
 records_disks() { wait_for 120 "the voters" eval 'same "$(on_disks)" "$(recorded)"'; }
 vote_changes() { daemon_log | grep -c voter/; }
-recover_says() { { millctl recover my-cluster "${@:2}" 2>&1 || :; } | contains "$1"; } # TEXT OPTION...
-renew() { wait_for 30 "the loss to be seen" millctl renew my-cluster-dual-1; }
+recover_says() { { millctl recover-quorum my-cluster "${@:2}" 2>&1 || :; } | contains "$1"; } # TEXT OPTION...
+renew() { wait_for 30 "the loss to be seen" millctl start-empty --yes my-cluster-dual-1; }
 write() { partitions_get orders 'map(.isrs | length)' '[3,3,3]' && fill orders 100; }
 
 # All of them freeze first, so that Kafka still lists each as in sync.
@@ -37,15 +37,15 @@ check "a node with a partition keeps its vote for three rounds" eval 'settles &&
 must "the node is removed when the topic is gone" eval 'millctl kafka topics delete early --yes && wait_for 90 "its end" lacks dual-2 -- nodes && settled'
 check "the vote of the removed node was removed once" same $((changes + 1)) "$(vote_changes)"
 if on_hosts; then
-        check "millctl discard lists the kept disk of the removed node" wait_for 30 "the list" outputs data-my-cluster-dual-2 ctl discard
-        must "the kept disk is discarded" eval 'ctl discard my-cluster-dual-2 && wait_for 30 "its end" lacks -x data-my-cluster-dual-2 -- claims'
+        check "millctl list retained names the kept disk of the removed node" wait_for 30 "the list" outputs data-my-cluster-dual-2 ctl list retained
+        must "the kept disk is discarded" eval 'ctl delete-data --yes my-cluster-dual-2 && wait_for 30 "its end" lacks -x data-my-cluster-dual-2 -- claims'
 else
         must "the kept claim of the removed node is deleted" kubectl delete pvc data-my-cluster-dual-2 --timeout=120s
 fi
 must "the removed node comes back on a new disk" eval 'settle res scale kafkanodepool dual --replicas=3 && records_disks'
 if on_hosts; then
         lose_on_a_host 1
-        check "millctl recover refuses while a majority has its disks" recover_says "needs no recovery" --lose-data
+        check "millctl recover refuses while a majority has its disks" recover_says "needs no recovery" --yes
         must "a node that lost its disk votes with a new one" eval 'renew && records_disks && settled'
         check "the status has two new directory ids" same 2 "$(recorded | grep -cvxF -e "$first")"
 fi

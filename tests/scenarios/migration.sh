@@ -80,7 +80,7 @@ on_hosts || must "spec.zookeeper and the annotation are removed" forget_zookeepe
 must "the migrated cluster settles" settles
 check "the state is KRaft, and no ZooKeeper runs" eval 'status_is kafkaMetadataState KRaft && lacks zookeeper -- nodes'
 if on_hosts; then
-        check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl discard my-cluster-zookeeper-0'
+        check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl delete-data --yes my-cluster-zookeeper-0'
         check "the old ZooKeeper spec is refused after the migration" refuses "cannot go back" apply cluster_example
         check "a finished migration cannot be undone" refuses "no procedure of" ctl procedure undo kafka my-cluster
 else

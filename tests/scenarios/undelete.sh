@@ -26,11 +26,11 @@ must "the undeleted cluster settles" eval 'apply cluster_brokers 1 1 && settles'
 check "the undeleted cluster has every message" holds orders 300
 check "the undeleted cluster has its CA" same "$ca" "$(authority)"
 
-check "a discard by id says that it deletes at once" eval 'ctl discard "$(set_aside_ids)" | contains "deleted now"'
+check "a discard by id says that it deletes at once" eval 'ctl delete-data --yes "$(set_aside_ids)" | contains "deleted now"'
 check "the discarded data is not listed any more" wait_for 30 "the purge" lists 0
 check "the discarded data has left the disk" wait_for 30 "the purge" lacks aside -- h1 ls -A /var/lib/millrace-data
 must "the undeleted cluster is deleted again" delete cluster_brokers 1 1
-check "a discard by node name fails, and purges no set-aside data" eval 'refuses "only data that is set aside" ctl discard my-cluster-voter-100 && lists 2'
+check "a discard by node name fails, and purges no set-aside data" eval 'refuses "only data that is set aside" ctl delete-data --yes my-cluster-voter-100 && lists 2'
 
 h1 systemctl stop millraced
 echo "set_aside_hours: 0" >>"$(root_of h1)/etc/millrace/hostd.yaml"

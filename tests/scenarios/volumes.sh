@@ -64,7 +64,7 @@ if on_hosts; then
         must "an empty volume loses its files while its broker is stopped" \
                 eval 'h1 systemctl mask --now "$(kafka 0)" && in_claim $second "rm -r kafka-log0" && h1 systemctl unmask "$(kafka 0)"'
         check "the plan names the lost volume" plan_says "$second has lost its data"
-        must "the broker with a lost volume returns when an empty start is allowed" settle ctl renew my-cluster-kafka-0
+        must "the broker with a lost volume returns when an empty start is allowed" settle ctl start-empty --yes my-cluster-kafka-0
 fi
 must "a rebalance with rebalanceDisk runs" rebalance level 'rebalanceDisk: true'
 check "the empty volume has replicas after rebalanceDisk" eval 'replicas_on_second | grep .'

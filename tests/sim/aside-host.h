@@ -11,7 +11,6 @@
 
 typedef enum HostKind {
         HOST_SETS_ASIDE,
-        HOST_IS_OLD,
         HOST_READS, /* as on Kubernetes */
 } HostKind;
 
@@ -60,8 +59,6 @@ static inline void aside_end_observe(Sim *sim, void *data) {
         if (sim->platform != call->platform || sim->is_ending)
                 return;
         MrTree *answer = sim_host_observe(sim), *facts = mr_tree_get(answer, "host");
-        if (host->kind == HOST_IS_OLD)
-                mr_tree_set_int(answer, "version", 3);
         if (host->kind == HOST_SETS_ASIDE) {
                 mr_tree_set_int(facts, "set_aside_hours", 24);
                 mr_tree_set(facts, "aside", mr_tree_copy(host->aside));
@@ -137,7 +134,7 @@ static inline void aside_end_apply(Sim *sim, void *data) {
 
 static inline int aside_apply(MrPlatform *platform, const MrAction *actions, size_t n,
                               MrApplied done, void *userdata, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, n, 4);
+        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, n);
         const MrTree *steps = mr_tree_get(batch, "steps");
         AsideHost *host = aside_host();
 

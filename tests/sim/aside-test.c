@@ -335,28 +335,6 @@ static void a_discard_of_kept_storage_sets_nothing_aside(void **state _unused_) 
         assert_int_equal(n_secrets(sim), 0);
 }
 
-static void an_old_hostd_gets_no_removal_until_its_upgrade(void **state _unused_) {
-        _cleanup_(sim_freep) Sim *sim = begin(HOST_IS_OLD);
-        _cleanup_free_ char *before = identity(sim);
-        _cleanup_buf_ MrBuf text = {};
-        int64_t pid = sim_node(sim, "c-kafka-1")->pid;
-
-        assert_int_equal(sim_discard(sim, "c-kafka-1"), 0);
-        run(sim, 30);
-        assert_int_equal(sim_node(sim, "c-kafka-1")->pid, pid);
-        delete (sim);
-        assert_int_equal(mr_tree_size(sim->claims), 4);
-        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
-        mr_json_write(plan, 0, &text);
-        assert_has(text.data, "millctl host upgrade");
-        aside_host()->kind = HOST_SETS_ASIDE;
-        sim_host_changed(sim);
-        run(sim, 30);
-        assert_int_equal(sim_undelete(sim, "c", NULL), 0);
-        _cleanup_free_ char *after = identity(sim);
-        assert_string_equal(after, before);
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_deleted_cluster_comes_back_whole_despite_crashes),
@@ -372,7 +350,6 @@ int main(void) {
                 cmocka_unit_test(a_broker_starts_without_its_set_aside_data_on_request),
                 cmocka_unit_test(the_cas_go_when_their_data_is_gone_and_its_time_is_over),
                 cmocka_unit_test(a_discard_of_kept_storage_sets_nothing_aside),
-                cmocka_unit_test(an_old_hostd_gets_no_removal_until_its_upgrade),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

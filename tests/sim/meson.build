@@ -59,6 +59,7 @@ sim_tests += [
   'old-volumes',
   'option-effects',
   'outages',
+  'outdated',
   'overrides',
   'owners',
   'pairs',

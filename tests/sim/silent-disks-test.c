@@ -172,22 +172,6 @@ static void a_killed_node_keeps_its_data_if_the_drain_ends(void **state _unused_
         CHECK(sim, sim_home_of(sim, "c-brokers-1") == machine && sim->kafka->disks.n == n_disks);
 }
 
-static void an_older_hostd_is_named(void **state _unused_) {
-        _cleanup_slip_ slip = set_up("machines-dual");
-        Sim *sim = slip.sim;
-
-        sim_home_of(sim, "c-dual-1")->protocol = 5;
-        hang(sim, "c-dual-1");
-        SimMachine *machine = drain(sim, "c-dual-1");
-        sim_run(sim, 60 * SIM_SEC);
-        CHECK(sim, status_says(sim, "Kafka", "c", "run 'millctl host upgrade h"));
-        CHECK(sim, !is_drained(sim, machine));
-        machine->protocol = 6;
-        sim_host_changed(sim);
-        await_drain(sim, machine, "c-dual-1");
-        check_whole(sim);
-}
-
 static void reboot(Sim *sim, SimMachine *machine) {
         sim_machine_power(sim, machine, false);
         sim_run(sim, 5 * SIM_SEC);
@@ -223,7 +207,6 @@ int main(void) {
                 cmocka_unit_test(the_only_replica_is_given_up_only_with_an_approval),
                 cmocka_unit_test(a_node_without_another_host_stays_and_names_the_way_out),
                 cmocka_unit_test(a_killed_node_keeps_its_data_if_the_drain_ends),
-                cmocka_unit_test(an_older_hostd_is_named),
                 cmocka_unit_test(a_crash_a_reboot_or_a_thaw_may_come_after_any_step),
         };
 

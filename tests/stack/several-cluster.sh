@@ -123,7 +123,7 @@ scenario_disk() { # HOST
         check "$1 boots with an empty disk" host boot "$1"
         check "the plan reports the empty disk of a known node" wait_for 60 "the reason" eval 'plans | contains "the disk of a known node is empty"'
         for node in $nodes; do
-                check "$node is renewed" ctl renew "$node"
+                check "$node is renewed" ctl start-empty --yes "$node"
         done
         calm "the cluster settles after nodes with empty disks are renewed"
 }

@@ -35,14 +35,14 @@ bring_into() { # STATE
 }
 
 request() { remedy try ctl withdraw kafka my-cluster && try ctl "$@"; } # VERB ARGUMENT...
-slip_discard() { choose "$1" && bring_into "$2" && request discard "$victim"; } # WHO STATE
-slip_renew() { choose "$1" && bring_into "$2" && request renew "$victim"; }     # WHO STATE
+slip_discard() { choose "$1" && bring_into "$2" && request delete-data --yes "$victim"; } # WHO STATE
+slip_renew() { choose "$1" && bring_into "$2" && request start-empty --yes "$victim"; }     # WHO STATE
 slip_annotate() { choose "$1" && bring_into "$2" && try ask_for_new_disk "$victim"; }
 slip_discard_then() { slip_discard "$1" running && linger && bring_into "$2"; } # WHO STATE
-slip_discard_all() { for victim in $(broker_nodes); do request discard "$victim"; done; }
-# A plain renew gives up partitions without another replica, so the holder gets none.
+slip_discard_all() { for victim in $(broker_nodes); do request delete-data --yes "$victim"; done; }
+# A plain start-empty gives up partitions without another replica, so the holder gets none.
 slip_lose_disk() { choose "$1" && bring_into "$2" && stop "$victim" && unplug "$victim" && linger; } # WHO STATE
-slip_lose_disk_and_renew() { slip_lose_disk other "$1" && request renew "$victim"; } # STATE
+slip_lose_disk_and_renew() { slip_lose_disk other "$1" && request start-empty --yes "$victim"; } # STATE
 
 edited() { "spec_$1" | sed -E "$2"; } # RESOURCE EXPRESSION
 slip_change() { # RESOURCE EXPRESSION...

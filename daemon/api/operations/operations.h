@@ -32,7 +32,7 @@ void api_handle_backups(Call *call);
 /* {accept: keys}: the resources that wait for consent after a restore. */
 void api_handle_reviews(Call *call);
 /* {items: resources, write}: returns their plans and stores nothing. `write` is apply, the default,
- * update or delete. The answer repeats it, because earlier releases ignore it. */
+ * update or delete. The answer repeats it. */
 void api_handle_previews(Call *call);
 /* PUT begins or renews an apply of several resources, and DELETE ends it. */
 void api_handle_applies(Call *call);

@@ -67,17 +67,14 @@ int adopt_give_consents(Ctl *ctl, const MrTree *kafka, const Inspection *inspect
 
 /* Whether the status shows a cluster that millrace runs outside an adoption. */
 bool adopt_is_ordinary(const MrTree *kafka);
-/* Sets the annotation, and prints the progress until that step has ended. */
-int adopt_request(Ctl *ctl, const char *name, const char *step, MrError *err) _must_check_;
+/* Asks for the adoption, and prints the progress until all nodes have moved. */
+int adopt_request(Ctl *ctl, const char *name, MrError *err) _must_check_;
 /* Approves a new attempt while `may_retry` says that the failure is older than the command. A later
  * failure is an error. */
 int adopt_handle_failure(const Follower *kafka, bool *may_retry, MrError *err) _must_check_;
 /* What only the user can end, or NULL. */
 const char *adopt_obstacle(const MrTree *kafka);
 void adopt_print_end(Ctl *ctl, const char *name, const char *step);
-/* The released forms of `millctl procedure undo` and `finish`. */
-int adopt_undo(Ctl *ctl, const char *name, MrError *err) _must_check_;
-int adopt_finish(Ctl *ctl, const char *name, MrError *err) _must_check_;
 
 /* start.c: a NULL name stands for the Kafka in the files of -f. */
 int adopt_start(Ctl *ctl, const char *name, MrError *err) _must_check_;

@@ -185,7 +185,7 @@ static int start(Ctl *ctl, const char *name, const Documents *documents, const M
                 return mr_fail(
                         err, MR_INVALID, NULL,
                         "the adoption was not started; correct the files, and run this again");
-        return r < 0 ? r : adopt_request(ctl, name, MR_TAKE_OVER_START, err);
+        return r < 0 ? r : adopt_request(ctl, name, err);
 }
 
 int adopt_start(Ctl *ctl, const char *name, MrError *err) {

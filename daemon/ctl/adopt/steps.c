@@ -6,7 +6,6 @@
 #include "sdk/adoption.h"
 
 typedef struct Request {
-        const char *step;
         bool may_retry, has_ended;
 } Request;
 
@@ -71,26 +70,22 @@ static int go_on(Follower *kafka, Request *request, MrError *err) {
         const MrTree *retention = open_approval(kafka, "ShortenRetention");
 
         /* --yes accepts the spec's options, and retention is one of them. */
-        if (retention && kafka->ctl->options.yes && mr_streq(request->step, MR_TAKE_OVER_START))
+        if (retention && kafka->ctl->options.yes)
                 return approve(kafka, retention, err);
         int r = follower_check_obstacle(kafka, adopt_obstacle(kafka->tree), err);
-        if (r < 0 || mr_streq(request->step, MR_TAKE_OVER_UNDO))
-                return r;
-        return adopt_handle_failure(kafka, &request->may_retry, err);
+        return r < 0 ? r : adopt_handle_failure(kafka, &request->may_retry, err);
 }
 
 static int judge(Follower *kafka, void *userdata, MrError *err) {
         Request *request = userdata;
         const char *asked = follower_annotation(kafka, MR_TAKE_OVER_ANNOTATION);
-        bool starts = mr_streq(request->step, MR_TAKE_OVER_START);
 
-        if (asked && !mr_streq(asked, request->step))
+        if (asked && !mr_streq(asked, MR_TAKE_OVER_START))
                 return mr_fail(err, MR_INVALID, NULL, "the request has changed to '%s'", asked);
-        if (starts && mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), "undo"))
+        if (mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), "undo"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "the annotation " MR_PROCEDURE_ANNOTATION " asks for an undo");
-        request->has_ended =
-                phase_of(kafka->tree) == (starts ? MR_ADOPTION_ADOPTED : MR_ADOPTION_NONE);
+        request->has_ended = phase_of(kafka->tree) == MR_ADOPTION_ADOPTED;
         if (request->has_ended)
                 return 1;
         int r = go_on(kafka, request, err);
@@ -122,84 +117,40 @@ void adopt_print_end(Ctl *ctl, const char *name, const char *step) {
 }
 
 /* A patched field has no manager, so a later apply keeps it. */
-static int ask(Follower *kafka, const char *step, MrError *err) {
+static int ask(Follower *kafka, MrError *err) {
         int r = follower_read(kafka, err);
         if (r < 0)
                 return r;
-        MrTree *patch = patch_annotate(NULL, MR_TAKE_OVER_ANNOTATION, step);
-        if (mr_streq(step, MR_TAKE_OVER_START) &&
-            mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), "undo"))
+        MrTree *patch = patch_annotate(NULL, MR_TAKE_OVER_ANNOTATION, MR_TAKE_OVER_START);
+        if (mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), "undo"))
                 patch_annotate(patch, MR_PROCEDURE_ANNOTATION, NULL);
         return follower_patch(kafka, patch, err);
 }
 
-int adopt_request(Ctl *ctl, const char *name, const char *step, MrError *err) {
-        Request request = {step, .may_retry = mr_streq(step, MR_TAKE_OVER_START)};
+int adopt_request(Ctl *ctl, const char *name, MrError *err) {
+        Request request = {.may_retry = true};
         const MrKind *kind;
 
         if (ctl->options.dry_run) {
-                fprintf(ctl->out, "%s: %s\n", name,
-                        request.may_retry
-                                ? "each node would stop in its turn, and start under millrace"
-                        : mr_streq(step, MR_TAKE_OVER_UNDO)
-                                ? "each node that has moved would go back in its turn"
-                                : "the way back would be removed permanently");
+                fprintf(ctl->out,
+                        "%s: each node would stop in its turn, and start under millrace\n", name);
                 return 0;
         }
         int r = ctl_kind(ctl, "Kafka", &kind, err);
         if (r < 0)
                 return r;
         _cleanup_(follower_done) Follower kafka = follower_make(ctl, kind, name, ctl->out);
-        r = ask(&kafka, step, err);
+        r = ask(&kafka, err);
         if (r >= 0)
                 r = follower_run(&kafka, judge, &request, err);
         if (r < 0)
                 return r;
         if (request.has_ended)
-                adopt_print_end(ctl, name, step);
+                adopt_print_end(ctl, name, MR_TAKE_OVER_START);
         else
                 fprintf(ctl->out,
-                        "%s: %s is requested; the same command without --no-wait follows it\n",
-                        name, step);
+                        "%s: " MR_TAKE_OVER_START
+                        " is requested; the same command without --no-wait follows it\n",
+                        name);
         return 0;
-}
-
-static int load(Ctl *ctl, const char *name, MrTree **ret, MrError *err) {
-        int r = adopt_get(ctl, "Kafka", name, ret, err);
-
-        if (r >= 0 && !*ret)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "there is no Kafka %s; 'millctl get kafkas -A' lists them", name);
-        return r;
-}
-
-int adopt_undo(Ctl *ctl, const char *name, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *kafka = NULL;
-
-        int r = load(ctl, name, &kafka, err);
-        if (r < 0)
-                return r;
-        if (adopt_is_ordinary(kafka) || phase_of(kafka) == MR_ADOPTION_FINISHING)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "%s has no open adoption; one can be undone only before 'finish'",
-                               name);
-        return adopt_request(ctl, name, MR_TAKE_OVER_UNDO, err);
-}
-
-int adopt_finish(Ctl *ctl, const char *name, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *kafka = NULL;
-
-        int r = load(ctl, name, &kafka, err);
-        if (r < 0)
-                return r;
-        if (adopt_is_ordinary(kafka)) {
-                fprintf(ctl->out, "%s is an ordinary cluster already.\n", name);
-                return 0;
-        }
-        if (phase_of(kafka) != MR_ADOPTION_ADOPTED && phase_of(kafka) != MR_ADOPTION_FINISHING)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "millrace does not run all nodes of %s; 'millctl adopt start %s' "
-                               "must succeed first",
-                               name, name);
-        return adopt_request(ctl, name, MR_TAKE_OVER_FINISH, err);
 }

@@ -3,7 +3,7 @@
 #include "adopt.h"
 
 static const char *find_misuse(const Options *options, const char *command, const char *name) {
-        if (!mr_matches(command, "inspect|start|undo|finish|consent|revoke"))
+        if (!mr_matches(command, "inspect|start|consent|revoke"))
                 return "use inspect, start, consent or revoke; 'millctl procedure' finishes or "
                        "undoes an adoption";
         if (options->keep_groups && !mr_matches(command, "start|consent"))
@@ -23,8 +23,7 @@ static const char *find_misuse(const Options *options, const char *command, cons
         if (options->n_arguments == (options->n_files > 0 ? 1U : 2U) &&
             (!name || mr_is_object_name(name)))
                 return NULL;
-        return mr_streq(command, "start") ? "give either -f FILE or the name of one cluster"
-                                          : "give the name of one cluster, such as my-cluster";
+        return "give either -f FILE or the name of one cluster";
 }
 
 static int run(Ctl *ctl, const char *command, char **words, size_t n, MrError *err) {
@@ -34,9 +33,7 @@ static int run(Ctl *ctl, const char *command, char **words, size_t n, MrError *e
                 return adopt_consent(ctl, words, n, err);
         if (mr_streq(command, "revoke"))
                 return adopt_revoke(ctl, words, n, err);
-        if (mr_streq(command, "start"))
-                return adopt_start(ctl, n > 0 ? words[0] : NULL, err);
-        return (mr_streq(command, "undo") ? adopt_undo : adopt_finish)(ctl, words[0], err);
+        return adopt_start(ctl, n > 0 ? words[0] : NULL, err);
 }
 
 int verb_adopt(Ctl *ctl) {

@@ -90,8 +90,6 @@ static const HostCommand standby_commands[] = {
 static const HostCommand *command_find(const HostCommand *table, const Options *options) {
         const char *name = options->n_arguments > 0 ? options->arguments[0] : "";
 
-        if (mr_streq(name, "takeover")) /* its released name */
-                name = "promote";
         for (; table->name; table++)
                 if (mr_streq(table->name, name))
                         return table;

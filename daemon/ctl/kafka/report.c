@@ -61,6 +61,5 @@ void admin_report(const Admin *admin) {
                 r = send_names(admin, names, i, &err);
         if (r < 0)
                 fprintf(admin->ctl->errors, "warning: the daemon has not logged this command: %s\n",
-                        r == -ENOENT ? "it is too old for that; upgrade and restart it"
-                                     : err.message);
+                        err.message);
 }

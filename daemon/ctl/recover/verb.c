@@ -247,7 +247,6 @@ int verb_recover_quorum(Ctl *ctl) {
 
         if (ctl->options.n_arguments != 1)
                 return ctl_misused(ctl, "name one cluster: millctl recover-quorum my-cluster");
-        ctl->options.yes |= ctl->options.lose_data;
         recovery.cluster = ctl->options.arguments[0];
         if (nodes_find(&recovery, &err) < 0 || disks_read(&recovery, &err) < 0 ||
             recovery_decide(&recovery, &err) < 0)

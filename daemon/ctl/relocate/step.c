@@ -5,7 +5,6 @@
 
 #include "ctl/fresh.h"
 #include "ctl/relocate/relocate.h"
-#include "internal/frozen-text.h"
 #include "model/api-cause.h"
 #include "sdk/foreign.h"
 #include "sdk/secret-notes.h"
@@ -20,8 +19,7 @@ static const MrTree *stored_relocation(const Follower *kafka) {
 
 /* Returns 0 if it is not found. */
 static int unless_absent(int r, const ApiReply *reply, MrError *why, MrError *err) {
-        if (r >= 0 || api_reply_has_cause(reply, API_CAUSE_ABSENT) ||
-            (r == -ENOENT && mr_starts_with(why->message, FROZEN_ABSENT)))
+        if (r >= 0 || api_reply_has_cause(reply, API_CAUSE_ABSENT))
                 return r >= 0;
         mr_error_move(err, why);
         return r;

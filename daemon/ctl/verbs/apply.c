@@ -107,7 +107,7 @@ static MrTree *announcements_of(const Documents *documents) {
         return targets;
 }
 
-/* An earlier daemon lacks the route, and each write reports a missing right itself. */
+/* Each write reports a missing right itself. */
 static int announce(Ctl *ctl, const char *method, const MrTree *targets, MrError *err) {
         for (size_t i = 0; i < mr_tree_size(targets); i++) {
                 _cleanup_error_ MrError why = MR_ERROR_INIT;

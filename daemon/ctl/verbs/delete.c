@@ -57,7 +57,6 @@ static Rank rank_of(const Ctl *ctl, const MrKind *kind) {
 static void preview_node(Ctl *ctl, const MrTree *node) {
         fprintf(ctl->out, "  %s would be removed\n", mr_tree_get_string(node, "name"));
         TREE_EACH_IN (claim, node, "storage")
-                /* An older daemon does not tell. */
                 if (mr_tree_get(claim, "deleteClaim"))
                         fprintf(ctl->out, "    %s would %s\n", mr_tree_get_string(claim, "claim"),
                                 mr_tree_get_bool(claim, "deleteClaim", false) ||
@@ -283,24 +282,10 @@ static int delete_files(Ctl *ctl) {
         return delete_all(ctl, targets, documents.n);
 }
 
-/* A daemon of version 0.1 ignores dryRun, and deletes. It may still run after an upgrade. */
-static int check_dry_run(Ctl *ctl, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *versions = NULL;
-
-        int r = api_get(ctl, "/version", &versions, err);
-        if (r >= 0 && mr_starts_with(mr_tree_get_string(versions, "millrace") ?: "", "0.1."))
-                return mr_fail(
-                        err, MR_INVALID, NULL,
-                        "the running millraced is too old for --dry-run; upgrade and restart it");
-        return r;
-}
-
 int verb_delete(Ctl *ctl) {
         _cleanup_names_ Names names = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (ctl->options.dry_run && check_dry_run(ctl, &err) < 0)
-                return ctl_fail(ctl, &err);
         if (ctl->options.n_files > 0)
                 return ctl->options.n_arguments > 0
                                ? ctl_misused(ctl, "name either files or resources")

@@ -230,12 +230,6 @@ static int follow(Follower *kafka, const char *path, const char *pattern, MrErro
                        : follower_run(kafka, judge, &(MrPair){path, pattern}, err);
 }
 
-static int reach(Follower *kafka, const char *annotation, const char *state, MrError *err) {
-        int r = follower_patch(kafka, patch_annotate(NULL, KRAFT, annotation), err);
-
-        return r < 0 ? r : follow(kafka, "status.kafkaMetadataState", state, err);
-}
-
 /* The Kafka comes first: if a file owns it, nothing is created. */
 static int begin(Migrate *m, MrError *err) {
         size_t n = mr_tree_size(m->pools);
@@ -252,26 +246,6 @@ static int begin(Migrate *m, MrError *err) {
         for (; r >= 0 && !m->ctl->options.dry_run && n < mr_tree_size(m->pools); n++)
                 r = create_pool(m, mr_tree_at(m->pools, n), err);
         return r < 0 ? r : follow(m->kafka, "status.procedure.phase", "AwaitingApproval", err);
-}
-
-static int roll_back(Follower *kafka, MrError *err) {
-        int r = 0;
-
-        if (!mr_streq(state_of(kafka), "ZooKeeper")) {
-                r = follower_patch(kafka, patch_annotate(NULL, KRAFT, "rollback"), err);
-                if (r >= 0)
-                        r = follow(kafka, "status.procedure.phase",
-                                   "(Reverting|Restoring)Brokers|RemovingControllers|none", err);
-        }
-        return r < 0 ? r : reach(kafka, "disabled", "ZooKeeper", err);
-}
-
-static int finalize(Follower *kafka, MrError *err) {
-        int r = reach(kafka, "enabled", "KRaft", err);
-
-        if (r < 0 || !mr_streq(state_of(kafka), "KRaft"))
-                return r;
-        return follower_patch(kafka, without_zookeeper(kafka), err);
 }
 
 /* --- after `millctl procedure` */
@@ -307,15 +281,13 @@ int migrate_withdraw(Follower *kafka, MrError *err) {
 /* --- the command */
 
 static int run(Migrate *m, MrError *err) {
-        const Options *options = &m->ctl->options;
         Follower *kafka = m->kafka;
-        bool is_final = mr_matches(state_of(kafka), "(Pre)?KRaft");
 
         if (mr_streq(state_of(kafka), "unknown"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s does not run yet; see 'millctl describe kafka %s'", kafka->name,
                                kafka->name);
-        if (is_final && !options->finalize) {
+        if (mr_matches(state_of(kafka), "(Pre)?KRaft")) {
                 _cleanup_free_ char *finish =
                         procedures_command(m->ctl, "finish", "kafka", kafka->name);
                 bool has_remains = migrate_has_remains(kafka);
@@ -324,24 +296,7 @@ static int run(Migrate *m, MrError *err) {
                                has_remains ? "; to get its resources, run " : "",
                                has_remains ? finish : "");
         }
-        if (!options->finalize)
-                return options->rollback ? roll_back(kafka, err) : begin(m, err);
-        if (!is_final &&
-            !mr_streq(follower_text(kafka, "status.procedure.phase"), "AwaitingApproval"))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the brokers do not all run on KRaft yet; run 'millctl migrate "
-                               "kafka %s' first",
-                               kafka->name);
-        return finalize(kafka, err);
-}
-
-static void print_end(Ctl *ctl, const char *name) {
-        if (ctl->options.rollback || ctl->options.finalize) {
-                fputs(ctl->options.rollback ? MIGRATE_UNDONE : MIGRATE_FINISHED, ctl->errors);
-                return;
-        }
-        fputs("The brokers run on KRaft. ", ctl->errors);
-        procedures_print_choice(ctl, "kafka", name, ctl->errors);
+        return begin(m, err);
 }
 
 int verb_migrate(Ctl *ctl) {
@@ -352,8 +307,6 @@ int verb_migrate(Ctl *ctl) {
                 return ctl_fail(ctl, &err);
         if (names.n != 1 || !mr_streq(names.items[0].kind->name, "Kafka"))
                 return ctl_misused(ctl, "name one cluster: millctl migrate kafka my-cluster");
-        if (ctl->options.finalize && ctl->options.rollback)
-                return ctl_misused(ctl, "use either --finalize or --rollback");
         _cleanup_(follower_done) Follower kafka =
                 follower_make(ctl, names.items[0].kind, names.items[0].name, ctl->errors);
         _cleanup_(migrate_done) Migrate m = {ctl, &kafka};
@@ -367,6 +320,7 @@ int verb_migrate(Ctl *ctl) {
         print_resources(&m);
         if (ctl->options.dry_run)
                 return ctl_end_preview(ctl);
-        print_end(ctl, kafka.name);
+        fputs("The brokers run on KRaft. ", ctl->errors);
+        procedures_print_choice(ctl, "kafka", kafka.name, ctl->errors);
         return CTL_OK;
 }

@@ -2,7 +2,6 @@
 
 #include "ctl/ctl-api.h"
 #include "ctl/node-preview.h"
-#include "ctl/verbs/list.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -76,17 +75,6 @@ int verb_start_empty(Ctl *ctl) {
 
 int verb_delete_data(Ctl *ctl) {
         return empty_node(ctl, "delete-data", &delete_data);
-}
-
-int verb_renew(Ctl *ctl) {
-        ctl->options.yes = true;
-        return empty_node(ctl, "renew", &start_empty);
-}
-
-int verb_discard(Ctl *ctl) {
-        ctl->options.yes = true;
-        return ctl->options.n_arguments == 0 ? list_retained(ctl)
-                                             : empty_node(ctl, "discard", &delete_data);
 }
 
 int verb_move(Ctl *ctl) {

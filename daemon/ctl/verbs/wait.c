@@ -247,7 +247,7 @@ static bool is_met_now(Wait *wait, MrTree *object) {
                             mr_tree_copy(mr_tree_get(wait->fresh.answer, "status")));
                 return is_met(wait, object);
         }
-        /* A standby replica or an older daemon has only the stored status. */
+        /* A standby replica has only the stored status. */
         if (r < 0 && err.kind == MR_INVALID) {
                 fprintf(wait->ctl->errors, "warning: the status may be old: %s\n", err.message);
                 return true;

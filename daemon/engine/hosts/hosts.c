@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/message-ids.h"
+#include "internal/observed.h"
 #include "model/host-states.h"
 #include "private.h"
 #include "reconcile/order/gates.h"
@@ -154,13 +155,21 @@ static State state_of_drain(const Hosts *hosts, MrMachine machine, const MrTree 
         const char *running = first_running(hosts, machine),
                    *leaving = mr_tree_string(mr_tree_at(mr_tree_get(status, HOST_LEAVING), 0)),
                    *staying = mr_tree_key(machine.nodes, 0);
+        const char *unmanaged = running ? hosts_why_unmanaged(hosts, running, arena) : NULL;
 
+        if (unmanaged)
+                return (State){HOST_DRAINING, unmanaged};
         if (running || leaving)
                 return (State){
                         HOST_DRAINING,
                         mr_arena_strf(arena, "%s %s; 'millctl plan' shows what it waits for",
                                       running ?: leaving,
                                       running ? "still runs" : "does not run elsewhere yet")};
+        if (staying && !machine.is_in_maintenance && hosts_is_unmanaged(hosts, staying))
+                return (State){HOST_DRAINED, mr_arena_strf(arena,
+                                                           "%s is stopped, and moves only when the "
+                                                           "daemon can read its resource",
+                                                           staying)};
         if (staying && !machine.is_in_maintenance)
                 return (State){HOST_DRAINED,
                                mr_arena_strf(arena,
@@ -174,7 +183,10 @@ static State state_of_drain(const Hosts *hosts, MrMachine machine, const MrTree 
 static State state_of(const Hosts *hosts, const MrResource *host, MrMachine machine,
                       const MrTree *status, MrArena *arena) {
         const MrTree *problem = mr_tree_at(machine.problems, 0);
-        const char *successor = machine.replaced_by;
+        const char *successor = machine.replaced_by,
+                   *outdated = facts_read_machine(
+                                       mr_tree_get(observer_machines(hosts->observer), host->name))
+                                       .outdated;
 
         if (host->is_deleted)
                 return (State){HOST_DELETING,
@@ -189,6 +201,8 @@ static State state_of(const Hosts *hosts, const MrResource *host, MrMachine mach
                 return (State){HOST_OFFLINE, machine.offline};
         if (machine.is_in_maintenance || machine.is_drained)
                 return state_of_drain(hosts, machine, status, arena);
+        if (outdated)
+                return (State){HOST_OUTDATED, outdated};
         if (problem)
                 return (State){HOST_MISCONFIGURED, mr_problem_read(problem).message};
         return (State){HOST_ONLINE, NULL};

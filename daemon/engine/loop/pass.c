@@ -142,7 +142,7 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
         return PASS_GOES_ON;
 }
 
-/* Whether any host reports its sockets. An older hostd does not. */
+/* Whether any host reports its sockets. Kubernetes does not. */
 static bool reports_sockets(const Observer *observer) {
         const MrTree *machines = observer_machines(observer);
 

@@ -388,13 +388,13 @@ static int step_decode(MrTree *step_tree, const HostConfig *config, MrArena *are
 }
 
 static int protocol_check(int64_t version, MrError *err) {
-        if (version >= HOST_PROTOCOL_OLDEST && version <= HOST_PROTOCOL)
+        if (version == HOST_PROTOCOL)
                 return 0;
         return mr_fail(err, MR_INVALID, "version",
-                       "this millrace-hostd speaks versions %d to %d of its protocol, and not "
+                       "this millrace-hostd speaks version %d of its protocol, and not "
                        "%" PRId64 "; install one version of millrace, and stop millrace-hostd if "
                        "it is an old one that still runs",
-                       HOST_PROTOCOL_OLDEST, HOST_PROTOCOL, version);
+                       HOST_PROTOCOL, version);
 }
 
 static int document_decode(HostBatch *batch, const HostConfig *config, MrError *err) {
@@ -414,7 +414,6 @@ static int document_decode(HostBatch *batch, const HostConfig *config, MrError *
                 return mr_fail(err, MR_INVALID, "steps",
                                "there are more than %d; send several batches", HOST_STEPS_MAX);
 
-        batch->is_brief = version >= HOST_PROTOCOL_BRIEF;
         batch->brain = document.brain;
         batch->n_steps = mr_tree_size(document.steps);
         batch->steps = mr_arena_new_array(batch->arena, HostStep, batch->n_steps + 1);

@@ -16,9 +16,7 @@
 #define HOST_FILE_MAX (1024U * 1024)   /* bytes of one file */
 #define HOST_STEPS_MAX 2000
 #define HOST_OBJECT_NAME_MAX 200U /* bytes of the name of an instance or a claim */
-#define HOST_PROTOCOL 7           /* the current version */
-#define HOST_PROTOCOL_OLDEST 1    /* still accepted from an older millraced */
-#define HOST_PROTOCOL_BRIEF 5     /* the first version in which a slow stop ends its batch */
+#define HOST_PROTOCOL 7
 /* What millraced gives a node with data to stop, unless its spec has a time. */
 #define HOST_LONG_STOP_SEC 900
 #define HOST_STOP_SEC_MAX 86400
@@ -166,7 +164,6 @@ typedef struct HostBatch {
         const MrTree *brain; /* who sent it, not checked yet; may be NULL */
         HostStep *steps;     /* in the arena */
         size_t n_steps;
-        bool is_brief; /* its sender does not wait for a slow stop */
 } HostBatch;
 
 /* Decodes and checks a batch. `config` is borrowed and must outlive it. Errors name the step:

@@ -76,8 +76,8 @@ static int method_hold(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
         return sd_bus_reply_method_return(m, "s", answer.data);
 }
 
-/* Runs before each method, and returns 0 to let it run. A daemon of 0.6 never calls Hold, so only
- * this stops its changes. */
+/* Runs before each method, and returns 0 to let it run. It stops a daemon that has lost the hold,
+ * and does not know that yet. */
 static int guard(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
         const char *method = sd_bus_message_get_member(m), *text;
         const bool is_inhibit = mr_streq(method, "Inhibit");

@@ -118,8 +118,7 @@ void job_stop_done(void *userdata, int r, const MrError *err) {
 }
 
 int job_await_node(HostJob *job, int r) {
-        if (job->batch->is_brief)
-                host_units_limit_wait(job->args.units, job);
+        host_units_limit_wait(job->args.units, job);
         return r < 0 ? r : 1;
 }
 

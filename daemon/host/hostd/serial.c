@@ -54,23 +54,20 @@ static int serial_write(const char *root, const MrTree *brain, int64_t serial, M
         return r < 0 ? r : host_dir_sync(&dir, err);
 }
 
-/* A daemon of 0.6 sends no serial. It must go on working after a downgrade, so it is not refused.
- * But its state may be an old one too. */
 static int serial_take(const char *root, const MrTree *brain, const MrTree *given, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const int64_t kept = serial_read(root, brain);
-        const bool has_none = !mr_tree_get(given, MR_SERIAL);
         Serial caller = {};
 
         int r = host_table_decode(serial_fields, given, arena, &caller, err);
         if (r < 0 || caller.serial == kept)
                 return r;
-        if (caller.serial < kept && !has_none)
+        if (caller.serial < kept)
                 return mr_fail(err, MR_CONFLICT, NULL,
                                "the daemon's state (serial %" PRId64 ") is older than the one that "
                                "this host has seen (serial %" PRId64 "); see 'millctl review'",
                                caller.serial, kept);
-        if (kept > 0 && (has_none || kept < caller.since))
+        if (kept > 0 && kept < caller.since)
                 host_standby_keep_previous(root);
         return serial_write(root, brain, caller.serial, err);
 }

@@ -1,7 +1,6 @@
 #pragma once
 
-/* The serial of the brain's state; see sdk/fact-keys.h. It has its own file, because a hostd or
- * daemon of 0.6 refuses a brain with another member. */
+/* The serial of the brain's state; see sdk/fact-keys.h. */
 
 #include "sdk/tree.h"
 

@@ -10,6 +10,7 @@ core_sources += files(
   'machine-stop.c',
   'naming.c',
   'order.c',
+  'outdated.c',
   'pace.c',
   'removals.c',
   'renew-warn.c',

@@ -14,10 +14,9 @@
  *    whole roll. A node whose new files are incomplete keeps all that; see incomplete.h.
  * 7. A discard, a move or a rest comes before the roll; see leave.c.
  * 8. Removals come last. Data is removed only if the spec says so.
- * 9. A node on a machine that cannot be observed gets no step.
+ * 9. A node on a machine that cannot be observed gets no step. See also outdated.h.
  * 10. A foreign node counts for these rules, but its process and its files are left alone.
- * 11. A lower limit takes turns, and a higher one goes ahead; see resize.h. A higher request needs
- *     room first; see room.h.
+ * 11. A lower limit takes turns, and a higher request needs room first; see resize.h and room.h.
  * 12. Certificates and trust do not wait for the rest without end; see renew.h.
  * 13. None of this applies while the whole cluster stops; see cluster-stop.c. */
 
@@ -31,6 +30,7 @@
 #include "internal/effects.h"
 #include "model/drains.h"
 #include "naming.h"
+#include "outdated.h"
 #include "pace.h"
 #include "reconcile/renewal.h"
 #include "reconcile/secrets/left.h"
@@ -490,6 +490,7 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
                 plan_stopped(&order);
         else
                 plan_all(&order);
+        outdated_hold(input, plan);
         if (input->unsaved)
                 plan_hold(plan, plan_wait(plan, (Wait){WAIT_SAVE, "UnsavedRequest",
                                                        .message = input->unsaved}));

@@ -150,33 +150,6 @@ static void plan_removal(Order *order, const Change *change, const char *first) 
         order_add_removal(order, change, waits, is_leftover || verdict.is_given);
 }
 
-/* A platform that cannot set a claim's data aside yet does not remove it. A node that would give
- * the claim up keeps running, and a deleted cluster keeps its secrets. */
-static void hold_unsafe_removal(Order *order, const MrManifest *found) {
-        MrClaimFact claim = mr_claim_fact(order->input->facts, found->name);
-        const char *why = claim.removal_waits;
-
-        if (!why)
-                return;
-        const MrNodeWanted *wanted = mr_manifests_find_node(order->input->wanted, found->node);
-        bool leaves = wanted && !order->input->is_deleted &&
-                      (wanted->leaves || order_discard_reason(order, wanted->node));
-        const Wait *wait =
-                plan_waitf(order->plan, (Wait){WAIT_HEALTH, "HostTooOld", found->machine},
-                           "%s%s%s%s", found->machine ? "host " : "",
-                           found->machine ? found->machine : "", found->machine ? ": " : "", why);
-        for (size_t i = 0; i < plan_size(order->plan); i++) {
-                const Step *step = plan_at(order->plan, i);
-                bool ends = step->verb == MR_VERB_REMOVE || step->verb == MR_VERB_STOP;
-                bool is_secret = order->input->is_deleted && !found->keep && step->manifest &&
-                                 step->manifest->carrier == MR_CARRIER_STORE;
-                if (ends && !step_wait(step, "HostTooOld") &&
-                    (step->manifest == found || is_secret ||
-                     (leaves && mr_streq(step->node, found->node))))
-                        plan_hold_step(order->plan, i, wait);
-        }
-}
-
 /* A stopping process still uses its files and claims. Only a platform with an object for it keeps
  * those by itself. The removal of what lingers goes ahead, because it may shorten the stop. */
 static void hold_until_stopped(Order *order) {
@@ -210,7 +183,5 @@ void order_removals(Order *order) {
                                 plan_removal(order, change, first);
                 }
         }
-        for (size_t i = 0; i < mr_manifests_size(order->input->found); i++)
-                hold_unsafe_removal(order, mr_manifests_at(order->input->found, i));
         hold_until_stopped(order);
 }

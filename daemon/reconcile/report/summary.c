@@ -121,7 +121,7 @@ static bool is_order_only(const Summary *summary, const MrTree *wait) {
                 mr_tree_get(summary->subjects, field(wait, "subject")));
 }
 
-/* An older daemon sends only the text. */
+/* A step in a review has only the text. */
 static void add_waits(const Summary *summary, const MrTree *step, Line *line) {
         const MrTree *waits = mr_tree_get(step, "waitsFor");
 

@@ -211,9 +211,6 @@ static int64_t first_ready_port(const Lowering *lowering, const MrWorkload *work
  * because those may already be meant for the next pod. A hung process needs no grace period. */
 void container_add_liveness(const Lowering *lowering, const MrWorkload *workload,
                             MrTree *container) {
-        /* The launcher of 0.1 would fail every probe. */
-        if (strstr(launcher_image(lowering), ":0.1."))
-                return;
         MrTree *probe = mr_tree_need_map(container, "livenessProbe"),
                *command = mr_tree_need_list(mr_tree_need_map(probe, "exec"), "command");
         int64_t timeout = mr_tree_get_int(workload->liveness, "timeoutSeconds", 5),

@@ -180,6 +180,8 @@ void kubernetes_sign(MrPlatform *platform, const MrSignRequest *request, MrSigne
 /* settings.c: turns settings and variables into host facts; see environment.h. */
 int kubernetes_settings(const MrPlatformOps *ops, const MrTree *config, MrTree *ret_host,
                         MrError *err);
+/* Sets the fact that holds back all pods, if the launcher's image is too old. */
+void kubernetes_check_launcher(MrTree *host);
 /* The watched namespaces (a list) and the resource selector (a map). NULL means all. The
  * environment overrides the settings. */
 int kubernetes_scope(const MrTree *config, MrTree **ret_namespaces, MrTree **ret_selector,

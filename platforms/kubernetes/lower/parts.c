@@ -5,6 +5,7 @@
 #include "adoption.h"
 #include "aliases.h"
 #include "build.h"
+#include "internal/observed.h"
 #include "kubernetes/observe/reader.h"
 #include "tracking.h"
 #include "unreadable.h"
@@ -83,6 +84,8 @@ int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *pa
 
         lowering.aliases = aliases_choose(&lowering);
         tracking_warn(&lowering);
+        if (mr_facts_outdated(facts, NULL))
+                mr_manifests_warn(ret, "Outdated", "%s", mr_facts_outdated(facts, NULL));
         lower_readers(&lowering);
         lowering.identity_waits = adoption_awaited(&lowering) ?: lowering.identity_waits;
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)

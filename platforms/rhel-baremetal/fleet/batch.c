@@ -16,7 +16,6 @@
 typedef struct Batch {
         MrArena *arena;
         MrTree *steps;
-        int64_t protocol;
 } Batch;
 
 static MrTree *add_step(Batch *batch, const char *op) {
@@ -53,9 +52,8 @@ static void add_private_ports(Batch *batch, MrVerb verb, const MrManifest *manif
         mr_tree_set_string(step, "content", manifest->payload);
 }
 
-static void set_abandon(const Batch *batch, const MrManifest *manifest, MrTree *step) {
-        if (batch->protocol >= PROTOCOL_ABANDON &&
-            mr_tree_get_bool(manifest->body, MR_REMOVAL_ABANDON, false))
+static void set_abandon(const MrManifest *manifest, MrTree *step) {
+        if (mr_tree_get_bool(manifest->body, MR_REMOVAL_ABANDON, false))
                 mr_tree_set_bool(step, "abandon", true);
 }
 
@@ -68,19 +66,15 @@ static void add_volume(Batch *batch, MrVerb verb, const MrManifest *manifest) {
                            instance_name(batch->arena, manifest->ns, manifest->name));
         if (verb == MR_VERB_REMOVE) {
                 mr_tree_set_string(step, "cluster_id", mr_tree_get_string(identity, "cluster_id"));
-                if (batch->protocol < PROTOCOL_ASIDE)
-                        return;
                 mr_tree_set_string(step, "group",
                                    mr_tree_get_string(manifest->body, MR_REMOVAL_GROUP));
                 if (mr_tree_get_bool(manifest->body, MR_REMOVAL_PURGE, false))
                         mr_tree_set_bool(step, "purge", true);
-                set_abandon(batch, manifest, step);
+                set_abandon(manifest, step);
                 return;
         }
         if (mr_json_read(manifest->payload, strlen(manifest->payload), NULL, &making, NULL) < 0)
                 return;
-        if (batch->protocol < PROTOCOL_SAFE_DEFAULTS)
-                mr_tree_remove(making, MR_SAFE_DEFAULTS_KEY);
         for (size_t i = 0; i < mr_tree_size(making); i++)
                 mr_tree_set(step, mr_tree_key(making, i), mr_tree_copy(mr_tree_at(making, i)));
         mr_tree_set(step, "identity", mr_tree_copy(identity));
@@ -134,7 +128,7 @@ static void add_unit(Batch *batch, MrVerb verb, const MrManifest *manifest) {
         mr_tree_set_string(step, "instance",
                            instance_name(batch->arena, manifest->ns, manifest->node));
         mr_tree_set_string(step, "class", mr_tree_get_string(manifest->body, "class"));
-        set_abandon(batch, manifest, step);
+        set_abandon(manifest, step);
         if (verb != MR_VERB_REMOVE && !mr_streq(manifest->kind, MR_BOOT_KIND))
                 mr_tree_set(step, "properties",
                             mr_tree_copy(mr_tree_get(manifest->body, "properties")));
@@ -164,17 +158,14 @@ static void add_origin(Batch *batch, const MrManifest *manifest) {
 static void add_node_verb(Batch *batch, const MrAction *action) {
         static const struct {
                 const char *kind, *member;
-                int64_t protocol;
-        } stops[] = {{MR_FINAL_STOP, "final", PROTOCOL_FINAL_STOP},
-                     {MR_LASTING_STOP, "lasting", PROTOCOL_FINAL_STOP},
-                     {MR_KILLING_STOP, "kill", PROTOCOL_ABANDON}};
+        } stops[] = {
+                {MR_FINAL_STOP, "final"}, {MR_LASTING_STOP, "lasting"}, {MR_KILLING_STOP, "kill"}};
         MrTree *step = add_step(batch, mr_verb_name(action->verb));
 
         mr_tree_set_string(step, "instance", instance_name(batch->arena, action->ns, action->node));
         mr_tree_set_string(step, "class", action->role);
         for (size_t i = 0; action->manifest && i < MR_ELEMENTS(stops); i++)
-                if (mr_streq(action->manifest->kind, stops[i].kind) &&
-                    batch->protocol >= stops[i].protocol)
+                if (mr_streq(action->manifest->kind, stops[i].kind))
                         mr_tree_set_bool(step, stops[i].member, true);
 }
 
@@ -205,13 +196,12 @@ static void add_action(Batch *batch, const MrAction *action) {
                 add_unit(batch, action->verb, manifest);
 }
 
-MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol) {
+MrTree *batch_of_actions(const MrAction *actions, size_t n) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         MrTree *tree = mr_tree_new_map();
-        Batch batch = {
-                .arena = arena, .steps = mr_tree_need_list(tree, "steps"), .protocol = protocol};
+        Batch batch = {.arena = arena, .steps = mr_tree_need_list(tree, "steps")};
 
-        mr_tree_set_int(tree, "version", protocol);
+        mr_tree_set_int(tree, "version", PROTOCOL);
         for (size_t i = 0; i < n; i++)
                 add_action(&batch, &actions[i]);
         return tree;

@@ -6,22 +6,14 @@
 #include "node-fact.h"
 #include "platform.h"
 
-/* The newest and oldest supported protocol versions. During a package upgrade, one of the two
- * programs may still be the old version. */
+/* The version of hostd's protocol. An older host is observed, but gets no batch. */
 #define PROTOCOL 7
-#define PROTOCOL_OLDEST 1
-/* The first one in which a removal sets data aside. */
-#define PROTOCOL_ASIDE 4
-#define PROTOCOL_FINAL_STOP 5
-/* The first one in which a node can leave a disk that does not answer. */
-#define PROTOCOL_ABANDON 6
-#define PROTOCOL_BOOT 6
-#define PROTOCOL_SAFE_DEFAULTS 7
 
-/* `protocol` is the negotiated version. */
-MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);
-/* Negotiates the version from a reply to Observe. Returns -EAGAIN if there is no common one. */
-int protocol_agree(const MrTree *observed, int64_t *ret, MrError *err) _must_check_;
+MrTree *batch_of_actions(const MrAction *actions, size_t n);
+/* Whether a reply to Observe is from an older hostd. `observed` may be NULL. */
+bool protocol_is_older(const MrTree *observed);
+/* Fails for a reply of a newer hostd, and of an older one on the daemon's own machine. */
+int protocol_check(const MrTree *observed, bool is_local, MrError *err) _must_check_;
 /* Fails if the reply lacks a section. */
 int answer_check(const MrTree *observed, MrError *err) _must_check_;
 /* Converts all of a reply but its nodes. */

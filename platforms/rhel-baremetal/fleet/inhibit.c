@@ -1,5 +1,4 @@
-/* Tells a host whether to block its shutdown. An older hostd lacks the method, which does no harm.
- */
+/* Tells a host whether to block its shutdown. */
 
 #include "private.h"
 #include "rhel-baremetal/transport/brain.h"

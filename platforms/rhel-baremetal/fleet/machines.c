@@ -9,6 +9,7 @@
 #include "claim-fact.h"
 #include "environment.h"
 #include "internal/frozen-text.h"
+#include "internal/observed.h"
 #include "node-fact.h"
 #include "node-version.h"
 #include "relocation.h"
@@ -98,6 +99,13 @@ static MrTree *facts_of(const Merge *merge, const char *successor) {
         mr_tree_remove(facts, "time");
         mr_tree_need_map(facts, MR_MACHINE_KEY(nodes));
         add_labels(machine, facts);
+        if (protocol_is_older(machine->answer))
+                mr_tree_set_string(
+                        facts, OUTDATED_KEY,
+                        mr_arena_strf(
+                                merge->arena,
+                                "host %s has an older millrace; run 'millctl host upgrade %s'",
+                                machine->name, machine->name));
         /* Also if false, so that no machine can say it of itself. */
         mr_tree_set_bool(facts, MR_MACHINE_KEY(is_local), machine->is_local);
         return mr_fact_write(mr_machine_fields, &ours, facts);

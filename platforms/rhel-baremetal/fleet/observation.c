@@ -192,11 +192,7 @@ MrTree *answer_node_extras(const MrTree *observed, size_t i, MrTree *node) {
                 mr_tree_set(node, MR_LIMITS_KEY, mr_limits_copy(mr_tree_get(instance, "unit")));
         if (killed > 0)
                 mr_tree_set_int(node, MR_KILLED_KEY, killed);
-        if (mr_tree_get_int(observed, "version", 0) >= PROTOCOL_BOOT)
-                mr_tree_set_bool(node, MR_SETS_BOOT_KEY, true);
-        if (mr_tree_get_int(observed, "version", 0) < PROTOCOL_FINAL_STOP)
-                mr_tree_set_string(node, MR_STOP_REFUSAL_KEY,
-                                   "its host has an older millrace; run 'millctl host upgrade'");
+        mr_tree_set_bool(node, MR_SETS_BOOT_KEY, true);
         return mr_node_set_applied_version(
                 node, mr_tree_get_string(mr_tree_get(instance, "unit"), "version"));
 }
@@ -254,10 +250,6 @@ static bool is_kept(const MrTree *claim) {
                  mr_tree_get_bool(claim, "ephemeral", false));
 }
 
-static bool is_too_old(const Seen *seen) {
-        return mr_tree_get_int(seen->observed, "version", 0) < PROTOCOL_ASIDE;
-}
-
 static MrClaimFact claim_fact(const Seen *seen, const char *name, const MrTree *record) {
         const char *path = mr_tree_get_string(record, "path");
         MrClaimFact claim = {
@@ -280,18 +272,13 @@ static MrClaimFact claim_fact(const Seen *seen, const char *name, const MrTree *
                 .reserve = mr_tree_get_number(record, "reserve"),
                 .kept = mr_truth(is_kept(record)),
                 .sets_aside =
-                        is_too_old(seen) ||
+
                         mr_tree_get_int(seen->out->host, MR_MACHINE_KEY(set_aside_hours), 0) > 0,
         };
 
         /* hostd answers both questions with one look at the marker. */
         claim.lost_data.no |= mr_truth_is_known(claim.held_data) && !mr_tree_get(record, "lost");
         claim.has_too_many_files = !claim.used.is_known && mr_tree_get(record, "used");
-        /* An old hostd deletes at once, so it may only remove a claim that never had data. */
-        if (is_too_old(seen) && !claim.held_data.no)
-                claim.removal_waits =
-                        "millrace-hostd is too old to set data aside; upgrade that host with "
-                        "'millctl host upgrade', or stop an old millrace-hostd that still runs";
         return claim;
 }
 
@@ -359,7 +346,7 @@ static void add_set_aside(const Seen *seen) {
         for (size_t i = mr_tree_type(list) == MR_TREE_LIST ? mr_tree_size(list) : 0; i-- > 0;)
                 if (!convert_aside(seen, mr_tree_at(list, i)))
                         mr_tree_remove_at(list, i);
-        if (is_too_old(seen) || mr_tree_size(mr_tree_get(host, MR_MACHINE_KEY(problems))) > 0)
+        if (mr_tree_size(mr_tree_get(host, MR_MACHINE_KEY(problems))) > 0)
                 mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_aside_partial), true);
 }
 
@@ -417,23 +404,23 @@ static void add_distributions(Seen *seen) {
         }
 }
 
-int protocol_agree(const MrTree *observed, int64_t *ret, MrError *err) {
-        int64_t theirs = mr_tree_get_int(observed, "version", 0);
-        int64_t accepts = mr_tree_get_int(observed, "accepts", theirs - 1);
+bool protocol_is_older(const MrTree *observed) {
+        return mr_tree_get_int(observed, "version", PROTOCOL) < PROTOCOL;
+}
 
-        if (theirs < PROTOCOL_OLDEST)
+int protocol_check(const MrTree *observed, bool is_local, MrError *err) {
+        int64_t accepts = mr_tree_get_int(observed, "accepts", 0);
+
+        if (is_local && protocol_is_older(observed))
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "millrace-hostd speaks version %" PRId64 " of its protocol, and "
-                               "this millraced %d or newer; stop the old one: systemctl stop "
-                               "millrace-hostd",
-                               theirs, PROTOCOL_OLDEST);
+                               "the millrace-hostd of an older package still runs; stop it: "
+                               "systemctl stop millrace-hostd");
         if (accepts > PROTOCOL)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "millrace-hostd is newer than this millraced: it takes version "
                                "%" PRId64 " of its protocol or newer, and this one speaks %d; "
                                "install the newer millrace again",
                                accepts, PROTOCOL);
-        *ret = theirs < PROTOCOL ? theirs : PROTOCOL;
         return 0;
 }
 

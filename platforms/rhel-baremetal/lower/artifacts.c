@@ -13,20 +13,11 @@ const char *lower_artifacts_id(const Lowering *lowering, const char *node) {
         return artifacts ? mr_artifacts_id(lowering->arena, artifacts) : NULL;
 }
 
-static bool is_too_old(const Lowering *lowering, const char *node) {
-        return lower_host(lowering, node)->distributions && !lower_host(lowering, node)->artifacts;
-}
-
 const char *lower_artifacts_pending(const Lowering *lowering, const char *node, const char *id) {
         const MrTree *sets = lower_host(lowering, node)->artifacts;
         const char *machine = lower_home(lowering, node).machine;
         MrDistribution set = mr_distribution_read(mr_tree_get(sets, id));
 
-        if (is_too_old(lowering, node))
-                return mr_arena_strf(lowering->arena,
-                                     "a newer millrace-hostd on %s, because this one cannot fetch "
-                                     "artifacts; upgrade millrace there",
-                                     machine ? machine : "this host");
         if (!sets || mr_streq(set.state, "ready"))
                 return NULL;
         return mr_arena_strf(lowering->arena, "the set of artifacts %s, which %s%s%s",
@@ -40,7 +31,7 @@ void lower_artifacts(Lowering *lowering, const MrWorkload *workload) {
         Home home = lower_home(lowering, workload->node);
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        if (!artifacts || home.waits || is_too_old(lowering, workload->node))
+        if (!artifacts || home.waits)
                 return;
         const char *id = mr_artifacts_id(lowering->arena, artifacts);
         MrManifest manifest = artifacts_manifest(id);

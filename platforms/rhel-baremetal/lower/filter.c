@@ -163,7 +163,7 @@ static const char *control_host(const Lowering *lowering) {
         for (size_t i = 0; i < mr_tree_size(machines); i++) {
                 const MrTree *facts = mr_tree_at(machines, i);
                 if (mr_tree_get_bool(facts, MR_MACHINE_KEY(is_local), false) &&
-                    mr_tree_get(facts, PRIVATE_PORTS_FACT) && !mr_machine_read(facts).offline)
+                    !mr_machine_read(facts).offline)
                         return mr_tree_key(machines, i);
         }
         return NULL;
@@ -284,28 +284,10 @@ static void tell_of(Lowering *lowering, const MrEndpoint *endpoint, const char *
                                   name_of(lowering, endpoint), LOWER_NETWORKS_MAX);
 }
 
-/* An older hostd stores the file, and its filter does not read it. */
-static void warn_of_accounts(Lowering *lowering) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                if (!is_for_root(&part->endpoint))
-                        continue;
-                Home home = lower_home(lowering, part->endpoint.node);
-                if (home.machine && home.facts->packet_filter.yes &&
-                    !mr_tree_get(
-                            mr_tree_get(mr_environment(lowering->facts)->machines, home.machine),
-                            PRIVATE_PORTS_FACT))
-                        return mr_manifests_warn(
-                                lowering->out, "HostTooOld",
-                                "every account of %s may reach %s; run 'millctl host upgrade %s'",
-                                home.machine, name_of(lowering, &part->endpoint), home.machine);
-        }
-}
-
 /* All nodes have the same listeners, so each is told once. */
 void lower_guard_tell(Lowering *lowering) {
         bool has_warned = false;
 
-        warn_of_accounts(lowering);
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
                 const MrEndpoint *endpoint = &part->endpoint;
                 const char *name = endpoint->listener ?: endpoint->name;

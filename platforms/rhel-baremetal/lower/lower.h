@@ -130,7 +130,7 @@ void lower_adoption(const Lowering *lowering);
 /* environment.c */
 #define START_FAULTS "start_faults"
 typedef struct HostExtras {
-        const MrTree *consents;      /* map by service; NULL from a hostd of 0.3 */
+        const MrTree *consents;      /* map by service */
         const MrTree *replaced_java; /* list of instances that started before their Java */
         const char *former_name;     /* the address that a renamed host keeps */
         const MrTree *java;          /* path, version, missing */

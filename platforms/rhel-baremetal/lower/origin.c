@@ -9,13 +9,6 @@
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
-/* A hostd of 0.3 reports no consents, and needs none. */
-static bool lacks_consent(const Lowering *lowering, const char *machine, const char *service) {
-        const MrTree *consents = lower_host_extras(lowering, machine).consents;
-
-        return consents && !mr_tree_get(consents, service ?: "");
-}
-
 static MrMachine machine_facts(const Lowering *lowering, const char *machine) {
         const MrTree *machines = mr_environment(lowering->facts)->machines;
 
@@ -217,12 +210,7 @@ static void prepare(const Lowering *lowering, const MrWorkload *workload, const 
                                    "%s runs on %s, which is not a Host; add it with 'millctl host "
                                    "add', or correct spec.inherited",
                                    node, machine ?: "this machine");
-        else if (!host.origins)
-                mr_adoption_refuse(lowering->parts,
-                                   "millrace-hostd on %s is too old to adopt %s; run 'millctl host "
-                                   "upgrade', or stop an old millrace-hostd that still runs",
-                                   machine ?: "this host", node);
-        else if (lacks_consent(lowering, machine, origin->service))
+        else if (!mr_tree_get(lower_host_extras(lowering, machine).consents, origin->service ?: ""))
                 mr_adoption_refuse(
                         lowering->parts,
                         "root on %s has not consented to the adoption of %s; run 'millctl "

@@ -55,13 +55,6 @@ static const char *binary_payload(Lowering *lowering, const MrFile *file,
         return mr_arena_strf(lowering->arena, BINARY_PAYLOAD "%s", text);
 }
 
-/* An older hostd would refuse the whole batch. */
-static bool takes_binary(const Lowering *lowering, const char *node) {
-        const char *package = lower_host(lowering, node)->package;
-
-        return !package || strverscmp(package, "0.5") >= 0;
-}
-
 int lower_file(Lowering *lowering, const MrFile *file, MrError *err) {
         /* A certificate expires on a masked node too, so it is renewed as on any held one. */
         bool expires = file->shows != MR_SHOWS_NOTHING;
@@ -75,12 +68,10 @@ int lower_file(Lowering *lowering, const MrFile *file, MrError *err) {
         if (r < 0)
                 return mr_error_within(err, r, "%s", file->name);
         const char *binary = binary_payload(lowering, file, digest);
-        if (binary && takes_binary(lowering, file->node)) {
+        if (binary) {
                 content = binary;
                 pending = NULL;
-        } else if (binary && file->effect == MR_EFFECT_RELOAD)
-                return 0; /* A mounted file holds no node. It follows the upgrade of its host. */
-        else if (!pending)
+        } else if (!pending)
                 mr_digest(content, strlen(content), digest);
         MrTree *body = mr_tree_new_map();
         mr_tree_set_string(body, "class", class_of(lowering, file->node, NULL));

@@ -182,7 +182,7 @@ static void give_at(Lowering *lowering, const Together *together, int64_t offset
                         give(lowering, &part->endpoint, part->endpoint.port + offset);
 }
 
-/* Whether a process listens on one of the ports. An older hostd reports none. */
+/* Whether a process listens on one of the ports. */
 static bool has_listener(const Lowering *lowering, const Together *together, int64_t offset) {
         const MrTree *listening = lower_host(lowering, together->node)->listening;
 

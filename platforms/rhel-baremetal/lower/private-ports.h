@@ -10,7 +10,7 @@
 #include "str.h"
 
 #define PRIVATE_PORTS_KIND "PrivatePorts"
-#define PRIVATE_PORTS_FACT "private_ports" /* a hostd before 0.9 lacks it */
+#define PRIVATE_PORTS_FACT "private_ports"
 
 /* What a wanted and a found one have in common. The caller owns the body. */
 static inline MrManifest private_ports_manifest(const char *ns, const char *name,

@@ -41,23 +41,10 @@ const char *homes_why_incomplete(const Housing *housing) {
                              names.data);
 }
 
-/* The list of its directories on disks that do not answer. A hostd before 0.8 lacks it. */
+/* The list of its directories on disks that do not answer. */
 static const MrTree *silent_places(const Housing *housing, const MrMachine *machine) {
         return mr_tree_get(mr_tree_at(housing->machines, (size_t) (machine - housing->decoded)),
                            "silent");
-}
-
-bool homes_is_stuck(const Housing *housing, const Home *home, MrManifests *out) {
-        const char *node = home->workload->node;
-
-        if (!mr_observed_node(housing->facts, node)->silent_disk ||
-            silent_places(housing, home->facts))
-                return false;
-        mr_manifests_block(out, "MoveWaits",
-                           "%s cannot leave its disk, because %s has an older millrace; run "
-                           "'millctl host upgrade %s'",
-                           node, home->machine, home->machine);
-        return true;
 }
 
 static const char *why_unavailable(const Housing *housing, const MrMachine *machine) {

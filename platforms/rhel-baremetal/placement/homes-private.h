@@ -37,8 +37,6 @@ const char *homes_why_left(MrArena *arena, const MrMachine *machine);
 /* Why no machine may be chosen now, or NULL. A node stays where it is placed, so the first host of
  * a 'millctl host add' must not take the nodes of all. */
 const char *homes_why_incomplete(const Housing *housing);
-/* Whether its host is too old to take it off a disk that does not answer. It then says so. */
-bool homes_is_stuck(const Housing *housing, const Home *home, MrManifests *out);
 
 /* homes-advice.c */
 

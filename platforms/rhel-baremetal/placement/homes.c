@@ -7,6 +7,7 @@
 #include "aside.h"
 #include "claim.h"
 #include "homes-private.h"
+#include "internal/observed.h"
 #include "records.h"
 #include "reserved.h"
 #include "str.h"
@@ -345,14 +346,15 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
                                            home->workload->node, target, home->rests);
                 return;
         }
-        if (home->waits || (!target && !why) || !observed_machine(housing, home) ||
-            homes_is_stuck(housing, home, out))
+        if (home->waits || (!target && !why) || !observed_machine(housing, home))
                 return;
         traits_read(housing, board);
         PlaceNode moved = try_move(housing, board, at, target);
         why = why ? mr_arena_strf(housing->arena, "host %s %s", home->machine, why) : NULL;
         bool fits = moved.machine && (target || is_worth_it(housing, board, &moved));
         const char *forbids = fits ? homes_origin_forbids(housing, home, moved.machine) : NULL;
+        if (fits && !forbids)
+                forbids = mr_facts_outdated(housing->facts, moved.machine);
         if (fits && !forbids && !target)
                 forbids = homes_why_incomplete(housing);
         if (fits && !forbids) {

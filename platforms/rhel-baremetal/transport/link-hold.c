@@ -43,6 +43,7 @@ int link_ask_holder(Link *link, const MrTree *brain, sd_bus_message_handler_t ha
         return call_hold(link, &link->observe_slot, brain, true, handler, err);
 }
 
+/* An outdated hostd may lack the method. It is still observed, or it would count as lost. */
 int link_hold_read(Link *link, sd_bus_message *reply, MrTree **ret_other, MrError *err) {
         int r = sd_bus_message_is_method_error(reply, SD_BUS_ERROR_UNKNOWN_METHOD)
                         ? 0

@@ -23,7 +23,6 @@ struct Link {
         bool is_up;        /* the right machine has answered on it */
         bool is_held;      /* this hostd has admitted it, or cannot tell processes apart */
         bool has_yielded;  /* in its last Hold */
-        int64_t protocol;  /* negotiated at the last observation */
         char *inhibited;   /* the last Inhibit that this hostd got on it; NULL: none */
         /* The pending observation. */
         sd_bus_slot *observe_slot;

@@ -8,8 +8,6 @@
 #include "rhel-baremetal/fleet/batch.h"
 #include "str.h"
 
-#define PROTOCOL_BRAINS 3 /* the first version in which hostd keeps its brain */
-
 static const LinkTarget *target_copy(MrArena *arena, const LinkTarget *target) {
         LinkTarget *copy = mr_arena_new_array(arena, LinkTarget, 1);
 
@@ -39,7 +37,6 @@ Link *link_new(sd_event *event, const MrTree *config, Contender *self, const Lin
                 .self = self,
                 .changed = changed,
                 .userdata = userdata,
-                .protocol = PROTOCOL_OLDEST,
         };
         return link;
 }
@@ -222,10 +219,10 @@ static int on_observed(sd_bus_message *message, void *userdata, sd_bus_error *er
         link->has_answered = true;
         int r = reply_read_json(message, &tree, &err);
         if (r >= 0)
-                r = protocol_agree(tree, &link->protocol, &err);
+                r = protocol_check(tree, !link->target, &err);
         if (r >= 0 && link->target)
                 r = machine_check(link->target, tree, &err);
-        if (r >= 0 && link->protocol >= PROTOCOL_BRAINS)
+        if (r >= 0)
                 r = claim(link, tree, &err);
         if (r > 0)
                 return 0;
@@ -269,11 +266,11 @@ static int on_applied(sd_bus_message *message, void *userdata, sd_bus_error *err
 
 static int send_batch(Link *link, const MrAction *actions, size_t n, sd_bus_slot **slot,
                       sd_bus_message_handler_t handler, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, n, link->protocol);
+        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, n);
         MrTree *brain = NULL;
 
         int r = link_need(link, err);
-        if (r >= 0 && link->protocol >= PROTOCOL_BRAINS)
+        if (r >= 0)
                 r = brain_read(link->brain_directory, &brain, err);
         if (brain)
                 mr_tree_set(batch, "brain", brain);

@@ -139,21 +139,6 @@ static bool keep_mount(const KafkaCluster *cluster, const KafkaNode *node, const
         return has_any;
 }
 
-/* An older hostd ignores the settings. The node gets them anyway, so that the upgrade of its host
- * restarts nothing. */
-static void warn_of_old_host(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *machines = mr_environment(cluster->facts)->machines;
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const char *host = fact ? fact->host : NULL,
-                   *package = host ? mr_machine_read(mr_tree_get(machines, host)).package : NULL;
-
-        if (package && strverscmp(package, "0.5") < 0)
-                java_warn(cluster->parts, "MountUnavailable",
-                          "the package of millrace on %s is too old for volumeMounts; run 'millctl "
-                          "host upgrade %s', and its nodes get the files at their next restart",
-                          host, host);
-}
-
 static void add_mount(const Mounts *mounts, const Workspace *own, const char *path,
                       Workspace *space, MrPairs *settings) {
         MrArena *arena = mounts->cluster->arena;
@@ -166,7 +151,6 @@ static void add_mount(const Mounts *mounts, const Workspace *own, const char *pa
                 return;
         if (!fits)
                 return;
-        warn_of_old_host(mounts->cluster, mounts->node);
         for (size_t i = 0; i < own->links.n; i++) {
                 MrPair link = own->links.items[i];
                 mr_pairs_set(arena, settings, mr_arena_strf(arena, MR_NODE_MOUNT "%s", link.key),

@@ -522,7 +522,7 @@ static bool is_hanging(const Sim *sim, const MrAction *actions, size_t n) {
 static int sim_apply_batch(MrPlatform *platform, const MrAction *actions, size_t n, MrApplied done,
                            void *userdata, MrError *err) {
         Sim *sim = platform->sim;
-        _cleanup_(mr_tree_freep) MrTree *tree = batch_of_actions(actions, n, HOST_PROTOCOL);
+        _cleanup_(mr_tree_freep) MrTree *tree = batch_of_actions(actions, n);
         _cleanup_buf_ MrBuf json = {};
         MrTree *batch = NULL;
 

@@ -91,8 +91,6 @@ void sim_hung_observe(const Sim *sim, const SimMachine *machine, MrTree *answer)
                         mr_tree_set_bool(fault, "silent", true);
                 }
         }
-        if (machine->protocol < PROTOCOL_ABANDON)
-                mr_tree_remove(host, "silent");
 }
 
 static void kill_node(Sim *sim, const SimMachine *machine, SimNode *node) {

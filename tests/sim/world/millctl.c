@@ -175,8 +175,8 @@ int sim_millctl(Sim *sim, SimApiServer *server, const char *line, MrBuf *out) {
 
         for (char *rest = words; rest && argc < WORDS_MAX;)
                 argv[argc++] = strsep(&rest, " ");
-        if (!file || api_new(sim->store, registry_kinds(sim->registry), "0", &ops, sim->engine,
-                             server, &api, NULL) < 0)
+        if (!file || api_new(sim->store, registry_kinds(sim->registry), MILLRACE_VERSION, &ops,
+                             sim->engine, server, &api, NULL) < 0)
                 abort();
         const int code =
                 server ? run_as_plugin(server, &ctl, argc, argv) : ctl_main(&ctl, argc, argv);

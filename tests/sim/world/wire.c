@@ -183,6 +183,12 @@ int wire_observe(Wire *wire, LinkObserved done, void *userdata, MrError *err _un
 
 /* --- Apply */
 
+static MrTree *batch_for(const Wire *wire, const MrAction *actions, size_t n) {
+        if (wire->machine->protocol != PROTOCOL)
+                sim_violated(sim_now, "an outdated host gets a batch");
+        return batch_of_actions(actions, n);
+}
+
 static void result_arrives(Sim *sim _unused_, Message *take_message) {
         _cleanup_error_ MrError err = {};
         Wire *wire = take_message->wire;
@@ -242,7 +248,7 @@ int wire_apply(Wire *wire, const MrAction *actions, size_t n, MrApplied done, vo
                 return mr_fail(err, MR_TRANSIENT, NULL, "the host is not connected");
 
         Message *message = message_new(wire);
-        message->tree = batch_of_actions(actions, n, wire->machine->protocol);
+        message->tree = batch_for(wire, actions, n);
         message->seen_usec = sim_now->batch_seen_usec;
         wire->applied = done;
         wire->applied_userdata = userdata;
@@ -268,7 +274,7 @@ void wire_send_ahead(Wire *wire, const MrAction *actions, size_t n) {
         if (!wire->is_up)
                 return;
         Message *message = message_new(wire);
-        message->tree = batch_of_actions(actions, n, wire->machine->protocol);
+        message->tree = batch_for(wire, actions, n);
         message->seen_usec = sim_now->batch_seen_usec;
         post(sim_now, message, early_batch_arrives);
 }

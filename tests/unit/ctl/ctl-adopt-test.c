@@ -87,7 +87,6 @@ static void a_refused_start_and_a_dry_run_write_nothing(void **state) {
         run_broker(fixture, "null", "3.3.1");
         expect(fixture, "adopt start -f @/c.yaml", CTL_FAILED, "no systemd service");
         expect(fixture, "adopt inspect", CTL_FAILED, "3.3.1 is too old");
-        expect(fixture, "adopt undo c", CTL_FAILED, "there is no Kafka c");
         put(fixture, "other.yaml", KAFKA("c"));
         expect(fixture, "apply -f @/other.yaml", CTL_OK, "created");
         expect(fixture, "adopt start -f @/c.yaml", CTL_FAILED, "another cluster is named c");
@@ -110,17 +109,12 @@ static void steps_in_the_wrong_order_are_refused(void **state) {
         CtlFixture *fixture = started(*state);
 
         set_status(fixture, PHASE("Moving"));
-        expect(fixture, "adopt finish c", CTL_FAILED, "must succeed first");
         expect(fixture, "adopt start c --timeout 0s", CTL_TIMEOUT, "the daemon goes on");
         assert_says(fixture->out, "0 of 1");
         set_status(fixture, PHASE("Adopted"));
         expect(fixture, "adopt start c", CTL_OK, "millctl procedure finish kafka c");
-        set_status(fixture, PHASE("Finishing"));
-        expect(fixture, "adopt undo c", CTL_FAILED, "only before 'finish'");
         set_status(fixture, "clusterId: a");
-        expect(fixture, "adopt undo c", CTL_FAILED, "only before 'finish'");
         expect(fixture, "adopt start c", CTL_FAILED, "runs c already");
-        expect(fixture, "adopt finish c", CTL_OK, "already");
         expect(fixture, "adopt start", CTL_USAGE, "-f FILE");
 }
 
@@ -138,8 +132,6 @@ static void start_approves_a_retry_and_nothing_else(void **state) {
 
         set_status(fixture, PHASE("Failed") ", approvals: [{reason: Other, token: Finishing}, "
                                             "{reason: RetryAdoption, token: Adopted}]");
-        expect(fixture, "adopt undo c --timeout 0s", CTL_TIMEOUT, "timed out");
-        expect(fixture, "get kafka c -o yaml", CTL_OK, "phase: Failed");
         expect(fixture, "adopt start c --timeout 1m", CTL_OK, "millrace runs all nodes");
 }
 

@@ -69,15 +69,15 @@ static void get_and_describe_show_the_verdict(void **state) {
         assert_null(strstr(fixture->out, "Healthy"));
 }
 
-static void discard_without_a_node_lists_what_is_kept(void **state) {
+static void retained_storage_is_listed(void **state) {
         CtlFixture *fixture = *state;
 
-        assert_int_equal(type(fixture, "discard"), CTL_OK);
+        assert_int_equal(type(fixture, "list retained"), CTL_OK);
         assert_string_equal(fixture->out, "NODE        CLAIM            SIZE   CLUSTER\n"
                                           "c-kafka-2   data-c-kafka-2   1Gi    Kafka/default/c\n");
-        assert_int_equal(type(fixture, "discard -n other"), CTL_OK);
+        assert_int_equal(type(fixture, "list retained -n other"), CTL_OK);
         assert_says(fixture->out, "No storage of removed nodes is kept in namespace other.");
-        assert_int_equal(type(fixture, "discard a b"), CTL_USAGE);
+        assert_int_equal(type(fixture, "delete-data a b"), CTL_USAGE);
 }
 
 static void top_waits_for_rates_and_prints_tables(void **state) {
@@ -359,7 +359,7 @@ int main(void) {
                 TEST(nodes_are_held_released_and_restarted),
                 TEST(resources_are_paused_and_resumed),
                 TEST(approve_says_that_a_proposal_is_pending),
-                TEST(discard_without_a_node_lists_what_is_kept),
+                TEST(retained_storage_is_listed),
                 TEST(plan_begins_with_the_worst_resource),
                 TEST(a_proposal_warns_of_a_certificate_that_lacks_a_name),
         };

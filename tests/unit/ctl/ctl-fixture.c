@@ -368,7 +368,7 @@ static void serve(CtlFixture *fixture, int ready_fd) {
         int fd = http_listen_unix(fixture->socket, NULL, NULL);
         if (fd < 0 || ctl_registry(&kinds, &server.registry, NULL) < 0 ||
             store_open(":memory:", &server.store, NULL) < 0 || sd_event_new(&event) < 0 ||
-            api_new(server.store, registry_kinds(server.registry), "0.2.0", &ops,
+            api_new(server.store, registry_kinds(server.registry), MILLRACE_VERSION, &ops,
                     (Engine *) &server, &server, &api, NULL) < 0 ||
             http_server_new(event, fd, api_handle, api, &http, NULL) < 0 ||
             store_secret_put(server.store, "default", "my-user", values, 2, NULL, NULL) < 0)

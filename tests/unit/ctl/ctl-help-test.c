@@ -184,9 +184,9 @@ static void a_slip_or_a_habit_gets_the_right_command(void **state) {
 }
 
 static void other_mistakes_get_no_hint(void **state) {
-        static const char *const lines[] = {"xyzzy",   "cp",          "host drain",
-                                            "recover", "pause",       "procedure kafka",
-                                            "--bogus", "kafka xyzzy", "kafka topic delete"};
+        static const char *const lines[] = {"xyzzy",          "cp",          "host drain",
+                                            "recover-quorum", "pause",       "procedure kafka",
+                                            "--bogus",        "kafka xyzzy", "kafka topic delete"};
         CtlFixture *fixture = *state;
 
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++) {

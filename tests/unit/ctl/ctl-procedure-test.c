@@ -250,20 +250,6 @@ static void migrate_removes_an_undo_but_no_pause(void **state) {
         assert_false(resource_has(fixture, "millrace.io/procedure"));
 }
 
-static void the_released_options_of_migrate_set_strimzis_annotation(void **state) {
-        CtlFixture *fixture =
-                cluster(*state, "status: {kafkaMetadataState: KRaftPostMigration, procedure: "
-                                "{kind: Migration, phase: AwaitingApproval}}");
-
-        expect(fixture, "procedure kafka c", CTL_OK, "status.procedure");
-        expect(fixture, "migrate kafka c --rollback --timeout 0s", CTL_TIMEOUT, "timed out");
-        assert_true(resource_has(fixture, "strimzi.io/kraft: rollback"));
-        expect(fixture, "migrate kafka c --finalize --timeout 0s", CTL_TIMEOUT, "timed out");
-        assert_true(resource_has(fixture, "strimzi.io/kraft: enabled"));
-        expect(fixture, "help migrate", CTL_OK, "millctl procedure");
-        assert_null(strstr(fixture->out, "--finalize"));
-}
-
 static void an_adoption_is_paused_undone_and_finished(void **state) {
         CtlFixture *fixture = cluster(*state, ADOPTION("Moving", "needsFinish: true"));
 
@@ -328,7 +314,6 @@ int main(void) {
                 TEST(the_finish_of_a_migration_from_a_file_only_prints_the_resource),
                 TEST(an_undone_migration_neither_begins_again_nor_holds_moves),
                 TEST(migrate_removes_an_undo_but_no_pause),
-                TEST(the_released_options_of_migrate_set_strimzis_annotation),
                 TEST(an_adoption_is_paused_undone_and_finished),
                 TEST(resume_approves_the_retry_of_a_failed_adoption),
                 TEST(on_kubernetes_it_names_the_command_of_kubectl_and_then_follows),

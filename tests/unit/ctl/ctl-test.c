@@ -141,7 +141,7 @@ static void help_and_versions_are_told(void **state) {
                         assert_int_equal(type(fixture, "help all"), CTL_OK);
                 }
         assert_int_equal(type(fixture, "version"), CTL_OK);
-        assert_says(fixture->out, "millraced 0.2.0\n");
+        assert_says(fixture->out, "millraced " MILLRACE_VERSION "\n");
         assert_int_equal(type(fixture, "--version"), CTL_OK);
 }
 

@@ -31,7 +31,7 @@ int host_step_end(void **state) {
 }
 
 void refused(void *config, const char *step, const char *path, const char *words) {
-        _cleanup_free_ char *json = mr_strf("{\"version\":1,\"steps\":[%s]}", step);
+        _cleanup_free_ char *json = mr_strf("{\"version\":7,\"steps\":[%s]}", step);
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_free_ char *where = mr_strf("steps[0]%s%s", path[0] ? "." : "", path);
@@ -44,7 +44,7 @@ void refused(void *config, const char *step, const char *path, const char *words
 }
 
 void accepted(void *config, const char *step) {
-        _cleanup_free_ char *json = mr_strf("{\"version\":1,\"steps\":[%s]}", step);
+        _cleanup_free_ char *json = mr_strf("{\"version\":7,\"steps\":[%s]}", step);
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 

@@ -131,18 +131,6 @@ static void a_mount_hides_nothing_that_the_node_reads(void **state _unused_) {
         }
 }
 
-static void an_old_host_gets_the_same_settings_and_a_warning(void **state _unused_) {
-        _cleanup_(world_freep) World *world = world_of(MOUNTED(OWN_SECRET) KEYTAB);
-
-        world_see_host(world, "{\"machines\": {\"h2\": {\"package\": \"0.4.0\"}}}");
-        world_see_nodes(world,
-                        "{\"c-a-0\": {\"state\": \"running\", \"host\": \"h2\", \"applied\": {" BOTH
-                        "}}}");
-        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
-        assert_string_equal(setting_of(parts, "c-a-0", MOUNT), "secret_s-0_keytab");
-        assert_true(is_warned(parts, "MountUnavailable", "millctl host upgrade h2"));
-}
-
 static void kerberos_in_pods_needs_the_dns_domain(void **state _unused_) {
         for (int has_domain = 0; has_domain < 2; has_domain++) {
                 _cleanup_free_ char *yaml = mr_strf(
@@ -170,7 +158,6 @@ int main(void) {
                 cmocka_unit_test(a_mount_that_cannot_be_made_changes_no_setting),
                 cmocka_unit_test(a_mount_hides_no_data),
                 cmocka_unit_test(a_mount_hides_nothing_that_the_node_reads),
-                cmocka_unit_test(an_old_host_gets_the_same_settings_and_a_warning),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

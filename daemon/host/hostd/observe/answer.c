@@ -78,7 +78,7 @@ MrTree *host_answer_make(Observation *o) {
         MrTree *host = mr_tree_set(answer, "host", mr_tree_copy(mr_tree_get(look, "host"))),
                *claims = mr_tree_set(answer, "claims", mr_tree_copy(mr_tree_get(look, "claims")));
         mr_tree_set_int(answer, "version", HOST_PROTOCOL);
-        mr_tree_set_int(answer, "accepts", HOST_PROTOCOL_OLDEST);
+        mr_tree_set_int(answer, "accepts", HOST_PROTOCOL);
         host_brain_observe(root, answer);
         for (size_t i = 0; i < o->n; i++)
                 host_storage_remember(root, o->instances[i]->name, o->instances[i]->node.markers,

@@ -99,6 +99,8 @@ void sim_origins_observe(Sim *sim, MrTree *answer) {
 
         TREE_EACH (origin, all_origins(sim)) {
                 const char *name = mr_tree_key(all_origins(sim), origin_at);
+                mr_tree_set_bool(mr_tree_need_map(mr_tree_get(answer, "host"), "consents"),
+                                 mr_tree_get_string(origin, "service"), true);
                 if (!is(origin, "recorded"))
                         continue;
                 MrTree *out = mr_tree_set(all, name, mr_tree_copy(origin));

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "kubernetes/live.h"
+#include "kubernetes/lower/lower.h"
 #include "kubernetes/observe/owned.h"
 #include "kubernetes/variables.h"
 
@@ -54,6 +55,7 @@ void sim_watch_set_release(SimWatch *watch, const char *minor) {
 
 void sim_watch_set_launcher(SimWatch *watch, const char *image) {
         mr_tree_set_string(watch->platform.host, KUBE_KEY(launcher_image), image);
+        kubernetes_check_launcher(watch->platform.host);
 }
 
 MrTree *sim_watch_object(const MrManifest *manifest, const MrTree *former) {

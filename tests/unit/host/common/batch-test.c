@@ -40,7 +40,7 @@ static int parse(void *config, const char *json, HostBatch **ret, MrError *err) 
 
 static void every_operation_is_understood(void **state) {
         static const char json[] =
-                "{\"version\":1,\"steps\":["
+                "{\"version\":7,\"steps\":["
                 "{\"op\":\"claim.create\",\"claim\":\"data-a-0\",\"class\":\"kafka\",\"storage_"
                 "class\":\"fast\",\"ephemeral\":true,"
                 " \"size\":1073741824,\"identity\":{\"cluster\":\"default/"
@@ -86,20 +86,16 @@ static void every_operation_is_understood(void **state) {
         assert_string_equal(batch->steps[HOST_DISTRIBUTION_ENSURE].distribution->version, "3.9.1");
 }
 
-static void the_protocol_of_a_millraced_one_version_older_is_taken(void **state) {
-        static const char newer[] = "{\"version\":8,\"steps\":[],\"what\":\"is this\"}";
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-
-        for (int version = HOST_PROTOCOL_OLDEST; version <= HOST_PROTOCOL; version++) {
-                _cleanup_free_ char *json = mr_strf("{\"version\":%d,\"steps\":[]}", version);
+static void another_protocol_is_refused(void **state) {
+        for (int version = HOST_PROTOCOL - 1; version <= HOST_PROTOCOL + 1; version += 2) {
+                _cleanup_free_ char *json =
+                        mr_strf("{\"version\":%d,\"steps\":[],\"what\":1}", version);
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
                 HostBatch *batch = NULL;
-                assert_int_equal(host_batch_parse(json, strlen(json), *state, &batch, NULL), 0);
-                host_batch_free(batch);
+                assert_true(host_batch_parse(json, strlen(json), *state, &batch, &err) < 0);
+                assert_string_equal(err.path, "version");
+                assert_non_null(strstr(err.message, "speaks version 7 of its protocol"));
         }
-        HostBatch *batch = NULL;
-        assert_true(host_batch_parse(newer, strlen(newer), *state, &batch, &err) < 0);
-        assert_string_equal(err.path, "version");
-        assert_non_null(strstr(err.message, "speaks versions 1 to 7 of its protocol, and not 8"));
 }
 
 static void documents_that_are_no_batch_are_refused(void **state) {
@@ -108,19 +104,19 @@ static void documents_that_are_no_batch_are_refused(void **state) {
                 "null",
                 "[]",
                 "{}",
-                "{\"version\":1}",
-                "{\"version\":1,\"steps\":{}}",
+                "{\"version\":7}",
+                "{\"version\":7,\"steps\":{}}",
                 "{\"version\":8,\"steps\":[]}",
                 "{\"version\":0,\"steps\":[]}",
-                "{\"version\":1,\"steps\":[],\"more\":1}",
-                "{\"version\":1,\"steps\":[3]}",
-                "{\"version\":1,\"steps\":[null]}",
-                "{\"version\":1,\"steps\":[{}]}",
-                "{\"version\":1,\"steps\":[{\"op\":\"exec\"}]}",
-                "{\"version\":1,\"steps\":[{\"op\":7}]}",
-                "{\"version\":1,\"version\":1,\"steps\":[]}",
-                "{\"version\":1,\"steps\":[]}x",
-                "{\"version\":1,\"steps\":[\"\\u0000\"]}",
+                "{\"version\":7,\"steps\":[],\"more\":1}",
+                "{\"version\":7,\"steps\":[3]}",
+                "{\"version\":7,\"steps\":[null]}",
+                "{\"version\":7,\"steps\":[{}]}",
+                "{\"version\":7,\"steps\":[{\"op\":\"exec\"}]}",
+                "{\"version\":7,\"steps\":[{\"op\":7}]}",
+                "{\"version\":7,\"version\":7,\"steps\":[]}",
+                "{\"version\":7,\"steps\":[]}x",
+                "{\"version\":7,\"steps\":[\"\\u0000\"]}",
                 "\xff\xfe",
         };
 
@@ -293,7 +289,7 @@ static void huge_input_is_refused(void **state) {
         refused(*state, mr_buf_text(&text), "content", "larger than 1 MiB");
 
         mr_buf_clear(&text);
-        mr_buf_puts(&text, "{\"version\":1,\"steps\":[");
+        mr_buf_puts(&text, "{\"version\":7,\"steps\":[");
         for (size_t i = 0; i <= HOST_STEPS_MAX; i++)
                 mr_buf_printf(&text, "%s{\"op\":\"start\",\"class\":\"kafka\",\"instance\":\"a\"}",
                               i ? "," : "");
@@ -320,7 +316,7 @@ static void huge_input_is_refused(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(every_operation_is_understood),
-                cmocka_unit_test(the_protocol_of_a_millraced_one_version_older_is_taken),
+                cmocka_unit_test(another_protocol_is_refused),
                 cmocka_unit_test(documents_that_are_no_batch_are_refused),
                 cmocka_unit_test(names_do_not_escape),
                 cmocka_unit_test(markers_do_not_escape),

@@ -148,16 +148,6 @@ static void an_old_state_never_replaces_the_newest_copy(void **state) {
         assert_true(shell_says(f, HOLDS(".copy", "next") " && " HOLDS(".previous", "best")));
 }
 
-static void a_daemon_without_a_serial_works_and_leaves_the_newest_copy(void **state) {
-        const HostFixture *f = *state;
-
-        give_key(f, 1);
-        assert_int_equal(send_with(f, 1, SERIAL(7, 0), 0, "best", NULL), 0);
-        assert_int_equal(send_part(f, 1, 0, "past", NULL), 0);
-        assert_int_equal(send_part(f, 1, 0, "next", NULL), 0);
-        assert_true(shell_says(f, HOLDS(".copy", "next") " && " HOLDS(".previous", "best")));
-}
-
 static void seal(const char *name, MrBuf *out) {
         _cleanup_(backup_done) Backup all = {.created = 7};
 
@@ -210,7 +200,6 @@ int main(void) {
                 TEST(the_serial_only_rises_within_a_term),
                 TEST(a_malformed_serial_is_never_stored_and_a_damaged_one_is_replaced),
                 TEST(an_old_state_never_replaces_the_newest_copy),
-                TEST(a_daemon_without_a_serial_works_and_leaves_the_newest_copy),
                 cmocka_unit_test(a_copy_opens_only_unchanged_and_with_its_key),
                 cmocka_unit_test(a_copy_with_an_unknown_file_is_refused),
         };

@@ -336,21 +336,6 @@ static void another_launcher_is_no_reason_to_restart(void **state _unused_) {
         assert_string_equal(kube_fingerprint(&w), first);
 }
 
-static bool has_liveness_probe(const char *host) {
-        _cleanup_world_ w = kube_world("kubernetes");
-
-        kube_add_node(&w, "n");
-        kube_see_host(&w, host);
-        kube_must_lower(&w);
-        return kube_text_at(&w, "StatefulSet", "n",
-                            "spec.template.spec.containers[0].livenessProbe.exec.command[0]");
-}
-
-static void a_pod_with_the_launcher_of_0_1_has_no_liveness_probe(void **state _unused_) {
-        assert_false(has_liveness_probe("{\"launcher_image\": \"r/l:0.1.0\"}"));
-        assert_true(has_liveness_probe("{\"launcher_image\": \"r/l:0.10.0\"}"));
-}
-
 #define EVICTABLE "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
 
 static void a_running_pod_is_marked_for_the_autoscaler_without_a_restart(void **state _unused_) {
@@ -429,7 +414,6 @@ int main(void) {
                 cmocka_unit_test(what_others_take_from_a_pod_comes_back),
                 cmocka_unit_test(a_node_with_another_image_restarts),
                 cmocka_unit_test(a_node_whose_disk_has_grown_restarts_in_the_end),
-                cmocka_unit_test(a_pod_with_the_launcher_of_0_1_has_no_liveness_probe),
                 cmocka_unit_test(another_launcher_is_no_reason_to_restart),
                 cmocka_unit_test(only_what_needs_a_restart_changes_the_fingerprint),
         };

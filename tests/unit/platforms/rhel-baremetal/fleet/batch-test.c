@@ -19,11 +19,11 @@ static MrTree *json(const char *text) {
 }
 
 static void assert_step(MrAction action, const char *expected) {
-        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(&action, 1, 2),
+        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(&action, 1),
                                         *wanted = json(expected);
         _cleanup_buf_ MrBuf text = {};
 
-        assert_int_equal(mr_tree_get_int(batch, "version", 0), 2);
+        assert_int_equal(mr_tree_get_int(batch, "version", 0), 7);
         mr_json_write(mr_tree_find(batch, "steps[0]", false), 0, &text);
         if (!mr_tree_equal(mr_tree_find(batch, "steps[0]", false), wanted))
                 fail_msg("%s is not %s", mr_buf_text(&text), expected);
@@ -111,8 +111,8 @@ static void the_order_stays(void **state _unused_) {
                                         .ns = "default",
                                         .node = "n",
                                         .role = "r"};
-        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, 20, 1),
-                                        *empty = batch_of_actions(NULL, 0, 1);
+        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, 20),
+                                        *empty = batch_of_actions(NULL, 0);
         const MrTree *steps = mr_tree_get(batch, "steps");
         assert_int_equal(mr_tree_size(steps), 20);
         for (size_t i = 0; i < 20; i++)
@@ -121,8 +121,7 @@ static void the_order_stays(void **state _unused_) {
         assert_int_equal(mr_tree_type(mr_tree_get(empty, "steps")), MR_TREE_LIST);
 }
 
-/* It would refuse the whole batch for an unknown member. */
-static void an_older_hostd_is_not_asked_to_kill_or_abandon(void **state _unused_) {
+static void a_step_can_kill_or_abandon(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *body = json("{\"abandon\": true}");
         const MrManifest claim = {.kind = "Volume", .name = "data-n", .body = body},
                          unit = {.kind = "Unit", .node = "n", .body = body},
@@ -131,13 +130,10 @@ static void an_older_hostd_is_not_asked_to_kill_or_abandon(void **state _unused_
                                     {.verb = MR_VERB_REMOVE, .manifest = &claim},
                                     {.verb = MR_VERB_REMOVE, .manifest = &unit}};
 
-        for (int64_t protocol = 2; protocol <= 6; protocol++) {
-                _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, 3, protocol);
-                for (size_t i = 0; i < 3; i++)
-                        assert_int_equal(mr_tree_get(mr_tree_at(mr_tree_get(batch, "steps"), i),
-                                                     i == 0 ? "kill" : "abandon") != NULL,
-                                         protocol == 6);
-        }
+        _cleanup_(mr_tree_freep) MrTree *batch = batch_of_actions(actions, 3);
+        for (size_t i = 0; i < 3; i++)
+                assert_non_null(mr_tree_get(mr_tree_at(mr_tree_get(batch, "steps"), i),
+                                            i == 0 ? "kill" : "abandon"));
 }
 
 static void names_go_and_come_back(void **state _unused_) {
@@ -163,7 +159,7 @@ int main(void) {
                 cmocka_unit_test(distributions),
                 cmocka_unit_test(verbs_of_nodes),
                 cmocka_unit_test(the_order_stays),
-                cmocka_unit_test(an_older_hostd_is_not_asked_to_kill_or_abandon),
+                cmocka_unit_test(a_step_can_kill_or_abandon),
                 cmocka_unit_test(names_go_and_come_back),
         };
 

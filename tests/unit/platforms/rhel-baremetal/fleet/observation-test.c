@@ -192,37 +192,25 @@ static void distributions(void **state _unused_) {
         assert_non_null(mr_manifests_find(seen.found, "Distribution", "", "fish-5"));
 }
 
-static int agree(const char *json, int64_t *ret, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *tree = NULL;
+static int check(const char *json, bool is_local, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *tree = mr_json_parse(json);
 
-        assert_int_equal(mr_json_read(json, strlen(json), "test", &tree, NULL), 0);
-        return protocol_agree(tree, ret, err);
+        return protocol_check(tree, is_local, err);
 }
 
-static void both_sides_speak_the_newest_that_both_know(void **state _unused_) {
-        int64_t protocol = 0;
-
+static void another_host_is_observed_unless_it_refuses_this_version(void **state _unused_) {
         assert_int_equal(PROTOCOL, HOST_PROTOCOL);
-        assert_int_equal(agree("{\"version\": 2, \"accepts\": 1}", &protocol, NULL), 0);
-        assert_int_equal(protocol, 2);
-        /* A host service of the package before, and one of the package after. */
-        assert_int_equal(agree("{\"version\": 1}", &protocol, NULL), 0);
-        assert_int_equal(protocol, 1);
-        assert_int_equal(agree("{\"version\": 8, \"accepts\": 2}", &protocol, NULL), 0);
-        assert_int_equal(protocol, 7);
-        assert_int_equal(agree("{\"version\": 3, \"accepts\": 1}", &protocol, NULL), 0);
-        assert_int_equal(protocol, 3);
+        assert_int_equal(check("{\"version\": 6, \"accepts\": 1}", false, NULL), 0);
+        assert_int_equal(check("{\"version\": 8, \"accepts\": 7}", false, NULL), 0);
 }
 
 static void what_cannot_be_spoken_is_refused(void **state _unused_) {
         _cleanup_error_ MrError older = {}, newer = {};
-        int64_t protocol = 0;
 
-        assert_int_equal(agree("{\"version\": 0}", &protocol, &older), -EAGAIN);
+        assert_int_equal(check("{\"version\": 6}", true, &older), -EAGAIN);
         assert_non_null(strstr(older.message, "systemctl stop millrace-hostd"));
-        assert_int_equal(agree("{\"version\": 9, \"accepts\": 8}", &protocol, &newer), -EAGAIN);
+        assert_int_equal(check("{\"version\": 9, \"accepts\": 8}", false, &newer), -EAGAIN);
         assert_non_null(strstr(newer.message, "install the newer millrace again"));
-        assert_int_equal(protocol, 0);
 }
 
 int main(void) {
@@ -234,7 +222,7 @@ int main(void) {
                 cmocka_unit_test(nodes),
                 cmocka_unit_test(claims),
                 cmocka_unit_test(distributions),
-                cmocka_unit_test(both_sides_speak_the_newest_that_both_know),
+                cmocka_unit_test(another_host_is_observed_unless_it_refuses_this_version),
                 cmocka_unit_test(what_cannot_be_spoken_is_refused),
         };
 

@@ -75,19 +75,10 @@ static void a_node_waits_until_the_set_is_ready(void **state _unused_) {
                                  id_of(&w)));
 }
 
-static void an_old_hostd_is_not_asked(void **state _unused_) {
-        _cleanup_world_ w = world_with(SET("http://h/a"));
-
-        see(&w, "");
-        waits_for(&w, "a newer millrace-hostd");
-        assert_null(mr_manifests_find(w.out, "Artifacts", "", id_of(&w)));
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_id_leaves_the_login_out),
                 cmocka_unit_test(a_node_waits_until_the_set_is_ready),
-                cmocka_unit_test(an_old_hostd_is_not_asked),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -201,8 +201,6 @@ static void a_port_without_a_listener_is_for_nodes_daemon_and_root(void **state 
                 {"{\"addresses\": [\"10.0.0.1\"]}", NULL, "2000\n", "2000\n", ""},
                 {THREE_HOSTS(", \"private_ports\": {}"), NULL, "2000 10.0.0.2\n2000 10.0.0.1\n",
                  "2000\n", "2000 10.0.0.1\n"},
-                /* An older hostd would refuse the step. */
-                {THREE_HOSTS(""), NULL, "2000 10.0.0.2\n2000 10.0.0.1\n", "2000\n", ""},
                 {THREE_HOSTS(", \"private_ports\": {}"), MR_PEER_OWN_MACHINES,
                  "2000 10.0.0.2\n2000 10.0.0.1\n", "", ""},
         };
@@ -226,20 +224,12 @@ static void a_port_without_a_listener_is_for_nodes_daemon_and_root(void **state 
 }
 
 static void a_guarded_port_on_loopback_is_for_root(void **state _unused_) {
-        static const struct {
-                const char *host;
-                bool is_too_old;
-        } cases[] = {
-                {"{\"packet_filter\": true}", false},
-                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"], \"packet_filter\": true, "
-                 "\"private_ports\": {}}}}",
-                 false},
-                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"], \"packet_filter\": "
-                 "true}}}",
-                 true},
+        static const char *const hosts[] = {
+                "{\"packet_filter\": true}",
+                "{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"], \"packet_filter\": true}}}",
         };
 
-        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+        for (size_t i = 0; i < MR_ELEMENTS(hosts); i++) {
                 _cleanup_world_ w = world();
                 MrEndpoint port = {.node = "n",
                                    .name = "a",
@@ -247,19 +237,12 @@ static void a_guarded_port_on_loopback_is_for_root(void **state _unused_) {
                                    .is_aside = true,
                                    .loopback_only = true,
                                    .is_guarded = true};
-                const char *reason, *message;
-                bool is_warned = false;
-                set_host(&w, cases[i].host);
+                set_host(&w, hosts[i]);
                 mr_parts_add(w.parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = port});
                 assert_string_equal(peers(&w), "2000\n");
                 assert_string_equal(payload(&w, "File", "n/private-ports"), "2000 root\n");
                 assert_null(strstr(payload(&w, "File", "n/ports"), "2000"));
                 assert_string_equal(admitted(&w), "only root on its host");
-                for (size_t k = 0; k < mr_manifests_warnings(w.out); k++) {
-                        mr_manifests_warning_at(w.out, k, &reason, &message);
-                        is_warned |= mr_streq(reason, "HostTooOld");
-                }
-                assert_int_equal(is_warned, cases[i].is_too_old);
         }
 }
 

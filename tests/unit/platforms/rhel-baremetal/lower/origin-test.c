@@ -61,7 +61,8 @@ static const MrManifest *file(const BareWorld *w, const char *name) {
 }
 
 static void the_record_comes_before_the_claim(void **state _unused_) {
-        _cleanup_world_ first = world("{\"origins\": {}}", "a.service", "/srv/a", "1.0");
+        _cleanup_world_ first = world("{\"origins\": {}, \"consents\": {\"a.service\": true}}",
+                                      "a.service", "/srv/a", "1.0");
         _cleanup_world_ second = world(RECORD("false"), "a.service", "/srv/a", "1.0");
         const MrAdoption *adoption = lower(&first);
 
@@ -72,15 +73,6 @@ static void the_record_comes_before_the_claim(void **state _unused_) {
         adoption = lower(&second);
         assert_int_equal(adoption->n_steps, 1);
         assert_non_null(strstr(adoption->steps[0].manifest.payload, "\"directory\":\"/srv/a\""));
-}
-
-static void an_old_hostd_stops_the_adoption(void **state _unused_) {
-        _cleanup_world_ w = world("{\"fqdn\": \"h1\"}", "a.service", "/srv/a", "1.0");
-        const MrAdoption *adoption = lower(&w);
-
-        assert_true(adoption->is_open);
-        assert_int_equal(adoption->n_steps, 0);
-        assert_non_null(strstr(adoption->problems.items[0], "too old"));
 }
 
 static void a_unit_cannot_replace_itself(void **state _unused_) {
@@ -180,7 +172,6 @@ int main(void) {
                 cmocka_unit_test(the_record_comes_before_the_claim),
                 cmocka_unit_test(a_group_that_amounts_to_root_gives_a_warning),
                 cmocka_unit_test(an_adoption_waits_for_the_consent_of_root),
-                cmocka_unit_test(an_old_hostd_stops_the_adoption),
                 cmocka_unit_test(a_unit_cannot_replace_itself),
                 cmocka_unit_test(a_new_version_changes_the_jars_but_not_the_directory),
                 cmocka_unit_test(another_directory_in_the_spec_holds_the_node),

@@ -40,7 +40,7 @@ static MrTree *yaml(const char *text) {
 
 /* NULL `content`: the host has not answered since the daemon started. */
 static void answer(World *w, size_t i, const char *content) {
-        _cleanup_free_ char *text = mr_strf("{version: 2, host: {address: h%zu.example}, %s}",
+        _cleanup_free_ char *text = mr_strf("{version: 7, host: {address: h%zu.example}, %s}",
                                             i + 1, content ? content : "");
 
         mr_tree_free(w->machines[i].answer);

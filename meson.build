@@ -27,6 +27,8 @@ openssl = dependency('libcrypto', version: '>= 3.0')
 openssl_tls = dependency('libssl', version: '>= 3.0')
 yaml = dependency('yaml-0.1')
 jansson = dependency('jansson')
+pcre2 = dependency('libpcre2-8', version: '>= 10.34')
+unistring = cc.find_library('unistring', has_headers: 'unistr.h')
 sqlite = dependency('sqlite3')
 zstd = dependency('libzstd')
 microhttpd = dependency('libmicrohttpd')
@@ -49,7 +51,7 @@ subdir('platforms')
 
 libmillrace = shared_library('millrace', library_sources,
   include_directories: include,
-  dependencies: [openssl, yaml, jansson, libsystemd, math],
+  dependencies: [openssl, yaml, jansson, pcre2, unistring, libsystemd, math],
   gnu_symbol_visibility: 'default',
   # Calls within the library are direct or inlined: most of its functions are a few instructions long.
   c_args: ['-fno-semantic-interposition'],

@@ -8,6 +8,7 @@
 
 #include "buf.h"
 #include "inline-secrets.h"
+#include "internal/dates.h"
 #include "paper-time.h"
 
 /* The clock of whoever issued a certificate may be ahead. */
@@ -92,9 +93,8 @@ static Moment moment_of(MrArena *arena, const ASN1_TIME *time) {
         struct tm tm = {};
 
         (void) ASN1_TIME_to_tm(time, &tm);
-        const char *text = mr_arena_strf(arena, "%04d-%02d-%02d %02d:%02d UTC", tm.tm_year + 1900,
-                                         tm.tm_mon + 1, tm.tm_mday, tm.tm_hour, tm.tm_min);
-        return (Moment){timegm(&tm), text};
+        const int64_t sec = timegm(&tm);
+        return (Moment){sec, mr_time_text(arena, sec, MR_TIME_PROSE)};
 }
 
 static void add_validity(MrArena *arena, X509 *certificate, int64_t now, MrBuf *faults) {

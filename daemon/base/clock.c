@@ -2,6 +2,8 @@
 
 #include <time.h>
 
+#include "internal/dates.h"
+
 uint64_t now_usec(void) {
         struct timespec ts = {};
 
@@ -21,5 +23,5 @@ void time_text(int64_t sec, char ret[TIME_TEXT_MAX]) {
         struct tm tm;
 
         gmtime_r(&at, &tm);
-        (void) strftime(ret, TIME_TEXT_MAX, "%Y-%m-%dT%H:%M:%SZ", &tm);
+        (void) strftime(ret, TIME_TEXT_MAX, MR_TIME_RFC3339, &tm);
 }

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "internal/utf8.h"
 #include "sdk/alloc.h"
 #include "sdk/fd.h"
 
@@ -65,6 +66,13 @@ int read_file_capped(const char *path, size_t max, MrBuf *out, MrError *err) {
 
         int r = open_regular(path, max, &fd, &size, err);
         return r < 0 ? r : read_all(fd, path, max, out, err);
+}
+
+int read_file_text(const char *path, size_t max, MrBuf *ret, MrError *err) {
+        int r = read_file_capped(path, max, ret, err);
+
+        mr_utf16_convert_file(ret);
+        return r;
 }
 
 int read_file_mapped(const char *path, size_t max, FileMap *ret, MrError *err) {

@@ -11,6 +11,8 @@
 /* Appends the content of a regular file to `out`. More than `max` bytes is MR_INVALID; a missing
  * file is -ENOENT. */
 int read_file_capped(const char *path, size_t max, MrBuf *out, MrError *err) _must_check_;
+/* The same for a file of YAML that kubectl could read. UTF-16 arrives as UTF-8. */
+int read_file_text(const char *path, size_t max, MrBuf *ret, MrError *err) _must_check_;
 /* Like read_file_capped(), but maps the file instead of copying it. The file must not be written
  * while it is mapped. An empty file leaves *ret unchanged, so zero it first. Release the mapping
  * with read_file_unmap(). */

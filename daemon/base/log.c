@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "sdk/alloc.h"
 #include "sdk/buf.h"
+#include "sdk/tree.h"
 
 /* An entry with more fields is a bug. The extra fields are dropped. */
 #define FIELDS_MAX 24
@@ -116,39 +117,6 @@ static void entry_add_scope(Entry *entry, const LogScope *scope) {
         entry_add(entry, "MILLRACE_NODE", scope->node);
 }
 
-/* Returns the length of the UTF-8 sequence at s, or 0 if it is invalid. Overlong forms are not
- * detected. */
-static size_t utf8_length(const unsigned char *s) {
-        size_t n = *s < 0x80             ? 1
-                   : (*s & 0xe0) == 0xc0 ? 2
-                   : (*s & 0xf0) == 0xe0 ? 3
-                   : (*s & 0xf8) == 0xf0 ? 4
-                                         : 0;
-
-        for (size_t i = 1; i < n; i++)
-                if ((s[i] & 0xc0) != 0x80)
-                        return 0;
-        return n;
-}
-
-static void append_json_string(MrBuf *buf, const char *text) {
-        mr_buf_putc(buf, '"');
-        for (const unsigned char *s = (const unsigned char *) text; *s;) {
-                size_t n = utf8_length(s);
-
-                if (n == 0)
-                        mr_buf_puts(buf, "\\ufffd");
-                else if (*s == '"' || *s == '\\')
-                        mr_buf_printf(buf, "\\%c", *s);
-                else if (*s < 0x20 || *s == 0x7f)
-                        mr_buf_printf(buf, "\\u%04x", *s);
-                else
-                        mr_buf_append(buf, s, n);
-                s += n ? n : 1;
-        }
-        mr_buf_putc(buf, '"');
-}
-
 static void write_all(const MrBuf *buf) {
         for (size_t done = 0; done < buf->size;) {
                 ssize_t n = write(STDERR_FILENO, buf->data + done, buf->size - done);
@@ -168,8 +136,9 @@ static void entry_write_json(const Entry *entry) {
         time_text(now_realtime_sec(), when);
         mr_buf_printf(&buf, "{\"TIME\": \"%s\"", when);
         for (size_t i = 0; i < entry->n_fields; i++) {
+                _cleanup_(mr_tree_freep) MrTree *value = mr_tree_new_string(entry->fields[i].value);
                 mr_buf_printf(&buf, ", \"%s\": ", entry->fields[i].key);
-                append_json_string(&buf, entry->fields[i].value);
+                mr_json_write(value, 0, &buf);
         }
         mr_buf_puts(&buf, "}\n");
         write_all(&buf);

@@ -5,6 +5,7 @@ library_sources += files(
   'chain-ends.c',
   'chain.c',
   'clock.c',
+  'dates.c',
   'error.c',
   'file.c',
   'log.c',
@@ -12,6 +13,7 @@ library_sources += files(
   'pkcs8.c',
   'quantity.c',
   'str.c',
+  'utf8.c',
 )
 
 # meson rewrites the output only when it differs. A new id then compiles one file and links libmillrace, and no program.

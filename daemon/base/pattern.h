@@ -1,11 +1,7 @@
 #pragma once
 
-/* Regular expressions in the syntax of Go, for filters of names. Pure. The C library's
- * regcomp() has another syntax, and a short pattern from a resource could make it run for hours.
- * Here a search takes at most the length of the text times the size of the pattern.
- *
- * Supported: . [a-z] [^a-z] \d \w \s \D \W \S ^ $ \A \z | ( ) (?: ) * + ? {n,m}, lazy repeats, and
- * (?i) at the start. Patterns match bytes. */
+/* Regular expressions of users, which PCRE2 matches within limits of steps and memory. Pure. Its
+ * syntax covers nearly all of Go's and Java's. */
 
 #include <stdbool.h>
 
@@ -13,10 +9,12 @@
 
 typedef struct Pattern Pattern;
 
+/* For a pattern that may match anywhere in a text, as Go's do. */
 int pattern_new(const char *text, Pattern **ret, MrError *err) _must_check_;
-/* The same for a pattern that must match a text from its start to its end. */
+/* For a pattern of Java, which must match a text from its start to its end. */
 int pattern_new_whole(const char *text, Pattern **ret, MrError *err) _must_check_;
 Pattern *pattern_free(Pattern *pattern); /* takes and returns NULL */
 DEFINE_CLEANUP(Pattern *, pattern_free);
-/* Whether the pattern matches anywhere in the text. */
-bool pattern_search(const Pattern *pattern, const char *text);
+/* Returns 1 or 0, or -E2BIG if the match reaches a limit. Then the answer is unknown, and the
+ * caller takes the one that does no harm. */
+int pattern_search(const Pattern *pattern, const char *text) _must_check_;

@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <math.h>
 #include <openssl/evp.h>
-#include <regex.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -118,71 +117,6 @@ int mr_parse_bytes(const char *s, uint64_t *ret) {
 
 int mr_parse_milli(const char *s, uint64_t *ret) {
         return parse_quantity(s, 1000, ret);
-}
-
-/* Returns the alternatives of a pattern such as "a|b" or "^(a|b)$", or NULL if the pattern is not a
- * plain list of words. */
-static const char *words_of(const char *pattern) {
-        static const char plain[] =
-                "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_|";
-        bool is_group = mr_starts_with(pattern, "^(");
-        const char *words = pattern + (is_group ? strlen("^(") : 0);
-
-        return mr_streq(words + strspn(words, plain), is_group ? ")$" : "") ? words : NULL;
-}
-
-static bool is_among(const char *s, const char *words) {
-        for (size_t n;; words += n + 1) {
-                n = strcspn(words, "|)");
-                if (strncmp(s, words, n) == 0 && s[n] == '\0')
-                        return true;
-                if (words[n] != '|')
-                        return false;
-        }
-}
-
-/* Returns the end of the character, escape or bracket expression at `p`. */
-static const char *token_end(const char *p) {
-        if (*p != '[')
-                return p + (p[0] == '\\' && p[1] ? 2 : 1);
-        p += p[1] == '^' ? 2 : 1;
-        for (p += *p == ']'; *p && *p != ']'; p++) {
-                const char *class_end = p[0] == '[' && p[1] && strchr(":.=", p[1])
-                                                ? strstr(p + 2, (char[]){p[1], ']', '\0'})
-                                                : NULL;
-                p = class_end ? class_end + 1 : p;
-        }
-        return p + (*p == ']');
-}
-
-/* regcomp() unrolls x{1,200}, which takes a millisecond. For a text of at most 200 bytes, x{1,}
- * means the same. */
-static void drop_unreachable_bounds(const char *pattern, size_t length, MrBuf *out) {
-        for (const char *p = pattern, *next; *p; p = next) {
-                const char *comma = *p == '{' ? p + 1 + strspn(p + 1, "0123456789") : "";
-                char *bound_end = NULL;
-                bool drops = *comma == ',' && strtoul(comma + 1, &bound_end, 10) >= length;
-
-                next = drops ? bound_end : token_end(p);
-                mr_buf_append(out, p, (size_t) ((drops ? comma + 1 : next) - p));
-        }
-}
-
-bool mr_matches(const char *s, const char *pattern) {
-        const char *words = words_of(pattern);
-        _cleanup_buf_ MrBuf cheaper = {};
-        regex_t regex;
-        regmatch_t match;
-
-        /* Compiling a long list costs more than the rest of decoding a resource. */
-        if (words)
-                return is_among(s, words);
-        drop_unreachable_bounds(pattern, strlen(s), &cheaper);
-        if (regcomp(&regex, mr_buf_text(&cheaper), REG_EXTENDED) != 0)
-                abort();
-        int r = regexec(&regex, s, 1, &match, 0);
-        regfree(&regex);
-        return r == 0 && match.rm_so == 0 && s[match.rm_eo] == '\0';
 }
 
 bool mr_is_object_name(const char *s) {

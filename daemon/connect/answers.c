@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "internal/utf8.h"
 #include "sdk/str.h"
 #include "sdk/tenant.h"
 
@@ -54,17 +55,8 @@ bool connect_answer_is_starting(const ConnectAnswer *answer) {
         return says(answer, 404, "") && !connect_answer_is_missing(answer);
 }
 
-/* The length of at most `most` bytes of the text, up to a whole character. */
-static size_t fitting(const char *text, size_t most) {
-        size_t n = strnlen(text, most);
-
-        while (n > 0 && (text[n] & 0xC0) == 0x80)
-                n--;
-        return n;
-}
-
 static char *to_one_line(char *text) {
-        text[fitting(text, MESSAGE_MAX)] = '\0';
+        text[mr_utf8_fit(text, MESSAGE_MAX)] = '\0';
         for (char *c = text; *c; c++)
                 *c = (unsigned char) *c < ' ' ? ' ' : *c;
         return text;
@@ -110,7 +102,7 @@ static void keep_word(MrTree *to, const MrTree *from, const char *key) {
         const char *text = mr_tree_get_string(from, key);
 
         if (text)
-                mr_tree_set(to, key, mr_tree_new_string_n(text, fitting(text, WORD_MAX)));
+                mr_tree_set(to, key, mr_tree_new_string_n(text, mr_utf8_fit(text, WORD_MAX)));
 }
 
 static size_t append_line(MrBuf *out, const char *line) {

@@ -65,7 +65,7 @@ int ctl_remote_parse(const char *text, size_t size, CtlRemote *ret, MrError *err
 int ctl_remote_read(const char *path, CtlRemote *ret, MrError *err) {
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        int r = read_file_capped(path, MR_DOCUMENT_MAX, &text, err);
+        int r = read_file_text(path, MR_DOCUMENT_MAX, &text, err);
         if (r < 0)
                 return r;
         r = ctl_remote_parse(mr_buf_text(&text), text.size, ret, err);

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "internal/utf8.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -11,17 +12,8 @@ void table_init(Table *table, size_t n_columns) {
         *table = (Table){.n_columns = n_columns, .widths = mr_new(size_t, n_columns)};
 }
 
-/* Bytes that continue a UTF-8 character take no room of their own. */
-static size_t text_width(const char *text) {
-        size_t n = 0;
-
-        for (; *text; text++)
-                n += ((unsigned char) *text & 0xc0) != 0x80;
-        return n;
-}
-
 void table_add(Table *table, const char *cell) {
-        size_t column = table->n_cells % table->n_columns, width = text_width(cell ? cell : "");
+        size_t column = table->n_cells % table->n_columns, width = mr_utf8_width(cell ? cell : "");
 
         MR_GROW(table->cells, table->n_cells, table->allocated);
         table->cells[table->n_cells++] = mr_strdup(cell ? cell : "");
@@ -36,7 +28,7 @@ void table_print(Table *table, FILE *out) {
                         fputs(row[i], out);
                         if (i + 1 < table->n_columns)
                                 fprintf(out, "%*s",
-                                        (int) (table->widths[i] - text_width(row[i]) + 3), "");
+                                        (int) (table->widths[i] - mr_utf8_width(row[i]) + 3), "");
                 }
                 fputc('\n', out);
         }

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -100,14 +99,4 @@ char *age_text(int64_t s) {
         if (d < 730)
                 return mr_strf("%lldd", (long long) d);
         return mr_strf("%lldy%lldd", (long long) (d / 365), (long long) (d % 365));
-}
-
-int time_read(const char *text, int64_t *ret) {
-        struct tm tm = {};
-        const char *end = text ? strptime(text, "%Y-%m-%dT%H:%M:%SZ", &tm) : NULL;
-
-        if (!end || *end)
-                return -EINVAL;
-        *ret = timegm(&tm);
-        return 0;
 }

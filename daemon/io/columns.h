@@ -10,5 +10,3 @@
 char *column_value(const MrTree *object, const char *path);
 /* Formats an age like kubectl: "42s", "5m3s", "3h", "12d". The caller frees it. */
 char *age_text(int64_t seconds);
-/* "2026-01-31T12:00:00Z" → seconds since the epoch; -EINVAL otherwise. */
-int time_read(const char *text, int64_t *ret) _must_check_;

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
+#include "internal/utf8.h"
 #include "io/appliers.h"
 #include "io/flaws.h"
 #include "io/kustomization.h"
@@ -335,6 +336,7 @@ static int read_stdin(MrBuf *out, MrError *err) {
                                        "the input is larger than %u bytes; split it",
                                        MR_DOCUMENT_MAX);
         }
+        mr_utf16_convert_file(out);
         return ferror(stdin) ? mr_fail_errno(err, EIO, NULL, "cannot read standard input") : 0;
 }
 
@@ -343,7 +345,7 @@ static int read_file(const Registry *registry, const char *path, const char *ns,
         _cleanup_buf_ MrBuf text = {};
 
         int r = mr_streq(path, "-") ? read_stdin(&text, err)
-                                    : read_file_capped(path, MR_DOCUMENT_MAX, &text, err);
+                                    : read_file_text(path, MR_DOCUMENT_MAX, &text, err);
         if (r < 0)
                 return r;
         ret->n_blank += strspn(mr_buf_text(&text), " \t\r\n") == text.size;

@@ -88,7 +88,7 @@ bool folders_text_has_ours(const char *text) {
 static bool file_has_ours(const char *path, bool or_appliers) {
         _cleanup_buf_ MrBuf file = {};
 
-        if (read_file_capped(path, MR_DOCUMENT_MAX, &file, NULL) < 0)
+        if (read_file_text(path, MR_DOCUMENT_MAX, &file, NULL) < 0)
                 return true;
         const char *text = mr_buf_text(&file);
         return folders_text_has_ours(text) ||

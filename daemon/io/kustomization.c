@@ -20,7 +20,7 @@ MrTree *kustomization_read(const char *folder) {
                 _cleanup_free_ char *path = mr_strf("%s/%s", folder, names[i]);
                 _cleanup_(mr_tree_freep) MrTree *documents = NULL;
                 _cleanup_buf_ MrBuf text = {};
-                if (read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) >= 0 &&
+                if (read_file_text(path, MR_DOCUMENT_MAX, &text, NULL) >= 0 &&
                     mr_yaml_read(mr_buf_text(&text), text.size, path, &documents, NULL, NULL) >=
                             0 &&
                     !applier_is(mr_tree_at(documents, 0)))

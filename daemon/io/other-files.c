@@ -32,7 +32,7 @@ bool other_file_is(const Registry *registry, const char *path) {
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         _cleanup_buf_ MrBuf text = {};
 
-        if (kustomization_is(path) || read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) < 0)
+        if (kustomization_is(path) || read_file_text(path, MR_DOCUMENT_MAX, &text, NULL) < 0)
                 return false;
         if (read_yaml_parts(mr_buf_text(&text), text.size, path, (YamlSkip){is_any}, &list, NULL,
                             NULL) < 0)
@@ -58,7 +58,7 @@ bool other_file_is_unreadable(const char *path) {
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         _cleanup_buf_ MrBuf file = {};
 
-        if (read_file_capped(path, MR_DOCUMENT_MAX, &file, NULL) < 0)
+        if (read_file_text(path, MR_DOCUMENT_MAX, &file, NULL) < 0)
                 return false;
         const char *text = mr_buf_text(&file);
         if (folders_text_has_ours(text) || strstr(text, "\nkind: Kafka"))

@@ -6,6 +6,7 @@
 
 #include "facts.h"
 #include "internal/sharing.h"
+#include "internal/utf8.h"
 #include "kubectl-options.h"
 #include "str.h"
 
@@ -140,15 +141,10 @@ static void decide(MrArena *arena, const MrFacts *facts, const MrTree *fact, Ask
                         asked->loss, asked->subject);
 }
 
-/* Cuts between two characters of UTF-8. */
 static const char *bounded(MrArena *arena, const char *text) {
-        int n = LOSS_MAX;
+        const size_t n = mr_utf8_fit(text, LOSS_MAX);
 
-        if (strlen(text) <= LOSS_MAX)
-                return mr_arena_strdup(arena, text);
-        while (n > 0 && ((unsigned char) text[n] & 0xc0) == 0x80)
-                n--;
-        return mr_arena_strf(arena, "%.*s…", n, text);
+        return mr_arena_strf(arena, "%.*s%s", (int) n, text, text[n] ? "…" : "");
 }
 
 const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts,

@@ -7,27 +7,20 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "internal/utf8.h"
+#include "str.h"
+
 /* Java reads properties as Latin-1, so non-ASCII characters become UTF-16 escapes. Invalid UTF-8 is
  * treated as Latin-1. Returns the number of bytes consumed. */
-static size_t append_unicode(MrBuf *out, const unsigned char *text) {
-        uint32_t point = text[0];
-        size_t n = 1;
+static size_t append_unicode(MrBuf *out, const char *text) {
+        uint16_t units[2];
+        uint32_t c;
+        const size_t size = mr_utf8_decode(text, strnlen(text, 4), &c),
+                     n = mr_utf16_encode(size > 0 ? c : (unsigned char) *text, units);
 
-        if (text[0] >= 0xc2 && text[0] < 0xf5)
-                n = text[0] < 0xe0 ? 2 : text[0] < 0xf0 ? 3 : 4;
-        for (size_t i = 1; i < n; i++)
-                if ((text[i] & 0xc0) != 0x80)
-                        n = 1;
-        if (n > 1)
-                point = text[0] & (0xffU >> (n + 1));
-        for (size_t i = 1; i < n; i++)
-                point = point << 6 | (text[i] & 0x3fU);
-        if (point > 0xffff) {
-                mr_buf_printf(out, "\\u%04X", 0xd800 + ((point - 0x10000) >> 10));
-                point = 0xdc00 + ((point - 0x10000) & 0x3ff);
-        }
-        mr_buf_printf(out, "\\u%04X", point);
-        return n;
+        for (size_t i = 0; i < n; i++)
+                mr_buf_printf(out, "\\u%04X", units[i]);
+        return size > 0 ? size : 1;
 }
 
 static void append_escape(MrBuf *out, char c) {
@@ -70,49 +63,12 @@ void mr_properties_escape(MrBuf *out, const char *text, bool is_key) {
                 if (needs_backslash(*text, is_key))
                         append_escape(out, *text++);
                 else if (*text)
-                        text += append_unicode(out, (const unsigned char *) text);
+                        text += append_unicode(out, text);
         }
 }
 
 static bool is_blank(char c) {
         return c == ' ' || c == '\t' || c == '\f';
-}
-
-static void append_utf8(MrBuf *out, unsigned point) {
-        if (point < 0x80) {
-                mr_buf_putc(out, (char) point);
-                return;
-        }
-        if (point < 0x800)
-                mr_buf_putc(out, (char) (0xc0 | point >> 6));
-        else {
-                mr_buf_putc(out, (char) (0xe0 | point >> 12));
-                mr_buf_putc(out, (char) (0x80 | (point >> 6 & 0x3f)));
-        }
-        mr_buf_putc(out, (char) (0x80 | (point & 0x3f)));
-}
-
-/* Decodes the escape after a backslash. Returns a pointer past it. */
-static const char *read_escape(const char *text, MrBuf *out) {
-        static const char from[] = "tnrf", to[] = "\t\n\r\f";
-        const char *known = *text ? strchr(from, *text) : NULL;
-        unsigned point = 0;
-
-        if (*text != 'u') {
-                if (*text)
-                        mr_buf_putc(out, known ? to[known - from] : *text);
-                return *text ? text + 1 : text;
-        }
-        text++;
-        for (int i = 0; i < 4 && isxdigit((unsigned char) *text); i++, text++)
-                point = point * 16 +
-                        (unsigned) (isdigit((unsigned char) *text)
-                                            ? *text - '0'
-                                            : tolower((unsigned char) *text) - 'a' + 10);
-        /* A zero would cut the text short. */
-        if (point > 0)
-                append_utf8(out, point);
-        return text;
 }
 
 static const char *skip_blanks(const char *text) {
@@ -128,6 +84,36 @@ static const char *skip_joint(const char *text) {
                 text = skip_blanks(text);
         }
         return text;
+}
+
+/* Reads the digits after "\u". Returns a pointer past them. */
+static const char *read_unit(const char *text, uint16_t *ret) {
+        char digits[5] = "";
+
+        for (size_t i = 0; i < 4 && isxdigit((unsigned char) *text); i++)
+                digits[i] = *text++;
+        *ret = (uint16_t) strtoul(digits, NULL, 16);
+        return text;
+}
+
+/* Decodes the escape after a backslash. Returns a pointer past it. */
+static const char *read_escape(const char *text, MrBuf *out) {
+        static const char from[] = "tnrf", to[] = "\t\n\r\f";
+        const char *known = *text ? strchr(from, *text) : NULL;
+        uint16_t units[2] = {};
+
+        if (*text != 'u') {
+                if (*text)
+                        mr_buf_putc(out, known ? to[known - from] : *text);
+                return *text ? text + 1 : text;
+        }
+        text = read_unit(text + 1, &units[0]);
+        const char *next = skip_joint(text),
+                   *end = mr_starts_with(next, "\\u") ? read_unit(next + 2, &units[1]) : NULL;
+        const bool is_pair = units[0] >> 10 == 0xD800 >> 10 && units[1] >> 10 == 0xDC00 >> 10;
+        /* A zero would cut the text short. */
+        (void) mr_utf16_decode(units, is_pair ? 2 : units[0] != 0, out);
+        return is_pair ? end : text;
 }
 
 static bool is_end(char c) {
@@ -189,7 +175,7 @@ MrPairs mr_properties_read_latin1(MrArena *arena, const char *text) {
         _cleanup_(mr_buf_wipe) MrBuf utf8 = {};
 
         for (; *text; text++)
-                append_utf8(&utf8, (unsigned char) *text);
+                (void) mr_utf16_decode(&(uint16_t){(unsigned char) *text}, 1, &utf8);
         return mr_properties_read(arena, mr_buf_text(&utf8));
 }
 

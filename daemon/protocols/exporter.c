@@ -34,9 +34,10 @@ struct Exporter {
         MrTree *reading, *report;
 };
 
+/* A name passes if its match reaches a limit, because a missing series would hide an alert. */
 static bool filter_passes(const Filter *filter, const char *name) {
-        return (!filter->include || pattern_search(filter->include, name)) &&
-               !(filter->exclude && pattern_search(filter->exclude, name));
+        return (!filter->include || pattern_search(filter->include, name) != 0) &&
+               (!filter->exclude || pattern_search(filter->exclude, name) <= 0);
 }
 
 static bool wants_all(void *userdata _unused_, const char *name _unused_) {

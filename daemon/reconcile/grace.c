@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "crypto/certificate.h"
+#include "internal/dates.h"
 #include "quantity.h"
 
 #define DAYS 7
@@ -49,17 +50,6 @@ int64_t grace_end(int64_t since, int64_t sec, int64_t former_not_after) {
         return since + (sec < most ? sec : most);
 }
 
-/* Years start in March, so that the leap day comes last. */
 const char *grace_time(MrArena *arena, int64_t sec) {
-        int64_t days = sec / 86400 + 719468; /* since 0000-03-01; `sec` is not negative */
-        int64_t era = days / 146097, in_era = days % 146097;
-        int64_t year = (in_era - in_era / 1460 + in_era / 36524 - in_era / 146096) / 365;
-        int64_t in_year = in_era - (365 * year + year / 4 - year / 100);
-        int64_t month = (5 * in_year + 2) / 153, day = in_year - (153 * month + 2) / 5 + 1;
-
-        month += month < 10 ? 3 : -9;
-        year += era * 400 + (month <= 2);
-        return mr_arena_strf(arena, "%04lld-%02lld-%02lld %02lld:%02lld UTC", (long long) year,
-                             (long long) month, (long long) day, (long long) (sec / 3600 % 24),
-                             (long long) (sec / 60 % 60));
+        return mr_time_text(arena, sec, MR_TIME_PROSE);
 }

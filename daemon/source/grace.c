@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "internal/clocks.h"
+#include "internal/dates.h"
 #include "model/file-grace.h"
 
 /* The wall clock may be set while a timer runs. */
@@ -37,17 +38,16 @@ static int begin_grace(const SourceGrace *grace, const char *key, const char *pa
 
 int source_grace_drop(const SourceGrace *grace, const char *key, const char *path, MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
-        struct tm tm = {};
+        int64_t end_sec = 0;
 
         int r = store_get_key(grace->store, key, &stored, err);
         if (r < 0)
                 return r;
         const MrKind *kind = registry_find(grace->registry, stored.kind);
-        const char *end = file_grace_end(stored.tree);
-        bool has_begun = end && strptime(end, "%Y-%m-%dT%H:%M:%SZ", &tm);
+        bool has_begun = mr_time_read(file_grace_end(stored.tree), &end_sec, NULL) == 0;
         if (!has_begun && grace->grace_sec > 0)
                 return begin_grace(grace, key, path, kind, err);
-        int64_t left_sec = has_begun ? timegm(&tm) - grace->now_sec : 0;
+        int64_t left_sec = has_begun ? end_sec - grace->now_sec : 0;
         /* A clock has jumped, or the daemon was away. It cannot tell how much time the user had. */
         if (grace->grace_sec > 0 && clocks_agree(grace->clocks) &&
             left_sec < -MR_CLOCK_TOLERANCE_SEC)

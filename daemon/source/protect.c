@@ -145,7 +145,7 @@ void protect_file(const ProtectedFile *file) {
         _cleanup_error_ MrError err = {};
 
         /* A syntax error hides only its own document. */
-        if (read_file_capped(file->path, MR_DOCUMENT_MAX, &text, NULL) < 0 ||
+        if (read_file_text(file->path, MR_DOCUMENT_MAX, &text, NULL) < 0 ||
             read_yaml_parts(mr_buf_text(&text), text.size, file->path,
                             (YamlSkip){allows_repeated_keys}, &documents, NULL, &err) < 0)
                 mr_tree_set(file->written, file->path, NULL);

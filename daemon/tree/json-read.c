@@ -1,5 +1,4 @@
-/* Reads JSON. Jansson parses any text that json-quick.c gives up on. Size, depth and number of
- * values are checked before jansson allocates memory. */
+/* Reads JSON with jansson. Size, depth and number of values are checked before it allocates. */
 
 #include "json-read.h"
 
@@ -115,8 +114,8 @@ static MrTree *convert(json_t *json) {
         return mr_tree_new_null();
 }
 
-static int read_by_jansson(const char *text, size_t size, bool is_large, const char *source,
-                           MrTree **ret, MrError *err) {
+static int read_json(const char *text, size_t size, bool is_large, const char *source, MrTree **ret,
+                     MrError *err) {
         int r = check_bounds(text, size, is_large, err);
         if (r < 0)
                 return mr_error_at(err, r, source, 0, 0);
@@ -143,17 +142,12 @@ static int read_by_jansson(const char *text, size_t size, bool is_large, const c
 }
 
 int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret, MrError *err) {
-        MrTree *tree = json_read_quickly(text, size);
-
-        if (!tree)
-                return read_by_jansson(text, size, false, source, ret, err);
-        *ret = tree;
-        return 0;
+        return read_json(text, size, false, source, ret, err);
 }
 
 int read_large_json(const char *text, size_t size, MrTree **ret, MrError *err) {
-        *ret = json_read_quickly(text, size);
-        return *ret ? 0 : read_by_jansson(text, size, true, NULL, ret, err);
+        *ret = NULL;
+        return read_json(text, size, true, NULL, ret, err);
 }
 
 MrTree *read_stored_json(const char *text) {

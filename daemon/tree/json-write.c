@@ -1,11 +1,13 @@
 /* JSON with sorted keys and one spelling for each value, so that equal trees give equal bytes
- * and digests. */
+ * and digests. Fingerprints hold such digests, so jansson cannot write this: it spells real numbers
+ * and control characters differently. */
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "alloc.h"
+#include "internal/utf8.h"
 #include "str.h"
 #include "tree-node.h"
 
@@ -74,7 +76,7 @@ static void write_string(const char *text, MrBuf *out) {
                 if (n > 0) {
                         mr_buf_append(out, text, n);
                 } else {
-                        n = utf8_decode(text, (size_t) (end - text), &c);
+                        n = mr_utf8_decode(text, (size_t) (end - text), &c);
                         write_character(text, n, out);
                 }
                 text += n ? n : 1;

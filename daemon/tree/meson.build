@@ -1,5 +1,4 @@
 library_sources += files(
-  'json-quick.c',
   'json-read.c',
   'json-write.c',
   'tree-diff.c',

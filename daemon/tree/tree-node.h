@@ -55,9 +55,6 @@ void tree_trim(MrTree *list_or_map);
 /* Returns true and the key's index, or false and the index at which to insert it. */
 bool tree_search(const MrTree *map, const char *key, size_t *ret_i);
 
-/* Returns NULL if jansson must read this text. */
-MrTree *json_read_quickly(const char *text, size_t size);
-
 /* Implements YAML's "<<". `from` is a map or a list of maps. Adds their entries to the sorted
  * `map`, unless it already has the key. Returns an error message if `from` is invalid, or NULL. */
 const char *tree_merge_key(MrTree *map, const MrTree *from);
@@ -71,6 +68,3 @@ typedef enum ScalarSurprise {
 ScalarSurprise scalar_resolve(const char *text, size_t n, MrTree **ret);
 /* Whether this text, without quotes, would be read as something other than this string. */
 bool scalar_is_ambiguous(const char *text);
-
-/* Decodes one UTF-8 character. Returns its length, or 0 when the bytes are not UTF-8; n > 0. */
-size_t utf8_decode(const char *text, size_t n, uint32_t *ret);

@@ -4,30 +4,8 @@
 
 #include <string.h>
 
+#include "internal/utf8.h"
 #include "tree-node.h"
-
-size_t utf8_decode(const char *text, size_t n, uint32_t *ret) {
-        static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-        const unsigned char *c = (const unsigned char *) text;
-        size_t length = c[0] < 0x80       ? 1
-                        : c[0] >> 5 == 6  ? 2
-                        : c[0] >> 4 == 14 ? 3
-                        : c[0] >> 3 == 30 ? 4
-                                          : 0;
-
-        if (length == 0 || length > n)
-                return 0;
-        uint32_t value = length == 1 ? c[0] : c[0] & (0xFFU >> (length + 1));
-        for (size_t i = 1; i < length; i++) {
-                if (c[i] >> 6 != 2)
-                        return 0;
-                value = value << 6 | (c[i] & 0x3FU);
-        }
-        if (value < smallest[length] || value > 0x10FFFF || (value >= 0xD800 && value <= 0xDFFF))
-                return 0;
-        *ret = value;
-        return length;
-}
 
 static const char *complaint(uint32_t c) {
         if (c == 0)
@@ -48,7 +26,7 @@ int text_check(const char *text, size_t size, MrError *err) {
                                "the file has %zu bytes, more than the %u allowed; split it", size,
                                MR_DOCUMENT_MAX);
         for (size_t i = 0, n; i < size; i += n) {
-                n = utf8_decode(text + i, size - i, &c);
+                n = mr_utf8_decode(text + i, size - i, &c);
                 const char *wrong =
                         n == 0 ? "a byte that is not UTF-8; save the file as UTF-8" : complaint(c);
                 if (wrong) {

@@ -1,229 +1,123 @@
-/* Writes block-style YAML as kubectl does: two-space indentation, and lists not indented below
- * their key. The output must read back as an equal tree, so each string gets the plainest style
- * that keeps it a string. */
+/* Writes block-style YAML with libyaml's emitter, of which kubectl's is a port. The output must
+ * read back as an equal tree. */
 
 #include <string.h>
+#include <yaml.h>
 
 #include "alloc.h"
+#include "internal/utf8.h"
 #include "tree-node.h"
-
-#define SIMPLE_KEY_MAX 900U /* a longer key needs "? "; YAML's own limit is 1024 */
-
-typedef enum Style { STYLE_PLAIN, STYLE_SINGLE, STYLE_DOUBLE, STYLE_LITERAL } Style;
-
-/* Line breaks, invisible marks and characters that YAML forbids must be escaped. */
-static bool is_printable(uint32_t c) {
-        if (c < 0xA0)
-                return c >= 0x20 && c < 0x7F;
-        return c != 0x2028 && c != 0x2029 && c != 0xFEFF && c != 0xFFFE && c != 0xFFFF;
-}
-
-typedef struct Traits {
-        bool has_break, has_odd, has_mark;
-} Traits;
-
-/* Fast path: returns the length of the leading characters that set no trait, such as letters. */
-static size_t traitless(const char *text) {
-        size_t n = 0;
-
-        while (text[n] > ' ' && text[n] < 0x7F && text[n] != ':')
-                n++;
-        return n;
-}
-
-static Traits traits_of(const char *text) {
-        Traits traits = {};
-        uint32_t c = 0;
-
-        for (size_t left = strlen(text), n; left > 0; text += n, left -= n) {
-                n = traitless(text);
-                if (n > 0)
-                        continue;
-                n = utf8_decode(text, left, &c);
-                bool is_text = n > 0 && is_printable(c);
-                traits.has_break |= c == '\n';
-                traits.has_odd |= !is_text && (n == 0 || c != '\n');
-                traits.has_mark |=
-                        c == ':' && (text[1] == ' ' || text[1] == '\0' || text[1] == '\n');
-                traits.has_mark |= c == ' ' && (text[1] == '#' || text[1] == '\0');
-                n = n ? n : 1;
-        }
-        return traits;
-}
-
-static bool starts_like_syntax(const char *text) {
-        if (*text == '-')
-                return text[1] == '\0' || text[1] == ' ' || strncmp(text, "---", 3) == 0;
-        return strchr(" ?:,[]{}#&*!|>'\"%@`", *text) != NULL || strncmp(text, "...", 3) == 0;
-}
-
-static Style style_of(const char *text, bool is_key) {
-        Traits traits = traits_of(text);
-
-        if (traits.has_odd || scalar_is_ambiguous(text))
-                return STYLE_DOUBLE;
-        /* A literal block takes its indentation from its first line, so that line must not start
-         * with white space. */
-        if (traits.has_break)
-                return is_key || *text == ' ' || *text == '\n' ? STYLE_DOUBLE : STYLE_LITERAL;
-        return traits.has_mark || starts_like_syntax(text) ? STYLE_SINGLE : STYLE_PLAIN;
-}
-
-static void write_escaped(uint32_t c, MrBuf *out) {
-        static const char escaped[] = "\"\\\n\r\t\b\033", letters[] = "\"\\nrtbe";
-        const char *found = c < 0x7F ? strchr(escaped, (int) c) : NULL;
-
-        if (found)
-                mr_buf_printf(out, "\\%c", letters[found - escaped]);
-        else
-                mr_buf_printf(out, c < 0x100 ? "\\x%02x" : "\\u%04x", c);
-}
-
-static void write_double(const char *text, size_t limit, MrBuf *out) {
-        uint32_t c;
-
-        mr_buf_putc(out, '"');
-        for (size_t left = strlen(text), n; left > 0 && limit > 0; text += n, left -= n, limit--) {
-                n = utf8_decode(text, left, &c);
-                if (n == 0) {
-                        write_escaped(0xFFFD, out);
-                        n = 1;
-                } else if (!is_printable(c) || c == '"' || c == '\\')
-                        write_escaped(c, out);
-                else
-                        mr_buf_append(out, text, n);
-        }
-        mr_buf_putc(out, '"');
-}
 
 #define QUOTED_MAX 80U
 
-void mr_text_quote(const char *text, MrBuf *out) {
-        size_t shown = 0;
-
-        write_double(text, QUOTED_MAX, out);
-        for (const char *c = text; *c; c++)
-                shown += ((unsigned char) *c & 0xC0U) != 0x80;
-        if (shown > QUOTED_MAX)
-                mr_buf_puts(out, "…");
+static int take_output(void *out, unsigned char *bytes, size_t size) {
+        mr_buf_append(out, bytes, size);
+        return 1;
 }
 
-static void write_single(const char *text, MrBuf *out) {
-        mr_buf_putc(out, '\'');
-        for (; *text; text++) {
-                if (*text == '\'')
-                        mr_buf_putc(out, '\'');
-                mr_buf_putc(out, *text);
+/* With valid UTF-8, only a lack of memory makes libyaml fail. */
+static void emit(yaml_emitter_t *emitter, int is_made, yaml_event_t *take_event) {
+        if (!is_made || !yaml_emitter_emit(emitter, take_event))
+                abort();
+}
+
+/* Emits at most `limit` characters, and returns whether that is all. The emitter takes a safer
+ * style if the text needs one. */
+static bool emit_text(yaml_emitter_t *emitter, const char *text, size_t limit,
+                      yaml_scalar_style_t style) {
+        _cleanup_(mr_buf_wipe) MrBuf valid = {};
+        yaml_event_t event;
+
+        mr_buf_puts(&valid, "");
+        for (const char *end = text + strlen(text); text < end && limit > 0; limit--) {
+                uint32_t c;
+                const size_t n = mr_utf8_decode(text, (size_t) (end - text), &c);
+                mr_buf_append(&valid, n > 0 ? text : "\uFFFD", n > 0 ? n : strlen("\uFFFD"));
+                text += n > 0 ? n : 1;
         }
-        mr_buf_putc(out, '\'');
+        emit(emitter,
+             yaml_scalar_event_initialize(&event, NULL, NULL, (yaml_char_t *) valid.data,
+                                          (int) valid.size, true, true, style),
+             &event);
+        return !*text;
 }
 
-static void write_indent(unsigned indent, MrBuf *out) {
-        while (indent-- > 0)
-                mr_buf_putc(out, ' ');
+/* The emitter knows no types, so it would leave "on" or "1e3" plain. It would also leave Unicode's
+ * line separators as they are, which readers of YAML 1.1 and 1.2 take differently. */
+static void emit_string(yaml_emitter_t *emitter, const char *text) {
+        const bool needs_quotes =
+                scalar_is_ambiguous(text) || strstr(text, "\u2028") || strstr(text, "\u2029");
+
+        (void) emit_text(emitter, text, SIZE_MAX,
+                         needs_quotes         ? YAML_DOUBLE_QUOTED_SCALAR_STYLE
+                         : strchr(text, '\n') ? YAML_LITERAL_SCALAR_STYLE
+                                              : YAML_PLAIN_SCALAR_STYLE);
 }
 
-/* The caller ends the last line. */
-static void write_literal(const char *text, unsigned indent, MrBuf *out) {
-        size_t n = strlen(text);
-        bool ends = text[n - 1] == '\n', ends_twice = ends && n > 1 && text[n - 2] == '\n';
+static void emit_tree(yaml_emitter_t *emitter, const MrTree *tree) {
+        const bool is_map = mr_tree_type(tree) == MR_TREE_MAP;
+        _cleanup_buf_ MrBuf text = {};
+        yaml_event_t event;
 
-        mr_buf_puts(out, ends_twice ? "|+" : ends ? "|" : "|-");
-        for (const char *line = text; *line;) {
-                size_t length = strcspn(line, "\n");
-                mr_buf_putc(out, '\n');
-                if (length > 0)
-                        write_indent(indent, out);
-                mr_buf_append(out, line, length);
-                line += length + (line[length] == '\n');
-        }
-}
-
-static void write_string(const char *text, unsigned indent, bool is_key, MrBuf *out) {
-        switch (style_of(text, is_key)) {
-        case STYLE_PLAIN:
-                mr_buf_puts(out, text);
-                return;
-        case STYLE_SINGLE:
-                write_single(text, out);
-                return;
-        case STYLE_DOUBLE:
-                write_double(text, SIZE_MAX, out);
-                return;
-        case STYLE_LITERAL:
-                write_literal(text, indent, out);
-                return;
-        }
-}
-
-static void write_scalar(const MrTree *tree, unsigned indent, MrBuf *out) {
-        if (mr_tree_type(tree) == MR_TREE_STRING)
-                write_string(mr_tree_string(tree), indent, false, out);
-        else if (mr_tree_type(tree) == MR_TREE_MAP)
-                mr_buf_puts(out, "{}");
-        else if (mr_tree_type(tree) == MR_TREE_LIST)
-                mr_buf_puts(out, "[]");
-        else if (!mr_tree_text(tree, out))
-                mr_buf_puts(out, "null");
-        mr_buf_putc(out, '\n');
-}
-
-static void write_block(const MrTree *tree, unsigned indent, MrBuf *out);
-
-/* Returns whether the key needed the long form. */
-static bool write_key(const char *key, MrBuf *out) {
-        size_t start = out->size;
-
-        write_string(key, 0, true, out);
-        if (out->size - start <= SIMPLE_KEY_MAX) {
-                mr_buf_putc(out, ':');
-                return false;
-        }
-        _cleanup_free_ char *written = mr_strdup(out->data + start);
-        out->size = start;
-        mr_buf_printf(out, "? %s\n", written);
-        return true;
-}
-
-static void write_entry(const char *key, const MrTree *value, unsigned indent, MrBuf *out) {
-        bool is_long = write_key(key, out);
-
-        if (is_long) {
-                write_indent(indent, out);
-                mr_buf_putc(out, ':');
-        }
-        if (mr_tree_size(value) == 0) {
-                mr_buf_putc(out, ' ');
-                write_scalar(value, indent + 2, out);
+        if (mr_tree_string(tree))
+                return emit_string(emitter, mr_tree_string(tree));
+        if (!is_map && mr_tree_type(tree) != MR_TREE_LIST) {
+                (void) emit_text(emitter, mr_tree_text(tree, &text) ? text.data : "null", SIZE_MAX,
+                                 YAML_PLAIN_SCALAR_STYLE);
                 return;
         }
-        unsigned inner = mr_tree_type(value) == MR_TREE_MAP || is_long ? indent + 2 : indent;
-        mr_buf_putc(out, '\n');
-        write_indent(inner, out);
-        write_block(value, inner, out);
-}
-
-/* The first line is already indented. */
-static void write_block(const MrTree *tree, unsigned indent, MrBuf *out) {
+        emit(emitter,
+             is_map ? yaml_mapping_start_event_initialize(&event, NULL, NULL, true,
+                                                          YAML_BLOCK_MAPPING_STYLE)
+                    : yaml_sequence_start_event_initialize(&event, NULL, NULL, true,
+                                                           YAML_BLOCK_SEQUENCE_STYLE),
+             &event);
         for (size_t i = 0; i < mr_tree_size(tree); i++) {
-                const MrTree *value = mr_tree_at(tree, i);
-                if (i > 0)
-                        write_indent(indent, out);
-                if (mr_tree_type(tree) == MR_TREE_MAP)
-                        write_entry(mr_tree_key(tree, i), value, indent, out);
-                else {
-                        mr_buf_puts(out, "- ");
-                        if (mr_tree_size(value) == 0)
-                                write_scalar(value, indent + 2, out);
-                        else
-                                write_block(value, indent + 2, out);
-                }
+                if (is_map)
+                        emit_string(emitter, mr_tree_key(tree, i));
+                emit_tree(emitter, mr_tree_at(tree, i));
         }
+        emit(emitter,
+             is_map ? yaml_mapping_end_event_initialize(&event)
+                    : yaml_sequence_end_event_initialize(&event),
+             &event);
+}
+
+static void document_begin(yaml_emitter_t *emitter, MrBuf *out) {
+        yaml_event_t event;
+
+        if (!yaml_emitter_initialize(emitter))
+                abort();
+        yaml_emitter_set_output(emitter, take_output, out);
+        yaml_emitter_set_unicode(emitter, true);
+        yaml_emitter_set_width(emitter, -1);
+        emit(emitter, yaml_stream_start_event_initialize(&event, YAML_UTF8_ENCODING), &event);
+        emit(emitter, yaml_document_start_event_initialize(&event, NULL, NULL, NULL, true), &event);
+}
+
+/* The stream gets no end. That could write "...", and callers append more keys. */
+static void document_end(yaml_emitter_t *emitter) {
+        yaml_event_t event;
+
+        emit(emitter, yaml_document_end_event_initialize(&event, true), &event);
+        yaml_emitter_delete(emitter);
 }
 
 void mr_yaml_write(const MrTree *tree, MrBuf *out) {
-        if (mr_tree_size(tree) == 0)
-                write_scalar(tree, 2, out);
-        else
-                write_block(tree, 0, out);
+        yaml_emitter_t emitter;
+
+        document_begin(&emitter, out);
+        emit_tree(&emitter, tree);
+        document_end(&emitter);
+}
+
+void mr_text_quote(const char *text, MrBuf *out) {
+        _cleanup_buf_ MrBuf line = {};
+        yaml_emitter_t emitter;
+
+        document_begin(&emitter, &line);
+        const bool is_all = emit_text(&emitter, text, QUOTED_MAX, YAML_DOUBLE_QUOTED_SCALAR_STYLE);
+        document_end(&emitter);
+        mr_buf_append(out, line.data, strcspn(mr_buf_text(&line), "\n"));
+        mr_buf_puts(out, is_all ? "" : "…");
 }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 #include <strings.h>
+#include <time.h>
 
 #include "str.h"
 
@@ -249,40 +250,18 @@ typedef struct Date {
         int last;    /* day of the month */
 } Date;
 
-static bool is_leap(int year) {
-        return (year % 4 == 0 && year % 100 != 0) || year % 400 == 0;
-}
-
-static int days_of_month(int year, int month) {
-        static const int days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-
-        return days[month - 1] + (month == 2 && is_leap(year));
-}
-
+/* `when` is not negative. A time beyond the calendar counts as after the last year. */
 static Date date_of(int64_t when) {
-        int64_t days = when / SECONDS_A_DAY, rest = when % SECONDS_A_DAY;
-        Date date = {.year = CRON_FIRST_YEAR,
-                     .month = 1,
-                     .hour = (int) (rest / 3600),
-                     .minute = (int) (rest / 60 % 60),
-                     .weekday = (int) ((days + 4) % 7) + 1};
+        const time_t time = (time_t) when;
+        struct tm tm;
 
-        while (days >= (is_leap(date.year) ? 366 : 365))
-                days -= is_leap(date.year++) ? 366 : 365;
-        while (days >= days_of_month(date.year, date.month)) {
-                days -= days_of_month(date.year, date.month);
-                date.month++;
-        }
-        date.day = (int) days + 1;
-        date.last = days_of_month(date.year, date.month);
-        return date;
-}
-
-const char *cron_time_text(MrArena *arena, int64_t when) {
-        Date date = date_of(when);
-
-        return mr_arena_strf(arena, "%04d-%02d-%02dT%02d:%02d:%02dZ", date.year, date.month,
-                             date.day, date.hour, date.minute, (int) (when % 60));
+        if (!gmtime_r(&time, &tm) || tm.tm_year >= CRON_FIRST_YEAR + CRON_YEARS - 1900)
+                return (Date){.year = CRON_FIRST_YEAR + CRON_YEARS};
+        /* Day 0 of the next month is the last of this one. */
+        struct tm last = {.tm_year = tm.tm_year, .tm_mon = tm.tm_mon + 1};
+        (void) timegm(&last);
+        return (Date){tm.tm_year + 1900, tm.tm_mon + 1,  tm.tm_mday,  tm.tm_hour,
+                      tm.tm_min,         tm.tm_wday + 1, last.tm_mday};
 }
 
 static int weekday_of(const Date *date, int day) {
@@ -331,17 +310,14 @@ bool cron_is_open(const Cron *cron, int64_t when) {
 }
 
 bool cron_will_open(const Cron *cron, int64_t when) {
-        for (Date date = date_of(when < 0 ? 0 : when); date.year < CRON_FIRST_YEAR + CRON_YEARS;) {
-                if (has_bit(cron->years, date.year - CRON_FIRST_YEAR) &&
-                    has_bit(&cron->months, date.month) && is_day(cron, &date))
+        for (when = when < 0 ? 0 : when;; when += SECONDS_A_DAY) {
+                const Date date = date_of(when);
+                if (date.year >= CRON_FIRST_YEAR + CRON_YEARS)
+                        return false;
+                if (!has_bit(cron->years, date.year - CRON_FIRST_YEAR) ||
+                    !has_bit(&cron->months, date.month))
+                        when += (int64_t) (date.last - date.day) * SECONDS_A_DAY;
+                else if (is_day(cron, &date))
                         return true;
-                date.weekday = date.weekday % 7 + 1;
-                if (++date.day <= date.last)
-                        continue;
-                date.day = 1;
-                date.year += date.month == 12;
-                date.month = date.month % 12 + 1;
-                date.last = days_of_month(date.year, date.month);
         }
-        return false;
 }

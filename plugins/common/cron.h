@@ -30,5 +30,3 @@ int cron_parse(const char *text, Cron *ret, MrError *err) _must_check_;
 bool cron_is_open(const Cron *cron, int64_t when);
 /* Whether it opens on that day or on a later one. */
 bool cron_will_open(const Cron *cron, int64_t when);
-/* The same moment as RFC 3339 writes it, in UTC. */
-const char *cron_time_text(MrArena *arena, int64_t when);

@@ -6,14 +6,9 @@
 #include "nodes/pools.h"
 #include "sdk/strays.h"
 #include "str.h"
+#include "user-pattern.h"
 
-#define PATTERN_MAX 500U
 #define ITEMS_MAX 100U
-/* The regular expressions that mean the same in Java and in POSIX, and always compile. */
-#define ATOM "([A-Za-z0-9_.-]|\\\\[.]|\\[(a-z|A-Z|0-9|[_.])+-?\\])"
-#define WORD "(" ATOM "[*+?]?)+"
-#define BRANCH "\\^?((" ATOM "|\\(" WORD "(\\|" WORD ")*\\))[*+?]?)+\\$?"
-#define PORTABLE BRANCH "(\\|" BRANCH ")*"
 
 /* Returns the next element of a list with commas, which the caller frees, or NULL at the end. */
 static char *next_item(const char **list) {
@@ -29,9 +24,8 @@ static bool matches(const char *patterns, const char *name, bool in_doubt) {
                 _cleanup_free_ char *pattern = next_item(&patterns);
                 if (!pattern)
                         return false;
-                if (strlen(pattern) <= PATTERN_MAX && mr_matches(pattern, PORTABLE)
-                            ? mr_matches(name, pattern)
-                            : in_doubt)
+                const int r = mr_pattern_match(pattern, name, NULL);
+                if (r < 0 ? in_doubt : r > 0)
                         return true;
         }
         return in_doubt;

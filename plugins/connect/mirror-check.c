@@ -212,7 +212,7 @@ static void check_patterns(MrParts *parts, const MrTree *mirror, size_t i) {
                 const bool is_read = !mr_starts_with(field, "groups") ||
                                      mr_tree_get(mirror, "checkpointConnector");
                 const char *reason = problem && is_read ? "InvalidOption" : "RiskyOption";
-                if (mr_matches(text, "^([^[\\]*[-_,|(])? *\\*.*"))
+                if (mr_matches(text, "^([^[\\\\]*[-_,|(])? *\\*.*"))
                         java_warn(parts, reason,
                                   "spec.mirrors[%zu].%s: this is a regular expression, where * "
                                   "only repeats the character before it; write .* for any text",

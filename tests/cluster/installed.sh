@@ -10,11 +10,11 @@ nodes_up 1 4.3.2
 # What is copied, and the libraries that Containerfile.daemon asks for by name. What these need in turn the base has.
 library_sizes() {
         local name
-        for name in jansson archive curl microhttpd rdkafka yaml-0 crypto ssl sqlite3 systemd; do
+        for name in jansson archive curl microhttpd rdkafka yaml-0 crypto ssl sqlite3 systemd pcre2-8 unistring; do
                 stat -L -c %s "$(ldconfig -p | sed -n "s|^\tlib$name\.so.* => ||p" | head -n 1)"
         done
 }
-small() { { awk '/COPY/ {print $3 * 1e6}' "$scratch/sizes" && library_sizes; } | awk '{n += $1} END {print n / 1e6 " MB"; exit NR < 11 || n > 32e6}'; }
+small() { { awk '/COPY/ {print $3 * 1e6}' "$scratch/sizes" && library_sizes; } | awk '{n += $1} END {print n / 1e6 " MB"; exit NR < 13 || n > 32e6}'; }
 check "the image has no more than 32 MB beyond its base" small
 note "the image: $(cat "$scratch/check")"
 

@@ -35,17 +35,6 @@ static void check_texts(const MrTree *tree) {
         }
 }
 
-/* The quick reader gives up at a leading tab, so jansson reads this copy. */
-static void check_against_jansson(const uint8_t *data, size_t size, const MrTree *tree) {
-        _cleanup_(mr_tree_freep) MrTree *other = NULL;
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_buf_putc(&text, '\t');
-        mr_buf_append(&text, data, size);
-        require(mr_json_read(mr_buf_text(&text), text.size, NULL, &other, NULL) == 0);
-        require(mr_tree_equal(tree, other));
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(mr_tree_freep) MrTree *tree = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
@@ -55,8 +44,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 require(err.message && err.kind == MR_INVALID && !tree);
                 return 0;
         }
-        if (size < MR_DOCUMENT_MAX)
-                check_against_jansson(data, size, tree);
         check_texts(tree);
         mr_tree_diff(tree, NULL, find_again, tree);
         /* A patch applied twice changes nothing the second time. */

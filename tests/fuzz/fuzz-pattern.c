@@ -1,5 +1,5 @@
 /* The first line is a regular expression, the rest a text. The expression is refused with a
- * message, or it gives the same answer as the alternative of itself and itself. */
+ * message, or a match of the whole text is also a match within it. */
 
 #include <string.h>
 
@@ -10,7 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *line = mr_strndup(size > 0 ? (const char *) data : "", size);
-        _cleanup_(pattern_freep) Pattern *pattern = NULL, *twice = NULL;
+        _cleanup_(pattern_freep) Pattern *pattern = NULL, *whole = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         char *text = line + strcspn(line, "\n");
 
@@ -21,9 +21,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                         abort();
                 return 0;
         }
-        bool matches = pattern_search(pattern, text);
-        _cleanup_free_ char *doubled = mr_strf("(%s)|%s", line, line);
-        if (pattern_new(doubled, &twice, NULL) >= 0 && pattern_search(twice, text) != matches)
+        /* A verb such as (*COMMIT) can end a search early. */
+        if (pattern_search(pattern, text) == 0 && !strstr(line, "(*") &&
+            pattern_new_whole(line, &whole, NULL) >= 0 && pattern_search(whole, text) > 0)
                 abort();
         return 0;
 }

@@ -558,6 +558,21 @@ plans "a flag of Java 8 in a worker's variable is a warning" "do not start with 
 plans "open JMX in pods is a warning about pods" "every container of their pods" '!on the host' < <(kafka "" "jmxOptions: {}")
 platform=rhel-baremetal plans "open JMX on hosts admits only root" "jmx: only root on its host" '!JmxWithoutAuthentication' < <(kafka "" "jmxOptions: {}")
 
+# --- encodings and patterns
+
+for encoding in UTF-16LE UTF-16BE; do
+        plans "a file in $encoding is read" "k-all-0" < <({ printf '\xef\xbb\xbf' && kafka; } | iconv -f UTF-8 -t "$encoding")
+done
+refuses "an error in UTF-16 has its line" ":2:5: a wide character" < <(iconv -f UTF-8 -t UTF-16 <<<$'apiVersion: v1\nkind\xef\xbc\x9aSecret\nmetadata: {}')
+for pattern in '^(?!orders-).*' '[\w-.]+' '(?i)\Qa.b\E.*+'; do
+        plans "a rebalance may exclude $pattern" '!excludedTopics' < <(kafka && member KafkaRebalance r "excludedTopics: '$pattern'")
+done
+refuses "a class that only Java can read is refused" "contains &&" < <(kafka && member KafkaRebalance r "excludedTopics: '[a-z&&[^b]]'")
+prints "a pair of escapes in log4j's properties stays one character" '\uD842\uDFB7 %m' '!ufffd' '!uFFFD' $'!\xef\xbf\xbd' < <(
+        kafka "" "version: 3.9.1, logging: {type: external, valueFrom: {configMapKeyRef: {name: s, key: k}}}"
+        data ConfigMap 'data: {k: "log4j.rootLogger=INFO, A\nlog4j.appender.A=org.apache.log4j.ConsoleAppender\nlog4j.appender.A.layout.ConversionPattern=\\uD842\\uDFB7 %m"}'
+)
+
 # --- old releases
 
 old_kafka() { # VERSION

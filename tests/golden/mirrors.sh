@@ -79,9 +79,10 @@ review "a topic's removed retention may uncover an override of the brokers" "$te
 review "a raised retention of a topic replaces a shorter copy" "orders='retention.ms: $day'" "$own" 0 '^update'
 review "a topic's removed retention leaves the backup's default" "backup='log.retention.hours: 1' orders='retention.ms: $day'" orders= 1 "$copied.* 1 hour"
 review "a pattern with alternatives matches the topic" "topics='x,(pay|ord)[a-z]+'" "$own" 1 "$copied"
-review "a pattern that only Java reads may match the topic" "topics='(?i)\\w+'" "$own" 1 "$copied"
+review "a pattern that only Java reads may match the topic" "topics='[x-z&&[^y]]+'" "$own" 1 "$copied"
 review "a topic outside the pattern is not copied" "topics='pay.*|order'" "$own" 0 '^update'
 review "an excluded topic is not copied" "fields='topicsExcludePattern: ord.*,'" "$own" 0 '^update'
+review "a lookahead can exclude a topic" "fields='topicsExcludePattern: \"(?!logs).*\",'" "$own" 0 '^update'
 review "the retention of a copy gets a warning" : "copy='retention.ms: -1'" 0 '^warning .*may replace retention.ms of topic main.orders'
 
 off="sync='sync.topic.configs.enabled: false,'"

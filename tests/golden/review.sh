@@ -86,6 +86,8 @@ edit "an edit of its second value is unknown" t.yaml 's/: 5/: 6/' 1 '^unknown' '
 edit "a comment beside it is no edit" t.yaml '$a# comment' 0 -
 again && sed -i 's/$/\r/; 1s/^/\xef\xbb\xbf/' new/*
 verdict "CRLF and a byte order mark are no edit" "$(gives 0 ' 4 warnings$' '^update')"
+again && for file in new/*; do iconv -t UTF-16 "old/${file#new/}" >"$file"; done
+verdict "UTF-16 is no edit" "$(gives 0 ' 4 warnings$' '^update')"
 again && cat new/{kafka,t,flawed}.yaml >all && rm new/* && mv all new/all.yaml
 verdict "a move of flawed resources to another file is no edit" "$(gives 0 ' 4 warnings$' '^update')"
 edit "a newly repeated key is an error" t.yaml 's/: 3/: 3, partitions: 4/' 1 '^error .*written twice'

@@ -99,8 +99,8 @@ check "a file of 100 MB is refused" refused bad.yaml \
 check "the daemon's memory stays small after it has refused huge files" small_memory
 check "a binary file is refused" refused bad.yaml "bad.yaml:1:1: a control character; remove it" \
         < <(head -c 100000 /bin/bash)
-check "a file in UTF-16 is refused" refused bad.yaml "save the file as UTF-8" \
-        < <(example kafka-single | iconv -t utf-16)
+check "a file in Latin-1 is refused" refused bad.yaml "save the file as UTF-8" \
+        < <(printf '# f\xfcr\n' && example kafka-single)
 check "a truncated JSON file is refused" refused bad.json "bad.json:" \
         < <(printf '{"kind": "Kafka",')
 check "a file that holds only a word is refused" refused bad.yaml "a resource is a map" \

@@ -49,7 +49,7 @@ test_lag() {
         check "the exporter's filters leave out topics and groups" lacks -e __consumer_offsets -e test-1 -- metrics
         check "the exported lag follows a commit" eval 'ctl kafka groups reset readers --to +50 --yes && lag_becomes 10'
         mark
-        check "a bad filter of the exporter is logged" eval 'change "s/: ^__,/: (,/" && wait_for 30 "the warning" journal_says "topicExcludeRegex: .* is missing"'
+        check "a bad filter of the exporter is logged" eval 'change "s/: ^__,/: (,/" && wait_for 30 "the warning" journal_says "topicExcludeRegex: .* missing closing"'
         check "an exporter with a bad filter reports that it is down" exports millrace_exporter_up "" 0
         must "the exporter is turned off" eval 'change /kafkaExporter/d && settles'
         check "the exporter's metrics disappear when it is turned off" lacks -e ^kafka_ -e ^millrace_exporter -- metrics

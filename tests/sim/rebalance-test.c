@@ -245,7 +245,7 @@ static void an_approval_does_not_count_for_a_later_proposal(void **state) {
 
 static void add_brokers_fills_only_those_and_spares_excluded_topics(void **state) {
         scale(*state, 5);
-        propose(*state, "mode: add-brokers, brokers: [4], excludedTopics: 'l.*|order'");
+        propose(*state, "mode: add-brokers, brokers: [4], excludedTopics: '(?!ord).*|order'");
         assert_string_equal(field(*state, "status.optimizationResult.excludedTopics"),
                             "[\"logs\"]");
         approve(*state);

@@ -138,7 +138,10 @@ static void a_pattern_ignores_whole_names(void **state) {
         sim_put_entity(sim, "ACL", "User:SVC-1", tree_of("rules: []"));
         sim_put_entity(sim, "Quota", "old", mr_tree_new_map());
         sim_put_entity(sim, "Quota", "older", mr_tree_new_map());
-        start(sim, "ignored_users_pattern: '(?i)svc-\\d+|old'");
+        /* The match of this name reaches the limit of steps. */
+        sim_put_entity(sim, "Quota", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa",
+                       mr_tree_new_map());
+        start(sim, "ignored_users_pattern: '(?i)svc-\\d+|old|(a|aa)+[bc]'");
         sweep(sim);
         assert_string_equal(sim_strays(sim),
                             "no resource manages these entries of the cluster: quota older");

@@ -5,6 +5,7 @@
 
 #include "api/call/call.h"
 #include "api/formats/formats.h"
+#include "internal/utf8.h"
 #include "model/api-cause.h"
 #include "model/refused.h"
 #include "sdk/alloc.h"
@@ -100,8 +101,11 @@ void call_fail_error(Call *call, int r, const MrError *err) {
 
 static int body_read_yaml(const MrBuf *body, MrTree **ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *documents = NULL;
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        int r = mr_yaml_read(mr_buf_text(body), body->size, NULL, &documents, NULL, err);
+        mr_buf_append(&text, mr_buf_text(body), body->size);
+        mr_utf16_convert_file(&text);
+        int r = mr_yaml_read(mr_buf_text(&text), text.size, NULL, &documents, NULL, err);
         if (r < 0)
                 return r;
         if (mr_tree_size(documents) != 1)

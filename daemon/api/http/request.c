@@ -2,6 +2,7 @@
  * request targets here. */
 
 #include <ctype.h>
+#include <microhttpd.h>
 #include <string.h>
 
 #include "api/http/server.h"
@@ -22,58 +23,28 @@ void http_request_done(HttpRequest *request) {
         *request = (HttpRequest){};
 }
 
-static int digit_value(char c) {
-        if (c >= '0' && c <= '9')
-                return c - '0';
-        if (c >= 'a' && c <= 'f')
-                return c - 'a' + 10;
-        if (c >= 'A' && c <= 'F')
-                return c - 'A' + 10;
-        return -1;
-}
+static char *decode(const char *text, size_t size, bool is_query) {
+        char *copy = mr_strndup(text, size);
 
-static int decode(const char *text, size_t size, bool is_query, char **ret, MrError *err) {
-        _cleanup_buf_ MrBuf out = {};
-
-        for (size_t i = 0; i < size; i++) {
-                char c = text[i];
-
-                if (c == '%') {
-                        int high = size - i > 2 ? digit_value(text[i + 1]) : -1;
-                        int low = size - i > 2 ? digit_value(text[i + 2]) : -1;
-                        if (high < 0 || low < 0 || (high == 0 && low == 0))
-                                return mr_fail(err, MR_INVALID, NULL,
-                                               "the address has a broken \"%%\" escape");
-                        c = (char) (high * 16 + low);
-                        i += 2;
-                } else if (c == '+' && is_query) {
-                        c = ' ';
-                }
-                mr_buf_putc(&out, c);
-        }
-        *ret = mr_buf_take(&out);
-        return 0;
+        for (char *plus = copy; is_query && (plus = strchr(plus, '+'));)
+                *plus = ' ';
+        (void) MHD_http_unescape(copy);
+        return copy;
 }
 
 static int add_parameter(HttpRequest *request, const char *text, size_t size, MrError *err) {
         const char *equals = memchr(text, '=', size);
         size_t n_name = equals ? (size_t) (equals - text) : size;
         size_t n_value = equals ? size - n_name - 1 : 0;
-        HttpParameter parameter = {};
 
         if (request->n_parameters == HTTP_PARAMETERS_MAX)
                 return mr_fail(err, MR_INVALID, NULL, "the address has more than %u parameters",
                                HTTP_PARAMETERS_MAX);
-        int r = decode(text, n_name, true, &parameter.name, err);
-        if (r == 0)
-                r = decode(equals ? equals + 1 : "", n_value, true, &parameter.value, err);
-        if (r < 0) {
-                free(parameter.name);
-                return r;
-        }
         if (!request->parameters)
                 request->parameters = mr_new(HttpParameter, HTTP_PARAMETERS_MAX);
-        request->parameters[request->n_parameters++] = parameter;
+        request->parameters[request->n_parameters++] =
+                (HttpParameter){.name = decode(text, n_name, true),
+                                .value = decode(equals ? equals + 1 : "", n_value, true)};
         return 0;
 }
 
@@ -86,7 +57,11 @@ int http_request_set_target(HttpRequest *request, const char *target, MrError *e
         if (strlen(target) > HTTP_TARGET_MAX)
                 return mr_fail(err, MR_INVALID, NULL, "the address is longer than %u bytes",
                                HTTP_TARGET_MAX);
-        int r = decode(target, n_path, false, &request->path, err);
+        /* libmicrohttpd would keep a broken escape, and a NUL would cut the text short. */
+        if (mr_matches(target, "[^#]*%(00|(?![[:xdigit:]]{2})).*"))
+                return mr_fail(err, MR_INVALID, NULL, "the address has a broken \"%%\" escape");
+        request->path = decode(target, n_path, false);
+        int r = 0;
         while (r == 0 && (*at == '?' || *at == '&')) {
                 size_t n = strcspn(++at, "&#");
                 if (n > 0)

@@ -6,6 +6,7 @@
 #include "api/access/access.h"
 #include "api/objects/objects.h"
 #include "base/clock.h"
+#include "internal/dates.h"
 #include "io/columns.h"
 #include "sdk/str.h"
 #include "sdk/verdict.h"
@@ -61,7 +62,7 @@ static MrTree *cell_new(const MrColumn *column, const MrTree *object) {
 
         if (mr_streq(column->path, "data"))
                 return mr_tree_new_int((int64_t) mr_tree_size(mr_tree_get(object, "data")));
-        if (!mr_ends_with(column->path, "Timestamp") || time_read(text, &time) < 0)
+        if (!mr_ends_with(column->path, "Timestamp") || mr_time_read(text, &time, NULL) < 0)
                 return mr_tree_new_string(text);
         _cleanup_free_ char *age = age_text(now_realtime_sec() - time);
         return mr_tree_new_string(age);

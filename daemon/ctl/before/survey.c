@@ -187,7 +187,7 @@ static void flatten(const Survey *survey, const char *root, const MrTree *tree, 
                         mr_tree_append(list, mr_tree_new_string(mr_tree_key(tree, i)));
         }
         if (path && (mr_below(path, root) || folders_is_document(path)) &&
-            read_file_capped(path, MR_DOCUMENT_MAX, &file, NULL) >= 0)
+            read_file_text(path, MR_DOCUMENT_MAX, &file, NULL) >= 0)
                 text = mr_buf_text(&file);
         if (text && mr_yaml_read(text, strlen(text), NULL, &documents, NULL, NULL) < 0)
                 mr_tree_append(list, mr_tree_new_string(text));

@@ -2,12 +2,12 @@
 
 #include "ctl/kafka/denials.h"
 
-#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
 
 #include "base/clock.h"
+#include "internal/dates.h"
 #include "kafka/trees.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -343,17 +343,12 @@ void denials_add(Denials *denials, const char *line) {
 
 /* RFC 3339, in the zone of the kubelet's machine. 0 is no time. */
 static int64_t kubelet_nsec(const char *text) {
-        struct tm parts = {};
-        const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &parts);
-        int64_t nsec = 0;
+        _cleanup_free_ char *word = mr_strndup(text, strcspn(text, " "));
+        int64_t sec, nsec;
 
-        if (rest && *rest == '.')
-                for (int64_t unit = NSEC; isdigit((unsigned char) *++rest);)
-                        nsec += (*rest - '0') * (unit /= 10);
-        if (!rest || !strptime(rest, "%z", &parts))
-                return 0;
-        const int64_t zone = parts.tm_gmtoff, sec = timegm(&parts) - zone;
-        return sec > 0 && sec < INT64_MAX / NSEC ? sec * NSEC + nsec : 0;
+        return mr_time_read(word, &sec, &nsec) == 0 && sec > 0 && sec < INT64_MAX / NSEC
+                       ? sec * NSEC + nsec
+                       : 0;
 }
 
 void denials_add_of_pod(const char *line, void *userdata) {

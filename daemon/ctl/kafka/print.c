@@ -5,6 +5,7 @@
 
 #include "ctl/kafka/kafka.h"
 #include "ctl/table.h"
+#include "internal/utf8.h"
 #include "sdk/quantity.h"
 
 MrTree *admin_row(Admin *admin, const char *key, const char *value) {
@@ -26,20 +27,10 @@ void admin_set_known(MrTree *row, const char *key, int64_t number) {
                 mr_tree_set_int(row, key, number);
 }
 
-/* Any client can choose a group's name, so a name must not control the terminal. */
-static char *make_printable(char *text) {
-        for (unsigned char *c = (unsigned char *) text; c && *c; c++)
-                if (*c == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0)
-                        c[0] = c[1] = '?';
-                else if (*c < ' ' || *c == 0x7f)
-                        *c = '?';
-        return text;
-}
-
 void admin_problem(Admin *admin, const char *name, const char *why) {
         _cleanup_free_ char *text = name ? mr_strf("%s: %s", name, why) : mr_strdup(why);
 
-        mr_tree_append(admin->problems, mr_tree_new_string(make_printable(text)));
+        mr_tree_append(admin->problems, mr_tree_new_string(mr_utf8_make_printable(text)));
 }
 
 bool admin_refused(Admin *admin, const char *name, const MrTree *result) {
@@ -73,7 +64,7 @@ static void add_cell(Table *table, const char *key, const MrTree *value) {
                         mr_buf_printf(&text, "%s=", name);
                 (void) mr_tree_text(item, &text);
         }
-        table_add(table, text.size > 0 ? make_printable(text.data) : "-");
+        table_add(table, text.size > 0 ? mr_utf8_make_printable(text.data) : "-");
 }
 
 /* "inSync" → "IN-SYNC", "usedBytes" → "USED" */

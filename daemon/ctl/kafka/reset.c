@@ -7,6 +7,7 @@
 
 #include "ctl/kafka/kafka.h"
 #include "ctl/table.h"
+#include "internal/dates.h"
 #include "kafka/view/layout.h"
 
 #define COMMIT_TRIES 60U
@@ -46,7 +47,7 @@ static int read_position(Reset *reset, const char *text, MrError *err) {
         reset->is_shift = *text == '+' || *text == '-';
         if (mr_streq(text, "latest"))
                 reset->number = INT64_MAX;
-        else if (time_read(text, &seconds) >= 0)
+        else if (mr_time_read(text, &seconds, NULL) >= 0)
                 reset->time_ms = seconds > 0 ? seconds * 1000 : 1;
         else if (!mr_streq(text, "earliest") && mr_parse_int(text, &reset->number) < 0)
                 return mr_fail(err, MR_INVALID, NULL,

@@ -121,7 +121,7 @@ static int save(const Edit *edit, MrError *err) {
 static bool has_edits(const char *path, const MrBuf *original) {
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        int r = read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL);
+        int r = read_file_text(path, MR_DOCUMENT_MAX, &text, NULL);
         if (r < 0)
                 return access(path, F_OK) == 0;
         return strspn(mr_buf_text(&text), " \n") < text.size &&

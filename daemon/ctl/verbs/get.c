@@ -10,6 +10,7 @@
 #include "ctl/names.h"
 #include "ctl/table.h"
 #include "ctl/verdicts.h"
+#include "internal/dates.h"
 #include "model/annotations.h"
 #include "model/file-grace.h"
 #include "sdk/alloc.h"
@@ -80,8 +81,8 @@ static void add_header(const Query *query, Table *table) {
 static char *age_of(const MrTree *object) {
         int64_t created;
 
-        if (time_read(mr_tree_get_string(mr_tree_get(object, "metadata"), "creationTimestamp"),
-                      &created) < 0)
+        if (mr_time_read(mr_tree_get_string(mr_tree_get(object, "metadata"), "creationTimestamp"),
+                         &created, NULL) < 0)
                 return mr_strdup("<unknown>");
         return age_text(now_realtime_sec() - created);
 }

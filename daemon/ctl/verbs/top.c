@@ -8,6 +8,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/table.h"
 #include "ctl/verdicts.h"
+#include "internal/utf8.h"
 #include "sdk/procedure.h"
 #include "sdk/str.h"
 #include "sdk/verdict.h"
@@ -27,13 +28,7 @@ static const char *as_text(MrArena *arena, const MrTree *value) {
         _cleanup_buf_ MrBuf buf = {};
 
         (void) mr_tree_text(value, &buf);
-        char *text = mr_arena_strdup(arena, mr_buf_text(&buf));
-        for (unsigned char *c = (unsigned char *) text; *c; c++)
-                if (*c == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0)
-                        c[0] = c[1] = '?';
-                else if (*c < ' ' || *c == 0x7f)
-                        *c = '?';
-        return text;
+        return mr_utf8_make_printable(mr_arena_strdup(arena, mr_buf_text(&buf)));
 }
 
 static const char *as_size(MrArena *arena, const MrTree *value) {

@@ -101,8 +101,9 @@ static Pattern *ignored_pattern(const System *system) {
                                                                                         : NULL;
 }
 
+/* A user is also ignored if its match reaches a limit, so that it is never pruned by mistake. */
 static bool matches(const void *pattern, const char *name) {
-        return pattern_search(pattern, name);
+        return pattern_search(pattern, name) != 0;
 }
 
 static bool may_import(const System *system, const Entry *entry) {

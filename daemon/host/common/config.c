@@ -80,8 +80,7 @@ static int distribution_rule(const void *object, MrError *err) {
                                holds_colon(d->directory) ? d->directory : d->extras);
         if (d->archive && !is_url(d->archive) && d->archive[0] != '/')
                 return mr_fail(err, MR_INVALID, "archive",
-                               "'%s' is neither an absolute path nor a https, http or file URL",
-                               d->archive);
+                               "this is neither an absolute path nor a https, http or file URL");
         if (d->archive && is_url(d->archive) && !d->sha512)
                 return mr_fail(
                         err, MR_INVALID, "sha512",

@@ -87,13 +87,14 @@ static int libs_check(const Fetch *fetch, MrError *err) {
 }
 
 static int unpacked_place(const Fetch *fetch, const char *unpacked, MrError *err) {
-        _cleanup_free_ char *libs = mr_strf("%s/libs", unpacked);
+        _cleanup_free_ char *libs = mr_strf("%s/libs", unpacked),
+                            *shown = fetch_shown(fetch->distribution->archive);
 
         if (!is_directory(libs))
                 return mr_fail(
                         err, MR_INVALID, NULL,
                         "%s holds no libs/; it is not a binary release, so name another archive",
-                        fetch->distribution->archive);
+                        shown);
         if (rename(unpacked, fetch->directory) < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot place %s", fetch->directory);
         return 0;

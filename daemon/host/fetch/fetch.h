@@ -44,6 +44,9 @@ int fetch_named_source(const Fetch *fetch, const char *location, const char *sha
                        const char *path, MrError *err) _must_check_;
 /* The same from this host's cache. False unless that has the archive with the listed sum. */
 bool fetch_cached_source(const Fetch *fetch, const char *path);
+/* A path or URL for a message: without the login, and without the query, which may hold a token.
+ * The caller frees it. */
+char *fetch_shown(const char *location);
 /* The same for an artifact. Only a wrong content is MR_INVALID. */
 int fetch_artifact_source(const Fetch *fetch, const HostArtifact *artifact, const char *path,
                           MrError *err) _must_check_;

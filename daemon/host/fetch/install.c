@@ -89,7 +89,7 @@ static int locate(Install *install, MrError *err) {
         struct stat st;
 
         install->copy = host_cached_archive(install->entry.software, install->entry.version);
-        if (mr_matches(from, "^[a-z]+://[^/]*@.*$"))
+        if (mr_matches(from, "[A-Za-z]+://[^/]*@.*"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "every user could read the login in this URL; download the archive "
                                "yourself, and name the file");
@@ -114,8 +114,10 @@ static int locate(Install *install, MrError *err) {
 }
 
 static int download(const Install *install, const char *from, MrError *err) {
+        _cleanup_free_ char *shown = fetch_shown(from);
+
         (void) unlink(install->download);
-        printf("%s: reading %s\n", install->fetch.id, from);
+        printf("%s: reading %s\n", install->fetch.id, shown);
         return fetch_named_source(&install->fetch, from, install->sha512, install->download, err);
 }
 

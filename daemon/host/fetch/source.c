@@ -23,6 +23,7 @@
 
 DEFINE_CLEANUP(EVP_MD_CTX *, EVP_MD_CTX_free);
 DEFINE_CLEANUP(CURL *, curl_easy_cleanup);
+DEFINE_CLEANUP(CURLU *, curl_url_cleanup);
 
 /* Where the bytes come from. */
 typedef struct Source {
@@ -123,15 +124,22 @@ static int file_copy(Sink *sink, const char *path) {
         }
 }
 
-/* "https://name:password@host/x" is shown as "https://host/x". */
-static char *url_shown(const char *url) {
-        const char *host = strstr(url, "://");
+char *fetch_shown(const char *location) {
+        _cleanup_(curl_url_cleanupp) CURLU *url = curl_url();
+        char *text = NULL;
 
-        if (!host)
-                return mr_strdup(url);
-        host += 3;
-        const char *at = memchr(host, '@', strcspn(host, "/"));
-        return mr_strf("%.*s%s", (int) (host - url), url, at ? at + 1 : host);
+        if (location[0] == '/')
+                return mr_strdup(location);
+        if (url && curl_url_set(url, CURLUPART_URL, location, 0) == CURLUE_OK) {
+                (void) curl_url_set(url, CURLUPART_USER, NULL, 0);
+                (void) curl_url_set(url, CURLUPART_PASSWORD, NULL, 0);
+                (void) curl_url_set(url, CURLUPART_QUERY, NULL, 0);
+                (void) curl_url_get(url, CURLUPART_URL, &text, 0);
+        }
+        /* In a broken URL, the password could be anywhere. */
+        char *shown = mr_strdup(text ?: "the archive's URL");
+        curl_free(text);
+        return shown;
 }
 
 static size_t block_take(char *data, size_t one, size_t n, void *userdata) {
@@ -290,7 +298,7 @@ static int source_copy(const Fetch *fetch, const Source *source, const char *pat
 }
 
 int fetch_source(const Fetch *fetch, const char *path, MrError *err) {
-        _cleanup_free_ char *shown = url_shown(fetch->distribution->archive);
+        _cleanup_free_ char *shown = fetch_shown(fetch->distribution->archive);
         Source source = {
                 .location = fetch->distribution->archive,
                 .sha512 = fetch->distribution->sha512,
@@ -305,10 +313,11 @@ int fetch_source(const Fetch *fetch, const char *path, MrError *err) {
 
 int fetch_named_source(const Fetch *fetch, const char *location, const char *sha512,
                        const char *path, MrError *err) {
+        _cleanup_free_ char *shown = fetch_shown(location);
         Source source = {
                 .location = location,
                 .sha512 = sha512,
-                .shown = location,
+                .shown = shown,
                 .field = "the version or --from",
                 .sum_from = "the checksum",
                 .unreachable = "; behind a proxy, set https_proxy and use 'sudo -EH'",

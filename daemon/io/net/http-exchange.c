@@ -1,6 +1,5 @@
 #include "io/net/http-exchange.h"
 
-#include <ctype.h>
 #include <openssl/ssl.h>
 #include <string.h>
 
@@ -16,12 +15,12 @@
 #define CONNECT_MSEC 3000L
 
 void http_encode(const char *text, MrBuf *out) {
-        for (; *text; text++) {
-                if (isalnum((unsigned char) *text) || strchr("-._~", *text))
-                        mr_buf_putc(out, *text);
-                else
-                        mr_buf_printf(out, "%%%02X", (unsigned) (unsigned char) *text);
-        }
+        char *encoded = curl_easy_escape(NULL, text, 0);
+
+        if (!encoded)
+                abort();
+        mr_buf_puts(out, encoded);
+        curl_free(encoded);
 }
 
 HttpExchange *http_exchange_free(HttpExchange *exchange) {

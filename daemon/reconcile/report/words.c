@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "inline.h"
+#include "internal/utf8.h"
 #include "quantity.h"
 #include "reconcile/renewal.h"
 #include "str.h"
@@ -75,10 +76,6 @@ static void add_number(MrBuf *text, const char *label, int64_t number) {
                 mr_buf_printf(text, "%" PRId64, number);
 }
 
-static bool is_within_character(char c) {
-        return ((unsigned char) c & 0xc0) == 0x80;
-}
-
 /* How much of an item is the name of an option: "-Xmx" of "-Xmx1g", "-Da=" of "-Da=b". */
 static size_t option_size(const char *text) {
         size_t n = strcspn(text, "=:");
@@ -115,12 +112,9 @@ static void add_text(MrBuf *text, const char *value) {
                 mr_buf_puts(text, "\"\"");
         else if (size <= (is_principal(value) ? PRINCIPAL_MAX : VALUE_MAX) && n == size)
                 mr_buf_puts(text, value);
-        else if (is_name(value)) {
-                const char *end = value + size - VALUE_MAX;
-                while (is_within_character(*end))
-                        end++;
-                mr_buf_printf(text, "…%s", end);
-        } else
+        else if (is_name(value))
+                mr_buf_printf(text, "…%s", value + mr_utf8_fit(value, size - VALUE_MAX));
+        else
                 mr_buf_printf(text, "%.*s…", *value == '-' ? (int) option_size(value) : 0, value);
 }
 

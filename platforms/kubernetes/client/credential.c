@@ -1,11 +1,10 @@
 #include "credential.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "alloc.h"
+#include "internal/dates.h"
 #include "str.h"
 
 void credential_done(Credential *credential) {
@@ -39,35 +38,12 @@ static int read_pem(const MrTree *status, const char *key, const char *path, cha
         return 0;
 }
 
-/* Parses exactly "+02:00" or "Z" into seconds. */
-static int read_zone(const char *text, int64_t *ret) {
-        int64_t sign = *text == '-' ? -1 : 1;
-
-        *ret = 0;
-        if (mr_streq(text, "Z") || mr_streq(text, "z"))
-                return 0;
-        if (!mr_matches(text, "[+-][0-9][0-9]:[0-9][0-9]"))
-                return -EINVAL;
-        *ret = sign * (((text[1] - '0') * 10 + text[2] - '0') * 3600 +
-                       ((text[4] - '0') * 10 + text[5] - '0') * 60);
-        return 0;
-}
-
 static int read_expiry(const MrTree *status, Credential *credential, MrError *err) {
         const char *text = mr_tree_get_string(status, "expirationTimestamp");
-        struct tm time = {};
-        int64_t zone = 0;
 
-        if (mr_is_empty(text))
-                return 0;
-        const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &time);
-        if (rest && *rest == '.')
-                for (rest++; isdigit((unsigned char) *rest);)
-                        rest++;
-        if (!rest || read_zone(rest, &zone) < 0)
+        if (!mr_is_empty(text) && mr_time_read(text, &credential->expires_sec, NULL) < 0)
                 return mr_fail(err, MR_INVALID, "status.expirationTimestamp",
                                "this is not a time as in RFC 3339");
-        credential->expires_sec = (int64_t) timegm(&time) - zone;
         return 0;
 }
 

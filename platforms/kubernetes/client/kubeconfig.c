@@ -12,6 +12,7 @@
 
 #include "alloc.h"
 #include "fd.h"
+#include "internal/utf8.h"
 #include "str.h"
 
 #define FILE_MAX (1024U * 1024)
@@ -204,6 +205,7 @@ int kubeconfig_read(const char *path, const char *context, KubeConfig *ret, MrEr
                 slash ? mr_strndup(path, (size_t) (slash - path)) : mr_strdup(".");
 
         int r = kubeconfig_read_file(path, &text, err);
+        mr_utf16_convert_file(&text);
         if (r >= 0)
                 r = mr_yaml_read(mr_buf_text(&text), text.size, path, &list, NULL, err);
         if (r >= 0)

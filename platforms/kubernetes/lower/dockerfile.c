@@ -4,7 +4,7 @@
  * All commands have the JSON form, in which neither the builder nor a shell expands anything. What
  * a user wrote is an argument of a fixed script. */
 
-#include <ctype.h>
+#include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -98,15 +98,12 @@ static void put_script(MrBuf *out) {
 /* --- Maven's settings */
 
 static void put_element(const char *name, const char *text, size_t n, bool is_encoded, MrBuf *out) {
+        int size = (int) n;
+        char *decoded = is_encoded && n > 0 ? curl_easy_unescape(NULL, text, size, &size) : NULL;
+
         mr_buf_printf(out, "<%s>", name);
-        for (size_t i = 0; i < n; i++) {
-                unsigned char c = (unsigned char) text[i];
-                if (is_encoded && c == '%' && i + 2 < n && isxdigit((unsigned char) text[i + 1]) &&
-                    isxdigit((unsigned char) text[i + 2])) {
-                        c = (unsigned char) strtoul((char[]){text[i + 1], text[i + 2], 0}, NULL,
-                                                    16);
-                        i += 2;
-                }
+        for (int i = 0; i < size; i++) {
+                unsigned char c = (unsigned char) (decoded ?: text)[i];
                 /* Maven would replace ${…} in a URL. */
                 if (!is_encoded && c == '{')
                         mr_buf_puts(out, "%7B");
@@ -116,6 +113,7 @@ static void put_element(const char *name, const char *text, size_t n, bool is_en
                         mr_buf_putc(out, (char) c);
         }
         mr_buf_printf(out, "</%s>", name);
+        curl_free(decoded);
 }
 
 static void put_server(const char *login, MrBuf *out) {

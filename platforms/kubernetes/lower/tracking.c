@@ -1,32 +1,23 @@
 #include "tracking.h"
 
-#include <string.h>
-
 #include "user-pattern.h"
 
 #define ARGO "argocd.argoproj.io/"
 #define VELERO "velero.io/"
 
-bool tracking_inherited_before(const char *label) {
+bool tracking_inherited_before(const Lowering *lowering _unused_, const char *label) {
         return !mr_starts_with(label, "app.kubernetes.io/") &&
                !mr_starts_with(label, "kustomize.toolkit.fluxcd.io");
 }
 
-/* Most expressions extend the variable's default, which has a lookahead. Our matcher has none. It
- * can go, because no label that begins with app.kubernetes.io/ is inherited anyway. */
+/* A match that fails excludes nothing, like a pattern that cannot be used. */
 static int is_excluded(const Lowering *lowering, const char *label, MrError *err) {
-        static const char ahead[] = "(?!part-of)";
         const char *pattern = lowering->kube.labels_exclusion;
 
-        if (!pattern)
-                return 0;
-        const char *at = strstr(pattern, ahead);
-        _cleanup_free_ char *plain =
-                at ? mr_strf("%.*s%s", (int) (at - pattern), pattern, at + strlen(ahead)) : NULL;
-        return mr_pattern_match(plain ? plain : pattern, label, err);
+        return pattern ? mr_pattern_match(pattern, label, err) : 0;
 }
 
-bool tracking_inherits(const Lowering *lowering, const char *label) {
+bool tracking_is_of_user(const Lowering *lowering, const char *label) {
         static const char *const prefixes[] = {
                 "applyset.kubernetes.io/", /* kubectl apply --prune */
                 ARGO,
@@ -45,7 +36,11 @@ bool tracking_inherits(const Lowering *lowering, const char *label) {
         for (size_t i = 0; i < MR_ELEMENTS(prefixes); i++)
                 if (mr_starts_with(label, prefixes[i]))
                         return false;
-        return tracking_inherited_before(label) && is_excluded(lowering, label, NULL) <= 0;
+        return tracking_inherited_before(lowering, label);
+}
+
+bool tracking_inherits(const Lowering *lowering, const char *label) {
+        return tracking_is_of_user(lowering, label) && is_excluded(lowering, label, NULL) <= 0;
 }
 
 bool tracking_is_of_backup(const Lowering *lowering, const char *label) {

@@ -62,14 +62,14 @@ static const char *digest_of(const Lowering *lowering, const MrTree *pod, const 
 /* The digest with those of `labels` that an earlier release inherited, if the node runs with it.
  * Releases from 0.3 to 0.6 differ from this one only by the labels of backups. */
 static const char *former_digest(const Lowering *lowering, const MrNodeFact *fact,
-                                 const MrTree *labels, bool only_of_backup, const MrTree *pod,
-                                 const NodeFiles *files) {
+                                 const MrTree *labels,
+                                 bool (*was_inherited)(const Lowering *, const char *),
+                                 const MrTree *pod, const NodeFiles *files) {
         _cleanup_(mr_tree_freep) MrTree *former = NULL;
 
         for (size_t i = 0; i < mr_tree_size(labels); i++) {
                 const char *key = mr_tree_key(labels, i);
-                if (!(only_of_backup ? tracking_is_of_backup(lowering, key)
-                                     : tracking_inherited_before(key)) ||
+                if (!was_inherited(lowering, key) ||
                     mr_tree_get(mr_tree_find(pod, "metadata.labels", false), key))
                         continue;
                 former = former ? former : mr_tree_copy(pod);
@@ -92,9 +92,17 @@ static const char *fingerprint_of(const Lowering *lowering, const MrWorkload *wo
                 object_set_labels(metadata, "labels", &owner->labels);
                 const MrTree *labels = mr_tree_get(metadata, "labels"),
                              *of_pod = mr_tree_get(fact->object, "labels");
-                former = former_digest(lowering, fact, labels, false, pod, files);
-                former = former ?: former_digest(lowering, fact, labels, true, pod, files);
-                former = former ?: former_digest(lowering, fact, of_pod, true, pod, files);
+                former = former_digest(lowering, fact, labels, tracking_inherited_before, pod,
+                                       files);
+                former = former
+                                 ?: former_digest(lowering, fact, labels, tracking_is_of_user, pod,
+                                                  files);
+                former = former
+                                 ?: former_digest(lowering, fact, labels, tracking_is_of_backup,
+                                                  pod, files);
+                former = former
+                                 ?: former_digest(lowering, fact, of_pod, tracking_is_of_backup,
+                                                  pod, files);
         }
         return sizes_fingerprint(lowering, workload, former ?: digest_of(lowering, pod, files));
 }

@@ -1,9 +1,9 @@
 #include "state.h"
 
 #include <string.h>
-#include <time.h>
 
 #include "fact-keys.h"
+#include "internal/dates.h"
 #include "kubernetes/lower/aliases.h"
 #include "observe.h"
 #include "owned.h"
@@ -15,11 +15,9 @@
 #define CLOCK_SKEW_SEC 5
 
 int64_t seconds_of(const char *text) {
-        struct tm time = {};
+        int64_t sec;
 
-        if (!text || !strptime(text, "%Y-%m-%dT%H:%M:%SZ", &time))
-                return 0;
-        return (int64_t) timegm(&time);
+        return mr_time_read(text, &sec, NULL) == 0 ? sec : 0;
 }
 
 static const char *fingerprint_of(const MrTree *metadata) {

@@ -11,7 +11,7 @@
 #define PREFIX "oauth."
 #define YES "[Tt][Rr][Uu][Ee]|[Yy]([Ee][Ss])?|1"
 #define NO "[Ff][Aa][Ll][Ss][Ee]|[Nn][Oo]?|0"
-#define URL_PATTERN "(https?|file)://[^ <>\"{}|\\^`]+"
+#define URL_PATTERN "(https?|file)://[^ <>\"{}|\\\\^`]+"
 
 typedef struct Form {
         const char *pattern, *words;
@@ -19,7 +19,7 @@ typedef struct Form {
 
 static const Form flag = {YES "|" NO, "true or false"}, number = {"-?[0-9]{1,10}", "a number"},
                   url = {URL_PATTERN, "a URL such as https://host/path"},
-                  uri = {"[^ <>\"{}|\\^`]*", "a URI without blanks"},
+                  uri = {"[^ <>\"{}|\\\\^`]*", "a URI without blanks"},
                   query = {".*[^ ].*", "a JSONPath query"};
 
 /* Without PREFIX. `field` is the name in an authentication of the type oauth. */

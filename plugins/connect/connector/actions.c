@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "connector.h"
-#include "cron.h"
+#include "internal/dates.h"
 
 #define REFUSED_RETRY_SEC 60
 #define BACKOFF_MAX_MINUTES 60
@@ -236,9 +236,10 @@ MrTree *connector_restarts(const Connector *connector) {
         MrTree *status = mr_tree_new_map();
         mr_tree_set_string(status, "connectorName", connector->name);
         mr_tree_set_int(status, "count", connector_recall(connector->memory, "restarts"));
-        mr_tree_set_string(
-                status, "lastRestartTimestamp",
-                cron_time_text(connector->arena, connector_recall(connector->memory, "restarted")));
+        mr_tree_set_string(status, "lastRestartTimestamp",
+                           mr_time_text(connector->arena,
+                                        connector_recall(connector->memory, "restarted"),
+                                        MR_TIME_RFC3339));
         return status;
 }
 

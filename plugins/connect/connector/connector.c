@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "internal/assumed.h"
+#include "internal/utf8.h"
 #include "plugins/common/java/classes.h"
 
 #define TASKS_OPTION "tasks.max"
@@ -146,9 +147,8 @@ static const char *cause_of(const Connector *connector, const char *trace) {
         for (const char *next; (next = strstr(line, mark));)
                 line = next + strlen(mark);
         size_t n = strcspn(line, "\n");
-        for (n = n < CAUSE_MAX ? n : CAUSE_MAX; n > 0 && (line[n] & 0xC0) == 0x80;)
-                n--;
-        return mr_arena_strndup(connector->arena, line, n);
+        return mr_arena_strndup(connector->arena, line,
+                                mr_utf8_fit(line, n < CAUSE_MAX ? n : CAUSE_MAX));
 }
 
 /* A source may be healthy without tasks, as one for checkpoints is without groups. */

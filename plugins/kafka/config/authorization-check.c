@@ -105,7 +105,7 @@ static const char *mismatch_of(const KafkaCluster *cluster, const Names *names, 
 
         if (mr_streq(name, "ANONYMOUS") || strstr(name, CLUSTER_ORGANIZATION))
                 return NULL;
-        if (is_subject && (mr_matches(name, "(.*[^\\],)?( [A-Za-z]+=|[A-Za-z]+ =|cn=).*|/.*")))
+        if (is_subject && (mr_matches(name, "(.*[^\\\\],)?( [A-Za-z]+=|[A-Za-z]+ =|cn=).*|/.*")))
                 return "a certificate's subject has no blanks between its parts, as in CN=a,O=b";
         if (is_subject && names->has_words && !names->has_subjects)
                 return "a user with a password has no CN=; remove that prefix";

@@ -4,9 +4,9 @@
 
 #include "undo.h"
 
-#include "cron.h"
 #include "dynamic.h"
 #include "internal/clocks.h"
+#include "internal/dates.h"
 #include "plugins/kafka/cluster/pace.h"
 #include "stored.h"
 
@@ -80,9 +80,10 @@ static bool is_needed(const KafkaCluster *cluster, const char *now) {
 }
 
 static void announce(KafkaCluster *cluster, const Undo *undo) {
-        const char *until = undo->end ? mr_arena_strf(cluster->arena, "until %s",
-                                                      cron_time_text(cluster->arena, undo->end))
-                                      : "for seven days after the last node has restarted";
+        const char *until =
+                undo->end ? mr_arena_strf(cluster->arena, "until %s",
+                                          mr_time_text(cluster->arena, undo->end, MR_TIME_RFC3339))
+                          : "for seven days after the last node has restarted";
         const char *now = undo->formats.now, *next = undo->formats.next;
 
         if (cluster->is_kraft)
@@ -137,7 +138,8 @@ void undo_record(const KafkaCluster *cluster, MrDesired *out) {
         mr_tree_set_string(record, "keeps", undo->formats.now);
         if (undo->is_over)
                 return;
-        mr_tree_set_string(record, "undoUntil", cron_time_text(cluster->arena, undo->end));
+        mr_tree_set_string(record, "undoUntil",
+                           mr_time_text(cluster->arena, undo->end, MR_TIME_RFC3339));
         mr_tree_set_int(record, "endSeconds", undo->end);
         mr_tree_set_int(record, "countedSeconds", undo->counted);
 

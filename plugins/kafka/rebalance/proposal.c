@@ -55,6 +55,7 @@ static MrTree *proposal_of(const Draft *draft) {
         return mr_tree_need_map(draft->made, "proposal");
 }
 
+/* A topic also stays if its match fails. */
 static void pin_excluded(const Draft *draft) {
         MrTree *names = mr_tree_need_list(result_of(draft), "excludedTopics");
         RebalancePartition *all = draft->input.partitions;

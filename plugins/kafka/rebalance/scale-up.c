@@ -2,8 +2,8 @@
 
 #include <inttypes.h>
 
+#include "internal/dates.h"
 #include "limits.h"
-#include "plugins/common/cron.h"
 #include "proposal.h"
 #include "scale-down.h"
 #include "sdk/stored.h"
@@ -159,11 +159,12 @@ static void report(const Job *job) {
                             : s->added.n > 0 ? "RebalanceOnScaleUp"
                                              : "Idle";
         mr_tree_set_string(status, "state", state);
-        mr_tree_set_string(
-                status, "lastTransitionTime",
-                mr_streq(mr_tree_get_string(old, "state"), state)
-                        ? mr_tree_get_string(old, "lastTransitionTime")
-                        : cron_time_text(job->cluster->arena, mr_facts_now(job->cluster->facts)));
+        mr_tree_set_string(status, "lastTransitionTime",
+                           mr_streq(mr_tree_get_string(old, "state"), state)
+                                   ? mr_tree_get_string(old, "lastTransitionTime")
+                                   : mr_time_text(job->cluster->arena,
+                                                  mr_facts_now(job->cluster->facts),
+                                                  MR_TIME_RFC3339));
 }
 
 const Purpose scale_up_purpose = {"scale-up", wants, plan, keeps, bytes_left, report};

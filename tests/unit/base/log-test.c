@@ -94,7 +94,7 @@ static void an_entry_is_one_json_object_with_journal_field_names(void **state) {
                    "a \"quoted\"\nline \xff end");
 
         const char *s = output();
-        assert_non_null(strstr(s, "\"MESSAGE\": \"a \\\"quoted\\\"\\u000aline \\ufffd end\""));
+        assert_non_null(strstr(s, "\"MESSAGE\": \"a \\\"quoted\\\"\\nline \\ufffd end\""));
         assert_non_null(strstr(s, "\"PRIORITY\": \"5\""));
         assert_non_null(strstr(s, "\"SYSLOG_IDENTIFIER\": \"unit\""));
         assert_non_null(strstr(s, "\"MESSAGE_ID\": \"0123456789abcdef0123456789abcdef\""));

@@ -1,6 +1,7 @@
 unit_tests += [
   'base/alloc',
   'base/buf',
+  'base/dates',
   'base/deadline',
   'base/error',
   'base/file',
@@ -9,4 +10,5 @@ unit_tests += [
   'base/pattern',
   'base/quantity',
   'base/str',
+  'base/utf8',
 ]

@@ -1,5 +1,6 @@
-/* Regular expressions of the exporter. */
+/* Regular expressions of users. */
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,8 +10,9 @@
 #include <cmocka.h>
 
 #include "base/pattern.h"
+#include "user-pattern.h"
 
-static void patterns_match_as_in_go(void **state _unused_) {
+static void patterns_match_as_in_go_and_java(void **state _unused_) {
         static const struct {
                 const char *pattern, *match, *mismatch;
         } cases[] = {
@@ -23,14 +25,23 @@ static void patterns_match_as_in_go(void **state _unused_) {
                 {"^[^a-c\\s]\\D$", "dx", "bx"},
                 {"(?i)^(?:ab){2,}$", "aBAbab", "AB"},
                 {"^[]a]{x$", "]{x", "b{x"},
-                {"^((a*)*|b?){50}c", "aac", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},
+                {"^(?!orders-).*", "logs", "orders-1"},
+                {"^[\\w-.]+$", "a-b.c", "a,b"},
+                {"^[\\\\w-z]$", "x", "-"},
+                {"^(a|b)\\1$", "aa", "ab"},
+                {"^[[:alpha:]]\\b", "a-", "ab"},
+                {"^.$", "ä", "ab"},
+                {"b$",
+                 "\xff"
+                 "b",
+                 "b\n"},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 _cleanup_(pattern_freep) Pattern *pattern = NULL;
                 assert_int_equal(pattern_new(cases[i].pattern, &pattern, NULL), 0);
-                if (!pattern_search(pattern, cases[i].match) ||
-                    pattern_search(pattern, cases[i].mismatch))
+                if (pattern_search(pattern, cases[i].match) != 1 ||
+                    pattern_search(pattern, cases[i].mismatch) != 0)
                         fail_msg("%s", cases[i].pattern);
         }
 }
@@ -42,12 +53,10 @@ static void bad_patterns_are_refused(void **state _unused_) {
                                             "[a",
                                             "[z-a]",
                                             "a\\",
-                                            "(a)\\1",
-                                            "(?!a)",
+                                            "(a)\\2",
                                             "a{3,2}",
                                             "a**",
-                                            "[[:alpha:]]",
-                                            "((a{99}){99}){99}",
+                                            "(((a|b){99}){99}){99}",
                                             "a{99999999999}"};
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
@@ -57,10 +66,36 @@ static void bad_patterns_are_refused(void **state _unused_) {
         }
 }
 
+static void a_pattern_of_java_matches_a_whole_name(void **state _unused_) {
+        assert_int_equal(mr_pattern_match("a|ab", "ab", NULL), 1);
+        assert_int_equal(mr_pattern_match("a|b", "ab", NULL), 0);
+        assert_int_equal(mr_pattern_match("\\Qa.b\\E[a-z][0-9]\\[\\[x", "a.bc1[[x", NULL), 1);
+        assert_true(mr_pattern_match("a)(b", "ab", NULL) < 0);
+        /* Only Java knows these. */
+        assert_true(mr_pattern_match("[a-z&&[^b]]", "a", NULL) < 0);
+        assert_true(mr_pattern_match("[a-c[x-z]]", "a", NULL) < 0);
+}
+
+static void a_match_ends_at_the_limit(void **state _unused_) {
+        static const char
+                slow[] = "(a|aa)+[bc]",
+                name[] = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
+        _cleanup_(pattern_freep) Pattern *pattern = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        assert_int_equal(pattern_new(slow, &pattern, NULL), 0);
+        assert_int_equal(pattern_search(pattern, name), -E2BIG);
+        assert_int_equal(pattern_search(pattern, "aab"), 1);
+        assert_true(mr_pattern_match(slow, name, &err) < 0);
+        assert_non_null(strstr(err.message, "too many steps"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(patterns_match_as_in_go),
+                cmocka_unit_test(patterns_match_as_in_go_and_java),
                 cmocka_unit_test(bad_patterns_are_refused),
+                cmocka_unit_test(a_pattern_of_java_matches_a_whole_name),
+                cmocka_unit_test(a_match_ends_at_the_limit),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,6 @@
 /* Strings, quantities and digests. */
 
 #include <errno.h>
-#include <regex.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -133,36 +132,12 @@ static void patterns(void **state _unused_) {
         assert_false(mr_matches("All)$", "^(Alter|All)$"));
         assert_false(mr_matches("a|b", "a|b"));
         assert_false(mr_matches("", "a|b"));
-}
+        assert_true(mr_matches("ab", "a|ab"));
+        assert_true(mr_matches("a\n\xff", "a.*"));
 
-/* The oracle is regexec() with the pattern as it is written. */
-static void bounds_in_patterns_mean_what_posix_says(void **state _unused_) {
-        static const char *const list[] = {
-                "^a{2,4}$",       "^(a,?){0,2}$",  "^(a{1,2},){1,2}4{0,1}$",
-                "^a{3}$",         "^a{2,}$",       "^(a?){2,3}$",
-                "^[{1,4}]+$",     "^[]{1,4}]+$",   "^[^]{1,4}]+$",
-                "^\\{1,4}$",      "^\\[a{1,3}]?$", "^[[:alpha:]{1,4}]{1,3}$",
-                "^[[.].]{,4}]+$", "^[a[]{1,3}$",
-        };
-        static const char letters[] = "a{1,4}[]";
-        const size_t base = strlen(letters);
-
-        for (size_t i = 0; i < MR_ELEMENTS(list); i++) {
-                regex_t regex;
-                assert_int_equal(regcomp(&regex, list[i], REG_EXTENDED | REG_NOSUB), 0);
-                /* All texts of up to three letters, and some longer ones. */
-                for (size_t n = 0; n < 590; n++) {
-                        static const char *const longer[] = {"aaaa", "aaaaa", "{1,4}", "{1,}",
-                                                             "a,a,a,"};
-                        char made[8] = "";
-                        for (size_t k = 0, rest = n; rest > 0; rest = (rest - 1) / base)
-                                made[k++] = letters[(rest - 1) % base];
-                        const char *text = n < 585 ? made : longer[n - 585];
-                        if (mr_matches(text, list[i]) != (regexec(&regex, text, 0, NULL, 0) == 0))
-                                fail_msg("%s against %s", text, list[i]);
-                }
-                regfree(&regex);
-        }
+        /* The limit of steps grows with the text, so a check cannot be padded away. */
+        _cleanup_free_ char *padded = mr_strf("Force=true%*s", 4000000, "");
+        assert_true(mr_matches(padded, ".*(Force|Replace|Prune)=true.*"));
 }
 
 static void names_of_objects(void **state _unused_) {
@@ -245,7 +220,6 @@ int main(void) {
                 cmocka_unit_test(quantities_of_bytes),
                 cmocka_unit_test(quantities_of_processors),
                 cmocka_unit_test(patterns),
-                cmocka_unit_test(bounds_in_patterns_mean_what_posix_says),
                 cmocka_unit_test(names_of_objects),
                 cmocka_unit_test(digests),
                 cmocka_unit_test(base64),

@@ -100,23 +100,12 @@ static void ages_read_as_kubectl_writes_them(void **state _unused_) {
         }
 }
 
-static void times_are_read(void **state _unused_) {
-        int64_t seconds = 0;
-
-        assert_int_equal(time_read("1970-01-02T00:00:01Z", &seconds), 0);
-        assert_int_equal(seconds, 86401);
-        assert_int_equal(time_read("1970-01-02", &seconds), -EINVAL);
-        assert_int_equal(time_read("1970-01-02T00:00:01Zx", &seconds), -EINVAL);
-        assert_int_equal(time_read(NULL, &seconds), -EINVAL);
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(columns_are_aligned_and_nothing_follows_the_last),
                 cmocka_unit_test(later_rows_are_printed_alone_and_umlauts_take_one_place),
                 cmocka_unit_test(values_are_found_by_path),
                 cmocka_unit_test(ages_read_as_kubectl_writes_them),
-                cmocka_unit_test(times_are_read),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -48,13 +48,16 @@ static void strings_stay_strings(void **state) {
                        "- 'a: b'\n- a:b\n- '- a'\n- -a\n- 'a #b'\n- a#b\n- '{a'\n- it's\n- ''''\n- "
                        "' a'\n- 'a '\n- 'a:'\n"
                        "- '---'\n- '%'\n- '*a'\n");
-        assert_written("[\"a\\tb\",\"\\u0001\",\"\\u0085\",\"\\u2028\",\"ä\",\"\\n\",\" "
-                       "x\\ny\",\"a\\r\\n\",\"q\\\"\\\\\\t\"]",
-                       "- \"a\\tb\"\n- \"\\x01\"\n- \"\\x85\"\n- \"\\u2028\"\n- ä\n- \"\\n\"\n- \" "
-                       "x\\ny\"\n- \"a\\r\\n\"\n"
-                       "- \"q\\\"\\\\\\t\"\n");
-        assert_written("{\"true\":1,\"1\":2,\"a b\":3,\"a: b\":4,\"log.dirs\":5,\"x\\ny\":6}",
-                       "\"1\": 2\na b: 3\n'a: b': 4\nlog.dirs: 5\n\"true\": 1\n\"x\\ny\": 6\n");
+        assert_written(
+                "[\"a\\tb\",\"\\u0001\",\"\\u0085\",\"\\u2028\",\"ä\",\"\\n\",\" "
+                "x\\ny\",\"a\\r\\n\",\"q\\\"\\\\\\t\"]",
+                "- \"a\\tb\"\n- \"\\x01\"\n- \"\\N\"\n- \"\\L\"\n- ä\n- |2+\n\n- |2-\n   x\n  y\n"
+                "- \"a\\r\\n\"\n- \"q\\\"\\\\\\t\"\n");
+        assert_written("[\"on\",\"1e3\",\"0o7\",\"😀\"]",
+                       "- \"on\"\n- \"1e3\"\n- \"0o7\"\n- \"\\U0001F600\"\n");
+        assert_written(
+                "{\"true\":1,\"1\":2,\"a b\":3,\"a: b\":4,\"log.dirs\":5,\"x\\ny\":6}",
+                "\"1\": 2\na b: 3\n'a: b': 4\nlog.dirs: 5\n\"true\": 1\n? |-\n  x\n  y\n: 6\n");
 }
 
 static void assert_reads_back(const MrTree *tree) {
@@ -131,8 +134,8 @@ static void quoted_text_is_short_and_harmless(void **state) {
         } cases[] = {
                 {"abc", "\"abc\""},
                 {"", "\"\""},
-                {"a\nb\033[1m\x7f\"\\", "\"a\\nb\\e[1m\\x7f\\\"\\\\\""},
-                {"\xc2\x9b\xff", "\"\\x9b\\ufffd\""},
+                {"a\nb\033[1m\x7f\"\\", "\"a\\nb\\e[1m\\x7F\\\"\\\\\""},
+                {"\xc2\x9b\xff", "\"\\x9B\uFFFD\""},
         };
         (void) state;
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
@@ -170,7 +173,7 @@ static void text_that_is_not_utf8_is_replaced(void **state) {
 
         (void) state;
         mr_yaml_write(tree, &out);
-        assert_string_equal(mr_buf_text(&out), "\"a\\ufffd\"\n");
+        assert_string_equal(mr_buf_text(&out), "a\uFFFD\n");
         mr_buf_clear(&out);
         mr_yaml_write(NULL, &out);
         assert_string_equal(mr_buf_text(&out), "null\n");

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "internal/utf8.h"
 #include "sdk/alloc.h"
 #include "sdk/inline-secrets.h"
 #include "sdk/str.h"
@@ -235,23 +236,6 @@ void host_secrets_mask(const char *text, MrBuf *out) {
 
 /* --- the text */
 
-/* The length of the UTF-8 character at `text`, or 0 if it is invalid. */
-static size_t character(const char *text) {
-        unsigned char first = (unsigned char) *text;
-        size_t n = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-
-        if (first >= 0xf5)
-                return 0;
-        for (size_t i = 1; i < n; i++)
-                if (((unsigned char) text[i] & 0xc0) != 0x80)
-                        return 0;
-        /* Reject overlong forms, surrogates and code points above U+10FFFF. */
-        unsigned char second = n > 2 ? (unsigned char) text[1] : 0x90;
-        bool is_wrong = (first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f) ||
-                        (first == 0xf0 && second < 0x90) || (first == 0xf4 && second > 0x8f);
-        return is_wrong ? 0 : n;
-}
-
 /* The longest secret that begins here. */
 static size_t secret_at(const char *text, const MrBuf *secrets) {
         size_t longest = 0;
@@ -289,7 +273,8 @@ char *host_cause_text(const HostCause *cause, const MrBuf *secrets) {
                 return NULL;
         for (const char *p = from; *p;) {
                 size_t hidden = secret_at(p, secrets), named = named_at(from, p);
-                size_t n = character(p);
+                uint32_t c;
+                size_t n = mr_utf8_decode(p, strnlen(p, 4), &c);
                 if (named > hidden)
                         hidden = named;
                 if (out.size + 8 > TEXT_MAX) {

@@ -145,6 +145,23 @@ static void a_url_is_downloaded_and_checked(void **state) {
         fails(p, MR_TRANSIENT, "http://127.0.0.1:1/k.tgz: ");
 }
 
+static void no_message_shows_a_password(void **state) {
+        static const char *const urls[] = {"http://name:secret@127.0.0.1:1/k.tgz",
+                                           "http://name:a@secret@127.0.0.1:1/k.tgz",
+                                           "http://127.0.0.1:1/k.tgz?token=secret",
+                                           "http://127.0.0.1:secret/a@127.0.0.1:1/k.tgz"};
+        Place *p = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(urls); i++) {
+                _cleanup_free_ char *shown = fetch_shown(urls[i]);
+                assert_null(strstr(shown, "secret"));
+        }
+        _cleanup_error_ MrError err = {};
+        assert_true(fetch_named_source(&p->fetch, urls[0], NULL, p->download, &err) < 0);
+        assert_non_null(strstr(err.message, "http://127.0.0.1:1/k.tgz: "));
+        assert_null(strstr(err.message, "secret"));
+}
+
 static void a_whole_run_leaves_a_distribution(void **state) {
         Place *p = *state;
         _cleanup_error_ MrError err = {};
@@ -219,6 +236,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 T(a_path_is_copied_and_checked),
                 T(a_url_is_downloaded_and_checked),
+                T(no_message_shows_a_password),
                 T(a_whole_run_leaves_a_distribution),
                 T(a_failed_run_leaves_its_reason),
                 T(without_a_class_data_archive_it_is_ready_all_the_same),

@@ -400,8 +400,28 @@ static void the_labels_of_a_backup_restart_no_node(void **state _unused_) {
                 kube_text_at(&w, "StatefulSet", "n", LABEL("velero.io/exclude-from-backup")));
 }
 
+/* Release 0.8 could not use a lookahead, and so inherited the label. */
+static void a_pattern_that_now_excludes_a_label_restarts_no_node(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+        MrResource owner = {};
+
+        kube_add_node(&w, "n");
+        mr_pairs_set(mr_parts_arena(w.parts), &owner.labels, "cost", "a");
+        mr_pairs_set(mr_parts_arena(w.parts), &owner.labels, "team", "b");
+        mr_pairs_set(mr_parts_arena(w.parts), &owner.labels, "argocd.argoproj.io/instance", "c");
+        mr_parts_edit(w.parts, 0)->workload.pod_tags.owner = &owner;
+        kube_must_lower(&w);
+        _cleanup_free_ char *former = mr_strdup(kube_fingerprint(&w));
+        kube_see_host(&w, "{\"labels_exclusion\": \"(?!team).*\"}");
+        (void) see_running(&w, former);
+        assert_string_equal(wanted_fingerprint(&w), former);
+        assert_null(kube_text_at(&w, "StatefulSet", "n", LABEL("cost")));
+        assert_non_null(kube_text_at(&w, "StatefulSet", "n", LABEL("team")));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_pattern_that_now_excludes_a_label_restarts_no_node),
                 cmocka_unit_test(the_labels_of_a_backup_restart_no_node),
                 cmocka_unit_test(the_long_default_for_a_stop_restarts_no_pod),
                 cmocka_unit_test(a_running_pod_is_marked_for_the_autoscaler_without_a_restart),

@@ -21,11 +21,6 @@ typedef struct MrAssumed {
 MrAssumed *mr_assumed(const MrFacts *facts);
 void facts_assume(MrFacts *facts, MrAssumed *assumed);
 
-/* Like mr_parts_block(), for a wait that ends by itself on a healthy system. `plan --before` leaves
- * such a wait out. */
-#define mr_parts_await(parts, facts, ...)                                                          \
-        (mr_assumed(facts) ? (void) 0 : mr_parts_block((parts), __VA_ARGS__))
-
 /* The platform fills what only it knows. These three do nothing in any other pass. */
 void mr_assume_node(const MrFacts *facts, const MrWorkload *workload, MrObservedNode node);
 void mr_assume_claim(const MrFacts *facts, const MrVolume *volume, MrClaimFact claim);

@@ -2,7 +2,7 @@
 
 /* Code reads these texts, because nothing else crosses their boundary. The writer may be an older
  * release, so they are formats and never change. Each comment names the reader. The installed SDK
- * has three more: MR_LOADING_TEXT, MR_RENEW_LOSING and MR_SECRET_MASK. A format that only one
+ * has two more: MR_LOADING_TEXT and MR_SECRET_MASK. A format that only one
  * module uses may stay there, with a comment that it never changes. */
 
 /* A protecting annotation and its value, in the message of a refusal. Another operator's CRD keeps
@@ -11,6 +11,9 @@
 
 /* Begins the stored reason of a request that ends with its annotation. model/request-record.h */
 #define FROZEN_ANNOTATION "the annotation "
+
+/* Begins the stored request to start a node empty, if it may lose data. model/records.c */
+#define FROZEN_RENEW_LOSING "with --lose-data: "
 
 /* Ends the stored reason of a restart of a whole cluster or pool. model/request-record.h */
 #define FROZEN_RESTART_OF_ALL " (rolling restart)"

@@ -95,13 +95,7 @@ void mr_parts_warn_of_ca_key(MrParts *parts, const char *secret) {
                         "key, give the CA a new key",
                         secret);
 
-        for (size_t i = 0; i < mr_parts_warnings(parts); i++) {
-                const char *reason, *message;
-                mr_parts_warning_at(parts, i, &reason, &message);
-                if (mr_streq(message, text))
-                        return;
-        }
-        mr_parts_block(parts, MR_REASON_CA_KEY, "%s", text);
+        mr_wait(parts, (MrWait){MR_GATE_SPEC, NULL, MR_REASON_CA_KEY, text});
 }
 
 /* A reference has its keys beside the Secret's name, or in a list of items. */

@@ -33,6 +33,5 @@ typedef struct WorkList {
 } WorkList;
 
 WorkList *work_of_parts(const MrParts *parts);
-/* A kind of a plugin that knows only procedure.h is converted, with memory from the arena. */
-const MrWork *work_of_kind(const MrProcedureKind *kind, MrArena *arena);
+const MrWork *work_of_kind(const MrProcedureKind *kind);
 bool work_needs_finish(const MrWork *work);

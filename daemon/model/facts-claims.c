@@ -106,7 +106,7 @@ MrSpace mr_space_read(const MrTree *map) {
         return space;
 }
 
-/* Plugins of version 0.2 leave out HELD_DATA and LOST_DATA if they are false. So the map says
+/* A platform may leave out HELD_DATA and LOST_DATA if they are false. So the map says
  * "unknown" in other ways: with UNMARKED, and with a null. */
 MrClaimFact mr_claim_read(const MrTree *map) {
         MrClaimFact claim = {.is_seen = map != NULL};

@@ -9,7 +9,6 @@ library_sources += files(
   'ca-key-rule.c',
   'claim.c',
   'cluster-stop.c',
-  'compat.c',
   'core-annotations.c',
   'core-kinds.c',
   'core-work.c',
@@ -53,6 +52,7 @@ library_sources += files(
   'task.c',
   'unfilled.c',
   'verdict.c',
+  'waits.c',
   'work-driver.c',
   'work.c',
 )

@@ -26,11 +26,12 @@
 #include "sdk/restart.h"
 #include "str.h"
 #include "verdict.h"
+#include "waits.h"
 
 typedef struct Note {
         const char *reason;
         const char *message;
-        bool blocks;
+        const MrWait *wait; /* NULL: it only warns */
 } Note;
 
 typedef struct Drain {
@@ -57,9 +58,9 @@ struct MrParts {
         MrPairs awaited, awaited_too; /* subject → two nodes that do not accept it yet */
         MrTree *findings;             /* among the trees; NULL: none */
         Asked *asked;
-        MrPairs inspections, restarts, refusals, pinned, deferred;
-        MrPairs verdicts; /* claim → why it stays, or "" */
-        MrTree *losses;   /* among the trees; NULL: none */
+        MrPairs inspections, restarts, pinned, deferred;
+        Waits *waits;
+        MrTree *losses; /* among the trees; NULL: none */
         MrEmptyStart *empty_starts;
         size_t n_empty_starts, allocated_empty_starts;
         MrOrigin *origins;
@@ -83,6 +84,7 @@ MrParts *mr_parts_new(void) {
         parts->relocation = mr_arena_new_array(parts->arena, MrRelocation, 1);
         parts->work = mr_arena_new_array(parts->arena, WorkList, 1);
         parts->work->arena = parts->arena;
+        parts->waits = mr_arena_new_array(parts->arena, Waits, 1);
         return parts;
 }
 
@@ -101,6 +103,7 @@ MrNotes *mr_parts_notes(MrParts *parts) {
 MrParts *mr_parts_free(MrParts *parts) {
         if (!parts)
                 return NULL;
+        free(parts->waits->subjects);
         mr_arena_free(parts->arena);
         free(parts->items);
         free(parts->notes);
@@ -154,6 +157,10 @@ MrTree *mr_parts_findings(const MrParts *parts) {
 
 WorkList *work_of_parts(const MrParts *parts) {
         return parts->work;
+}
+
+Waits *waits_of_parts(const MrParts *parts) {
+        return parts->waits;
 }
 
 Asked **approvals_of_parts(MrParts *parts) {
@@ -264,18 +271,6 @@ void mr_parts_inspect(MrParts *parts, const char *claim, const char *like_node) 
                      mr_arena_strdup(parts->arena, like_node));
 }
 
-void mr_parts_judge_claim(MrParts *parts, const char *claim, const char *waits) {
-        mr_pairs_set(parts->arena, &parts->verdicts, mr_arena_strdup(parts->arena, claim),
-                     waits ?: "");
-}
-
-MrClaimVerdict mr_parts_claim_verdict(const MrParts *parts, const char *claim) {
-        const char *waits = parts ? mr_pairs_get(&parts->verdicts, claim) : NULL;
-
-        return (MrClaimVerdict){.is_given = waits != NULL,
-                                .waits = mr_is_empty(waits) ? NULL : waits};
-}
-
 const MrPairs *mr_parts_inspections(const MrParts *parts) {
         return &parts->inspections;
 }
@@ -302,14 +297,6 @@ void mr_parts_restart(MrParts *parts, const char *node, const char *reason) {
 
 const char *mr_parts_restart_reason(const MrParts *parts, const char *node) {
         return parts ? mr_pairs_get(&parts->restarts, node) : NULL;
-}
-
-void mr_parts_refuse_restart(MrParts *parts, const char *node, const char *why) {
-        mr_pairs_set(parts->arena, &parts->refusals, node, why);
-}
-
-const char *mr_parts_restart_refusal(const MrParts *parts, const char *node) {
-        return parts ? mr_pairs_get(&parts->refusals, node) : NULL;
 }
 
 static void mark_defaults(const MrParts *parts, MrPart *part) {
@@ -428,18 +415,23 @@ const MrPart *mr_parts_find_workload(const MrParts *parts, const char *node) {
         return NULL;
 }
 
-void mr_parts_note(MrParts *parts, bool blocks, const char *reason, const char *format, ...) {
+static void add_note(MrParts *parts, Note note) {
+        MR_GROW(parts->notes, parts->n_notes, parts->allocated_notes);
+        parts->notes[parts->n_notes++] = note;
+}
+
+void mr_parts_warn(MrParts *parts, const char *reason, const char *format, ...) {
         va_list args;
 
         va_start(args, format);
         _cleanup_free_ char *message = mr_vstrf(format, args);
         va_end(args);
-        MR_GROW(parts->notes, parts->n_notes, parts->allocated_notes);
-        parts->notes[parts->n_notes++] = (Note){
-                .reason = mr_arena_strdup(parts->arena, reason),
-                .message = mr_arena_strdup(parts->arena, message),
-                .blocks = blocks,
-        };
+        add_note(parts, (Note){mr_arena_strdup(parts->arena, reason),
+                               mr_arena_strdup(parts->arena, message)});
+}
+
+void parts_show_wait(MrParts *parts, const MrWait *wait) {
+        add_note(parts, (Note){wait->reason, wait->message, wait});
 }
 
 bool mr_parts_extend_warning(MrParts *parts, const char *reason, const char *more) {
@@ -458,11 +450,11 @@ size_t mr_parts_warnings(const MrParts *parts) {
         return parts->n_notes;
 }
 
-bool mr_parts_warning_at(const MrParts *parts, size_t i, const char **ret_reason,
-                         const char **ret_message) {
+const MrWait *mr_parts_warning_at(const MrParts *parts, size_t i, const char **ret_reason,
+                                  const char **ret_message) {
         *ret_reason = parts->notes[i].reason;
         *ret_message = parts->notes[i].message;
-        return parts->notes[i].blocks;
+        return parts->notes[i].wait;
 }
 
 const char *mr_parts_literal(MrParts *parts, const char *s) {

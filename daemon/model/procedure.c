@@ -24,11 +24,8 @@ const MrTree *mr_procedure_data(const MrFacts *facts, const MrProcedureKind *kin
                        : NULL;
 }
 
-/* A plugin that knows only this header has no finish, and takes an undo for a cancel. */
-static const MrWork released = {.cancel = MR_WORK_UNDO};
-
 MrProcedureRequest mr_procedure_request(const MrResource *resource) {
-        MrWorkRequest request = mr_work_request(&released, resource);
+        MrWorkRequest request = mr_work_request(&(MrWork){.cancel = MR_WORK_UNDO}, resource);
 
         if (request == MR_WORK_UNDO)
                 return MR_PROCEDURE_CANCEL;
@@ -44,32 +41,12 @@ int mr_procedure_admit(const MrResource *resource, MrError *err) {
                        MR_PROCEDURE_ANNOTATION " has an unknown value; use pause, finish or undo");
 }
 
-const MrWork *work_of_kind(const MrProcedureKind *kind, MrArena *arena) {
-        size_t n = 0;
-
-        if (!kind->phases)
-                return (const void *) ((const char *) kind - offsetof(MrWork, kind));
-        while (kind->phases[n].name)
-                n++;
-        MrStage *stages = mr_arena_new_array(arena, MrStage, n + 1);
-        MrWork *work = mr_arena_new_array(arena, MrWork, 1);
-        const char *title = mr_arena_strf(arena, "the procedure %s", kind->name);
-
-        for (size_t i = 0; i < n; i++)
-                stages[i] = (MrStage){
-                        kind->phases[i].name, .next = i + 1 < n ? i + 1 : MR_STAGE_END, i,
-                        (kind->phases[i].locks ? MR_STAGE_LOCKS : 0) |
-                                (kind->phases[i].changes_nodes ? MR_STAGE_CHANGES_NODES : 0)};
-        *work = (MrWork){sizeof(MrWork), *kind,
-                         title,          mr_arena_strf(arena, "%s ends first", title),
-                         stages,         .forbids = MR_CHANGE_SUPERVISOR,
-                         released.cancel};
-        return work;
+const MrWork *work_of_kind(const MrProcedureKind *kind) {
+        return (const void *) ((const char *) kind - offsetof(MrWork, kind));
 }
 
-static bool take_record(MrProcedure *procedure, const MrProcedureKind *kind, const MrTree *record,
-                        MrArena *arena) {
-        const MrStage *stages = work_of_kind(kind, arena)->stages;
+static bool take_record(MrProcedure *procedure, const MrProcedureKind *kind, const MrTree *record) {
+        const MrStage *stages = work_of_kind(kind)->stages;
 
         if (!mr_streq(mr_tree_get_string(record, "kind"), kind->name) ||
             mr_tree_get_int(record, "version", 0) != kind->version ||
@@ -92,8 +69,7 @@ MrProcedure mr_procedure_read(const MrProcedureKind *kind, const MrResource *res
         MrProcedure procedure = {.request = mr_procedure_request(resource)};
         MrTree *record = mr_procedure_stored(facts);
 
-        if (!record ||
-            take_record(&procedure, kind, mr_parts_own(parts, record), mr_parts_arena(parts)))
+        if (!record || take_record(&procedure, kind, mr_parts_own(parts, record)))
                 return procedure;
         /* The core runs an adoption, and the operand's procedures wait for its end. */
         if (kind != &adoption_work.kind && mr_adoption_phase_of(record) != MR_ADOPTION_NONE)
@@ -102,10 +78,10 @@ MrProcedure mr_procedure_read(const MrProcedureKind *kind, const MrResource *res
         if (mr_streq(mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION), "cancel"))
                 return procedure;
         procedure.foreign = record;
-        mr_parts_block(parts, "UnknownProcedure",
-                       "this version of millrace cannot continue status.procedure; run the version "
-                       "that began it, or drop it without cleanup by the "
-                       "annotation " MR_PROCEDURE_ANNOTATION "=cancel");
+        mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "UnknownProcedure"},
+                 "this version of millrace cannot continue status.procedure; run the version "
+                 "that began it, or drop it without cleanup by the "
+                 "annotation " MR_PROCEDURE_ANNOTATION "=cancel");
         return procedure;
 }
 
@@ -142,7 +118,7 @@ MrTree *mr_procedure_record(const MrProcedure *procedure) {
         if (!procedure->kind)
                 return procedure->foreign ? mr_tree_copy(procedure->foreign) : NULL;
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const MrStage *phase = &work_of_kind(procedure->kind, arena)->stages[procedure->phase];
+        const MrStage *phase = &work_of_kind(procedure->kind)->stages[procedure->phase];
         MrTree *record = mr_tree_new_map();
 
         mr_tree_set_string(record, "kind", procedure->kind->name);

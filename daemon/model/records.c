@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "empty.h"
+#include "internal/frozen-text.h"
 #include "str.h"
 
 /* Traits are stored below the key of the node's home. */
@@ -75,8 +76,8 @@ const char *mr_claim_record_text(MrArena *arena, MrClaimRecord record) {
 }
 
 MrRenewRecord mr_renew_record_read(const char *text) {
-        if (text && mr_starts_with(text, MR_RENEW_LOSING))
-                return (MrRenewRecord){text + strlen(MR_RENEW_LOSING), true};
+        if (text && mr_starts_with(text, FROZEN_RENEW_LOSING))
+                return (MrRenewRecord){text + strlen(FROZEN_RENEW_LOSING), true};
         if (text && mr_starts_with(text, RENEW_KEEPING))
                 return (MrRenewRecord){text + strlen(RENEW_KEEPING), false};
         return (MrRenewRecord){text, false};
@@ -87,7 +88,7 @@ const char *mr_renew_record_text(MrArena *arena, MrRenewRecord record) {
         const char *reason = mr_is_empty(record.reason) ? "no reason was given" : record.reason;
 
         if (record.may_lose_data)
-                return mr_arena_strf(arena, MR_RENEW_LOSING "%s", reason);
+                return mr_arena_strf(arena, FROZEN_RENEW_LOSING "%s", reason);
         return mr_arena_strf(
                 arena, "%s%s",
                 mr_streq(mr_renew_record_read(reason).reason, reason) ? "" : RENEW_KEEPING, reason);

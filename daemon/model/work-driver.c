@@ -95,5 +95,6 @@ void mr_run_report(const MrRun *run, const char *waits) {
                 waits ? mr_arena_strf(mr_parts_arena(run->parts), "%s: %s", activity, waits)
                       : activity;
         if (run->procedure->is_blocked && waits)
-                mr_parts_block(run->parts, work->kind.name, "%s waits: %s", work->title, waits);
+                mr_waitf(run->parts, (MrWait){MR_GATE_SPEC, .reason = work->kind.name},
+                         "%s waits: %s", work->title, waits);
 }

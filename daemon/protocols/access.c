@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "model/compat.h"
 #include "model/logins.h"
 #include "sdk/str.h"
 
@@ -19,7 +18,7 @@ static void add_place(MrTree *access, const char *name, const char *secret, cons
 static MrLogin login_of(const MrProbe *probe, const MrManifests *wanted) {
         const MrLogin *typed = manifests_find_login(wanted, probe->name);
 
-        return typed ? *typed : compat_login(probe);
+        return typed ? *typed : (MrLogin){};
 }
 
 static void add_login(const MrProbe *probe, MrLogin login, MrTree *access) {

@@ -6,6 +6,7 @@
 
 #include "claim-fact.h"
 #include "entities.h"
+#include "fact-list.h"
 #include "inputs.h"
 #include "internal/observed.h"
 #include "model/facts-unready.h"
@@ -43,15 +44,9 @@ Desire *desire_free(Desire *desire) {
 }
 
 static void join_health(Desire *desire, const MrHealth *health) {
-        MrNodeHealth *items =
-                mr_arena_new_array(desire->arena, MrNodeHealth, desire->health.n + health->n);
-
-        if (desire->health.n > 0)
-                memcpy(items, desire->health.items, desire->health.n * sizeof(MrNodeHealth));
-        if (health->n > 0)
-                memcpy(items + desire->health.n, health->items, health->n * sizeof(MrNodeHealth));
-        desire->health = (MrHealth){items, desire->health.n + health->n,
-                                    health->roll ? health->roll : desire->health.roll};
+        MR_EACH (one, *health)
+                *mr_health_add(desire->parts, &desire->health, one->node) = *one;
+        desire->health.roll = health->roll ?: desire->health.roll;
 }
 
 static void join_strings(MrArena *arena, MrStrings *to, const MrStrings *from) {
@@ -92,10 +87,14 @@ static void join_probes(Desire *desire, const MrProbes *probes) {
 static int ask_operand(const DesireInput *input, const MrOperandOps *ops, const void *spec,
                        Desire *desire, MrError *err) {
         MrDesired desired = {.parts = desire->parts, .status = desire->status};
+        size_t cursor = mr_parts_size(desire->parts);
 
         int r = ops->desire(&input->document->resource, spec, input->facts, &desired, err);
         if (r < 0)
                 return r;
+        for (const MrPart *part; ops->has_no_health_check &&
+                                 (part = mr_parts_next(desire->parts, MR_PART_WORKLOAD, &cursor));)
+                mr_grant(desire->parts, MR_GATE_STOP, part->workload.node);
         join_health(desire, &desired.health);
         join_probes(desire, &desired.probes);
         if (spec == input->document->resource.spec) {
@@ -189,17 +188,17 @@ static void settle_health(const Loading *loading, MrHealth *health) {
 }
 
 /* Of a node that runs, the operand's objection says more than the platform's. */
-static void add_unready(const MrFacts *facts, MrArena *arena, MrHealth *health) {
-        for (size_t i = 0; i < health->n; i++) {
-                MrNodeHealth *item = &health->items[i];
-                const char *why = facts_node_unready(facts, item->node);
-                if (!why ||
-                    (!item->is_ready && mr_facts_node(facts, item->node)->state == MR_NODE_RUNNING))
+static void add_unready(const MrFacts *facts, Desire *desire) {
+        MR_EACH (health, desire->health) {
+                const char *why = facts_node_unready(facts, health->node);
+                if (!why)
                         continue;
-                if (item->is_ready && !item->reason)
-                        item->reason = HEALTH_WORKS_UNREADY;
-                item->is_ready = false;
-                item->waits = mr_arena_strdup(arena, why);
+                const bool runs = mr_facts_node(facts, health->node)->state == MR_NODE_RUNNING;
+                if (!health->reason && !mr_waiting(desire->parts, MR_GATE_READY, health->node))
+                        health->reason = HEALTH_WORKS_UNREADY;
+                mr_wait(desire->parts,
+                        (MrWait){MR_GATE_READY, health->node, .message = why,
+                                 .ends = runs ? MR_ENDS_WITH_CAUSE : MR_ENDS_BY_USER});
         }
 }
 
@@ -263,7 +262,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         work_limit_pause(&loading);
         name_checks_run(desire->parts, desire->wanted, facts);
         desire->lacks_handshake = loaded_is_any_unknown(&loading);
-        add_unready(facts, desire->arena, &desire->health);
+        add_unready(facts, desire);
         desire->owner = mr_owner_key(desire->arena, &document->resource);
         return 0;
 }

@@ -14,6 +14,7 @@
 #include "paper-time.h"
 #include "plan.h"
 #include "quantity.h"
+#include "readiness.h"
 #include "reconcile/report/inline.h"
 #include "reconcile/report/mask.h"
 #include "reconcile/report/summary.h"
@@ -351,14 +352,8 @@ static int plan_one(const Paper *paper, MrFacts *facts, const Document *document
                 return mr_error_at(err, r, document->source, mr_tree_line(place),
                                    mr_tree_column(place));
         }
-        PlanInput input = {
-                .platform = args->platform->platform,
-                .wanted = desire->wanted,
-                .found = desire->found,
-                .facts = facts,
-                .health = &desire->health,
-                .owner = desire->owner,
-        };
+        PlanInput input = desire_input(desire, facts);
+        input.platform = args->platform->platform;
         r = plan_make(&input, &plan, err);
         if (r < 0)
                 return r;

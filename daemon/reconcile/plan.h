@@ -32,7 +32,7 @@ typedef struct Step {
         const char *subject; /* "file my-cluster-kafka-0/server.properties", "my-cluster-kafka-0" */
         const char *reason;
         const char *change; /* the spec change that caused it, or NULL; set by the engine */
-        const Wait *wait;   /* only for plan_add(): the step's first wait, or NULL */
+        const Wait *wait;   /* the wait that it was added with, or NULL */
         /* The plan sets these two. NULL: the step may be carried out now. */
         const WaitList *waits_for;
         const char *waits; /* all their messages */
@@ -100,7 +100,7 @@ typedef struct PlanInput {
         const MrManifests *found;
         const MrFacts *facts;
         const MrHealth *health;
-        const MrParts *parts;    /* for sdk/empty.h and sdk/restart.h; may be NULL */
+        const MrParts *parts;    /* they have the operands' waits and grants */
         const char *owner;       /* "Kafka/default/my-cluster" */
         const MrPairs *holds;    /* node → reason; may be NULL */
         const MrPairs *restarts; /* node → reason of a requested restart; may be NULL */
@@ -111,6 +111,7 @@ typedef struct PlanInput {
         int64_t grace_sec; /* how long a node stopped by hand stays down before it is started again
                             */
         bool is_deleted;
+        bool assumes_health; /* for `plan --before`, which sees no running system */
 } PlanInput;
 
 int plan_make(const PlanInput *input, Plan **ret, MrError *err) _must_check_;

@@ -1,37 +1,60 @@
 #include "readiness.h"
 #include "internal/tenant-notes.h"
+#include "sdk/fact-list.h"
 #include "sdk/relocation.h"
 #include "sdk/restart.h"
 #include "sdk/retained.h"
 #include "sdk/str.h"
 
+PlanInput desire_input(const Desire *desire, const MrFacts *facts) {
+        return (PlanInput){.wanted = desire->wanted,
+                           .found = desire->found,
+                           .facts = facts,
+                           .health = &desire->health,
+                           .parts = desire->parts,
+                           .owner = desire->owner,
+                           .asked = *approvals_of_parts(desire->parts)};
+}
+
+MrWait desire_wait(const Desire *desire, const MrFacts *facts, Held step, const char *subject) {
+        const PlanInput input = desire_input(desire, facts);
+
+        return gate_judge(&input, step, subject);
+}
+
+MrWait desire_lack(const Desire *desire) {
+        return desire_wait(desire, NULL, HELD_RESOURCE, NULL);
+}
+
+const char *desire_why_unready(const Desire *desire, const char *node) {
+        return desire_wait(desire, NULL, HELD_READINESS, node).message;
+}
+
 const MrNodeHealth *desire_health_of(const Desire *desire, const char *node) {
-        for (size_t i = 0; i < desire->health.n; i++)
-                if (mr_streq(desire->health.items[i].node, node))
-                        return &desire->health.items[i];
-        return NULL;
+        return gates_health(&(PlanInput){.health = &desire->health}, node);
 }
 
 bool desire_node_is_ready(const Desire *desire, const MrFacts *facts, const char *node) {
-        const MrNodeHealth *health = desire_health_of(desire, node);
         const MrNodeFact *fact = mr_facts_node(facts, node);
 
-        return fact && fact->state == MR_NODE_RUNNING && (!health || health->is_ready);
+        return fact && fact->state == MR_NODE_RUNNING && !desire_why_unready(desire, node);
 }
 
-static bool lags(const MrNodeHealth *health) {
-        return health && !health->is_ready && mr_streq(health->reason, MR_HEALTH_LAGGING);
+static bool lags(const Desire *desire, const MrNodeHealth *health) {
+        return health && mr_streq(health->reason, MR_HEALTH_LAGGING) &&
+               desire_why_unready(desire, health->node);
 }
 
 bool desire_node_is_back(const Desire *desire, const MrFacts *facts, const char *node) {
-        return desire_node_is_ready(desire, facts, node) || lags(desire_health_of(desire, node));
+        return desire_node_is_ready(desire, facts, node) ||
+               lags(desire, desire_health_of(desire, node));
 }
 
 bool desire_only_lags(const Desire *desire) {
-        for (size_t i = 0; i < desire->health.n; i++)
-                if (!desire->health.items[i].is_ready && !lags(&desire->health.items[i]))
+        MR_EACH (health, desire->health)
+                if (desire_why_unready(desire, health->node) && !lags(desire, health))
                         return false;
-        return !desire_all_ready(desire);
+        return !desire_lack(desire).message && !desire_all_ready(desire);
 }
 
 bool desire_has_node_in(const Desire *desire, const MrFacts *facts, MrNodeState state) {
@@ -57,10 +80,13 @@ bool desire_has_running_node(const Desire *desire, const MrFacts *facts) {
 }
 
 bool desire_all_ready(const Desire *desire) {
-        for (size_t i = 0; i < desire->health.n; i++)
-                if (!desire->health.items[i].is_ready)
+        MR_EACH (health, desire->health)
+                if (desire_why_unready(desire, health->node))
                         return false;
-        return true;
+        PART_EACH (part, desire->parts, MR_PART_WORKLOAD)
+                if (desire_why_unready(desire, part->workload.node))
+                        return false;
+        return !desire_lack(desire).message;
 }
 
 /* The status may lag behind the operand, because a new record needs a fresh view. */
@@ -88,9 +114,8 @@ const Step *plan_waiting_restart(const Plan *plan) {
 
 bool desire_waits_for_time(const Desire *desire, const Plan *plan) {
         const Step *step = plan_waiting_restart(plan);
-        const MrNodeHealth *health = step ? desire_health_of(desire, step->node) : NULL;
 
-        return health && health->passes_sec > 0;
+        return step && desire_wait(desire, NULL, HELD_REMOVAL, step->node).seconds > 0;
 }
 
 MrCarrier step_carrier(const Step *step) {

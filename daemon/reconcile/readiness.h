@@ -3,11 +3,20 @@
 /* Questions about the result of planning: which nodes are ready, and which steps may run. Pure. */
 
 #include "desire.h"
+#include "order/gate-table.h"
 
 /* Sets of verbs or carriers. */
 #define STEP_BIT(value) (1U << (value))
 #define STEP_ANY (~0U)
 
+/* What the desire has of the input of a plan. */
+PlanInput desire_input(const Desire *desire, const MrFacts *facts);
+/* See gate_judge(). `facts` may be NULL for HELD_READINESS, HELD_REMOVAL and HELD_RESOURCE. */
+MrWait desire_wait(const Desire *desire, const MrFacts *facts, Held step, const char *subject);
+/* What the resource as a whole waits for. */
+MrWait desire_lack(const Desire *desire);
+/* Why its operand does not count the node as ready, or NULL. */
+const char *desire_why_unready(const Desire *desire, const char *node);
 /* The node's health according to its operand, or NULL. */
 const MrNodeHealth *desire_health_of(const Desire *desire, const char *node);
 /* Whether the node runs, and its operand has no objection. */

@@ -3,6 +3,8 @@
 /* Why a step of a plan may not be carried out yet. Code decides by the kind, the reason and the
  * subject. The message is only for people. */
 
+#include "sdk/wait.h"
+
 typedef enum WaitKind {
         WAIT_HEALTH,     /* the running system must allow it */
         WAIT_STEP,       /* another step of the plan comes first */
@@ -23,6 +25,7 @@ typedef struct Wait {
         const char *subject; /* the node or object that it waits for; may be NULL */
         const char *message;
         const char *token; /* of an approval; may be NULL */
+        MrGate gate;       /* if it is the wait of an operand; otherwise 0 */
 } Wait;
 
 /* The waits of one step, the last added first. */

@@ -28,8 +28,7 @@ void work_answer(const MrResource *resource, Desire *desire) {
         const MrProcedure *procedure = &desire->procedure;
 
         if (procedure->kind)
-                (void) mr_work_declare(desire->parts, resource,
-                                       work_of_kind(procedure->kind, desire->arena),
+                (void) mr_work_declare(desire->parts, resource, work_of_kind(procedure->kind),
                                        procedure->phase);
         for (const MrUnderWay *at = mr_work_declared(desire->parts); at; at = at->next)
                 if (at->request == MR_WORK_UNDO && stage_of(at)->no_way_back && lasts(at, desire))

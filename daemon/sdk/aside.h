@@ -12,17 +12,6 @@ void mr_parts_inspect(MrParts *parts, const char *claim, const char *like_node);
 /* Claim → node. */
 const MrPairs *mr_parts_inspections(const MrParts *parts);
 
-/* The operand's decision on a claim that it no longer wants. */
-typedef struct MrClaimVerdict {
-        bool is_given;     /* false: the claim goes with its node */
-        const char *waits; /* why it must stay; NULL: it may be deleted */
-} MrClaimVerdict;
-
-/* `waits` must outlive the parts. It may be the result of mr_approval_wait(). */
-void mr_parts_judge_claim(MrParts *parts, const char *claim, const char *waits);
-/* `parts` may be NULL. */
-MrClaimVerdict mr_parts_claim_verdict(const MrParts *parts, const char *claim);
-
 /* An entry of MrEnvironment.aside. The API shows its map, which also has name, ns, cluster, role
  * and path, and may have used, device and host. */
 typedef struct MrSetAside {

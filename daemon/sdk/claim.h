@@ -17,9 +17,6 @@ size_t mr_claim_cursor(const MrFacts *facts, const char *name);
  * It then counts as lost, unless the platform knows `lost_data`. */
 void mr_claim_record(MrManifests *manifests, const char *ns, const MrVolume *volume,
                      MrClaimFact found);
-/* The same for the map of a claim, for plugins of version 0.2. */
-void mr_claim_remember(MrManifests *manifests, const char *ns, const MrVolume *volume,
-                       const MrTree *found);
 /* Whether a claim's record says that it held data of this cluster. A NULL id matches any
  * cluster. */
 bool mr_claim_held_data(const char *remembered, const char *cluster_id);

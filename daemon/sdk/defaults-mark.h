@@ -14,6 +14,3 @@
 void mr_parts_mark_defaults(MrParts *parts);
 /* A platform then stores MR_SAFE_DEFAULTS_KEY with each claim. */
 bool mr_parts_have_defaults_mark(const MrParts *parts);
-
-/* Adds `more` to the message of the warning with this reason. Returns false if there is none. */
-bool mr_parts_extend_warning(MrParts *parts, const char *reason, const char *more);

@@ -9,8 +9,8 @@
 #include "manifest.h"
 
 typedef struct MrDrain {
-        const char *waits; /* why a drain must stop no node now; NULL: it may stop one */
-        MrStrings exempt;  /* nodes that it may stop anyway, because the others do without them */
+        MrWait wait; /* why a drain must stop no node now; without a message, it may stop one */
+        MrStrings exempt; /* nodes that it may stop anyway, because the others do without them */
 } MrDrain;
 
 /* For an operand. It holds for all guards of the resource. */

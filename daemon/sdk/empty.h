@@ -1,16 +1,15 @@
 #pragma once
 
 /* A node that starts without data that it had can make the others drop theirs. So its operand says
- * when it may. Until then the core keeps the node stopped, and changes neither its storage nor its
- * files. */
+ * that it would, and adds waits of MR_GATE_EMPTY_START. Until they end, the core keeps the node
+ * stopped, and changes neither its storage nor its files. */
 
 #include "facts.h"
 #include "part.h"
 
 typedef struct MrEmptyStart {
         const char *node;
-        const char *waits; /* NULL: it may start */
-        bool needs_view;   /* only if a view from after the end of its process says so too */
+        bool needs_view; /* it starts only if a view from after the end of its process allows it */
 } MrEmptyStart;
 
 /* The strings are borrowed, and must live as long as the parts. */
@@ -31,6 +30,3 @@ typedef struct MrRenewRecord {
 /* NULL text reads as a zeroed struct. The reason is borrowed from the text. */
 MrRenewRecord mr_renew_record_read(const char *text);
 const char *mr_renew_record_text(MrArena *arena, MrRenewRecord record);
-
-/* How the stored text begins with `may_lose_data`. Plugins of ABI 15.2 test for it. */
-#define MR_RENEW_LOSING "with --lose-data: "

@@ -89,28 +89,7 @@ const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i);
 const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor);
 /* What a probe found, NULL while nothing is known; see operand.h. */
 const MrTree *mr_facts_view(const MrFacts *facts, const char *probe);
-/* For plugins of 0.2; use mr_claim_fact(). NULL, or a map with the identity (cluster_id,
- * node_id, role, quorum, directory_id), its provisioning (requested storage_class, assigned class,
- * selector, ephemeral, size), its path in the process (directory) and its user (node). Flags say
- * that it once held data (prepared), lost the data (lost), or never had a disk (blank). */
-const MrTree *mr_facts_claim(const MrFacts *facts, const char *claim);
-/* Iterates over the claims of the namespace. Start with *cursor 0. Returns NULL at the end. */
-const MrTree *mr_facts_next_claim(const MrFacts *facts, size_t *cursor, const char **ret_name);
-/* For plugins of 0.2, and a platform's own members; use mr_environment(). The map has:
- * - addresses, memory, cpus, domain
- * - labels: a map; absent if nodes may run on different machines
- * - distributions: maps of software, version, state, message, libs and extra_jars (jar names)
- * - images: software → version → name, on container platforms
- * - launcher_image, image_pull_policy, image_pull_secrets (names)
- * - network_policies, disruption_budgets: false if none are created
- * - tells_labels: false if a node must look up its machine's labels itself
- * - resizes: the limits of a running node can change
- * - is_printed: the objects are printed for a user to apply
- * - services: NS/NAME → host, port, refused (why it is not used); absent without services
- * - proxies: a map of proxy variables for each node
- * - machines: name → a map like this one, where the platform places nodes itself. Each also has
- *   nodes (a map by "NS/NODE"), package, clock_sec (how far it is ahead), drain, replaced_by,
- *   offline (why it cannot be observed) and offline_since */
+/* The map that the platform has reported, for its own members. mr_environment() has the others. */
 const MrTree *mr_facts_host(const MrFacts *facts);
 /* The DNS domain of services. The default is "cluster.local". */
 const char *mr_facts_domain(const MrFacts *facts);

@@ -21,8 +21,3 @@ void mr_parts_add_login(MrParts *parts, const MrLogin *login);
 /* Before a node's name, as a word of the probe's `also`: this node has no TLS, unlike the others.
  * Its address in the access then has `plain: true`. Only the protocol "connect" reads that. */
 #define MR_LOGIN_PLAIN "plain="
-
-/* Plugins of ABI 15.2 put these words into the probe's `also` instead. The mechanism follows the
- * first. */
-#define MR_LOGIN_SASL "sasl="
-#define MR_LOGIN_ANY_NAME "any-name"

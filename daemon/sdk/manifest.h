@@ -130,7 +130,7 @@ const MrStrings *mr_manifests_hints(const MrManifests *manifests);
 void mr_manifests_note(MrManifests *manifests, bool blocks, const char *reason, const char *format,
                        ...) _printf_(4, 5);
 #define mr_manifests_warn(manifests, ...) mr_manifests_note((manifests), false, __VA_ARGS__)
-/* See mr_parts_block(). */
+/* A blocking warning says that a part of the spec is not in force, like a wait of MR_GATE_SPEC. */
 #define mr_manifests_block(manifests, ...) mr_manifests_note((manifests), true, __VA_ARGS__)
 size_t mr_manifests_warnings(const MrManifests *manifests);
 /* Returns whether the warning blocks. */

@@ -46,46 +46,36 @@ typedef struct MrProbes {
         size_t n;
 } MrProbes;
 
-/* A node's health, as its operand derives it from facts and views. An entry with the name of a
- * claim is the form of mr_parts_judge_claim() for plugins of 0.2. */
+/* How a node stands, as its operand derives it from facts and views. Whether it is ready and
+ * whether it may stop are waits; see wait.h. */
 typedef struct MrNodeHealth {
-        const char *node;       /* NULL: the resource as a whole lacks something */
-        bool is_ready;          /* does its work: registered, in sync, in quorum */
-        const char *waits;      /* what it waits for, in words, when not ready */
-        const char *reason;     /* of a tenant: the same in one word; may be NULL */
-        bool may_stop;          /* a restart now breaks no promise to clients */
-        const char *in_the_way; /* why not, in words: "12 partitions of my-cluster-kafka-1 are not
-                                   in sync" */
-        /* Whether the node's data may be discarded, running or not. If not, `only_here` says what
-         * would be lost: "2 partitions are in sync only here". */
-        bool may_lose_data;
-        const char *only_here;
-        /* Why it must not start empty in place of a lost node yet; NULL: it may. */
-        const char *empty_waits;
-        const char *start_waits; /* why it must not start at all, even on request; or NULL */
+        const char *node;
+        const char *reason; /* one of MR_HEALTH_…; may be NULL */
         int order; /* nodes with lower numbers restart first; the leader of a quorum last */
         /* Its certificate has expired, so connections to it fail. The restart that renews it does
-         * not wait for other nodes, because they may need this one to become ready. `may_stop`
-         * accounts for that. */
+         * not wait for other nodes, because they may need this one to become ready. Its waits of
+         * MR_GATE_STOP must account for that. */
         bool has_expired;
         bool leads; /* it leads the nodes of its role, as an active controller does; for display */
-        int64_t passes_sec; /* seconds until the obstacle clears by itself; 0: it does not */
         /* What clients lose while it is down, even if all other nodes are ready; NULL: nothing. */
         const char *interrupts;
 } MrNodeHealth;
 
 typedef struct MrHealth {
         MrNodeHealth *items;
-        size_t n;
+        size_t n, allocated;
         const struct MrRoll *roll; /* see roll.h; may be NULL */
 } MrHealth;
 
+/* Appends an entry, which is valid until the next call. */
+MrNodeHealth *mr_health_add(MrParts *parts, MrHealth *health, const char *node);
+
 /* The result of one pass over a resource. Memory comes from the arena of `parts`. */
 typedef struct MrDesired {
-        MrParts *parts;   /* the operand adds what should exist */
+        MrParts *parts;   /* the operand adds what should exist, and what must wait */
         MrTree *status;   /* a map; the core adds conditions and observedGeneration */
         MrProbes probes;  /* how to look at the running system */
-        MrHealth health;  /* a node without an entry is ready when it runs */
+        MrHealth health;  /* an entry for each node that it has checked */
         int64_t sweep_ms; /* of a cluster: how often its entities are listed; 0: the core decides */
         int64_t recheck_sec;   /* the next pass comes after this time, and reads a tenant's entities
                                   again; 0: no need */
@@ -104,6 +94,9 @@ typedef struct MrOperandOps {
         size_t struct_size;         /* slots appended later are absent in older plugins */
         const MrKind *const *kinds; /* kinds this operand owns, NULL at the end; may be NULL */
         const MrSection *section;   /* part of another kind, or NULL */
+        /* It does not check its nodes, and each of them may stop at any time. That is its grant of
+         * MR_GATE_STOP for all its workloads. */
+        bool has_no_health_check;
 
         /* Also called for a deleted resource, because its spec says what to keep. */
         int (*desire)(const MrResource *resource, const void *spec, const MrFacts *facts,

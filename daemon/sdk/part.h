@@ -29,8 +29,7 @@
  * copied into the arena of the parts. */
 
 #include "field.h"
-
-typedef struct MrParts MrParts;
+#include "wait.h"
 
 typedef enum MrPartKind {
         MR_PART_CERTIFICATE,    /* keys and a certificate in a secret, kept valid */
@@ -394,16 +393,14 @@ const MrPart *mr_parts_next(const MrParts *parts, MrPartKind kind, size_t *curso
         for (size_t part##_at = 0; part##_at == 0; part##_at = 1)                                  \
                 for (const MrPart *part; (part = mr_parts_next((parts), (kind), &part##_at));)
 
-/* Warnings and notes for the status: reason in CamelCase, message for people. */
-void mr_parts_note(MrParts *parts, bool blocks, const char *reason, const char *format, ...)
-        _printf_(4, 5);
-#define mr_parts_warn(parts, ...) mr_parts_note((parts), false, __VA_ARGS__)
-/* A blocking warning says that a part of the spec is not in force. A plan lists it as a wait. */
-#define mr_parts_block(parts, ...) mr_parts_note((parts), true, __VA_ARGS__)
+/* Warnings for the status: reason in CamelCase, message for people. */
+void mr_parts_warn(MrParts *parts, const char *reason, const char *format, ...) _printf_(3, 4);
+/* Adds `more` to the message of the warning with this reason. Returns false if there is none. */
+bool mr_parts_extend_warning(MrParts *parts, const char *reason, const char *more);
 size_t mr_parts_warnings(const MrParts *parts);
-/* Returns whether the warning blocks. */
-bool mr_parts_warning_at(const MrParts *parts, size_t i, const char **ret_reason,
-                         const char **ret_message);
+/* Returns the wait of MR_GATE_SPEC that the warning shows, or NULL. */
+const MrWait *mr_parts_warning_at(const MrParts *parts, size_t i, const char **ret_reason,
+                                  const char **ret_message);
 
 /* Escapes "@{" in text a user wrote. Returns s itself when there is nothing to escape. */
 const char *mr_parts_literal(MrParts *parts, const char *s);

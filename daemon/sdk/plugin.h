@@ -9,8 +9,8 @@
 #include "protocol.h"
 
 #define MR_PLUGIN_MAGIC 0x4d494c4cU /* "MILL" */
-#define MR_PLUGIN_ABI_MAJOR 15
-#define MR_PLUGIN_ABI_MINOR 7
+#define MR_PLUGIN_ABI_MAJOR 16
+#define MR_PLUGIN_ABI_MINOR 0
 
 typedef struct MrPlugin {
         uint32_t magic; /* these four come first: they protect the rest */

@@ -16,7 +16,7 @@
  *
  * The core may drop a change of the record, and the operand then proposes it again.
  *
- * New kinds use the tables and the driver of work.h. */
+ * Kinds use the tables and the driver of work.h. */
 
 #include "annotation.h"
 #include "facts.h"
@@ -32,16 +32,10 @@ typedef enum MrProcedureRequest {
         MR_PROCEDURE_CANCEL, /* undo what is unfinished, and end */
 } MrProcedureRequest;
 
-typedef struct MrPhase {
-        const char *name;   /* NULL ends a table */
-        bool locks;         /* it has the disruption lock */
-        bool changes_nodes; /* by ordinary steps, so the whole plan waits until it is saved */
-} MrPhase;
-
+/* The member `kind` of an MrWork. */
 typedef struct MrProcedureKind {
         const char *name;
-        int64_t version;       /* of its phases and data */
-        const MrPhase *phases; /* NULL in an MrWork */
+        int64_t version; /* of its phases and data */
 } MrProcedureKind;
 
 typedef struct MrProcedure {

@@ -12,15 +12,10 @@ void mr_parts_restart(MrParts *parts, const char *node, const char *reason);
 /* NULL: none is asked for. `parts` may be NULL. */
 const char *mr_parts_restart_reason(const MrParts *parts, const char *node);
 
-/* A node that is still starting restarts on request whatever its health says, because all nodes may
- * have the same wrong configuration. This prevents that, for one that the others already need. */
-void mr_parts_refuse_restart(MrParts *parts, const char *node, const char *why);
-const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);
-
 /* Two values of `reason` in the health of a node that serves in part, and does not become ready by
  * itself. Data may move before a restart that waits, because that can be the cure. */
 #define MR_HEALTH_DAMAGED "Damaged"   /* its last start may be the cause, so a roll stops */
-#define MR_HEALTH_IMPAIRED "Impaired" /* it is not, so other nodes go by `may_stop` alone */
+#define MR_HEALTH_IMPAIRED "Impaired" /* it is not, so other nodes do not wait for it */
 /* It would be ready, but still runs with the former address of its machine. */
 #define MR_HEALTH_READDRESSED "Readdressed"
 /* Other nodes do not catch up with it, so it may be the cause. Its data outlasts a stop. */
@@ -29,7 +24,7 @@ const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);
 /* Three values for a node that is only slow. Its restart is no repair. */
 #define MR_HEALTH_CATCHING_UP "CatchingUp" /* since its start, so a roll waits for it */
 #define MR_HEALTH_RESUMING "Resuming"      /* it takes its work back; only repairs do not wait */
-#define MR_HEALTH_LAGGING "Lagging"        /* it fell behind later; others go by `may_stop` alone */
+#define MR_HEALTH_LAGGING "Lagging"        /* it fell behind later; others do not wait for it */
 
 /* mr_facts_remembered() has this key while the views are older than the last step, or than the pass
  * that first saw a new process. */

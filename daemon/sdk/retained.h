@@ -1,15 +1,16 @@
 #pragma once
 
 /* A retained node exists although no workload asks for it, and its operand still needs it. The
- * operand says so in the node's health: `may_stop` is false. While `is_ready` is false too, the
- * core starts the node with the files that it has, and restarts no other node. */
+ * operand says so with an entry in its health and a wait of MR_GATE_STOP. While it has a wait of
+ * MR_GATE_READY too, the core starts the node with the files that it has, and restarts no other
+ * node. */
 
 #include "fact-keys.h"
 #include "facts.h"
 #include "manifest.h"
 
 /* The `reason` in the health of a node that left the spec, if it can get work until its process
- * ends. With `may_stop`, the core stops the node and removes nothing yet. Without it, a node that
+ * ends. If it may stop, the core stops the node and removes nothing yet. Otherwise a node that
  * was stopped so stays down for a moment, until the operand can tell whether it is needed. */
 #define MR_HEALTH_UNCHECKED "Unchecked"
 /* A platform with MR_FINAL_STOP gets that stop with a manifest of that kind. It should allow only

@@ -55,7 +55,7 @@ typedef struct MrStage {
 
 typedef struct MrWork {
         size_t struct_size;   /* fields appended later are absent in older plugins */
-        MrProcedureKind kind; /* without phases; never copy it. Version 0: it has no record */
+        MrProcedureKind kind; /* never copy it. Version 0: it has no record */
         const char *title;    /* "the migration" */
         const char *reason;   /* "the migration ends first" */
         const MrStage *stages;

@@ -122,7 +122,9 @@ static const MrKind kind = {.group = "example.com",
                             .spec_size = sizeof(Heartbeat),
                             .doc = "A producer that writes numbered messages to a topic."};
 static const MrKind *const kinds[] = {&kind, NULL};
-static const MrOperandOps ops = {.struct_size = sizeof(ops), .kinds = kinds, .desire = desire};
+/* The producer may stop at any time. Without this or a health check, millrace never restarts it. */
+static const MrOperandOps ops = {
+        .struct_size = sizeof(ops), .kinds = kinds, .has_no_health_check = true, .desire = desire};
 
 _public_
 const MrPlugin mr_plugin = {MR_PLUGIN_HEADER, .name = "heartbeat", .operand = &ops};

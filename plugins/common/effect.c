@@ -194,7 +194,7 @@ const char *effect_wait(MrParts *parts, const MrFacts *facts, const char *subjec
                 parts, facts, (MrApproval){MR_HIDE_STATE, subject, change.identity, loss});
 
         if (waits)
-                mr_parts_block(parts, MR_HIDE_STATE, "%s", waits);
+                mr_wait(parts, (MrWait){MR_GATE_SPEC, NULL, MR_HIDE_STATE, waits});
         else
                 effect_line(parts, EFFECT_LOSS, loss);
         return waits;

@@ -44,11 +44,13 @@ void former_add_to_probe(MrArena *arena, const char *node, const char *former, M
                 mr_pairs_set(arena, &probe->former, node, without_brackets(arena, former));
 }
 
-void former_mark_unready(MrArena *arena, const char *former, MrNodeHealth *health) {
-        if (!former)
-                return;
-        if (health->is_ready)
+void former_add_unready(MrParts *parts, MrNodeHealth *health, const char *former,
+                        const char *unready) {
+        const MrWait wait = {MR_GATE_READY, health->node, .message = unready};
+
+        if (former)
+                mr_waitf(parts, wait, "still runs with its former address %s", former);
+        if (former && !unready)
                 health->reason = MR_HEALTH_READDRESSED;
-        health->is_ready = false;
-        health->waits = mr_arena_strf(arena, "still runs with its former address %s", former);
+        mr_wait(parts, wait);
 }

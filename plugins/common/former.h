@@ -14,4 +14,7 @@ const char *former_address(MrArena *arena, const MrFacts *facts, const char *nod
 /* Both do nothing if `former` is NULL. The second makes the node unready, so it restarts first and
  * does not wait for nodes that cannot reach it. */
 void former_add_to_probe(MrArena *arena, const char *node, const char *former, MrProbe *probe);
-void former_mark_unready(MrArena *arena, const char *former, MrNodeHealth *health);
+/* Adds the waits of a node that has its `former` address, or is `unready` for that reason. Each may
+ * be NULL. */
+void former_add_unready(MrParts *parts, MrNodeHealth *health, const char *former,
+                        const char *unready);

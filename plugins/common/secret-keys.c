@@ -81,10 +81,10 @@ MrPairVerdict key_pair_check(MrArena *arena, const MrFacts *facts, const KeyPair
 
 const char *key_pair_refuse(MrParts *parts, const char *where, const KeyPairSecret *pair,
                             const char *faults) {
-        mr_parts_block(parts, "UnusableKey",
-                       "%s: %s and %s of the Secret %s are not used, because %s; running nodes "
-                       "keep their pair, and none is started or restarted until you correct it",
-                       where, pair->certificate, pair->key, pair->secret, faults);
+        mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "UnusableKey"},
+                 "%s: %s and %s of the Secret %s are not used, because %s; running nodes "
+                 "keep their pair, and none is started or restarted until you correct it",
+                 where, pair->certificate, pair->key, pair->secret, faults);
         /* No Secret can have a key with "#". */
         return mr_arena_strf(mr_parts_arena(parts), "@{secret:%s/%s#usable}", pair->secret,
                              pair->certificate);

@@ -173,11 +173,12 @@ static void keep(const TlsLink *link, const MrTree *present, MrPairs *options, M
 static void say_once(MrParts *parts, bool blocks, const char *text) {
         const char *reason, *message;
 
+        if (blocks)
+                return mr_wait(parts, (MrWait){MR_GATE_SPEC, NULL, REASON, text});
         for (size_t i = 0; i < mr_parts_warnings(parts); i++)
-                if (mr_parts_warning_at(parts, i, &reason, &message) == blocks &&
-                    mr_streq(message, text))
+                if (!mr_parts_warning_at(parts, i, &reason, &message) && mr_streq(message, text))
                         return;
-        mr_parts_note(parts, blocks, REASON, "%s", text);
+        mr_parts_warn(parts, REASON, "%s", text);
 }
 
 static TlsOffer offer_in(MrArena *arena, const TlsLink *link, const MrTree *settings) {

@@ -158,8 +158,8 @@ static int stay(Workers *workers, const KafkaVersion *present, const char *why, 
         workers->keeps_release = true;
         workers->version = present->name;
         workers->log_library = LOG_RELOAD4J;
-        mr_parts_block(workers->parts, "UpgradeWaits", "the workers stay on Kafka %s, and %s",
-                       present->name, why);
+        mr_waitf(workers->parts, (MrWait){MR_GATE_SPEC, .reason = "UpgradeWaits"},
+                 "the workers stay on Kafka %s, and %s", present->name, why);
         return 0;
 }
 

@@ -4,26 +4,23 @@
 
 #include <string.h>
 
+#include "fact-list.h"
 #include "internal/assumed.h"
 
 /* A failed task is noticed only by a look, which is one request. */
 #define SWEEP_MS 10000
 
-/* A restart moves a worker's tasks to the others, so it breaks no promise. */
-static MrNodeHealth health_of(const Workers *workers, const MrTree *view, const char *node) {
+static const char *why_unready(const Workers *workers, const MrTree *view, const char *node) {
         const MrTree *worker = mr_tree_get(mr_tree_get(view, "workers"), node);
         const char *waits = mr_tree_get_string(worker ? worker : view, worker ? "waits" : "error");
         const MrNodeFact *fact = mr_facts_node(workers->facts, node);
-        MrNodeHealth health = {.node = node, .may_stop = true, .may_lose_data = true};
 
         if (!fact || fact->state != MR_NODE_RUNNING)
-                return health;
-        health.is_ready = mr_tree_get_bool(worker, "joined", false);
-        if (!health.is_ready)
-                health.waits = waits ? mr_arena_strf(workers->arena,
-                                                     "it has not joined the group: %s", waits)
-                                     : "it has not been checked yet";
-        return health;
+                return mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT);
+        if (mr_tree_get_bool(worker, "joined", false))
+                return NULL;
+        return waits ? mr_arena_strf(workers->arena, "it has not joined the group: %s", waits)
+                     : "it has not been checked yet";
 }
 
 /* The list stays while no worker answers. The core expands references in a status. */
@@ -49,10 +46,11 @@ void connect_look(const RestTls *tls, MrDesired *ret) {
                 mr_strings_add(workers->arena, &probe->nodes, workers_node(workers, i));
         rest_tls_look(tls, probe);
         ret->probes = (MrProbes){.items = probe, .n = probe->nodes.n > 0};
-        ret->health.items = mr_arena_new_array(workers->arena, MrNodeHealth, probe->nodes.n);
-        for (size_t i = 0; i < probe->nodes.n; i++)
-                ret->health.items[ret->health.n++] =
-                        health_of(workers, view, probe->nodes.items[i]);
+        MR_EACH (node, probe->nodes) {
+                mr_health_add(ret->parts, &ret->health, *node);
+                mr_wait(ret->parts, (MrWait){MR_GATE_READY, *node,
+                                             .message = why_unready(workers, view, *node)});
+        }
         /* It may have connectors that are in no file. */
         if (mr_assumed(workers->facts))
                 mr_tree_set_int(mr_tree_need_map(mr_assumed(workers->facts)->views, CONNECT_PROBE),

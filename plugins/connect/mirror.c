@@ -219,9 +219,8 @@ static void await_listener(const Workers *workers, MirrorConnectors *connectors,
         for (size_t i = 0; i < connectors->n; i++)
                 connectors->items[i].keeps_config = true;
         ret->recheck_sec = LISTENER_RECHECK_SEC;
-        desired_lacks(ret, NULL,
-                      mr_arena_strf(workers->arena, "the connectors keep their options: %s",
-                                    workers->listener_waits));
+        mr_waitf(ret->parts, (MrWait){MR_GATE_RESOURCE}, "the connectors keep their options: %s",
+                 workers->listener_waits);
 }
 
 int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {

@@ -291,26 +291,25 @@ static bool waits_for_leader(const Ensemble *ensemble, int64_t i) {
 /* A survivor that was once told to wait is not counted as a voter, but may be one. The others show
  * that by electing a leader, which takes a moment. */
 void zookeeper_guard_start(const Ensemble *ensemble, int64_t i, MrParts *parts) {
-        MrEmptyStart start = {.node = ensemble_node(ensemble, i)};
+        const char *node = ensemble_node(ensemble, i);
 
         if (!is_emptied(ensemble, i))
                 return;
         bool votes = !waits_for_leader(ensemble, i);
-        for (int64_t k = 0; votes && !start.waits && k < ensemble->n; k++) {
+        for (int64_t k = 0; votes && k < ensemble->n; k++) {
                 const char *other = ensemble_node(ensemble, k);
                 const MrNodeFact *fact = mr_facts_node(ensemble->facts, other);
                 if (has_data(ensemble, k) &&
                     (!fact || fact->state != MR_NODE_RUNNING ||
                      (fact->since > 0 && !cluster_node_is_late(ensemble->facts, other))))
-                        start.waits =
-                                mr_arena_strf(ensemble->arena,
-                                              "it would vote with an empty disk, so %s must "
-                                              "run first, or lose its disk and be renewed too",
-                                              other);
+                        mr_waitf(parts, (MrWait){MR_GATE_EMPTY_START, node},
+                                 "it would vote with an empty disk, so %s must "
+                                 "run first, or lose its disk and be renewed too",
+                                 other);
         }
         /* A member that has outlived its disk must stop to use the new one. */
-        if (start.waits || ensemble_has_lost_log(ensemble, start.node))
-                mr_parts_start_empty(parts, start);
+        if (mr_waiting(parts, MR_GATE_EMPTY_START, node) || ensemble_has_lost_log(ensemble, node))
+                mr_parts_start_empty(parts, (MrEmptyStart){node});
 }
 
 MrPairs zookeeper_config(const Ensemble *ensemble, int64_t i, MrParts *parts) {

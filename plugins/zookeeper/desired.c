@@ -71,7 +71,8 @@ static Storage storage_of(const Ensemble *ensemble, int64_t i, MrParts *parts) {
 
         storage.storage_class = storage_class_of(&storage, i);
         if (storage_keep_persistent(&storage, ensemble->resource, ensemble->facts, node, claim))
-                mr_parts_block(parts, "StorageChange", STORAGE_STAYS_PERSISTENT, claim);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "StorageChange"},
+                         STORAGE_STAYS_PERSISTENT, claim);
         return storage;
 }
 
@@ -319,7 +320,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                 return r;
         const char *cluster_id = mr_arena_strdup(ensemble.arena, id);
         zookeeper_probes(&ensemble, &ret->probes);
-        zookeeper_health(&ensemble, &ret->health);
+        zookeeper_health(&ensemble, ret);
         ensemble_report_size(&ensemble, ret);
         assume_members(&ensemble);
         ensemble_prepare_adoption(&ensemble, parts);
@@ -327,7 +328,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                 const char *node = ensemble_node(&ensemble, i);
                 MrPairs config = zookeeper_config(&ensemble, i, parts);
                 zookeeper_guard_start(&ensemble, i, parts);
-                ensemble_guard_move(&ensemble, i, &ret->health.items[i], parts);
+                ensemble_guard_move(&ensemble, i, parts);
                 add_certificate(&ensemble, node, parts);
                 add_volume(&ensemble, i, cluster_id, parts);
                 add_endpoints(&ensemble, i, parts);

@@ -52,12 +52,12 @@ void ensemble_probe_foreign(const Ensemble *ensemble, MrProbes *probes) {
                 probes->items[probes->n++] = probe;
 }
 
-void ensemble_judge_foreign(const Ensemble *ensemble, MrNodeHealth *health) {
-        if (!is_adopted_from_pods(ensemble) || !mr_node_is_foreign(ensemble->facts, health->node) ||
-            ensemble_list_version(ensemble))
-                return;
-        health->may_stop = false;
-        health->in_the_way = "no member has reported the version of its server list yet";
+void ensemble_judge_foreign(const Ensemble *ensemble, const char *node, MrParts *parts) {
+        if (is_adopted_from_pods(ensemble) && mr_node_is_foreign(ensemble->facts, node) &&
+            !ensemble_list_version(ensemble))
+                mr_wait(parts, (MrWait){MR_GATE_STOP, node,
+                                        .message = "no member has reported the version of its "
+                                                   "server list yet"});
 }
 
 /* The user may turn that check on for our members too. Without aliases their certificates must stay

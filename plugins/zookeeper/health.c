@@ -91,108 +91,95 @@ bool ensemble_majority_without(const Ensemble *ensemble, const char *node) {
         return serving_others(ensemble, node, true) >= ensemble->n / 2 + 1;
 }
 
-static void judge_readiness(const Ensemble *ensemble, MrNodeHealth *health) {
-        const MrNodeFact *fact = mr_facts_node(ensemble->facts, health->node);
-        MemberState state = ensemble_state(ensemble, health->node);
-        const char *error = MR_GET(ensemble->view.members, health->node).error;
+static const char *why_unready(const Ensemble *ensemble, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(ensemble->facts, node);
+        MemberState state = ensemble_state(ensemble, node);
+        const char *error = MR_GET(ensemble->view.members, node).error;
 
         if (!fact || fact->state != MR_NODE_RUNNING)
-                health->waits =
-                        mr_arena_strf(ensemble->arena, "is %s",
-                                      mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
-        else if (ensemble_has_lost_log(ensemble, health->node))
-                health->waits = "has lost its log, and runs only on its open files";
-        else if (member_serves(state))
-                health->is_ready = true;
-        else if (error)
-                health->waits = mr_arena_strf(ensemble->arena, "does not answer: %s", error);
-        else if (state == MEMBER_OBSERVER)
-                health->waits = "does not vote yet";
-        else if (state != MEMBER_UNKNOWN)
-                health->waits = "has no leader yet";
-        else
-                health->waits = "has not been asked yet";
+                return mr_arena_strf(ensemble->arena, "is %s",
+                                     mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
+        if (ensemble_has_lost_log(ensemble, node))
+                return "has lost its log, and runs only on its open files";
+        if (member_serves(state))
+                return NULL;
+        if (error)
+                return mr_arena_strf(ensemble->arena, "does not answer: %s", error);
+        if (state == MEMBER_OBSERVER)
+                return "does not vote yet";
+        return state != MEMBER_UNKNOWN ? "has no leader yet" : "has not been asked yet";
 }
 
-/* A member with an expired certificate cannot be probed, and restarted members cannot follow it. So
- * check only that the others run. */
-static void judge_stop_of_ended(const Ensemble *ensemble, MrNodeHealth *health) {
-        int64_t others = running_others(ensemble, health->node), majority = ensemble->n / 2 + 1;
+/* Two members always lose the majority, so a healthy peer is enough. */
+static const char *why_too_few(const Ensemble *ensemble, int64_t others, const char *verb) {
+        const int64_t majority = ensemble->n / 2 + 1;
 
-        health->may_stop = others >= majority || (ensemble->n == 2 && others == 1);
-        if (!health->may_stop)
-                health->in_the_way = mr_arena_strf(
-                        ensemble->arena,
-                        "only %lld of the other %lld members run, the quorum needs %lld",
-                        (long long) others, (long long) ensemble->n - 1, (long long) majority);
-}
-
-static void judge_stop(const Ensemble *ensemble, MrNodeHealth *health) {
-        const MrNodeFact *fact = mr_facts_node(ensemble->facts, health->node);
-        /* Of two members without a log, one has to get it back first. */
-        int64_t others = serving_others(ensemble, health->node,
-                                        !ensemble_has_lost_log(ensemble, health->node)),
-                majority = ensemble->n / 2 + 1;
-
-        health->may_stop = true;
-        if (!fact || fact->state != MR_NODE_RUNNING || ensemble->n == 1)
-                return;
-        if (health->has_expired) {
-                judge_stop_of_ended(ensemble, health);
-                return;
-        }
-        /* A member that is known not to serve may stop. One that was never probed may not. */
-        MemberState state = ensemble_state(ensemble, health->node);
-        if (state != MEMBER_UNKNOWN && !member_serves(state))
-                return;
-        /* Two members always lose the majority, so a healthy peer is enough. */
         if (others >= majority || (ensemble->n == 2 && others == 1))
-                return;
-        health->may_stop = false;
-        if (!ensemble->view.is_asked)
-                health->in_the_way = "the state of the ensemble is not known yet";
-        else
-                health->in_the_way = mr_arena_strf(
-                        ensemble->arena,
-                        "only %lld of the other %lld members serve, the quorum needs %lld",
-                        (long long) others, (long long) ensemble->n - 1, (long long) majority);
+                return NULL;
+        return mr_arena_strf(
+                ensemble->arena, "only %lld of the other %lld members %s, the quorum needs %lld",
+                (long long) others, (long long) ensemble->n - 1, verb, (long long) majority);
 }
 
-void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
-        MrArena *arena = ensemble->arena;
+static const char *why_needed(const Ensemble *ensemble, const MrNodeHealth *health) {
+        const MrNodeFact *fact = mr_facts_node(ensemble->facts, health->node);
+        const MemberState state = ensemble_state(ensemble, health->node);
 
-        ret->items = mr_arena_new_array(arena, MrNodeHealth, (size_t) ensemble->n);
-        ret->n = (size_t) ensemble->n;
-        for (size_t i = 0; i < ret->n; i++) {
-                MrNodeHealth *health = &ret->items[i];
-                health->node = ensemble_node(ensemble, (int64_t) i);
-                health->has_expired =
-                        has_ended(ensemble, health->node) || lacks_name(ensemble, (int64_t) i);
-                judge_readiness(ensemble, health);
-                judge_stop(ensemble, health);
-                ensemble_judge_foreign(ensemble, health);
-                health->may_lose_data = ensemble_majority_without(ensemble, health->node);
-                if (!health->may_lose_data)
-                        health->only_here = health->empty_waits =
-                                "the other members that serve are not a majority";
-                MemberState state = ensemble_state(ensemble, health->node);
-                bool is_leader = member_leads(state);
-                health->leads = is_leader;
-                health->order = !health->is_ready ? ORDER_NOT_SERVING
-                                : is_leader       ? ORDER_LEADER
-                                                  : ORDER_FOLLOWER;
-                former_mark_unready(arena, former_of(ensemble, (int64_t) i), health);
+        if (!fact || fact->state != MR_NODE_RUNNING || ensemble->n == 1 || ensemble->last_waits)
+                return NULL;
+        /* A member with an expired certificate cannot be probed, and restarted members cannot
+         * follow it. So check only that the others run. */
+        if (health->has_expired)
+                return why_too_few(ensemble, running_others(ensemble, health->node), "run");
+        /* A member that is known not to serve may stop. One that was never probed may not. */
+        if (state != MEMBER_UNKNOWN && !member_serves(state))
+                return NULL;
+        /* Of two members without a log, one has to get it back first. */
+        const bool needs_log = !ensemble_has_lost_log(ensemble, health->node);
+        const char *why =
+                why_too_few(ensemble, serving_others(ensemble, health->node, needs_log), "serve");
+        return why && !ensemble->view.is_asked ? "the state of the ensemble is not known yet" : why;
+}
+
+static void judge_data(const Ensemble *ensemble, int64_t i, MrParts *parts) {
+        const char *node = ensemble_node(ensemble, i),
+                   *why = "the other members that serve are not a majority";
+
+        mr_grant(parts, MR_GATE_DISCARD, node);
+        if (ensemble_majority_without(ensemble, node) || ensemble_is_unlisted(ensemble, i))
+                return;
+        mr_wait(parts, (MrWait){MR_GATE_DISCARD, node, .message = why});
+        mr_wait(parts, (MrWait){MR_GATE_REPLACE, node, .message = why});
+}
+
+void zookeeper_health(const Ensemble *ensemble, MrDesired *out) {
+        for (int64_t i = 0; i < ensemble->n; i++) {
+                const char *node = ensemble_node(ensemble, i),
+                           *unready = why_unready(ensemble, node);
+                MrNodeHealth *health = mr_health_add(out->parts, &out->health, node);
+                health->has_expired = has_ended(ensemble, node) || lacks_name(ensemble, i);
+                health->leads = member_leads(ensemble_state(ensemble, node));
+                health->order = unready         ? ORDER_NOT_SERVING
+                                : health->leads ? ORDER_LEADER
+                                                : ORDER_FOLLOWER;
+                /* That member cannot serve before the first one has restarted. */
+                if (!ensemble->last_waits || i != 1)
+                        former_add_unready(out->parts, health, former_of(ensemble, i), unready);
+                mr_grant(out->parts, MR_GATE_STOP, node);
+                mr_wait(out->parts,
+                        (MrWait){MR_GATE_STOP, node, .message = why_needed(ensemble, health)});
+                ensemble_judge_foreign(ensemble, node, out->parts);
+                judge_data(ensemble, i, out->parts);
         }
-        ensemble_judge_scaling(ensemble, ret);
+        ensemble_judge_scaling(ensemble, out);
 }
 
 /* Whether a member is late to become ready. Any member's certificate may be the cause. */
 static bool is_anybody_late(const Ensemble *ensemble) {
 
         for (int64_t i = 0; i < ensemble->n; i++) {
-                MrNodeHealth health = {.node = ensemble_node(ensemble, i)};
-                judge_readiness(ensemble, &health);
-                if (!health.is_ready && cluster_node_is_late(ensemble->facts, health.node))
+                const char *node = ensemble_node(ensemble, i);
+                if (why_unready(ensemble, node) && cluster_node_is_late(ensemble->facts, node))
                         return true;
         }
         return false;

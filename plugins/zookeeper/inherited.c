@@ -154,20 +154,21 @@ static void state_hosts(const Ensemble *ensemble, const InheritedMember *member,
 
 /* The inherited list of the brokers would lose a member with each move. With TLS, millrace writes
  * that list. */
-void ensemble_guard_move(const Ensemble *ensemble, int64_t i, MrNodeHealth *health,
-                         MrParts *parts) {
+void ensemble_guard_move(const Ensemble *ensemble, int64_t i, MrParts *parts) {
+        const char *node = ensemble_node(ensemble, i);
+
         if (!ensemble_inherited(ensemble, i) || ensemble->tls.for_brokers ||
             !(is_away(ensemble, i) ||
-              mr_record_get(ensemble->facts, MR_RECORD_MOVE, ensemble->resource->ns, health->node)))
+              mr_record_get(ensemble->facts, MR_RECORD_MOVE, ensemble->resource->ns, node)))
                 return;
-        health->may_lose_data = false;
-        health->only_here = mr_arena_strf(
+        const char *why = mr_arena_strf(
                 ensemble->arena,
                 "%s cannot move, because the brokers find it through " INHERITED_ENSEMBLE
                 ".connect; keep its entry as it was, and set spec.inherited.internalTraffic: mtls "
                 "first",
-                health->node);
-        mr_parts_block(parts, "InheritedOptions", "%s", health->only_here);
+                node);
+        mr_wait(parts, (MrWait){MR_GATE_DISCARD, node, "InheritedOptions", why, MR_ENDS_BY_USER});
+        mr_wait(parts, (MrWait){MR_GATE_SPEC, NULL, "InheritedOptions", why, MR_ENDS_BY_USER});
 }
 
 void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts) {

@@ -152,61 +152,44 @@ void ensemble_settle(Ensemble *ensemble) {
 
 /* --- health */
 
-static void judge_member(const Ensemble *ensemble, int64_t i, MrNodeHealth *health) {
+bool ensemble_is_unlisted(const Ensemble *ensemble, int64_t i) {
+        return i == ensemble->listed && ensemble->plan.asked > i &&
+               !look_at_others(ensemble, i).unready;
+}
+
+static void judge_ready_member(const Ensemble *ensemble, const char *node, MrParts *parts) {
         const MrNodeFact *leaving = ensemble->leaving;
-        bool is_unlisted = i == ensemble->listed && ensemble->plan.asked > i;
 
-        if (ensemble->last_waits) {
-                health->may_stop = true;
-                health->is_ready |= i == 1;
-        }
-        if (leaving && health->is_ready &&
-            (!ensemble->waits_for || leaving->state == MR_NODE_RUNNING) &&
-            leaving->state != MR_NODE_UNKNOWN) {
-                health->may_stop = false;
-                health->in_the_way =
-                        mr_arena_strf(ensemble->arena, "%s is removed first", leaving->node);
-        }
+        if (leaving && (!ensemble->waits_for || leaving->state == MR_NODE_RUNNING) &&
+            leaving->state != MR_NODE_UNKNOWN)
+                mr_waitf(parts, (MrWait){MR_GATE_STOP, node}, "%s is removed first", leaving->node);
         /* With two lists in use, a member that serves may have no vote. */
-        if (ensemble->plan.is_between && health->is_ready) {
-                health->may_lose_data = false;
-                health->only_here = "the ensemble is changing its size";
-        } else if (is_unlisted && !look_at_others(ensemble, i).unready) {
-                health->may_lose_data = true;
-                health->only_here = health->empty_waits = NULL;
-        }
+        if (ensemble->plan.is_between)
+                mr_wait(parts, (MrWait){MR_GATE_DISCARD, node,
+                                        .message = "the ensemble is changing its size"});
 }
 
-static void add_leftover(const Ensemble *ensemble, const char *node, const char *waits_for,
-                         MrHealth *health) {
-        MrNodeHealth *items = mr_arena_new_array(ensemble->arena, MrNodeHealth, health->n + 1);
-
-        for (size_t i = 0; i < health->n; i++)
-                items[i] = health->items[i];
-        items[health->n++] = (MrNodeHealth){
-                .node = node,
-                .is_ready = true,
-                .may_stop = !waits_for,
-                .in_the_way = waits_for
-                                      ? mr_arena_strf(ensemble->arena, "%s is not ready", waits_for)
-                                      : NULL,
-        };
-        health->items = items;
+static void add_leftover(const char *node, const char *waits_for, MrDesired *out) {
+        mr_health_add(out->parts, &out->health, node);
+        mr_grant(out->parts, MR_GATE_STOP, node);
+        if (waits_for)
+                mr_waitf(out->parts, (MrWait){MR_GATE_STOP, node}, "%s is not ready", waits_for);
 }
 
-void ensemble_judge_scaling(const Ensemble *ensemble, MrHealth *health) {
+void ensemble_judge_scaling(const Ensemble *ensemble, MrDesired *out) {
         const MrNodeFact *fact;
 
         for (int64_t i = 0; i < ensemble->n; i++)
-                judge_member(ensemble, i, &health->items[i]);
+                if (!mr_waiting(out->parts, MR_GATE_READY, ensemble_node(ensemble, i)))
+                        judge_ready_member(ensemble, ensemble_node(ensemble, i), out->parts);
         if (ensemble->leaving)
-                add_leftover(ensemble, ensemble->leaving->node, ensemble->waits_for, health);
+                add_leftover(ensemble->leaving->node, ensemble->waits_for, out);
         /* A crash can leave files of a member that was being made or removed. */
         for (size_t i = 0;
              (fact = mr_facts_next_node(ensemble->facts, ensemble->resource->name, &i));)
                 if (ensemble_ordinal(ensemble->resource, fact) >= ensemble->n &&
                     !ensemble_is_made(fact))
-                        add_leftover(ensemble, fact->node, NULL, health);
+                        add_leftover(fact->node, NULL, out);
 }
 
 /* --- status */
@@ -225,16 +208,16 @@ void ensemble_report_size(const Ensemble *ensemble, MrDesired *out) {
                               ")",
                               plan->size, plan->asked, (plan->asked - 1) / 2, (plan->size - 1) / 2);
         if (plan->is_changing)
-                mr_parts_await(out->parts, ensemble->facts, REASON,
-                               "spec.zookeeper.replicas: the ensemble goes to %" PRId64
-                               " member%s, one at a time and while all nodes are ready",
-                               plan->asked, plan->asked == 1 ? "" : "s");
+                mr_waitf(out->parts,
+                         (MrWait){MR_GATE_SPEC, .reason = REASON, .ends = MR_ENDS_BY_ITSELF},
+                         "spec.zookeeper.replicas: the ensemble goes to %" PRId64
+                         " member%s, one at a time and while all nodes are ready",
+                         plan->asked, plan->asked == 1 ? "" : "s");
         else if (plan->size != plan->asked && plan->asked > 0)
-                mr_parts_block(
-                        out->parts, REASON,
-                        "spec.zookeeper.replicas: the ensemble keeps its %" PRId64 " members: %s",
-                        plan->size,
-                        plan->hold ?: "the members must run with the same list of servers first");
+                mr_waitf(out->parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
+                         "spec.zookeeper.replicas: the ensemble keeps its %" PRId64 " members: %s",
+                         plan->size,
+                         plan->hold ?: "the members must run with the same list of servers first");
         if (!plan->is_changing && plan->size % 2 == 0)
                 mr_parts_warn(out->parts, "ZooKeeperEvenReplicas",
                               "spec.zookeeper.replicas: %" PRId64

@@ -86,7 +86,7 @@ bool ensemble_has_log_dir(const Ensemble *ensemble, int64_t i);
 bool ensemble_is_standalone(const Ensemble *ensemble);
 int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) _must_check_;
 /* Holds a move of an adopted member that the brokers could not follow. */
-void ensemble_guard_move(const Ensemble *ensemble, int64_t i, MrNodeHealth *health, MrParts *parts);
+void ensemble_guard_move(const Ensemble *ensemble, int64_t i, MrParts *parts);
 /* Adds an adopted member's origin and volumes, given the volume that a new member would have. */
 void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts);
 
@@ -94,14 +94,16 @@ void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume
 const char *ensemble_list_version(const Ensemble *ensemble);
 /* May add a probe that is derived from the first. */
 void ensemble_probe_foreign(const Ensemble *ensemble, MrProbes *probes);
-void ensemble_judge_foreign(const Ensemble *ensemble, MrNodeHealth *health);
+void ensemble_judge_foreign(const Ensemble *ensemble, const char *node, MrParts *parts);
 void ensemble_add_reverse_names(const Ensemble *ensemble, const char *node, MrStrings *names);
 void ensemble_prepare_adoption(const Ensemble *ensemble, MrParts *parts);
 
 /* scaling.c: sets `plan` and the fields after it. */
 void ensemble_settle(Ensemble *ensemble);
 /* Adjusts the members' health to a change of the size, and adds former members. */
-void ensemble_judge_scaling(const Ensemble *ensemble, MrHealth *health);
+void ensemble_judge_scaling(const Ensemble *ensemble, MrDesired *out);
+/* Whether the member is being added, and the others are ready without it. */
+bool ensemble_is_unlisted(const Ensemble *ensemble, int64_t i);
 void ensemble_report_size(const Ensemble *ensemble, MrDesired *out);
 
 /* Adds services, account and firewall, then tags all parts. Call it after adding all others. */
@@ -110,4 +112,4 @@ void ensemble_add_objects(const Ensemble *ensemble, MrParts *parts);
 int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts *facts,
                      MrDesired *ret, MrError *err);
 void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret);
-void zookeeper_health(const Ensemble *ensemble, MrHealth *ret);
+void zookeeper_health(const Ensemble *ensemble, MrDesired *out);

@@ -70,12 +70,15 @@ offers() { # FOLDER HEADER...
 }
 
 release=${MILLRACE_UPGRADE_FROM:-c7aa1b46}
-name="each header of the release $release still offers all that it did"
-if git --git-dir=.git archive -o "$scratch/old.tar" "$release" daemon/sdk packaging/sdk 2>/dev/null; then
+name="each header of the release $release still offers all that it did, or the major version is new"
+if git --git-dir=.git archive -o "$scratch/old.tar" "$release" daemon/sdk 2>/dev/null; then
         tar -xf "$scratch/old.tar" -C "$scratch"
-        # Releases up to 0.6 installed only a list of the headers.
-        mapfile -t headers < <(cat "$scratch/packaging/sdk/headers.txt" 2>/dev/null || ls "$scratch/daemon/sdk")
-        verdict "$name" "$(comm -23 <(offers "$scratch/daemon/sdk" "${headers[@]}") <(offers daemon/sdk "${headers[@]}") | head -n 20)"
+        mapfile -t headers < <(ls "$scratch/daemon/sdk")
+        lost=
+        # A new major version may take anything away.
+        ! grep -qxF "$(grep '^#define MR_PLUGIN_ABI_MAJOR' daemon/sdk/plugin.h)" "$scratch/daemon/sdk/plugin.h" ||
+                lost=$(comm -23 <(offers "$scratch/daemon/sdk" "${headers[@]}") <(offers daemon/sdk "${headers[@]}") | head -n 20)
+        verdict "$name" "$lost"
 else
         verdict "$name # SKIP it needs a full clone" ""
 fi

@@ -66,6 +66,8 @@ def expressions(text, sinks):
 def main():
     texts = {path: re.sub(rf"({LITERAL})|/\*.*?\*/", lambda found: found[1] or "", Path(path).read_text(), flags=re.DOTALL)
              for path in sys.argv[1:]}
+    # A step shows only the message of a wait at the other gates.
+    texts = {path: re.sub(r"\(MrWait\)\{\s*MR_GATE_(?!RESOURCE|SPEC)[^{}]*\}", "", text) for path, text in texts.items()}
     headers = "\n".join(text for path, text in texts.items() if path.endswith(".h"))
     shared_macros, shared_sinks, reasons = macros(headers), positions(headers), {}
     for path, text in texts.items():

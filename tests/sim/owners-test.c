@@ -41,11 +41,10 @@ static int desire_workers(const MrResource *resource, const void *data,
         const WorkersSpec *spec = data;
         MrArena *arena = mr_parts_arena(ret->parts);
 
-        ret->health = (MrHealth){mr_arena_new_array(arena, MrNodeHealth, WORKERS_MAX), WORKERS_MAX};
         for (int i = 0; i < WORKERS_MAX; i++) {
                 const char *node = mr_arena_strf(arena, "c-%s-%d", spec->group, i);
-                ret->health.items[i] =
-                        (MrNodeHealth){.node = node, .is_ready = true, .may_stop = true};
+                mr_health_add(ret->parts, &ret->health, node);
+                mr_grant(ret->parts, MR_GATE_STOP, node);
                 if (i < spec->replicas)
                         add_worker(resource, node, i, ret->parts);
         }

@@ -48,7 +48,8 @@ static const MrKind kind = {.group = "example.com",
                             .spec = fields,
                             .spec_size = 1};
 static const MrKind *const kinds[] = {&kind, NULL};
-static const MrOperandOps ops = {.struct_size = sizeof(ops), .kinds = kinds, .desire = desire};
+static const MrOperandOps ops = {
+        .struct_size = sizeof(ops), .kinds = kinds, .has_no_health_check = true, .desire = desire};
 static const MrPlugin plugin = {MR_PLUGIN_HEADER, .name = "watcher", .operand = &ops};
 
 /* No routine pass hides a reader that is not queued. */

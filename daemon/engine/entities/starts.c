@@ -5,6 +5,7 @@
 
 #include "internal/passwords.h"
 #include "private.h"
+#include "reconcile/readiness.h"
 
 /* A broker serves clients long before it is ready. But a quick restart may fall between two views,
  * so each run of a ready node counts too. */
@@ -16,9 +17,9 @@ static MrTree *find_serving(const Desire *desire, const MrFacts *facts, const Mr
                 mr_tree_set(serving, mr_tree_key(answered, i), NULL);
         for (size_t i = 0; i < desire->health.n; i++) {
                 const MrNodeHealth *health = &desire->health.items[i];
-                const MrNodeFact *fact = health->is_ready && health->node
-                                                 ? mr_facts_node(facts, health->node)
-                                                 : NULL;
+                const MrNodeFact *fact = desire_why_unready(desire, health->node)
+                                                 ? NULL
+                                                 : mr_facts_node(facts, health->node);
                 _cleanup_free_ char *run =
                         fact ? mr_strf("%s %" PRId64, fact->node, fact->since) : NULL;
                 mr_tree_set(serving, run, NULL);

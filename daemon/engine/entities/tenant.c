@@ -160,7 +160,7 @@ void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts)
         tenant_set_revoked(tenant, mr_parts_notes(desire->parts)->revoked);
         retry_unknown(tenant, facts);
         tenant->awaits_budget =
-                tenant->is_of_team && desire->health.n > 0 && desire->recheck_sec > 0;
+                tenant->is_of_team && desire_lack(desire).message && desire->recheck_sec > 0;
         const uint32_t reserved = (uint32_t) mr_parts_shared(desire->parts)->reserved;
         if (tenant->is_unknown || tenant->reserved == reserved)
                 return;

@@ -57,7 +57,7 @@ MrTree *monitor_traffic(const Tracked *tracked);
 void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
                       const MrFacts *facts);
 
-/* A map with the reasons of the last pass's blocking warnings, or NULL; see mr_parts_block(). */
+/* A map with the reasons of the last pass's blocking warnings, or NULL; see MR_GATE_SPEC. */
 const MrTree *monitor_blocking(const Tracked *tracked);
 /* Records how old the observations behind a new status are. `desire` and `facts`
  * are NULL if the status does not depend on the running system. */

@@ -366,10 +366,10 @@ static void judge(const Tracked *tracked, Progress *progress) {
 static void note_other_nodes(const Pass *pass) {
         for (size_t i = 0; i < pass->desire->health.n; i++) {
                 const MrNodeHealth *health = &pass->desire->health.items[i];
-                const MrNodeFact *fact =
-                        health->node ? mr_facts_node(pass->facts, health->node) : NULL;
+                const MrNodeFact *fact = mr_facts_node(pass->facts, health->node);
                 if (fact && !mr_manifests_find_node(pass->desire->wanted, health->node) &&
-                    (!health->is_ready || fact->state == MR_NODE_STOPPING))
+                    (desire_why_unready(pass->desire, health->node) ||
+                     fact->state == MR_NODE_STOPPING))
                         note_node(pass, health->node);
         }
 }

@@ -53,7 +53,7 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_string(node, "host", wanted->machine);
         mr_tree_set_string(node, "state", mr_node_state_name(state));
         mr_tree_set_bool(node, "ready", desire_node_is_ready(desire, facts, wanted->node));
-        mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
+        mr_tree_set_string(node, "waits", desire_why_unready(desire, wanted->node));
         mr_tree_set_string(node, "interrupts", health ? health->interrupts : NULL);
         if (mr_effects(desire->parts).keeps_nodes_down)
                 mr_tree_set_bool(node, "staysDown", true);
@@ -79,7 +79,7 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
 static void add_unspecified(MrTree *tree, const Desire *desire, const MrFacts *facts) {
         for (size_t i = 0; i < desire->health.n; i++) {
                 const char *name = desire->health.items[i].node;
-                const MrNodeFact *fact = name ? mr_facts_node(facts, name) : NULL;
+                const MrNodeFact *fact = mr_facts_node(facts, name);
                 if (fact && !mr_manifests_find_node(desire->wanted, name))
                         add_node(mr_tree_need_list(tree, "unspecified"), desire,
                                  &(MrNodeWanted){.node = name,
@@ -121,7 +121,9 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
         }
         for (size_t i = 0; i < desire->health.n; i++) {
                 const MrNodeHealth *health = &desire->health.items[i];
-                const char *why = health->only_here ? health->only_here : health->in_the_way;
+                const char *why =
+                        desire_wait(desire, facts, HELD_DISCARD, health->node).message
+                                ?: desire_wait(desire, facts, HELD_STOP, health->node).message;
                 if (why && mr_manifests_find_node(desire->wanted, health->node))
                         return mr_strf(MR_HOST_RISK "without %s, %s", health->node, why);
         }

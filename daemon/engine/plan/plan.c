@@ -8,6 +8,7 @@
 #include "model/annotations.h"
 #include "private.h"
 #include "reconcile/order/renew.h"
+#include "reconcile/readiness.h"
 #include "reconcile/report/advice.h"
 
 const char *planner_pause_reason(const Planner *planner, const Tracked *tracked) {
@@ -87,23 +88,15 @@ static int make_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire 
         const char *waits = tracked->instead ? NULL
                                              : requests_note(planner->requests, tracked, &requested,
                                                              (*ret_desire)->wanted);
-        PlanInput input = {
-                .platform = planner->args->platform->platform,
-                .wanted = (*ret_desire)->wanted,
-                .found = (*ret_desire)->found,
-                .facts = facts,
-                .health = &(*ret_desire)->health,
-                .parts = (*ret_desire)->parts,
-                .owner = (*ret_desire)->owner,
-                .holds = &requested.holds,
-                .restarts = &requested.restarts,
-                .discards = &requested.discards,
-                .asked = *approvals_of_parts((*ret_desire)->parts),
-                .paused = planner_pause_reason(planner, tracked),
-                .unsaved = waits,
-                .grace_sec = planner->args->grace_sec,
-                .is_deleted = resource->is_deleted && !desire_defers_deletion(*ret_desire),
-        };
+        PlanInput input = desire_input(*ret_desire, facts);
+        input.platform = planner->args->platform->platform;
+        input.holds = &requested.holds;
+        input.restarts = &requested.restarts;
+        input.discards = &requested.discards;
+        input.paused = planner_pause_reason(planner, tracked);
+        input.unsaved = waits;
+        input.grace_sec = planner->args->grace_sec;
+        input.is_deleted = resource->is_deleted && !desire_defers_deletion(*ret_desire);
         r = desire_plan(*ret_desire, &input, ret_plan, err);
         if (r >= 0 && mr_facts_renews_only(facts) && !renew_has_work(&input, *ret_plan)) {
                 TRACKED_STATE(tracked->planning)->would_renew = true;

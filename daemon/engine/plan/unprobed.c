@@ -99,7 +99,9 @@ bool planner_check_running(const Tracked *tracked, MrTree *records, const Desire
                 if (!mr_observed_node(facts, node)->is_unprobed ||
                     mr_facts_node(facts, node)->state != MR_NODE_RUNNING)
                         continue;
-                if (desire && gates_serves(desire_health_of(desire, node))) {
+                if (desire &&
+                    gates_serves(&(PlanInput){.health = &desire->health, .parts = desire->parts},
+                                 node)) {
                         mr_tree_set_bool(record, "served", true);
                         restart_patience(record, mr_facts_now(facts));
                 } else if (patience_left_usec(record) == 0) {

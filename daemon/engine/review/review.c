@@ -225,7 +225,7 @@ static bool is_deleted_by_user(const Review *review, const Tracked *tracked) {
  * ready node stands for its siblings. */
 static const char *why_unknown(const Tracked *tracked, const Desire *desire, const MrFacts *facts,
                                Plan *plan) {
-        const MrNodeHealth *lack = desire_health_of(desire, NULL);
+        const char *lack = desire_lack(desire).message;
 
         /* The file may come back with another plan, also that of a deleted topic or user. */
         if (file_grace_end(tracked->document->tree))
@@ -233,8 +233,8 @@ static const char *why_unknown(const Tracked *tracked, const Desire *desire, con
         if (tracked->document->resource.is_deleted)
                 return changes_anything(plan) || plan_size(plan) == 0 ? NULL
                                                                       : plan_at(plan, 0)->waits;
-        if (lack && !lack->is_ready)
-                return lack->waits;
+        if (lack)
+                return lack;
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const char *node = mr_manifests_node_at(desire->wanted, i)->node;
                 if (!desire_node_is_ready(desire, facts, node) &&

@@ -9,12 +9,6 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 
-static const char *lack_reason(const Desire *desire) {
-        const MrNodeHealth *lack = desire_health_of(desire, NULL);
-
-        return lack ? lack->reason : NULL;
-}
-
 /* The reason of its last NotReady, unless that was about an invalid spec. */
 static const char *last_failure(const Tracked *tracked) {
         const char *reason = mr_tree_string(
@@ -29,10 +23,10 @@ static const char *failed_tenant(const Reporter *reporter, const Tracked *tracke
                                  const Desire *desire, const Plan *plan) {
         if (!registry_shows_failure(reporter->args->registry, tracked->kind))
                 return NULL;
-        const char *reason = tracked->error ? last_failure(tracked) : lack_reason(desire);
+        const char *reason = tracked->error ? last_failure(tracked) : desire_lack(desire).reason;
         const bool has_failed = reason && !mr_starts_with(reason, "Missing"),
                    waits = plan_ready(plan) == 0 &&
-                           (plan_size(plan) > 0 || desire_health_of(desire, NULL)),
+                           (plan_size(plan) > 0 || desire_lack(desire).message),
                    rests = resource_is_paused(&tracked->document->resource) ||
                            file_grace_end(tracked->document->resource.tree);
 
@@ -61,7 +55,7 @@ Standing status_tenant_standing(const Reporter *reporter, const Tracked *tracked
                                 const Desire *desire, const Plan *plan, const MrFacts *facts,
                                 const char *reason) {
         const MrResource *resource = &tracked->document->resource;
-        const MrNodeHealth *lack = desire_health_of(desire, NULL);
+        const MrWait lack = desire_lack(desire);
         const MrTree *old = mr_tree_get(resource->tree, "status");
         bool is_new = !old || mr_streq(resource_last_reason(resource), CREATING);
         Standing standing = {.missing = status_missing(desire, plan, tracked_nodes(tracked)),
@@ -74,9 +68,8 @@ Standing status_tenant_standing(const Reporter *reporter, const Tracked *tracked
         else if (tracked->error)
                 standing = (Standing){.missing = tracked->error,
                                       .reason = resource_last_reason(resource)};
-        else if (lack)
-                standing = (Standing){.missing = lack->waits,
-                                      .reason = lack->reason ? lack->reason : NOT_READY};
+        else if (lack.message)
+                standing = (Standing){.missing = lack.message, .reason = lack.reason ?: NOT_READY};
         /* Strimzi's clients read Ready=False of a topic as a failure. */
         standing.is_under_way = !registry_shows_failure(reporter->args->registry, tracked->kind) &&
                                 !mr_streq(reason, REASON_FILE_REMOVED) && !tracked->error &&

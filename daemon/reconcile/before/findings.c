@@ -42,10 +42,13 @@ static void add_warnings(const Desire *desire, MrTree *report) {
 
         for (size_t i = 0; i < n + mr_manifests_warnings(desire->wanted); i++) {
                 const char *reason, *message;
-                bool blocks =
-                        i < n ? mr_parts_warning_at(desire->parts, i, &reason, &message)
+                const MrWait *wait =
+                        i < n ? mr_parts_warning_at(desire->parts, i, &reason, &message) : NULL;
+                const bool blocks =
+                        i < n ? wait != NULL
                               : mr_manifests_warning_at(desire->wanted, i - n, &reason, &message);
-                if (!mr_tree_element(mr_tree_get(report, "approvals"), "reason", reason))
+                if ((!wait || wait->ends != MR_ENDS_BY_ITSELF) &&
+                    !mr_tree_element(mr_tree_get(report, "approvals"), "reason", reason))
                         before_add(report, blocks ? "waits" : "warnings", reason, "%s", message);
         }
 }

@@ -13,6 +13,7 @@
 #include "paper-time.h"
 #include "private.h"
 #include "reconcile/identity.h"
+#include "reconcile/readiness.h"
 #include "reconcile/report/causes.h"
 #include "reconcile/report/specs.h"
 #include "reconcile/report/words.h"
@@ -260,16 +261,6 @@ static MrPairs requested_restarts(const Pass *pass) {
         return restarts;
 }
 
-static void assume_health(const Pass *pass) {
-        const MrHealth *health = &pass->desire->health;
-
-        for (MrNodeHealth *one = health->items; one && one < health->items + health->n; one++) {
-                if (!one->node && !one->is_ready && one->waits)
-                        before_add(pass->assumed.report, "waits", one->reason, "%s", one->waits);
-                one->is_ready = true;
-        }
-}
-
 static int make_plan(Pass *pass, MrError *err) {
         const OfflineArgs *args = pass->world->args;
         const Wrapped wrapped = wrap(pass);
@@ -287,23 +278,20 @@ static int make_plan(Pass *pass, MrError *err) {
         if (r >= 0 && !pass->document.resource.is_deleted)
                 r = identity_check(desire->wanted, input.observed, desire->owner, err);
         /* A tenant that is refused as a whole keeps its Secret. */
-        if (r >= 0 && (desire->health.n == 0 || mr_parts_size(desire->parts) > 0))
+        if (r >= 0 && (!desire_lack(desire).message || mr_parts_size(desire->parts) > 0))
                 r = desire_find(&input, false, desire, err);
         if (r < 0)
                 return r;
-        assume_health(pass);
+        const MrWait lack = desire_lack(desire);
+        if (lack.message)
+                before_add(pass->assumed.report, "waits", lack.reason, "%s", lack.message);
         const MrPairs restarts = pass->is_old ? (MrPairs){} : requested_restarts(pass);
-        return plan_make(&(PlanInput){.platform = args->platform->platform,
-                                      .wanted = desire->wanted,
-                                      .found = desire->found,
-                                      .facts = pass->facts,
-                                      .health = &desire->health,
-                                      .parts = desire->parts,
-                                      .owner = desire->owner,
-                                      .restarts = &restarts,
-                                      .asked = *approvals_of_parts(desire->parts),
-                                      .is_deleted = pass->document.resource.is_deleted},
-                         &pass->plan, err);
+        PlanInput planned = desire_input(desire, pass->facts);
+        planned.platform = args->platform->platform;
+        planned.restarts = &restarts;
+        planned.is_deleted = pass->document.resource.is_deleted;
+        planned.assumes_health = true;
+        return plan_make(&planned, &pass->plan, err);
 }
 
 static char *text_of(const MrError *err) {

@@ -67,7 +67,7 @@ static Nodes nodes_of(const PlanInput *input, MrArena *arena) {
         nodes.end = nodes.items;
         for (size_t i = 0; i < input->health->n; i++) {
                 const char *name = input->health->items[i].node;
-                const MrNodeFact *fact = name ? mr_facts_node(input->facts, name) : NULL;
+                const MrNodeFact *fact = mr_facts_node(input->facts, name);
                 if (!fact || fact->state == MR_NODE_ABSENT)
                         continue;
                 const MrPart *part = mr_parts_find_workload(input->parts, name);
@@ -86,10 +86,7 @@ static Nodes nodes_of(const PlanInput *input, MrArena *arena) {
 }
 
 static Nodes nodes_of_desire(const MrFacts *facts, const Desire *desire) {
-        const PlanInput input = {.found = desire->found,
-                                 .facts = facts,
-                                 .health = &desire->health,
-                                 .parts = desire->parts};
+        const PlanInput input = desire_input(desire, facts);
 
         return nodes_of(&input, desire->arena);
 }
@@ -218,8 +215,8 @@ static bool may_begin(const Decision *d) {
                                   : work_ends_first(desire) ?: node_obstacle(d);
 
         if (why)
-                mr_parts_block(desire->parts, "StopWaits", "the stop of the cluster waits: %s",
-                               why);
+                mr_waitf(desire->parts, (MrWait){MR_GATE_SPEC, .reason = "StopWaits"},
+                         "the stop of the cluster waits: %s", why);
         /* Some work shows only in a view, which a new daemon lacks. A failed probe will do. */
         return !why && (desire->probes.n == 0 || !desire_has_running_node(desire, d->facts) ||
                         mr_facts_view(d->facts, desire->probes.items[0].name));
@@ -271,16 +268,16 @@ static const char *start_command(const Decision *d) {
 
 /* Only the operand knows what a node does that has outlived its quorum. */
 static void explain_last_node(const Decision *d, MrBuf *text) {
-        const MrNodeHealth *health = NULL;
+        MrWait wait = {};
         size_t n_voters = d->nodes.n_voters_unseen;
 
         for (const Node *node = d->nodes.items; node < d->nodes.end; node++) {
                 n_voters += node->votes && node->is_up;
-                if (!health && node->is_up && node->fact->state == MR_NODE_STOPPING)
-                        health = desire_health_of(d->desire, node->name);
+                if (!wait.message && node->is_up && node->fact->state == MR_NODE_STOPPING)
+                        wait = desire_wait(d->desire, d->facts, HELD_READINESS, node->name);
         }
-        if (health && health->waits && n_voters <= d->nodes.n_voters / 2)
-                mr_buf_printf(text, "; %s %s", health->node, health->waits);
+        if (wait.message && n_voters <= d->nodes.n_voters / 2)
+                mr_buf_printf(text, "; %s %s", wait.subject, wait.message);
 }
 
 /* A stop may be urgent, so it does not wait for the Secrets that the start needs. */

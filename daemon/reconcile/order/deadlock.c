@@ -24,7 +24,6 @@ static const char *how_to_force(Order *order, const char *ns, const char *node) 
 static const char *way_out(Order *order, const Step *step, const MrNodeWanted *wanted) {
         const PlanInput *input = order->input;
         const Wait *unready = step_wait(step, "NodeNotReady");
-        const MrNodeHealth *health = gates_health(input, wanted->node);
         MrArena *arena = plan_arena(order->plan);
 
         if (naming_needs_roll(input, wanted->node) &&
@@ -36,7 +35,8 @@ static const char *way_out(Order *order, const Step *step, const MrNodeWanted *w
                 return mr_arena_strf(arena, "if no node can catch up with %s, %s", wanted->node,
                                      how_to_force(order, step->ns, wanted->node));
         if (mr_streq(wanted->node, step->node) && resize_ends_starving(input, step->node) &&
-            health && !health->is_ready && !health->may_stop)
+            !gate_is_open(input, HELD_READINESS, step->node) &&
+            !gate_is_open(input, HELD_STOP, step->node))
                 return mr_arena_strf(arena, "if its CPU limit keeps %s from serving, %s",
                                      step->node, how_to_force(order, step->ns, step->node));
         return NULL;

@@ -4,6 +4,7 @@
 
 #include "drain.h"
 
+#include "fact-list.h"
 #include "gates.h"
 #include "internal/certificates.h"
 #include "internal/effects.h"
@@ -30,42 +31,42 @@ static bool is_member(const MrParts *parts, const MrFacts *facts, const char *no
         return fact && fact->state != MR_NODE_ABSENT && mr_streq(fact->role, role_of(parts, group));
 }
 
-static MrHealth members_of(MrParts *parts, const MrFacts *facts, const MrHealth *all,
-                           const MrGuard *guard) {
-        const char *group = guard_whole_group(parts, guard);
-        MrHealth members = {mr_arena_new_array(mr_parts_arena(parts), MrNodeHealth, all->n + 1)};
+/* A workload that its operand has not checked counts too, because it has no grant. */
+static MrStrings members_of(const PlanInput *input, const MrGuard *guard, MrArena *arena) {
+        const char *group = guard_whole_group(input->parts, guard);
+        MrStrings all = {}, members = {};
 
-        for (size_t i = 0; i < all->n; i++)
-                if (all->items[i].node && is_member(parts, facts, all->items[i].node, group) &&
-                    guard_takes(parts, facts, guard, all->items[i].node))
-                        members.items[members.n++] = all->items[i];
-        /* Without a whole plan, nothing would give a node its work back. */
-        for (size_t i = 0; mr_facts_renews_only(facts) && i < members.n; i++)
-                members.items[i].is_ready |= mr_streq(members.items[i].reason, MR_HEALTH_RESUMING);
+        MR_EACH (health, *input->health)
+                mr_strings_add(arena, &all, health->node);
+        PART_EACH (part, input->parts, MR_PART_WORKLOAD)
+                if (!gates_health(input, part->workload.node))
+                        mr_strings_add(arena, &all, part->workload.node);
+        MR_EACH (node, all)
+                if (is_member(input->parts, input->facts, *node, group) &&
+                    guard_takes(input->parts, input->facts, guard, *node))
+                        mr_strings_add(arena, &members, *node);
         return members;
 }
 
-static bool is_awaited(const MrNodeHealth *health) {
-        return !health->is_ready && !mr_streq(health->reason, MR_HEALTH_IMPAIRED);
+static bool is_awaited(const PlanInput *input, const char *node) {
+        return !gate_is_open(input, HELD_OTHER_EXEMPTION, node);
 }
 
-static bool holds_drains(const MrNodeHealth *health) {
-        return is_awaited(health) && !mr_streq(health->reason, MR_HEALTH_LAGGING);
-}
+/* A node that is not ready says more than the nodes that must keep running for it. */
+static MrWait wait_of(const PlanInput *input, MrStrings members, MrArena *arena) {
+        MrWait first = {};
 
-static const char *waits_of(MrArena *arena, const MrHealth *members) {
-        const char *waits = NULL;
-
-        for (size_t i = 0; i < members->n; i++) {
-                const MrNodeHealth *health = &members->items[i];
-                if (holds_drains(health))
-                        return mr_arena_strf(arena, "%s is not ready: %s", health->node,
-                                             health->waits ?: "it is starting");
-                if (!health->may_stop && !waits)
-                        waits = mr_arena_strf(arena, "%s must keep running: %s", health->node,
-                                              health->in_the_way ?: "the others need it");
+        MR_EACH (node, members) {
+                const MrWait wait = gate_judge(input, HELD_DRAIN, *node);
+                if (wait.message && (!first.message || wait.gate < first.gate))
+                        first = wait;
         }
-        return waits;
+        if (first.message)
+                first.message = mr_arena_strf(arena, "%s %s: %s", first.subject,
+                                              first.gate == MR_GATE_READY ? "is not ready"
+                                                                          : "must keep running",
+                                              first.message);
+        return first;
 }
 
 static bool has_ephemeral_volume(const MrParts *parts, const char *node) {
@@ -77,46 +78,49 @@ static bool has_ephemeral_volume(const MrParts *parts, const char *node) {
 
 /* Two unready nodes may each be free to stop, and yet not both. So beside another, a node is exempt
  * only if it is down and takes no needed data with it. */
-static bool is_exempt(const MrParts *parts, const MrFacts *facts, const MrNodeHealth *health,
-                      bool is_alone) {
-        const MrNodeFact *fact = mr_facts_node(facts, health->node);
+static bool is_exempt(const PlanInput *input, const char *node, bool is_alone) {
+        const MrNodeFact *fact = mr_facts_node(input->facts, node);
 
-        if (!fact || !is_awaited(health) || !health->may_stop)
+        if (!fact || !is_awaited(input, node) || !gate_is_open(input, HELD_REMOVAL, node))
                 return false;
         /* A node that keeps exiting is starting for a part of the time. */
         const bool is_down = fact->state == MR_NODE_FAILED ||
                              (fact->state == MR_NODE_STARTING && fact->restarts > 0);
         if (is_alone)
                 return is_down || fact->state == MR_NODE_RUNNING;
-        return is_down && (health->may_lose_data || !has_ephemeral_volume(parts, health->node));
+        return is_down && (gate_is_open(input, HELD_DISCARD, node) ||
+                           !has_ephemeral_volume(input->parts, node));
 }
 
-static MrDrain verdict_of(MrParts *parts, const MrFacts *facts, MrHealth members) {
-        MrDrain drain = {.waits = waits_of(mr_parts_arena(parts), &members)};
+static MrDrain verdict_of(const PlanInput *input, const MrGuard *guard, MrArena *arena) {
+        const MrStrings members = members_of(input, guard, arena);
+        MrDrain drain = {.wait = wait_of(input, members, arena)};
         size_t n_awaited = 0;
 
-        for (size_t i = 0; i < members.n; i++)
-                n_awaited += is_awaited(&members.items[i]);
+        MR_EACH (node, members)
+                n_awaited += is_awaited(input, *node);
         /* Beside an open guard, an exempt node could go together with another. */
-        for (size_t i = 0; drain.waits && i < members.n; i++)
-                if (is_exempt(parts, facts, &members.items[i], n_awaited == 1))
-                        mr_strings_add(mr_parts_arena(parts), &drain.exempt, members.items[i].node);
+        MR_EACH (node, members)
+                if (drain.wait.message && is_exempt(input, *node, n_awaited == 1))
+                        mr_strings_add(arena, &drain.exempt, *node);
         return drain;
 }
 
 void drain_judge(MrParts *parts, const MrFacts *facts, const MrHealth *health) {
+        const PlanInput input = {.facts = facts, .health = health, .parts = parts};
+        MrDrain all = {};
+
         /* The platform cannot guard the nodes of another supervisor. */
         if (!drains_are_guarded(parts) || mr_has_effect(facts, parts, MR_EFFECT_FOREIGN_NODES))
                 return;
-        MrDrain all = {};
-        for (size_t i = 0; i < health->n; i++)
-                if (health->items[i].node && holds_drains(&health->items[i]))
-                        all.waits = "a node is not ready";
+        MR_EACH (one, *health) {
+                const MrWait wait = gate_judge(&input, HELD_DRAIN, one->node);
+                all.wait = wait.gate == MR_GATE_READY ? wait : all.wait;
+        }
         drains_set(parts, GUARD_ALL_NODES, all);
         PART_EACH (part, parts, MR_PART_GUARD)
-                drains_set(
-                        parts, part->guard.group,
-                        verdict_of(parts, facts, members_of(parts, facts, health, &part->guard)));
+                drains_set(parts, part->guard.group,
+                           verdict_of(&input, &part->guard, mr_parts_arena(parts)));
 }
 
 static bool do_all_run(const PlanInput *input) {

@@ -123,7 +123,8 @@ const Wait *empty_add_stop(Order *order, const MrNodeWanted *wanted, Step step) 
 void empty_add_departure(Order *order, const MrNodeHealth *health) {
         const PlanInput *input = order->input;
 
-        if (!health->may_stop || !mr_streq(health->reason, MR_HEALTH_UNCHECKED) ||
+        if (!mr_streq(health->reason, MR_HEALTH_UNCHECKED) ||
+            !gate_is_open(input, HELD_REMOVAL, health->node) ||
             mr_manifests_find_node(input->wanted, health->node) ||
             !can_be_stopped(order, health->node) || gates_hold(input, health->node))
                 return;
@@ -179,8 +180,8 @@ static const MrEmptyStart *asked_start(const Order *order, const MrNodeWanted *w
 void empty_add_renewal(Order *order, const MrNodeWanted *wanted) {
         const MrEmptyStart *start = asked_start(order, wanted);
 
-        if (!start || start->waits || order->leaving ||
-            gates_state(order->input, wanted->node) != MR_NODE_RUNNING ||
+        if (!start || !gate_is_open(order->input, HELD_EMPTY_START, wanted->node) ||
+            order->leaving || gates_state(order->input, wanted->node) != MR_NODE_RUNNING ||
             (!is_renewed(order, wanted) && order_has_data(order, wanted->node)))
                 return;
         const Wait *wait = plan_objection(order->plan, wanted->pending)
@@ -208,7 +209,7 @@ static bool leads_to_start(const Step *step, const char *node) {
 
 static void hold_start(Order *order, const MrEmptyStart *start) {
         MrNodeState state = gates_state(order->input, start->node);
-        const Wait *waits = plan_objection(order->plan, start->waits);
+        const Wait *waits = gate_wait(order->input, order->plan, HELD_EMPTY_START, start->node);
 
         if (!waits && (state == MR_NODE_RUNNING || state == MR_NODE_STOPPING))
                 waits = stop_comes_first(order, start->node);

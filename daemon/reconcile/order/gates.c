@@ -10,41 +10,18 @@
 #include "pace.h"
 #include "reconcile/renewal.h"
 #include "reconcile/report/advice.h"
-#include "records.h"
 #include "resize.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "str.h"
 
-/* A node that takes longer may itself be waiting for an expired or unready node. */
-#define LATE_PATIENCE_SEC 30
 /* The end of a node's minute with new limits causes no event. */
 #define TRIAL_RECHECK_SEC 5
 #define WAIT_MOVING "MovingData"
 #define STARTING_WAITS "it is still starting, and may be recovering its storage"
 #define UNPROBED_WAITS                                                                             \
         "its machine reports it as not started, and it gets two minutes to serve again"
-
-const MrNodeHealth *gates_health(const PlanInput *input, const char *node) {
-        const MrHealth *health = input->health;
-
-        for (size_t i = 0; health && i < health->n; i++)
-                if (mr_streq(health->items[i].node, node))
-                        return &health->items[i];
-        return NULL;
-}
-
-bool gates_has_reason(const PlanInput *input, const char *node, const char *reason) {
-        const MrNodeHealth *health = gates_health(input, node);
-
-        return health && mr_streq(health->reason, reason);
-}
-
-MrNodeState gates_state(const PlanInput *input, const char *node) {
-        const MrNodeFact *fact = mr_facts_node(input->facts, node);
-        return fact ? fact->state : MR_NODE_ABSENT;
-}
 
 bool gates_is_up(MrNodeState state) {
         return state == MR_NODE_RUNNING || state == MR_NODE_STARTING || state == MR_NODE_STOPPING;
@@ -101,7 +78,8 @@ bool gates_is_slow(const PlanInput *input, const char *node) {
                gates_has_reason(input, node, MR_HEALTH_LAGGING);
 }
 
-bool gates_serves(const MrNodeHealth *health) {
+bool gates_serves(const PlanInput *input, const char *node) {
+        const MrNodeHealth *health = gates_health(input, node);
         static const char *const reasons[] = {HEALTH_WORKS_UNREADY, MR_HEALTH_CATCHING_UP,
                                               MR_HEALTH_RESUMING,   MR_HEALTH_LAGGING,
                                               MR_HEALTH_DAMAGED,    MR_HEALTH_IMPAIRED,
@@ -110,27 +88,14 @@ bool gates_serves(const MrNodeHealth *health) {
         for (size_t i = 0; health && i < MR_ELEMENTS(reasons); i++)
                 if (mr_streq(health->reason, reasons[i]))
                         return true;
-        return health && health->is_ready;
+        return health && gate_is_open(input, HELD_READINESS, node);
 }
 
-/* Whether an urgent restart still waits for this unready node. */
-static bool is_given_time(const PlanInput *input, Plan *plan, const char *node) {
-        const MrNodeFact *fact = mr_facts_node(input->facts, node);
-        int64_t left = fact && fact->since > 0
-                               ? fact->since + LATE_PATIENCE_SEC - mr_facts_now(input->facts)
-                               : 0;
-
-        /* A crash-looping node never reaches the timeout, so do not wait for it. */
-        if (left <= 0 || fact->restarts > 0 || gates_has_reason(input, node, MR_HEALTH_RESUMING))
-                return false;
-        plan_set_recheck(plan, left);
-        return true;
-}
-
-bool gates_awaits_retained(const PlanInput *input, const MrNodeHealth *health) {
-        return health->node && !health->is_ready && !health->may_stop &&
-               gates_state(input, health->node) != MR_NODE_ABSENT &&
-               !mr_manifests_find_node(input->wanted, health->node);
+bool gates_awaits_retained(const PlanInput *input, const char *node) {
+        return !mr_manifests_find_node(input->wanted, node) &&
+               gates_state(input, node) != MR_NODE_ABSENT &&
+               !gate_is_open(input, HELD_READINESS, node) &&
+               !gate_is_open(input, HELD_REMOVAL, node);
 }
 
 /* The wanted nodes, then the foreign ones and the retained ones that are not ready. NULL at the
@@ -141,10 +106,9 @@ static const char *next_counted(const PlanInput *input, size_t *cursor) {
         if (*cursor < n)
                 return mr_manifests_node_at(input->wanted, (*cursor)++)->node;
         while (input->health && *cursor - n < input->health->n) {
-                const MrNodeHealth *health = &input->health->items[(*cursor)++ - n];
-                if (gates_awaits_retained(input, health) ||
-                    mr_node_is_foreign(input->facts, health->node))
-                        return health->node;
+                const char *node = input->health->items[(*cursor)++ - n].node;
+                if (gates_awaits_retained(input, node) || mr_node_is_foreign(input->facts, node))
+                        return node;
         }
         return NULL;
 }
@@ -163,57 +127,50 @@ static bool works_unready(const PlanInput *input, const char *node) {
 }
 
 static bool is_ready(const PlanInput *input, const char *node) {
-        const MrNodeHealth *health = gates_health(input, node);
-
-        return gates_state(input, node) == MR_NODE_RUNNING && (!health || health->is_ready);
+        return gates_state(input, node) == MR_NODE_RUNNING &&
+               gate_is_open(input, HELD_READINESS, node);
 }
 
 static const char *why_not_ready(const PlanInput *input, const char *node) {
-        const MrNodeHealth *health = gates_health(input, node);
-
-        return health && health->waits ? health->waits
-                                       : mr_node_state_name(gates_state(input, node));
+        return gates_unseen(input, node) ?: gate_judge(input, HELD_READINESS, node).message
+                       ?: mr_node_state_name(gates_state(input, node));
 }
 
 /* Whether no step on `waiter` waits for this node to be ready. Both may have the same broken
  * sidecar, which only a restart replaces, or the same silent disk. */
 static bool is_excused(const PlanInput *input, const char *node, const char *waiter) {
         return mr_streq(node, waiter) || gates_hold(input, node) || is_postponed(input, node) ||
-               naming_excuses(input, node) || gates_has_reason(input, node, MR_HEALTH_IMPAIRED) ||
+               naming_excuses(input, node) ||
                (gates_silent_disk(input, node) && gates_silent_disk(input, waiter)) ||
                (works_unready(input, node) && facts_node_unready(input->facts, waiter));
 }
 
-/* Which unready nodes a step does not wait for. Each value includes those before it. */
-typedef enum Skip { SKIP_HELD, SKIP_LAGGING, SKIP_LATE } Skip;
-
-/* Describes the first unready node other than `except`. */
-static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const char *except,
-                                    Skip skip) {
+/* The wait for the first node that holds this step on `waiter`. */
+static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const char *waiter,
+                                    Held step) {
         const char *node;
 
         for (size_t i = 0; (node = next_counted(input, &i));) {
-                MrNodeState state = gates_state(input, node);
-                if (is_ready(input, node) || is_excused(input, node, except) ||
-                    (skip >= SKIP_LAGGING && gates_has_reason(input, node, MR_HEALTH_LAGGING)))
-                        continue;
-                Wait wait = {WAIT_HEALTH, "NodeNotReady", node};
-                /* It may run, so even an urgent restart could break a quorum. */
-                if (state == MR_NODE_UNKNOWN)
-                        return plan_waitf(plan, wait, "%s is not ready: %s", node,
-                                          gates_unseen(input, node));
                 /* The certificate may be valid by the nodes' clocks, and clients are then served.
                  */
-                if (gates_has_expired(input, except) && !gates_has_expired(input, node) &&
-                    mr_observed_node(input->facts, node)->has_other_clock)
+                const bool doubts_expiry = mr_observed_node(input->facts, node)->has_other_clock &&
+                                           gates_has_expired(input, waiter) &&
+                                           !gates_has_expired(input, node);
+                const Held held =
+                        doubts_expiry && step == HELD_OTHER_REPAIR ? HELD_OTHER_RESTART : step;
+                if (gate_is_open(input, held, node) || is_excused(input, node, waiter))
+                        continue;
+                Wait wait = {WAIT_HEALTH, "NodeNotReady", node};
+                if (doubts_expiry && !gates_unseen(input, node))
                         return plan_waitf(
                                 plan, wait,
                                 "%s is not ready, and its machine has another time; synchronize "
                                 "the clocks, and then restart that node if it stays unready",
                                 node);
-                if (skip < SKIP_LATE || is_given_time(input, plan, node))
-                        return plan_waitf(plan, wait, "%s is not ready: %s", node,
-                                          why_not_ready(input, node));
+                if (held == HELD_OTHER_REPAIR && !gates_unseen(input, node))
+                        plan_set_recheck(plan, gates_patience(input, node));
+                return plan_waitf(plan, wait, "%s is not ready: %s", node,
+                                  why_not_ready(input, node));
         }
         return NULL;
 }
@@ -223,7 +180,8 @@ const Wait *gates_trial(const PlanInput *input, Plan *plan, const char *waiter) 
         const char *node, *unproven = NULL;
 
         for (size_t i = 0; (node = next_counted(input, &i));) {
-                if (!resize_is_unproven(input, node) || is_excused(input, node, waiter))
+                if (!resize_is_unproven(input, node) || is_excused(input, node, waiter) ||
+                    gates_has_reason(input, node, MR_HEALTH_IMPAIRED))
                         continue;
                 if (!is_ready(input, node) && resize_is_done(input, node) &&
                     !gates_unseen(input, node))
@@ -238,22 +196,12 @@ const Wait *gates_trial(const PlanInput *input, Plan *plan, const char *waiter) 
                 return NULL;
         if (!is_ready(input, unproven))
                 return plan_waitf(plan, (Wait){WAIT_HEALTH, "NodeNotReady", unproven},
-                                  "%s is not ready: %s", unproven,
-                                  gates_unseen(input, unproven) ?: why_not_ready(input, unproven));
+                                  "%s is not ready: %s", unproven, why_not_ready(input, unproven));
         plan_set_recheck(plan, TRIAL_RECHECK_SEC);
-        return who_is_not_ready(input, plan, waiter, SKIP_LAGGING)
+        return who_is_not_ready(input, plan, waiter, HELD_OTHER_RESTART)
                        ?: plan_waitf(plan, (Wait){WAIT_TIME, "RollPause", unproven},
                                      "%s must first stay ready for a minute with its limits",
                                      unproven);
-}
-
-/* The operand's objection to stopping a running node, or NULL. */
-static const Wait *stop_waits(Plan *plan, const MrNodeHealth *health) {
-        if (health->may_stop)
-                return NULL;
-        if (health->passes_sec > 0)
-                plan_set_recheck(plan, health->passes_sec);
-        return plan_objection(plan, health->in_the_way ?: "it may not stop now");
 }
 
 /* Whether another node is on its way back from a restart. */
@@ -261,8 +209,7 @@ static bool is_other_returning(const PlanInput *input, const char *except) {
         const char *node;
 
         for (size_t i = 0; (node = next_counted(input, &i));) {
-                const MrNodeHealth *health = gates_health(input, node);
-                if (!mr_streq(node, except) && health && !health->is_ready &&
+                if (!mr_streq(node, except) && !gate_is_open(input, HELD_READINESS, node) &&
                     gates_is_up(gates_state(input, node)) &&
                     mr_facts_node(input->facts, node)->restarts == 0 &&
                     !gates_has_reason(input, node, MR_HEALTH_LAGGING))
@@ -273,11 +220,9 @@ static bool is_other_returning(const PlanInput *input, const char *except) {
 
 /* A slow node counts as broken only if the user asks for its restart, or raises its limit. That may
  * be for all nodes, so passing lag must not let one overtake the last. */
-static bool is_broken(const PlanInput *input, const MrNodeHealth *health) {
-        const char *node = health->node;
-
+static bool is_broken(const PlanInput *input, const char *node) {
         if (!gates_is_slow(input, node))
-                return !health->is_ready && !works_unready(input, node);
+                return !gate_is_open(input, HELD_READINESS, node) && !works_unready(input, node);
         if (!input->restarts || !mr_pairs_get(input->restarts, node))
                 return resize_raises(input, node) && !is_other_returning(input, node);
         return gates_has_reason(input, node, MR_HEALTH_CATCHING_UP) ||
@@ -285,11 +230,11 @@ static bool is_broken(const PlanInput *input, const MrNodeHealth *health) {
 }
 
 /* A procedure may need the restart of a broken node to go on, so its lock spares that one. */
-static const Wait *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHealth *health) {
+static const Wait *lock_waits(const PlanInput *input, Plan *plan, const char *node) {
+        const MrNodeHealth *health = gates_health(input, node);
         const MrTree *record = mr_facts_stored(input->facts, MR_PROCEDURE_KEY);
 
-        if (!mr_procedure_locks(record) || !health || health->has_expired ||
-            is_broken(input, health))
+        if (!mr_procedure_locks(record) || !health || health->has_expired || is_broken(input, node))
                 return NULL;
         return plan_waitf(plan, (Wait){WAIT_STEP, WAIT_MOVING},
                           "data is being moved, and the current batch ends first");
@@ -319,29 +264,19 @@ const char *gates_who_stops(const PlanInput *input, const Plan *plan) {
 
 /* The data comes first, because the others may be unready only for the lack of it. */
 const Wait *gates_discard(const PlanInput *input, Plan *plan, const char *node) {
-        const MrNodeHealth *health = gates_health(input, node);
-        const Wait *hold = gates_held(input, plan, node);
-
-        if (hold)
-                return hold;
-        if (!health)
-                return plan_objection(plan, "it is not known whether other nodes have its data");
-        if (!health->may_lose_data)
-                return plan_objection(plan, health->only_here ?: "its data is nowhere else");
-        /* It holds up its clients and the other nodes until it is killed. */
-        if (gates_silent_disk(input, node) && gates_is_up(gates_state(input, node)))
-                return NULL;
         const Wait *waits =
-                who_is_not_ready(input, plan, node, SKIP_HELD) ?: lock_waits(input, plan, health);
-        return waits || gates_state(input, node) != MR_NODE_RUNNING ? waits
-                                                                    : stop_waits(plan, health);
+                gates_held(input, plan, node) ?: gate_wait(input, plan, HELD_DISCARD, node);
+
+        /* On a silent disk, it holds up its clients and the other nodes until it is killed. */
+        if (waits || (gates_silent_disk(input, node) && gates_is_up(gates_state(input, node))))
+                return waits;
+        return who_is_not_ready(input, plan, node, HELD_OTHER_DISCARD) ?: lock_waits(input, plan, node)
+                       ?: gate_wait(input, plan, HELD_STOP, node);
 }
 
 bool gates_is_urgent(const PlanInput *input, const char *node) {
-        const MrNodeHealth *health = gates_health(input, node);
-
         return gates_has_expired(input, node) ||
-               (health && health->may_stop && is_broken(input, health));
+               (gate_is_open(input, HELD_STOP, node) && is_broken(input, node));
 }
 
 bool gates_is_repair(const PlanInput *input, const char *node) {
@@ -366,13 +301,13 @@ static const Wait *starting_waits(const PlanInput *input, Plan *plan, const MrNo
         /* The engine counts it as starting when that has lasted. */
         if (fact->state == MR_NODE_RUNNING &&
             mr_observed_node(input->facts, fact->node)->is_unprobed &&
-            !gates_serves(gates_health(input, fact->node)))
+            !gates_serves(input, fact->node))
                 return plan_wait(plan, (Wait){WAIT_HEALTH, "Starting", .message = UNPROBED_WAITS});
         if (fact->state != MR_NODE_STARTING)
                 return NULL;
-        const char *needed = mr_parts_restart_refusal(input->parts, fact->node);
+        const Wait *needed = gate_wait(input, plan, HELD_INTERRUPT, fact->node);
         if (needed || (is_asked && patience <= 0) || resize_ends_starving(input, fact->node))
-                return plan_wait(plan, (Wait){WAIT_HEALTH, "Starting", .message = needed});
+                return needed;
         Wait wait = {WAIT_HEALTH, "Starting", .message = STARTING_WAITS};
         if (is_asked) {
                 plan_set_recheck(plan, patience);
@@ -391,16 +326,11 @@ static const Wait *trial_before_restart(const PlanInput *input, Plan *plan, cons
 
 /* The node may be lost to its new limits, so they need all that a restart needs. */
 const Wait *gates_resize(const PlanInput *input, Plan *plan, const char *node) {
-        const MrNodeHealth *health = gates_health(input, node);
-        const Wait *waits =
-                gates_trial(input, plan, node) ?: who_is_not_ready(input, plan, node, SKIP_LAGGING);
-
-        waits = waits ?: lock_waits(input, plan, health);
-        return waits || !health ? waits : stop_waits(plan, health);
+        return gates_trial(input, plan, node) ?: who_is_not_ready(input, plan, node, HELD_OTHER_RESTART)
+                       ?: lock_waits(input, plan, node) ?: gate_wait(input, plan, HELD_STOP, node);
 }
 
 const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
-        const MrNodeHealth *health = gates_health(input, wanted->node);
         const MrNodeFact *fact = mr_facts_node(input->facts, wanted->node);
         const Wait *hold = gates_held(input, plan, wanted->node);
 
@@ -412,35 +342,31 @@ const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
         const Wait *starting = starting_waits(input, plan, fact);
         if (starting)
                 return starting;
-        Skip skip = gates_is_urgent(input, wanted->node) ? SKIP_LATE : SKIP_LAGGING;
+        const Held step =
+                gates_is_urgent(input, wanted->node) ? HELD_OTHER_REPAIR : HELD_OTHER_RESTART;
         /* Nodes that do not come up do not wait for each other: all may have the same wrong
          * configuration. */
         const Wait *other = NULL;
         if (fact->state != MR_NODE_STARTING)
                 other = trial_before_restart(input, plan, wanted->node)
-                                ?: who_is_not_ready(input, plan, wanted->node, skip);
-        other = other ? other : lock_waits(input, plan, health);
-        if (other)
-                return other;
-        /* An unready node may still serve some clients. A node that does not run serves none. */
-        return health && fact->state == MR_NODE_RUNNING ? stop_waits(plan, health) : NULL;
+                                ?: who_is_not_ready(input, plan, wanted->node, step);
+        return other ?: lock_waits(input, plan, wanted->node) ?: gate_wait(input, plan, HELD_STOP, wanted->node);
 }
 
 const Wait *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
-        const MrNodeHealth *health = gates_health(input, wanted->node);
         /* On several machines the others may be offline, and not lost with it. */
         bool is_discarded = wanted->machine && input->discards &&
                             mr_pairs_get(input->discards, wanted->node) &&
                             !gates_is_up(gates_state(input, wanted->node));
+        const char *waits = wanted->replaces_lost || is_discarded
+                                    ? gate_judge(input, HELD_REPLACE, wanted->node).message
+                                    : NULL;
 
-        if ((!wanted->replaces_lost && !is_discarded) || !health || !health->empty_waits)
+        if (!waits)
                 return NULL;
-        if (mr_record_get(input->facts, MR_RECORD_RENEW, wanted->ns, wanted->node))
-                return NULL;
-        const char *waits =
-                mr_arena_strf(plan_arena(plan),
+        waits = mr_arena_strf(plan_arena(plan),
                               "%s; if they are lost too, 'millctl start-empty %s' starts it anyway",
-                              health->empty_waits, wanted->node);
+                              waits, wanted->node);
         if (!wanted->replaces_lost)
                 waits = mr_arena_strf(
                         plan_arena(plan),

@@ -3,16 +3,13 @@
 /* Conditions that delay a restart or the discarding of a node's data. Each returns its wait, or
  * NULL if there is none. Waits belong to the plan. Pure. */
 
-#include "reconcile/plan.h"
+#include "gate-table.h"
 
 /* A starting node is not restarted, because log recovery can take any time. A misconfigured node
  * exits and reads the corrected files at its next start. After this time a user can force the
  * restart. */
 #define STARTING_PATIENCE_SEC 120
 
-const MrNodeHealth *gates_health(const PlanInput *input, const char *node); /* NULL: unknown */
-bool gates_has_reason(const PlanInput *input, const char *node, const char *reason);
-MrNodeState gates_state(const PlanInput *input, const char *node);
 bool gates_is_up(MrNodeState state);
 /* Why the node cannot be observed. */
 const char *gates_unseen(const PlanInput *input, const char *node);
@@ -37,8 +34,8 @@ bool gates_is_urgent(const PlanInput *input, const char *node);
 bool gates_is_repair(const PlanInput *input, const char *node);
 /* Whether the node is unready only because it is slow. */
 bool gates_is_slow(const PlanInput *input, const char *node);
-/* Whether the operand sees a running node serve, at least in part. `health` may be NULL. */
-bool gates_serves(const MrNodeHealth *health);
+/* Whether the operand sees a running node serve, at least in part. */
+bool gates_serves(const PlanInput *input, const char *node);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
 const Wait *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* Why a running node cannot get lower limits in place yet; see resize.h. */
@@ -52,8 +49,8 @@ void gates_keep_held(const PlanInput *input, Plan *plan);
 void gates_spare_foreign(const PlanInput *input, Plan *plan);
 /* Makes the steps of a paused resource wait, except those that protect a claim. */
 void gates_keep_paused(const PlanInput *input, Plan *plan);
-/* Whether the entry is of a retained node that is not ready; see sdk/retained.h. */
-bool gates_awaits_retained(const PlanInput *input, const MrNodeHealth *health);
+/* Whether it is a retained node that is not ready; see sdk/retained.h. */
+bool gates_awaits_retained(const PlanInput *input, const char *node);
 const Wait *gates_discard(const PlanInput *input, Plan *plan, const char *node);
 /* Why a node cannot start empty yet, after a discard or in place of a lost node. */
 const Wait *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);

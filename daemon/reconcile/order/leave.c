@@ -95,9 +95,8 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
 /* A node whose disk is missing leaves without a check, and may still need that disk. */
 static const MrManifest *to_remove(Order *order, const MrNodeWanted *wanted,
                                    const MrManifest *found, bool is_claim) {
-        const MrNodeHealth *health = gates_health(order->input, wanted->node);
-
-        if (!wanted->leaves || found->is_file || !(is_claim || (health && health->may_lose_data)))
+        if (!wanted->leaves || found->is_file ||
+            !(is_claim || gate_is_open(order->input, HELD_DISCARD, wanted->node)))
                 return found;
         MrTree *body = mr_body_unpack(found->body);
         mr_tree_set_bool(body, MR_REMOVAL_ABANDON, true);
@@ -167,10 +166,10 @@ static const Wait *machine_waits(Order *order, const MrNodeWanted *wanted) {
 
 /* A node that rests must start again later. An unready one may need the maintenance first. */
 static const Wait *return_waits(Order *order, const char *node) {
-        const MrNodeHealth *health = gates_health(order->input, node);
         const char *fault = mr_observed_node(order->input->facts, node)->cannot_start;
 
-        if (!fault || !health || !health->is_ready)
+        if (!fault || !gates_health(order->input, node) ||
+            !gate_is_open(order->input, HELD_READINESS, node))
                 return NULL;
         return plan_waitf(order->plan, (Wait){WAIT_DEPENDENCY, "Pending"},
                           "it could not start again: %s", fault);

@@ -15,7 +15,6 @@
 typedef struct Node {
         const char *name, *machine;
         const MrWorkload *workload;
-        const MrNodeHealth *health; /* may be NULL */
         MrNodeState state;
         bool is_ready, is_held;
 } Node;
@@ -46,26 +45,21 @@ static bool has_data(const Node *node) {
 }
 
 static void judge_other(const Judge *judge, const Node *node) {
-        const char *why = gates_unseen(judge->input, node->name);
-
-        if (node->is_ready || node->is_held)
-                return;
-        if (!why && node->health)
-                why = node->health->waits;
-        add(judge->waits, mr_strf("%s is not ready: %s", node->name,
-                                  why ? why : mr_node_state_name(node->state)));
+        if (!node->is_ready && !node->is_held)
+                add(judge->waits,
+                    mr_strf("%s is not ready: %s", node->name,
+                            gates_unseen(judge->input, node->name)
+                                    ?: gate_judge(judge->input, HELD_OTHER_MACHINE, node->name)
+                                               .message));
 }
 
 static void judge_own(const Judge *judge, const Node *node) {
-        const MrNodeHealth *health = node->health;
+        const MrNodeHealth *health = gates_health(judge->input, node->name);
+        const char *why = gate_judge(judge->input, HELD_STOP, node->name).message;
 
-        if (!health || node->state != MR_NODE_RUNNING)
-                return;
-        if (!health->may_stop)
-                add(judge->waits,
-                    mr_strf("%s must keep running: %s", node->name,
-                            health->in_the_way ? health->in_the_way : "the others need it"));
-        if (health->interrupts)
+        if (why)
+                add(judge->waits, mr_strf("%s must keep running: %s", node->name, why));
+        if (health && health->interrupts && node->state == MR_NODE_RUNNING)
                 add(judge->breaks, mr_strf("without %s, %s", node->name, health->interrupts));
 }
 
@@ -178,31 +172,26 @@ static Node node_of(const PlanInput *input, const MrWorkload *workload) {
         Node node = {.name = workload->node,
                      .machine = fact ? fact->host : NULL,
                      .workload = workload,
-                     .health = gates_health(input, workload->node),
+                     .is_ready = gate_is_open(input, HELD_OTHER_MACHINE, workload->node),
                      .state = gates_state(input, workload->node),
                      .is_held = gates_hold(input, workload->node)};
         const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, node.name);
 
         if (!node.machine && wanted)
                 node.machine = wanted->machine;
-        node.is_ready = node.state == MR_NODE_RUNNING &&
-                        (!node.health || node.health->is_ready ||
-                         gates_has_reason(input, node.name, MR_HEALTH_LAGGING));
         return node;
 }
 
 /* A node whose pool was deleted has no workload, but may still have data or a vote. */
 static void judge_unwanted(const PlanInput *input, MrTree *all) {
         for (size_t i = 0; i < input->health->n; i++) {
-                const MrNodeHealth *health = &input->health->items[i];
-                if (!health->node || !health->in_the_way ||
-                    mr_manifests_find_node(input->wanted, health->node))
-                        continue;
-                const MrNodeFact *fact = mr_facts_node(input->facts, health->node);
-                if (fact && fact->host && gates_is_up(fact->state))
+                const char *node = input->health->items[i].node,
+                           *why = gate_judge(input, HELD_REMOVAL, node).message;
+                const MrNodeFact *fact = mr_facts_node(input->facts, node);
+                if (why && !mr_manifests_find_node(input->wanted, node) && fact && fact->host &&
+                    gates_is_up(fact->state))
                         add(mr_tree_need_list(mr_tree_need_map(all, fact->host), "waits"),
-                            mr_strf("%s has left the spec, but %s", health->node,
-                                    health->in_the_way));
+                            mr_strf("%s has left the spec, but %s", node, why));
         }
 }
 

@@ -3,6 +3,7 @@ core_sources += files(
   'deadlock.c',
   'drain.c',
   'empty.c',
+  'gate-table.c',
   'gates-keep.c',
   'gates.c',
   'incomplete.c',

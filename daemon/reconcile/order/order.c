@@ -92,11 +92,9 @@ static Outcome outcome_of(const Order *order, const Change *change, bool is_in_r
 
 /* What the resource lacks as a whole, in the words of its operand; NULL: nothing. */
 static const Wait *what_all_lacks(const Order *order) {
-        const MrNodeHealth *all = gates_health(order->input, NULL);
-
-        if (!all || all->is_ready)
-                return NULL;
-        return plan_wait(order->plan, (Wait){WAIT_DEPENDENCY, WAIT_LACK, .message = all->waits});
+        return plan_wait(order->plan,
+                         (Wait){WAIT_DEPENDENCY, WAIT_LACK,
+                                .message = gate_judge(order->input, HELD_RESOURCE, NULL).message});
 }
 
 /* `pending` names what must exist first, and may be NULL. An operand may put an approval there. */
@@ -188,7 +186,7 @@ static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
         bool runs = gates_state(order->input, wanted->node) == MR_NODE_RUNNING,
              is_urgent = gates_is_urgent(order->input, wanted->node),
              lags = !is_urgent && gates_has_reason(order->input, wanted->node, MR_HEALTH_LAGGING),
-             is_ready = runs && (!health || health->is_ready || lags);
+             is_ready = runs && (lags || gate_is_open(order->input, HELD_READINESS, wanted->node));
 
         return (gates_has_expired(order->input, wanted->node) ? 0 : INT64_C(1) << 41) +
                (is_ready ? INT64_C(1) << 40 : 0) +
@@ -355,7 +353,7 @@ static void plan_nodes(Order *order) {
                         order_add_start(order, wanted);
         }
         for (size_t i = 0; order->input->health && i < order->input->health->n; i++)
-                order_start_retained(order, &order->input->health->items[i]);
+                order_start_retained(order, order->input->health->items[i].node);
         const size_t roll_at = plan_size(order->plan);
         plan_roll(order);
         const size_t roll_end = plan_size(order->plan);

@@ -23,7 +23,7 @@ void order_add_removal(Order *order, const Change *change, const Wait *waits, bo
 const Wait *order_object_wait(const Order *order, const char *pending);
 /* starts.c: add the start of a wanted node, and of a retained one that is needed. */
 void order_add_start(Order *order, const MrNodeWanted *wanted);
-void order_start_retained(Order *order, const MrNodeHealth *health);
+void order_start_retained(Order *order, const char *node);
 /* Adds the repairs of owners and modes that prevent a start. They never wait for a turn. */
 void order_add_repairs(Order *order);
 /* Lets a held node come back from a reboot as it is now: running or stopped. These steps carry the

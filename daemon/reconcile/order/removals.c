@@ -1,6 +1,5 @@
 /* Orders removals. An object is removed only when nothing needs it. */
 
-#include "aside.h"
 #include "claim-fact.h"
 #include "claim.h"
 #include "empty.h"
@@ -30,8 +29,8 @@ static const Wait *leftover_waits(const Order *order, const char *node) {
         if (hold)
                 return hold;
         if (health)
-                return health->may_stop ? empty_removal_waits(order, node)
-                                        : plan_objection(order->plan, health->in_the_way);
+                return gate_wait(order->input, order->plan, HELD_REMOVAL, node)
+                               ?: empty_removal_waits(order, node);
         return plan_waitf(
                 order->plan, (Wait){WAIT_HEALTH, "Unsafe"},
                 "the data of %s must be moved to other nodes first; set the replicas back", node);
@@ -93,15 +92,6 @@ void order_add_removal(Order *order, const Change *change, const Wait *waits, bo
                               });
 }
 
-/* An operand of version 0.2 gives its verdict in an entry of its health with the claim's name. */
-static MrClaimVerdict verdict_on(const Order *order, const char *claim) {
-        if (!mr_claim_fact(order->input->facts, claim).is_seen)
-                return (MrClaimVerdict){};
-        const MrNodeHealth *health = gates_health(order->input, claim);
-        return health ? (MrClaimVerdict){true, health->may_lose_data ? NULL : health->only_here}
-                      : mr_parts_claim_verdict(order->input->parts, claim);
-}
-
 /* A node that waited for its certificate may have got only files and an empty claim. The claim
  * has its own rules. One that no node uses may not show whether it is empty, so the record counts.
  */
@@ -128,26 +118,28 @@ static bool is_file_of_no_node(const Order *order, const Change *change) {
 }
 
 static void plan_removal(Order *order, const Change *change, const char *first) {
-        MrClaimVerdict verdict = verdict_on(order, change->found->name);
+        const char *name = change->found->name;
+        const bool is_claim = mr_claim_fact(order->input->facts, name).is_seen,
+                   is_judged = is_claim && mr_is_granted(order->input->parts, MR_GATE_CLAIM, name);
         /* A claim outlasts its node, of which the operand then says nothing. */
         bool is_leftover =
                 !order->input->is_deleted && change->node &&
                 !mr_manifests_find_node(order->input->wanted, change->node) &&
                 !is_file_of_no_node(order, change) &&
-                (!verdict.is_given || gates_state(order->input, change->node) != MR_NODE_ABSENT);
+                (!is_judged || gates_state(order->input, change->node) != MR_NODE_ABSENT);
         const Wait *waits = is_leftover ? leftover_waits(order, change->node) : NULL;
         Laggard who = who_needs(order, change);
 
         if (!waits && is_needed(order, change))
                 waits = plan_waitf(order->plan, (Wait){WAIT_STEP, "InUse", change->node},
                                    "%s uses it until it restarts", change->node);
-        if (!waits)
-                waits = plan_objection(order->plan, verdict.waits);
+        if (!waits && is_claim)
+                waits = gate_wait(order->input, order->plan, HELD_CLAIM, name);
         if (!waits && who.node)
                 waits = gates_after(order->plan, who.node, who.does);
         if (!waits && first)
                 waits = gates_after(order->plan, first, "ends");
-        order_add_removal(order, change, waits, is_leftover || verdict.is_given);
+        order_add_removal(order, change, waits, is_leftover || is_judged);
 }
 
 /* A stopping process still uses its files and claims. Only a platform with an object for it keeps

@@ -57,15 +57,11 @@ static const char *start_of_all(const Order *order) {
 void order_add_start(Order *order, const MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
         const Wait *hold = gates_held(order->input, order->plan, wanted->node),
-                   *waits = gates_empty_start(order->input, order->plan, wanted);
+                   *waits = gate_wait(order->input, order->plan, HELD_START, wanted->node) ?: gates_empty_start(order->input, order->plan, wanted) ?: empty_return_waits(order, wanted);
         const char *planned = wanted->placed ?: start_of_all(order);
         bool is_ours = empty_has_stopped(order, wanted) || is_just_taken(order, wanted->node);
         int64_t left = planned || is_ours ? 0 : grace_left(order, fact);
 
-        const MrNodeHealth *health = gates_health(order->input, wanted->node);
-        if (health && health->start_waits)
-                waits = plan_objection(order->plan, health->start_waits);
-        waits = waits ?: empty_return_waits(order, wanted);
         waits = waits
                         ?: order_object_wait(
                                    order, wanted->pending
@@ -93,13 +89,13 @@ void order_add_start(Order *order, const MrNodeWanted *wanted) {
 }
 
 /* A retained node starts with the unit that it has; see sdk/retained.h. */
-void order_start_retained(Order *order, const MrNodeHealth *health) {
-        const MrNodeFact *fact = mr_facts_node(order->input->facts, health->node);
+void order_start_retained(Order *order, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(order->input->facts, node);
 
-        if (!gates_awaits_retained(order->input, health) || !fact->applied ||
+        if (!gates_awaits_retained(order->input, node) || !fact->applied ||
             (fact->state != MR_NODE_STOPPED && fact->state != MR_NODE_FAILED))
                 return;
-        const MrManifest *found = order_object_of(order, health->node);
+        const MrManifest *found = order_object_of(order, node);
         if (found)
                 order_add_start(
                         order,

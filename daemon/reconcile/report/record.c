@@ -11,6 +11,7 @@
 #include "model/core-kinds.h"
 #include "model/facts.h"
 #include "owner.h"
+#include "reconcile/readiness.h"
 #include "str.h"
 
 /* --- manifests as data */
@@ -126,22 +127,15 @@ static int plan_again(const MrPlatformOps *platform, const MrTree *record, Again
         MrPairs holds = mr_pairs_of(again->arena, mr_tree_get(record, "holds")),
                 restarts = mr_pairs_of(again->arena, mr_tree_get(record, "restarts")),
                 discards = mr_pairs_of(again->arena, mr_tree_get(record, "discards"));
-        PlanInput input = {
-                .platform = platform,
-                .wanted = again->desire->wanted,
-                .found = again->desire->found,
-                .facts = again->facts,
-                .health = &again->desire->health,
-                .parts = again->desire->parts,
-                .owner = again->desire->owner,
-                .holds = &holds,
-                .restarts = &restarts,
-                .discards = &discards,
-                .asked = *approvals_of_parts(again->desire->parts),
-                .paused = mr_tree_get_string(record, "paused"),
-                .grace_sec = mr_tree_get_int(record, "grace", 0),
-                .is_deleted = again->document->resource.is_deleted,
-        };
+        PlanInput input = desire_input(again->desire, again->facts);
+
+        input.platform = platform;
+        input.holds = &holds;
+        input.restarts = &restarts;
+        input.discards = &discards;
+        input.paused = mr_tree_get_string(record, "paused");
+        input.grace_sec = mr_tree_get_int(record, "grace", 0);
+        input.is_deleted = again->document->resource.is_deleted;
 
         return desire_plan(again->desire, &input, &again->plan, err);
 }

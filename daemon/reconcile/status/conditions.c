@@ -165,9 +165,9 @@ static void keep_warnings(Conditions *list, const JudgeInput *input) {
                         keep(list, last);
 }
 
-static bool shows_token(const Conditions *list, const char *token) {
-        for (const Condition *one = list->first; token && one; one = one->next)
-                if (strstr(one->message ?: "", token))
+static bool shows_text(const Conditions *list, const char *text) {
+        for (const Condition *one = list->first; text && one; one = one->next)
+                if (strstr(one->message ?: "", text))
                         return true;
         return false;
 }
@@ -180,7 +180,7 @@ static void add_approvals(Conditions *list, const MrTree *approvals) {
         for (size_t i = 0; i < mr_tree_size(approvals); i++) {
                 const MrTree *entry = mr_tree_at(approvals, i);
                 if (!approval_is_awaited(entry) ||
-                    shows_token(list, mr_tree_get_string(entry, "token")) || n++ >= APPROVALS_NAMED)
+                    shows_text(list, mr_tree_get_string(entry, "token")) || n++ >= APPROVALS_NAMED)
                         continue;
                 _cleanup_free_ char *message = approval_message(entry);
                 mr_buf_printf(&text, "%s%s", n > 1 ? "; " : "", message);
@@ -189,6 +189,30 @@ static void add_approvals(Conditions *list, const MrTree *approvals) {
                 mr_buf_printf(&text, "; status.approvals has %zu more", n - APPROVALS_NAMED);
         if (n > 0)
                 add_warning(list, APPROVAL_NEEDED, mr_buf_text(&text));
+}
+
+/* A warning that shows a wait speaks for all waits of the node or claim that it names. */
+static bool shows_wait(const Conditions *list, const JudgeInput *input, const Step *step) {
+        const Wait *wait = step->wait;
+        const char *subject = wait->gate == MR_GATE_CLAIM ? step->manifest->name : step->node;
+
+        for (const Condition *one = list->first; one; one = one->next)
+                if (one->reason && mr_tree_get(input->blocking, one->reason) &&
+                    strstr(one->message, subject))
+                        return true;
+        return shows_text(list, wait->message);
+}
+
+/* Other steps that wait show in Ready or Reconciling. A removal affects neither. */
+static void add_held_removals(Conditions *list, const JudgeInput *input) {
+        for (size_t i = 0; input->plan && i < plan_size(input->plan); i++) {
+                const Step *step = plan_at(input->plan, i);
+                if (step->verb == MR_VERB_REMOVE && step->wait && step->wait->gate &&
+                    !shows_wait(list, input, step))
+                        add_warning(list, "RemovalWaits",
+                                    mr_arena_strf(list->arena, "remove %s waits: %s", step->subject,
+                                                  step->wait->message));
+        }
 }
 
 /* --- each kind of resource */
@@ -220,6 +244,7 @@ Conditions judge_conditions(const JudgeInput *input, const Standing *standing,
         add_warning(&list, input->strays.key, input->strays.value);
         add_warning(&list, HELD_UP, input->held_up);
         add_approvals(&list, input->approvals);
+        add_held_removals(&list, input);
         return list;
 }
 

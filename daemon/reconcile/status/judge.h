@@ -70,7 +70,7 @@ typedef struct JudgeInput {
         MrEffects effects;
         Sight sight;
         MrPair strays;          /* the reason and message of a warning about unowned entities */
-        const MrTree *blocking; /* map: the reasons of warnings from mr_parts_block() */
+        const MrTree *blocking; /* map: the reasons of warnings that show a wait */
         MrTree *failed_tenants, *tenants_to_approve; /* maps: "KafkaTopic/orders" */
 } JudgeInput;
 

@@ -19,11 +19,13 @@ static const NodeState *first_broken(const NodeStates *nodes) {
 static const char *first_unready(const Desire *desire, const NodeStates *nodes) {
         for (size_t i = 0; i < nodes->n_all; i++) {
                 const NodeState *node = &nodes->items[i];
-                const MrNodeHealth *health =
-                        desire_health_of(desire, node->name) ?: &(MrNodeHealth){};
-                if (i < nodes->n ? !node->is_ready : node->objection && !health->may_stop)
+                if (i < nodes->n
+                            ? !node->is_ready
+                            : node->objection &&
+                                      desire_wait(desire, NULL, HELD_REMOVAL, node->name).message)
                         return mr_arena_strf(desire->arena, "%s: %s", node->name,
-                                             health->waits ?: mr_node_state_name(node->state));
+                                             desire_why_unready(desire, node->name)
+                                                     ?: mr_node_state_name(node->state));
         }
         return NULL;
 }
@@ -98,6 +100,6 @@ bool status_is_under_way(const Desire *desire, const Plan *plan, const MrFacts *
                 for (const WaitList *one = plan_at(plan, i)->waits_for; one; one = one->next)
                         if (one->wait->kind == WAIT_HOLD || one->wait->kind == WAIT_APPROVAL)
                                 return false;
-        const MrNodeHealth *lack = desire_health_of(desire, NULL);
-        return !lack || (!lack->reason && facts_entities_have(facts, MR_ENTITY_BEHIND));
+        const MrWait lack = desire_lack(desire);
+        return !lack.message || (!lack.reason && facts_entities_have(facts, MR_ENTITY_BEHIND));
 }

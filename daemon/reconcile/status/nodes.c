@@ -25,8 +25,7 @@ static void add(NodeStates *nodes, const Desire *desire, const MrFacts *facts, c
                 .address = mr_arena_strdup(arena, fact->address),
                 .since = fact->since,
                 .restarts = fact->restarts,
-                .objection =
-                        health && !health->is_ready ? mr_arena_strdup(arena, health->waits) : NULL,
+                .objection = mr_arena_strdup(arena, desire_why_unready(desire, name)),
                 .is_ready = is_ready,
                 .is_late = !is_ready && (has_lasted || facts_node_unready(facts, name)),
                 .leads = health && health->leads,

@@ -104,14 +104,24 @@ static bool has_step(const Plan *plan, const char *node) {
 static const char *cause_of_wait(const JudgeInput *input) {
         const Plan *plan = input->plan;
         const Step *pending = pending_restart(plan),
-                   *restart = pending ?: plan_waiting_restart(plan);
+                   *restart = pending
+                                      ?: input->pace.is_stalled ? plan_waiting_restart(plan)
+                                                                : NULL;
+        const char *held = restart ? mr_arena_strf(input->arena, "restart %s waits: %s",
+                                                   restart->subject, restart->waits)
+                                   : NULL;
 
-        MR_EACH (node, *input->nodes)
-                if (node->is_late)
-                        return status_missing(input->desire, plan, input->nodes);
-        if (pending || (restart && input->pace.is_stalled))
-                return mr_arena_strf(input->arena, "restart %s waits: %s", restart->subject,
-                                     restart->waits);
+        MR_EACH (node, *input->nodes) {
+                if (!node->is_late)
+                        continue;
+                const char *missing = status_missing(input->desire, plan, input->nodes);
+                /* The late node explains the core's waits, but not those of an operand. */
+                return held && restart->wait && restart->wait->gate
+                               ? mr_arena_strf(input->arena, "%s; %s", missing, held)
+                               : missing;
+        }
+        if (held)
+                return held;
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (step_wait(plan_at(plan, i), "Window") ||
                     step_wait(plan_at(plan, i), "ProcedurePaused"))
@@ -155,14 +165,14 @@ static const char *missing_of(const JudgeInput *input) {
  * one as a crash. A crash loop never has the reason "Creating", which Argo CD takes for progress.
  */
 static const char *failure_of(const JudgeInput *input) {
-        const MrNodeHealth *lack = input->desire ? desire_health_of(input->desire, NULL) : NULL;
+        const char *lack = input->desire ? desire_lack(input->desire).reason : NULL;
 
         if (input->pass == JUDGE_INVALID || input->refusal)
                 return REASON_INVALID;
         if (input->pace.has_crash_loop)
                 return NOT_READY;
-        if (lack && mr_ends_with(lack->reason ?: "", "Failed"))
-                return lack->reason;
+        if (lack && mr_ends_with(lack, "Failed"))
+                return lack;
         return input->pace.is_stalled ? REASON_TIMEOUT : NULL;
 }
 

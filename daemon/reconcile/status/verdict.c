@@ -159,9 +159,7 @@ static const char *held_step(const Judge *judge) {
 
 /* What keeps the spec from being in force, or NULL. */
 static const char *missing_of(const Judge *judge) {
-        const MrNodeHealth *lack = desire_health_of(judge->input->desire, NULL);
-
-        return judge->standing->missing ?: lack ? lack->waits : NULL;
+        return judge->standing->missing ?: desire_lack(judge->input->desire).message;
 }
 
 static bool is_at_work(const Judge *judge) {

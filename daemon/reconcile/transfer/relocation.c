@@ -16,9 +16,8 @@ bool relocation_precedes_deletion(const MrResource *resource, const MrFacts *fac
 }
 
 static bool may_remove_node(const PlanInput *input, const Step *step) {
-        const MrNodeHealth *health = gates_health(input, step->node);
-
-        return (!health || health->may_stop) &&
+        return (!gates_health(input, step->node) ||
+                gate_is_open(input, HELD_REMOVAL, step->node)) &&
                !(step->manifest && mr_claim_fact(input->facts, step->manifest->name).is_seen);
 }
 

@@ -207,7 +207,7 @@ static const char *second_name(const Lowering *lowering, const MrGuard *guard) {
 /* The second budget is made first, so that no pod is ever without one. */
 static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drain,
                    const MrStrings *nodes, MrTree *take_first) {
-        const char *obstacle = first_irreplaceable(lowering, nodes) ?: drain->waits;
+        const char *obstacle = first_irreplaceable(lowering, nodes) ?: drain->wait.message;
         const char *waits = obstacle ?: label_pods(lowering, nodes);
         const MrStrings exempt = exempt_pods(lowering, drain);
         MrTree *second = budget_new(lowering, guard, second_name(lowering, guard));
@@ -309,7 +309,7 @@ static bool prepare_pods(Lowering *lowering, const MrStrings *nodes) {
                 n += is_labelled(mr_facts_node(lowering->facts, nodes->items[i]));
         if (mr_effects(lowering->parts).keeps_nodes_down)
                 return false;
-        if (all && !all->waits)
+        if (all && !all->wait.message)
                 (void) label_pods(lowering, nodes);
         return n > 0 && n == nodes->n;
 }

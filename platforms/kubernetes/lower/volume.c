@@ -265,11 +265,10 @@ const char *lower_held_back(const Lowering *lowering, const char *node) {
                 return NULL;
         PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
                 const char *claim = part->volume.claim;
-                const char *waits = mr_streq(part->volume.node, node)
-                                            ? mr_parts_claim_verdict(lowering->parts, claim).waits
-                                            : NULL;
-                if (waits && !mr_claim_may_have_data(mr_claim_fact(lowering->facts, claim)))
-                        return waits;
+                const MrWait *wait = mr_waiting(lowering->parts, MR_GATE_CLAIM, claim);
+                if (wait && mr_streq(part->volume.node, node) &&
+                    !mr_claim_may_have_data(mr_claim_fact(lowering->facts, claim)))
+                        return wait->message;
         }
         return NULL;
 }

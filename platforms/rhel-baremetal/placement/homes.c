@@ -201,13 +201,13 @@ static void find(const Housing *housing, Home *home) {
 
 /* The operand's verdict on a claim that does not exist yet holds its node back. */
 static const char *held_back(const Housing *housing, const Home *home) {
-        const char *waits = NULL;
+        const MrWait *wait = NULL;
         const MrVolume *volume;
 
-        for (size_t cursor = 0; !waits && (volume = next_volume(housing, home, &cursor));)
+        for (size_t cursor = 0; !wait && (volume = next_volume(housing, home, &cursor));)
                 if (!mr_claim_fact(housing->facts, volume->claim).is_seen)
-                        waits = mr_parts_claim_verdict(housing->parts, volume->claim).waits;
-        return waits;
+                        wait = mr_waiting(housing->parts, MR_GATE_CLAIM, volume->claim);
+        return wait ? wait->message : NULL;
 }
 
 /* A node stays where it is placed. So one whose data may still come back somewhere gets no host. */

@@ -65,9 +65,10 @@ static void report(const Connector *connector) {
         if (restarts)
                 mr_tree_append(mr_tree_need_list(out->status, "autoRestartStatuses"), restarts);
         if (connector->waits)
-                desired_lacks(out, connector->reason,
-                              mr_arena_strf(connector->arena, "%s: %s", connector->name,
-                                            connector->waits));
+                mr_waitf(out->parts,
+                         (MrWait){MR_GATE_RESOURCE, .reason = connector->reason,
+                                  .ends = connector->reason ? MR_ENDS_BY_USER : MR_ENDS_WITH_CAUSE},
+                         "%s: %s", connector->name, connector->waits);
 }
 
 static void find_failures(MrDesired *out) {
@@ -129,10 +130,8 @@ static void plan_one(const MrResource *resource, const MrFacts *facts,
 
         MrEntityFact fact = mr_facts_entity(facts, CONNECTOR_ENTITY, name);
         if (wanted->refusal && !fact.found && !fact.unknown)
-                return desired_lacks(ret, NULL,
-                                     mr_arena_strf(mr_parts_arena(ret->parts),
-                                                   "%s is not created, because %s", name,
-                                                   wanted->refusal));
+                return mr_waitf(ret->parts, (MrWait){MR_GATE_RESOURCE},
+                                "%s is not created, because %s", name, wanted->refusal);
         connector_plan(&connector);
         connector_state_changes(&connector);
         report(&connector);

@@ -47,7 +47,9 @@ static void report(const Connector *connector) {
                                                 status, "connectorStatus.tasks", false))));
         if (restarts)
                 mr_tree_set(status, "autoRestart", restarts);
-        desired_lacks(connector->out, connector->reason, connector->waits);
+        mr_wait(connector->out->parts,
+                (MrWait){MR_GATE_RESOURCE, NULL, connector->reason, connector->waits,
+                         connector->reason ? MR_ENDS_BY_USER : MR_ENDS_WITH_CAUSE});
 }
 
 static void remove_connector(const MrResource *resource, const MrFacts *facts, MrDesired *ret) {
@@ -57,7 +59,7 @@ static void remove_connector(const MrResource *resource, const MrFacts *facts, M
                            .found = fact.found,
                            .reason = "its KafkaConnector was deleted; its offsets stay"};
 
-        desired_lacks(ret, NULL, fact.unknown);
+        mr_wait(ret->parts, RESOURCE_LACKS(fact.unknown));
         mr_parts_add(ret->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
@@ -142,7 +144,8 @@ int connector_desire(const MrResource *resource, const MrFacts *facts, MrDesired
         }
         desired_keep_status(ret, resource);
         if (!resource->is_deleted)
-                desired_lacks(ret, NULL, why_not_served(cluster, name, mr_parts_arena(ret->parts)));
+                mr_wait(ret->parts,
+                        RESOURCE_LACKS(why_not_served(cluster, name, mr_parts_arena(ret->parts))));
         else if (connector_uses_resources(cluster))
                 remove_connector(resource, facts, ret);
         return 0;

@@ -178,7 +178,7 @@ void workers_end(const Workers *workers, MrDesired *ret) {
         trusted_certificates_narrow(
                 (TrustedOwner){resource, workers->kind->has_sources ? NULL : TRUSTED_FILE_PREFIX},
                 workers->facts, workers->parts);
-        workers_release_surplus(workers, &ret->health);
+        workers_grant_stops(workers, &ret->health);
         ret->health.roll = pace_of(workers);
         add_account(workers);
         add_guard(workers);

@@ -206,20 +206,18 @@ static bool is_surplus(const Workers *workers, const char *node) {
                i >= workers->spec->replicas;
 }
 
-void workers_release_surplus(const Workers *workers, MrHealth *health) {
-        const MrNodeFact *fact;
-        size_t n = 0;
+/* A worker keeps no data, and its stop moves its tasks to the others. */
+static void grant(const Workers *workers, const char *node) {
+        mr_grant(workers->parts, MR_GATE_STOP, node);
+        mr_grant(workers->parts, MR_GATE_DISCARD, node);
+}
 
-        while (mr_facts_node_at(workers->facts, n))
-                n++;
-        MrNodeHealth *items = mr_arena_new_array(workers->arena, MrNodeHealth, health->n + n);
-        for (size_t i = 0; i < health->n; i++)
-                items[i] = health->items[i];
-        health->items = items;
+void workers_grant_stops(const Workers *workers, MrHealth *health) {
+        const MrNodeFact *fact;
+
+        for (int64_t i = 0; i < workers->spec->replicas; i++)
+                grant(workers, workers_node(workers, i));
         for (size_t i = 0; (fact = mr_facts_node_at(workers->facts, i)); i++)
                 if (is_surplus(workers, fact->node))
-                        items[health->n++] = (MrNodeHealth){.node = fact->node,
-                                                            .is_ready = true,
-                                                            .may_stop = true,
-                                                            .may_lose_data = true};
+                        grant(workers, mr_health_add(workers->parts, health, fact->node)->node);
 }

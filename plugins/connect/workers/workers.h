@@ -117,7 +117,8 @@ void workers_add(const Workers *workers, MrWorkload *workload);
 void workers_guard_api(const Workers *workers, MrStrings peers);
 /* Lets the workers beyond spec.replicas go. The core would keep them, for the sake of their data.
  */
-void workers_release_surplus(const Workers *workers, MrHealth *health);
+/* Lets each worker stop, and those beyond the replicas be removed. */
+void workers_grant_stops(const Workers *workers, MrHealth *health);
 
 /* change.c */
 

@@ -53,7 +53,7 @@ static inline AccessState kafka_access_lacks(KafkaAccess *access, AccessState st
         if (reason && !mr_streq(reason, REASON_MISSING) &&
             !mr_tree_get(access->resource->tree, "status"))
                 mr_parts_warn(access->out->parts, reason, "%s", text);
-        desired_lacks(access->out, reason, text);
+        mr_wait(access->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, reason, text});
         return state;
 }
 

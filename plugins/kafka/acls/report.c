@@ -71,13 +71,11 @@ typedef struct Demotion {
         bool closes;
 } Demotion;
 
-static void hold(MrNodeHealth *health, const char *waits) {
+static void hold(const KafkaCluster *cluster, const MrNodeHealth *health, const char *waits) {
         /* The restart of a broken node may be what the ACLs wait for. */
-        if (!waits || !health->may_stop ||
-            !(health->is_ready || mr_streq(health->reason, MR_HEALTH_CATCHING_UP)))
-                return;
-        health->may_stop = false;
-        health->in_the_way = waits;
+        if (kafka_is_ready(cluster, health->node) ||
+            mr_streq(health->reason, MR_HEALTH_CATCHING_UP))
+                mr_wait(cluster->parts, (MrWait){MR_GATE_STOP, health->node, "AclsFirst", waits});
 }
 
 static Demotion hold_demotions(const KafkaCluster *cluster, MrHealth *health) {
@@ -95,7 +93,7 @@ static Demotion hold_demotions(const KafkaCluster *cluster, MrHealth *health) {
                                       closes(fact->settings, &part->workload.settings)};
                 all = (Demotion){all.users ?: one.users, all.closes || one.closes};
                 if ((one.users || one.closes) && rollout->uses_acls && rollout->can_store)
-                        hold(&health->items[i],
+                        hold(cluster, &health->items[i],
                              wait_text(cluster,
                                        one.closes ? waiting
                                                   : rollout_both(cluster, one.users, waiting),
@@ -111,7 +109,7 @@ static void hold_open_brokers(const KafkaCluster *cluster, const char *waits, Mr
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (cluster->nodes[i].is_broker && fact && mr_tree_size(fact->settings) > 0 &&
                     lacks_authorizer(fact->settings))
-                        hold(&health->items[i], waits);
+                        hold(cluster, &health->items[i], waits);
         }
 }
 

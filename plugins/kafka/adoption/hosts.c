@@ -42,12 +42,8 @@ static void hold_controller(const KafkaCluster *cluster, const KafkaNode *node, 
                 "spec.inherited.nodes as it was, and " SECURE_FIRST,
                 node->name);
 
-        mr_parts_block(out->parts, REASON, "%s", why);
-        MR_EACH (health, out->health)
-                if (mr_streq(health->node, node->name)) {
-                        health->may_lose_data = false;
-                        health->only_here = why;
-                }
+        mr_wait(out->parts, (MrWait){MR_GATE_SPEC, NULL, REASON, why});
+        mr_wait(out->parts, (MrWait){MR_GATE_DISCARD, node->name, REASON, why, MR_ENDS_BY_USER});
 }
 
 static bool is_listed_with(const KafkaCluster *cluster, const KafkaNode *node, int64_t port) {

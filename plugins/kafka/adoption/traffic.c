@@ -136,7 +136,8 @@ void inherited_decide_traffic(KafkaCluster *cluster) {
 
         if (waits) {
                 cluster->traffic = TRAFFIC_INHERITED;
-                kafka_block(cluster, REASON, "the move to mutual TLS waits: %s", waits);
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, REASON, "the move to mutual TLS waits: %s",
+                           waits);
         }
         if (stage == MR_STAGE_END)
                 return;

@@ -59,12 +59,6 @@ typedef struct KafkaLeftover {
         bool has_lost_id; /* another node with its id runs in its place */
 } KafkaLeftover;
 
-/* A warning for the author of the spec. */
-typedef struct KafkaNote {
-        const char *reason, *message;
-        bool blocks;
-} KafkaNote;
-
 typedef struct KafkaVoter {
         int64_t id;
         const char *directory; /* NULL in a static quorum */
@@ -127,22 +121,23 @@ typedef struct KafkaCluster {
         KafkaVoters voters;
         KafkaLeftover *leftovers;
         size_t n_leftovers;
-        KafkaNote *notes;
+        MrWait *notes; /* one without a gate is only a warning */
         size_t n_notes, allocated_notes;
         bool needs_log_dirs;          /* to decide whether a volume can be removed */
         const char *protocol;         /* inter.broker.protocol.version; NULL in KRaft mode */
         const char *metadata_version; /* of a KRaft cluster: "4.3-IV0" */
 } KafkaCluster;
 
-/* Adds a note, once. */
-void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, const char *format, ...)
-        _printf_(4, 5);
-#define kafka_note(cluster, ...) kafka_add_note((cluster), false, __VA_ARGS__)
-/* See mr_parts_block(). */
-#define kafka_block(cluster, ...) kafka_add_note((cluster), true, __VA_ARGS__)
-/* See mr_parts_await(). */
-#define kafka_await(cluster, ...)                                                                  \
-        (mr_assumed((cluster)->facts) ? (void) 0 : kafka_block((cluster), __VA_ARGS__))
+/* Adds a warning, or a wait of MR_GATE_SPEC, once. They reach the parts when the cluster is made.
+ */
+void kafka_add_note(KafkaCluster *cluster, MrGate gate, MrWaitEnd ends, const char *reason,
+                    const char *format, ...) _printf_(5, 6);
+#define kafka_note(cluster, ...) kafka_add_note((cluster), 0, 0, __VA_ARGS__)
+#define kafka_wait(cluster, ...) kafka_add_note((cluster), MR_GATE_SPEC, __VA_ARGS__)
+/* Whether the node has no wait of MR_GATE_READY so far. */
+static inline bool kafka_is_ready(const KafkaCluster *cluster, const char *node) {
+        return !mr_waiting(cluster->parts, MR_GATE_READY, node);
+}
 /* Whether the view has no partitions, and a node has started within `sec`. */
 bool kafka_view_is_early(const KafkaCluster *cluster, const ClusterView *view, int64_t sec);
 /* Whether a view without partitions may come from a broker that does not know them yet. */

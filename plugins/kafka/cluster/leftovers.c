@@ -87,15 +87,15 @@ static void tell(KafkaCluster *cluster, const IdHolder *holder, const KafkaLefto
                                   leftover->name, holder_yields_to(cluster->holders, holder)->node);
         if (leftover->was_controller && cluster->is_kraft && !cluster->is_dynamic &&
             !cluster->resource->is_deleted)
-                kafka_block(cluster, "ScaleDownPreventionCheck",
-                            "%s votes among the controllers of a static quorum, but "
-                            "no node pool has a node with its id; put the pool back",
-                            leftover->name);
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "ScaleDownPreventionCheck",
+                           "%s votes among the controllers of a static quorum, but "
+                           "no node pool has a node with its id; put the pool back",
+                           leftover->name);
         if (n > 0)
-                kafka_block(cluster, "ScaleDownPreventionCheck",
-                            "%s hosts %" PRId64 " partition%s, but no node pool has a node with "
-                            "its id; put the pool back until they are moved%s",
-                            leftover->name, n, n == 1 ? "" : "s", advice(cluster, holder));
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "ScaleDownPreventionCheck",
+                           "%s hosts %" PRId64 " partition%s, but no node pool has a node with "
+                           "its id; put the pool back until they are moved%s",
+                           leftover->name, n, n == 1 ? "" : "s", advice(cluster, holder));
 }
 
 void kafka_leftovers_find(KafkaCluster *cluster) {

@@ -39,8 +39,8 @@ size_t kafka_controllers(const KafkaCluster *cluster) {
         return count_role(cluster, true);
 }
 
-void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, const char *format,
-                    ...) {
+void kafka_add_note(KafkaCluster *cluster, MrGate gate, MrWaitEnd ends, const char *reason,
+                    const char *format, ...) {
         va_list args;
 
         va_start(args, format);
@@ -51,14 +51,14 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
                         return;
         if (cluster->n_notes == cluster->allocated_notes) {
                 size_t n = cluster->allocated_notes * 2 + 4;
-                KafkaNote *notes = mr_arena_new_array(cluster->arena, KafkaNote, n);
+                MrWait *notes = mr_arena_new_array(cluster->arena, MrWait, n);
                 for (size_t i = 0; i < cluster->n_notes; i++)
                         notes[i] = cluster->notes[i];
                 cluster->notes = notes;
                 cluster->allocated_notes = n;
         }
         cluster->notes[cluster->n_notes++] =
-                (KafkaNote){reason, mr_arena_strdup(cluster->arena, message), blocks};
+                (MrWait){gate, NULL, reason, mr_arena_strdup(cluster->arena, message), ends};
 }
 
 #define FIRST_METADATA_SEC 30

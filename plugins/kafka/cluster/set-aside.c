@@ -132,7 +132,7 @@ static const char *block_for_aside(const KafkaCluster *cluster, const KafkaNode 
                 is_listed(cluster, node) ? "is set aside" : "may be on a host that is not ready",
                 node->name, node->name);
 
-        mr_parts_block(parts, "DataSetAside", "%s", waits);
+        mr_wait(parts, (MrWait){MR_GATE_SPEC, NULL, "DataSetAside", waits});
         return waits;
 }
 
@@ -145,7 +145,7 @@ static const char *block_for_volume(const KafkaCluster *cluster, const KafkaNode
                 "'millctl start-empty %s'",
                 node->name, empty_claim(cluster, node), node->name);
 
-        mr_parts_block(parts, "VolumesMissing", "%s", waits);
+        mr_wait(parts, (MrWait){MR_GATE_SPEC, NULL, "VolumesMissing", waits});
         return waits;
 }
 
@@ -171,7 +171,8 @@ static void hold_back(const KafkaCluster *cluster, const KafkaNode *node, MrDesi
                 waits = block_for_volume(cluster, node, parts);
         for (size_t i = 0; i < storage_volumes(node->storage); i++)
                 if (would_be_empty(cluster, node, i))
-                        mr_parts_judge_claim(parts, kafka_claim(cluster, node, i), waits);
+                        mr_wait(parts, (MrWait){MR_GATE_CLAIM, kafka_claim(cluster, node, i),
+                                                .message = waits});
 }
 
 static bool is_wanted(const MrParts *parts, const char *claim) {

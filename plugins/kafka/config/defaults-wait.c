@@ -164,17 +164,13 @@ static bool hold_settings(const Retention *option, Hold hold, MrParts *parts) {
         return any;
 }
 
-static void hold_restarts(const KafkaCluster *cluster, const char *waits, bool of_all,
-                          MrDesired *out) {
+static void hold_restarts(const KafkaCluster *cluster, const char *waits, bool of_all) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
-                MrNodeHealth *health = &out->health.items[i];
-                if (!health->may_stop ||
-                    !(of_all ? node->is_broker : restarts_for_time(cluster, node)))
-                        continue;
-                health->may_stop = false;
-                health->in_the_way = waits;
-                health->passes_sec = mr_arrival(cluster->facts).seconds ?: 1;
+                if (of_all ? node->is_broker : restarts_for_time(cluster, node))
+                        mr_wait(cluster->parts, (MrWait){MR_GATE_STOP, node->name, DEFAULTS_REASON,
+                                                         waits, MR_ENDS_BY_ITSELF,
+                                                         mr_arrival(cluster->facts).seconds ?: 1});
         }
 }
 
@@ -192,10 +188,11 @@ void defaults_guard(const KafkaCluster *cluster, MrDesired *out) {
                         mr_tree_set_bool(mr_tree_need_map(out->status, EFFECT_RECORD), WAITING_KEY,
                                          true);
                 if (!hold.is_brief) {
-                        mr_parts_block(out->parts, DEFAULTS_REASON, "%s", hold.waits);
+                        mr_wait(out->parts,
+                                (MrWait){MR_GATE_SPEC, NULL, DEFAULTS_REASON, hold.waits});
                         continue;
                 }
-                hold_restarts(cluster, hold.waits, !is_retention, out);
+                hold_restarts(cluster, hold.waits, !is_retention);
                 mr_parts_notes(out->parts)->progress = hold.waits;
                 out->recheck_sec = 1;
         }

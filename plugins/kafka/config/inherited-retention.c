@@ -114,15 +114,11 @@ void frozen_keep_retention(const KafkaCluster *cluster, const KafkaNode *node, M
         }
 }
 
-void frozen_guard_retention(const KafkaCluster *cluster, MrDesired *out) {
-        if (!cluster->is_adopting)
-                return;
-        for (size_t i = 0; i < cluster->n_nodes; i++) {
-                MrNodeHealth *health = &out->health.items[i];
-                if (!health->may_stop || !is_still_to_move(cluster, &cluster->nodes[i]) ||
-                    is_seen(cluster, &cluster->nodes[i]))
-                        continue;
-                health->may_stop = false;
-                health->in_the_way = "it has not reported its retention yet";
-        }
+void frozen_guard_retention(const KafkaCluster *cluster) {
+        for (size_t i = 0; cluster->is_adopting && i < cluster->n_nodes; i++)
+                if (is_still_to_move(cluster, &cluster->nodes[i]) &&
+                    !is_seen(cluster, &cluster->nodes[i]))
+                        mr_wait(cluster->parts,
+                                (MrWait){MR_GATE_STOP, cluster->nodes[i].name, "RetentionUnknown",
+                                         "it has not reported its retention yet"});
 }

@@ -9,7 +9,7 @@
 void frozen_settle_retention(KafkaCluster *cluster, MrDesired *out);
 void frozen_keep_retention(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
                            MrPairs *restart);
-void frozen_guard_retention(const KafkaCluster *cluster, MrDesired *out);
+void frozen_guard_retention(const KafkaCluster *cluster);
 
 #define KEPT_STATUS_KEY "inheritedOverrides"
 

@@ -327,7 +327,7 @@ static bool runs_despite(const KafkaCluster *cluster, const char *node, const ch
                mr_streq(err.path, path);
 }
 
-void options_hold_restarts(const KafkaCluster *cluster, MrHealth *health) {
+void options_hold_restarts(const KafkaCluster *cluster) {
         const KafkaServer *server = cluster->spec->kafka;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -335,12 +335,11 @@ void options_hold_restarts(const KafkaCluster *cluster, MrHealth *health) {
             check(server, &server->config, cluster->version, &err) >= 0)
                 return;
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                MrNodeHealth *node = &health->items[i];
-                if (!node->is_ready || runs_despite(cluster, node->node, err.path))
-                        continue;
-                node->may_stop = false;
-                node->in_the_way = mr_arena_strf(
-                        cluster->arena, "it would not start again; correct spec.kafka.config%s",
-                        err.path);
+                const char *node = cluster->nodes[i].name;
+                if (kafka_is_ready(cluster, node) && !runs_despite(cluster, node, err.path))
+                        mr_waitf(cluster->parts,
+                                 (MrWait){MR_GATE_STOP, node, "InvalidOption",
+                                          .ends = MR_ENDS_BY_USER},
+                                 "it would not start again; correct spec.kafka.config%s", err.path);
         }
 }

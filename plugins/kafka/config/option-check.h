@@ -23,7 +23,7 @@ int kafka_admit(const MrResource *resource, const KafkaSpec *spec, MrError *err)
  * ignores or that do harm together. */
 void options_warn(const KafkaCluster *cluster, MrParts *parts);
 /* Keeps ready nodes from restarting into such a value. */
-void options_hold_restarts(const KafkaCluster *cluster, MrHealth *health);
+void options_hold_restarts(const KafkaCluster *cluster);
 /* option-pairs.c: refuses what a row of the table cannot show. The error's path names an option. */
 int option_pairs_check(const MrPairs *config, const KafkaVersion *version,
                        MrError *err) _must_check_;

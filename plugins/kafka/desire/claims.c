@@ -261,7 +261,8 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
                 c.was_kept = is_kept_state(mr_tree_get_string(stored, c.name)) && !is_used(&c);
                 if (c.was_kept)
                         mr_tree_set_string(mr_tree_need_map(out->status, STATUS_KEY), c.name, KEPT);
-                mr_parts_judge_claim(out->parts, c.name, judge(&c));
+                mr_grant(out->parts, MR_GATE_CLAIM, c.name);
+                mr_wait(out->parts, (MrWait){MR_GATE_CLAIM, c.name, .message = judge(&c)});
         }
         carry_unseen(cluster, out, stored);
         set_aside_guard(cluster, out);

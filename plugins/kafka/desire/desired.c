@@ -60,6 +60,7 @@
 
 #include "assume.h"
 #include "desire.h"
+#include "desired.h"
 #include "internal/kafka-rules.h"
 #include "plugins/kafka/config/inherited.h"
 #include "plugins/kafka/config/settings.h"
@@ -300,8 +301,11 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
 
 static void warn_of_notes(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < cluster->n_notes; i++)
-                mr_parts_note(parts, cluster->notes[i].blocks, cluster->notes[i].reason, "%s",
-                              cluster->notes[i].message);
+                if (cluster->notes[i].gate)
+                        mr_wait(parts, cluster->notes[i]);
+                else
+                        mr_parts_warn(parts, cluster->notes[i].reason, "%s",
+                                      cluster->notes[i].message);
 }
 
 /* The longest common name in a certificate is the cluster's name plus "-zookeeper". */
@@ -419,7 +423,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         r = add_parts(&cluster, ret->parts, err);
         if (r < 0)
                 return r;
-        kafka_health(&cluster, &ret->health);
+        kafka_health(&cluster, ret);
         claims_judge(&cluster, ret);
         kafka_probes(&cluster, ret->parts, &ret->probes);
         starts_desire(&cluster, ret);
@@ -429,8 +433,8 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         inherited_keep_overrides(&cluster, ret);
         inherited_guard_hosts(&cluster, ret);
         inherited_warn_of_expiry(&cluster, ret->parts);
-        frozen_guard_retention(&cluster, ret);
-        options_hold_restarts(&cluster, &ret->health);
+        frozen_guard_retention(&cluster);
+        options_hold_restarts(&cluster);
         minimum_guard(&cluster, ret);
         defaults_guard(&cluster, ret);
         ret->health.roll = kafka_pace(&cluster);
@@ -460,8 +464,8 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_assume(&cluster);
         mirrors_state_defaults(&cluster, ret->parts);
         own_names_check(&cluster, ret);
-        desired_lacks(ret, NULL, kafka_lacks(resource, spec, facts, arena));
+        mr_wait(ret->parts, RESOURCE_LACKS(kafka_lacks(resource, spec, facts, arena)));
         if (!has_broker(&cluster))
-                desired_lacks(ret, NULL, cluster.lacks);
+                mr_wait(ret->parts, RESOURCE_LACKS(cluster.lacks));
         return teams_desire(&cluster, ret, err);
 }

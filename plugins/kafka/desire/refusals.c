@@ -132,8 +132,8 @@ static int stay(KafkaCluster *cluster, const KafkaVersion *present, const char *
         if (kafka_cluster_make(cluster, NULL) < 0 || refusal_of(cluster, present) ||
             !keep_image(cluster))
                 return mr_fail(err, MR_INVALID, "spec.kafka.version", "%s", why);
-        kafka_block(cluster, "UpgradeWaits", "the nodes stay on Kafka %s, and %s", present->name,
-                    why);
+        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "UpgradeWaits",
+                   "the nodes stay on Kafka %s, and %s", present->name, why);
         return 0;
 }
 

@@ -30,10 +30,12 @@ static void settle_type(Settling *s, Storage *volume, MrClaimFact claim, const c
         KafkaCluster *cluster = s->cluster;
 
         if (storage_keep_persistent(volume, cluster->resource, cluster->facts, s->node->name, name))
-                return kafka_block(cluster, REASON, STORAGE_STAYS_PERSISTENT, name);
+                return kafka_wait(cluster, MR_ENDS_WITH_CAUSE, REASON, STORAGE_STAYS_PERSISTENT,
+                                  name);
         if (volume->type == STORAGE_EPHEMERAL || !claim.ephemeral.yes)
                 return;
-        kafka_block(cluster, REASON, "storage %s stays ephemeral: its type cannot change", name);
+        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, REASON,
+                   "storage %s stays ephemeral: its type cannot change", name);
         volume->type = STORAGE_EPHEMERAL;
         volume->size = volume->size_limit =
                 (uint64_t) mr_number_or(claim.size, (int64_t) volume->size);
@@ -45,13 +47,13 @@ static void settle_class(Settling *s, Storage *volume, MrClaimFact claim, const 
         if (!class || mr_streq(class, volume->storage_class))
                 return;
         if (volume->storage_class)
-                kafka_block(s->cluster, REASON,
-                            "storage %s stays in class %s: moving it to %s would leave its data "
-                            "behind; to move the data, %s",
-                            name, class, volume->storage_class,
-                            s->storage->type == STORAGE_JBOD && !s->node->is_controller
-                                    ? "give the volume a new id as well"
-                                    : "add a node pool with that class and scale this one to 0");
+                kafka_wait(s->cluster, MR_ENDS_WITH_CAUSE, REASON,
+                           "storage %s stays in class %s: moving it to %s would leave its data "
+                           "behind; to move the data, %s",
+                           name, class, volume->storage_class,
+                           s->storage->type == STORAGE_JBOD && !s->node->is_controller
+                                   ? "give the volume a new id as well"
+                                   : "add a node pool with that class and scale this one to 0");
         volume->storage_class = class;
 }
 
@@ -60,11 +62,10 @@ static void settle_size(Settling *s, Storage *volume, MrClaimFact claim, const c
 
         if (volume->type != STORAGE_PERSISTENT || volume->size >= had || claim.may_shrink)
                 return;
-        kafka_block(
-                s->cluster, REASON,
-                "storage %s keeps its size of %s: a claim cannot shrink; put "
-                "that size back, or add a node pool with smaller claims and scale this one to 0",
-                name, MR_FORMAT_SIZE(had, MR_SIZE_QUANTITY));
+        kafka_wait(s->cluster, MR_ENDS_WITH_CAUSE, REASON,
+                   "storage %s keeps its size of %s: a claim cannot shrink; put "
+                   "that size back, or add a node pool with smaller claims and scale this one to 0",
+                   name, MR_FORMAT_SIZE(had, MR_SIZE_QUANTITY));
         volume->size = had;
 }
 
@@ -219,9 +220,9 @@ static void settle_surplus(Settling *s, const char *name, int64_t n_replicas) {
         why = mr_arena_strf(cluster->arena, "volume %" PRId64 " of %s stays: %s", volume.id,
                             s->node->name, why);
         if (volume.is_emptied)
-                kafka_await(cluster, REASON, "%s", why);
+                kafka_wait(cluster, MR_ENDS_BY_ITSELF, REASON, "%s", why);
         else
-                kafka_block(cluster, REASON, "%s", why);
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, REASON, "%s", why);
         keep_volume(s, volume);
 }
 
@@ -303,11 +304,11 @@ static void settle_form(Settling *s) {
 
         if (!former_storage(s, &former))
                 return;
-        kafka_block(s->cluster, REASON,
-                    "the storage of %s stays %s, because its data is there; to change it, add a "
-                    "node pool and move the partitions",
-                    s->node->name,
-                    former.type == STORAGE_JBOD ? "a jbod" : "a single volume and no jbod");
+        kafka_wait(s->cluster, MR_ENDS_WITH_CAUSE, REASON,
+                   "the storage of %s stays %s, because its data is there; to change it, add a "
+                   "node pool and move the partitions",
+                   s->node->name,
+                   former.type == STORAGE_JBOD ? "a jbod" : "a single volume and no jbod");
         *s->storage = former;
 }
 
@@ -338,10 +339,10 @@ static size_t metadata_volume(const Settling *s) {
                 if (!is_here || i == asked)
                         continue;
                 if (storage_volume_at(s->storage, asked)->kraft_metadata == 0)
-                        kafka_block(s->cluster, REASON,
-                                    "the metadata log of %s stays on volume %" PRId64
-                                    ": it cannot be moved",
-                                    s->node->name, storage_volume_at(s->storage, i)->id);
+                        kafka_wait(s->cluster, MR_ENDS_WITH_CAUSE, REASON,
+                                   "the metadata log of %s stays on volume %" PRId64
+                                   ": it cannot be moved",
+                                   s->node->name, storage_volume_at(s->storage, i)->id);
                 return i;
         }
         return asked;

@@ -257,17 +257,13 @@ static Disks disks_of(const KafkaCluster *cluster, const KafkaNode *node) {
         return disks;
 }
 
-/* The vote of the only node goes with its data, and the approval covers both. */
 static void guard_removal(const KafkaCluster *cluster, const KafkaNode *node, Disks disks,
                           MrDesired *out, MrNodeHealth *health) {
         Gate gate = {cluster, node, out,
                      .is_asked = record_of(cluster, MR_RECORD_DISCARD, node) &&
                                  (disks.is_any_left || !record_of(cluster, MR_RECORD_RENEW, node))};
-        const char *waits = gate_waits(&gate);
 
-        if (waits || cluster->n_nodes + cluster->n_leftovers == 1)
-                health->only_here = waits;
-        health->may_lose_data = !health->only_here;
+        mr_wait(out->parts, (MrWait){MR_GATE_DISCARD, node->name, .message = gate_waits(&gate)});
         if (gate.is_refused && state_of(cluster, node->name) == MR_NODE_STOPPED)
                 health->reason = MR_HEALTH_NEEDED;
 }
@@ -293,16 +289,17 @@ static void guard_start(const KafkaCluster *cluster, const KafkaNode *node, Disk
         /* No topic has outlasted the loss of every disk. */
         if (renewal && cluster->voters.starts_empty)
                 return;
-        MrEmptyStart start = {.node = node->name};
+        MrWait wait = {MR_GATE_EMPTY_START, node->name};
         if (!cluster->voters.loss || !kafka_format_waits(cluster, node))
-                start.waits = gate_waits(&gate);
+                wait.message = gate_waits(&gate);
         else if (gate.may_elect)
                 return; /* the recovery elects the survivors before it starts this controller */
         else
-                start.waits = "it gets new storage when the quorum is back, or for a recovery with "
-                              "--lose-data";
-        start.needs_view = gate.needs_view;
-        mr_parts_start_empty(out->parts, start);
+                wait.message =
+                        "it gets new storage when the quorum is back, or for a recovery with "
+                        "--lose-data";
+        mr_wait(out->parts, wait);
+        mr_parts_start_empty(out->parts, (MrEmptyStart){node->name, gate.needs_view});
 }
 
 /* A controller can outlive its disk, on the files that it has open. It must stop to use the new

@@ -194,8 +194,7 @@ static bool is_still_full(Volume volume, const MrTree *noted) {
 
 /* Kafka does not start with a full volume, so a restart would take the other volumes offline too.
  * A broker that does not answer serves nothing. After a discard or a move it starts empty. */
-static void keep_running(const KafkaCluster *cluster, const KafkaNode *node, Volume volume,
-                         MrNodeHealth *health) {
+static void keep_running(const KafkaCluster *cluster, const KafkaNode *node, Volume volume) {
         const char *ns = cluster->resource->ns;
 
         if ((fill_seen(cluster, node, -1) == MR_FILL_UNKNOWN &&
@@ -203,11 +202,10 @@ static void keep_running(const KafkaCluster *cluster, const KafkaNode *node, Vol
             mr_record_get(cluster->facts, MR_RECORD_DISCARD, ns, node->name) ||
             mr_record_get(cluster->facts, MR_RECORD_MOVE, ns, node->name))
                 return;
-        health->may_stop = false;
-        health->passes_sec = 0;
-        health->in_the_way = mr_arena_strf(cluster->arena,
-                                           "%s is full, and the broker would not start again; %s",
-                                           volume.name, ways_out(cluster, node, volume));
+        mr_waitf(cluster->parts,
+                 (MrWait){MR_GATE_STOP, node->name, "VolumeFull", .ends = MR_ENDS_BY_USER},
+                 "%s is full, and the broker would not start again; %s", volume.name,
+                 ways_out(cluster, node, volume));
 }
 
 /* Warns about the volume. Returns why the broker restarts, or NULL. */
@@ -244,7 +242,7 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrDes
                 const MrTree *noted = note_volume(cluster, node, volume, out->status);
                 restart = judge_volume(cluster, node, volume, noted) ?: restart;
                 if (is_still_full(volume, noted))
-                        keep_running(cluster, node, volume, health);
+                        keep_running(cluster, node, volume);
                 /* Kafka takes it offline at the next write. */
                 kafka_probe(out)->is_waited_for |= volume.fill == MR_FILL_FULL;
         }
@@ -252,7 +250,7 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrDes
         if (faults_is_offline(cluster, node, -1))
                 health->reason =
                         mr_tree_get(record, UNPROVOKED) ? MR_HEALTH_IMPAIRED : MR_HEALTH_DAMAGED;
-        if (restart && health->may_stop)
+        if (restart && !mr_waiting(out->parts, MR_GATE_STOP, node->name))
                 health->order = ORDER_HEALS;
         if (!restart && process_of(cluster, node) > 0 && mr_tree_get(record, "cancelledCopy"))
                 restart = "a copy between its volumes was cancelled, which stops retention and "

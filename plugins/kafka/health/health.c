@@ -148,43 +148,42 @@ static bool stops_without_quorum(const KafkaCluster *cluster, const KafkaNode *n
         return n > 0 && 2 * n_down >= n;
 }
 
-static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
-                            MrNodeHealth *health) {
+static const char *why_unready(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         if (fact && fact->state == MR_NODE_STOPPING && stops_without_quorum(cluster, node))
-                health->waits = "may wait up to 5 minutes for the quorum, which has ended, and "
-                                "then shuts down cleanly; do not kill it";
-        else if (!fact || fact->state != MR_NODE_RUNNING)
-                health->waits =
-                        mr_arena_strf(cluster->arena, "is %s",
-                                      mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
-        else if (look_has_lost_log(cluster, node))
-                health->waits = mr_arena_strf(
-                        cluster->arena,
-                        "has lost its metadata log, and runs only on its open files%s",
-                        way_to_log(cluster, node));
-        else if (certificates_lacked_name(cluster, node))
-                health->waits = mr_arena_strf(cluster->arena,
-                                              "presents a certificate that lacks its name %s",
-                                              certificates_lacked_name(cluster, node));
-        else if (cluster->view->error)
-                health->waits = waits_without_view(cluster, node);
-        else if (node->is_broker)
-                health->waits = waits_of_broker(cluster, node);
-        if (!health->waits && !cluster->view->error && node->is_controller)
-                health->waits = waits_of_controller(cluster, node);
-        health->is_ready = !health->waits;
+                return "may wait up to 5 minutes for the quorum, which has ended, and then shuts "
+                       "down cleanly; do not kill it";
+        if (!fact || fact->state != MR_NODE_RUNNING)
+                return mr_arena_strf(cluster->arena, "is %s",
+                                     mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
+        if (look_has_lost_log(cluster, node))
+                return mr_arena_strf(cluster->arena,
+                                     "has lost its metadata log, and runs only on its open files%s",
+                                     way_to_log(cluster, node));
+        if (certificates_lacked_name(cluster, node))
+                return mr_arena_strf(cluster->arena,
+                                     "presents a certificate that lacks its name %s",
+                                     certificates_lacked_name(cluster, node));
+        if (cluster->view->error)
+                return waits_without_view(cluster, node);
+        const char *why = node->is_broker ? waits_of_broker(cluster, node) : NULL;
+        return why || !node->is_controller ? why : waits_of_controller(cluster, node);
 }
 
 /* empty.c adds what concerns the partitions. */
-static void judge_data(const KafkaCluster *cluster, const KafkaNode *node, MrNodeHealth *health) {
-        if (node->is_controller && !kafka_majority_without(cluster, node))
-                health->empty_waits =
-                        "the other controllers are not a majority that has all metadata";
-        health->only_here = health->empty_waits;
-        health->may_lose_data = !health->only_here;
-        health->start_waits = kafka_format_waits(cluster, node);
+static void judge_data(const KafkaCluster *cluster, const KafkaNode *node) {
+        const char *why = "the other controllers are not a majority that has all metadata";
+
+        mr_wait(cluster->parts,
+                (MrWait){MR_GATE_START, node->name, .message = kafka_format_waits(cluster, node)});
+        mr_grant(cluster->parts, MR_GATE_DISCARD, node->name);
+        if (!node->is_controller || kafka_majority_without(cluster, node))
+                return;
+        mr_wait(cluster->parts, (MrWait){MR_GATE_REPLACE, node->name, .message = why});
+        /* The vote of the only node goes with its data, and the approval covers both. */
+        if (!node->is_broker || cluster->n_nodes + cluster->n_leftovers > 1)
+                mr_wait(cluster->parts, (MrWait){MR_GATE_DISCARD, node->name, .message = why});
 }
 
 static int64_t active_controller(const KafkaCluster *cluster) {
@@ -221,35 +220,46 @@ static bool is_stopped_unchecked(const KafkaCluster *cluster, const KafkaNode *n
                fact->state == MR_NODE_STOPPED && kafka_hosted(cluster, node->id) < 0;
 }
 
+/* The way back from a migration removes all controllers, with their votes. */
+static const char *why_leftover_stays(const KafkaCluster *cluster, const KafkaLeftover *leftover) {
+        const int64_t n = kafka_kept_by(cluster, leftover->id);
+
+        if (leftover->was_controller && cluster->migration.is_active &&
+            cluster->migration.phase == MIGRATION_REMOVING_CONTROLLERS)
+                return NULL;
+        if (leftover->was_controller && kafka_may_vote(cluster, leftover->id))
+                return cluster->is_dynamic ? "it votes in the quorum of controllers"
+                                           : "it votes in the quorum of controllers, which is "
+                                             "static; put the node back";
+        if (n < 0)
+                return "it is not known yet whether it hosts partitions";
+        return n == 0 ? NULL
+                      : mr_arena_strf(cluster->arena,
+                                      "%s; put the node back, and lower replicas instead",
+                                      kafka_hosted_topics(cluster, leftover->id));
+}
+
 /* A node that left the spec may be removed once it has no partitions and no vote. Until then it
  * has to be ready like the others. */
 static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *leftover,
                            MrNodeHealth *health) {
-        KafkaNode node = kafka_leftover_node(leftover);
-        int64_t n = kafka_kept_by(cluster, leftover->id);
+        const KafkaNode node = kafka_leftover_node(leftover);
 
-        *health = (MrNodeHealth){.node = leftover->name, .is_ready = true, .may_stop = true};
+        mr_grant(cluster->parts, MR_GATE_STOP, node.name);
         if (leftover->has_lost_id)
                 return;
-        if (leftover->was_controller && kafka_may_vote(cluster, leftover->id))
-                health->in_the_way = cluster->is_dynamic ? "it votes in the quorum of controllers"
-                                                         : "it votes in the quorum of controllers, "
-                                                           "which is static; put the node back";
-        else if (n < 0)
-                health->in_the_way = "it is not known yet whether it hosts partitions";
-        else if (n > 0)
-                health->in_the_way = mr_arena_strf(
-                        cluster->arena, "%s; put the node back, and lower replicas instead",
-                        kafka_hosted_topics(cluster, leftover->id));
-        health->may_stop = !health->in_the_way;
-        if (health->may_stop ? may_get_partitions(cluster, &node)
-                             : is_stopped_unchecked(cluster, &node))
+        const char *why = why_leftover_stays(cluster, leftover);
+        if (why ? is_stopped_unchecked(cluster, &node) : may_get_partitions(cluster, &node))
                 health->reason = MR_HEALTH_UNCHECKED;
-        if (health->may_stop)
+        if (!why)
                 return;
-        judge_readiness(cluster, &node, health);
-        health->start_waits = leftover->has_data ? ids_conflict(cluster, leftover->name)
-                                                 : "it has no data; put its node pool back";
+        mr_wait(cluster->parts, (MrWait){MR_GATE_STOP, node.name, .message = why});
+        mr_wait(cluster->parts,
+                (MrWait){MR_GATE_READY, node.name, .message = why_unready(cluster, &node)});
+        why = leftover->has_data ? ids_conflict(cluster, node.name)
+                                 : "it has no data; put its node pool back";
+        mr_wait(cluster->parts,
+                (MrWait){MR_GATE_START, node.name, .message = why, MR_ENDS_BY_USER});
 }
 
 /* Whether partitions that are out of sync are all that is wrong with the node. */
@@ -262,49 +272,57 @@ static bool only_lags(const KafkaCluster *cluster, const KafkaNode *node) {
                !(node->is_controller && waits_of_controller(cluster, node));
 }
 
+/* Returns whether the node may stop. */
+static bool judge_stop(const KafkaCluster *cluster, const KafkaNode *node) {
+        MrWait wait = {MR_GATE_STOP, node->name};
+
+        mr_grant(cluster->parts, MR_GATE_STOP, node->name);
+        if (look_needs_starting_voter(cluster, node)) {
+                wait.message = "it is still starting, but the quorum needs its vote; bring the "
+                               "other controllers back first";
+                mr_wait(cluster->parts,
+                        (MrWait){MR_GATE_INTERRUPT, node->name, .message = wait.message});
+        } else {
+                wait.message = stop_waits(cluster, node, &wait.seconds);
+        }
+        mr_wait(cluster->parts, wait);
+        return !mr_waiting(cluster->parts, MR_GATE_STOP, node->name);
+}
+
 static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNodeHealth *health) {
         const char *former = look_former_address(cluster, node),
                    *conflict = ids_conflict(cluster, node->name);
 
-        health->node = node->name;
-        judge_readiness(cluster, node, health);
-        former_mark_unready(cluster->arena, former, health);
-        health->in_the_way = conflict ?: stop_waits(cluster, node, &health->passes_sec);
-        if (look_needs_starting_voter(cluster, node)) {
-                health->in_the_way = "it is still starting, but the quorum needs its vote; bring "
-                                     "the other controllers back first";
-                mr_parts_refuse_restart(cluster->parts, node->name, health->in_the_way);
-        }
-        health->may_stop = !health->in_the_way;
-        bool lags = only_lags(cluster, node);
+        former_add_unready(cluster->parts, health, former, why_unready(cluster, node));
+        mr_wait(cluster->parts,
+                (MrWait){MR_GATE_STOP, node->name, .message = conflict, MR_ENDS_BY_USER});
+        mr_wait(cluster->parts,
+                (MrWait){MR_GATE_START, node->name, .message = conflict, MR_ENDS_BY_USER});
+        const bool may_stop = judge_stop(cluster, node), lags = only_lags(cluster, node);
         if (lags)
                 health->reason = MR_HEALTH_CATCHING_UP;
-        if (!health->may_stop && stop_may_cure_followers(cluster, node))
+        if (!may_stop && stop_may_cure_followers(cluster, node))
                 health->reason = MR_HEALTH_UNFOLLOWED;
         if (node->kept_because && is_stopped_unchecked(cluster, node))
                 health->reason = MR_HEALTH_UNCHECKED;
-        judge_data(cluster, node, health);
-        health->start_waits = conflict ?: health->start_waits;
+        judge_data(cluster, node);
         health->has_expired = certificates_are_refused(cluster, node);
         health->leads = node->id == active_controller(cluster);
         /* The partitions of a broker that lags may be unable to spare any other. */
-        bool is_first = lags ? health->may_stop : !health->is_ready;
+        bool is_first = lags ? may_stop : !kafka_is_ready(cluster, node->name);
         health->order = former          ? ORDER_FORMER_ADDRESS
                         : is_first      ? ORDER_NOT_READY
                         : health->leads ? ORDER_ACTIVE_CONTROLLER
                                         : ORDER_NODE;
 }
 
-void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {
-        MrArena *arena = cluster->arena;
-
-        ret->items = mr_arena_new_array(arena, MrNodeHealth,
-                                        cluster->n_nodes + cluster->n_leftovers + 1);
-        ret->n = cluster->n_nodes + cluster->n_leftovers;
-        for (size_t i = 0; i < cluster->n_leftovers; i++)
-                judge_leftover(cluster, &cluster->leftovers[i], &ret->items[cluster->n_nodes + i]);
+void kafka_health(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                judge_node(cluster, &cluster->nodes[i], &ret->items[i]);
+                judge_node(cluster, &cluster->nodes[i],
+                           mr_health_add(out->parts, &out->health, cluster->nodes[i].name));
+        for (size_t i = 0; i < cluster->n_leftovers; i++)
+                judge_leftover(cluster, &cluster->leftovers[i],
+                               mr_health_add(out->parts, &out->health, cluster->leftovers[i].name));
 }
 
 /* TLS handshakes are expensive for a JVM that just started, and it has just read its certificates.
@@ -314,13 +332,12 @@ static void add_probe_of_certificates(const KafkaCluster *cluster, MrProbes *pro
         bool is_any_ready = false, is_any_unready = false, is_any_late = false;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                MrNodeHealth health = {};
-                judge_readiness(cluster, &cluster->nodes[i], &health);
+                const bool is_ready = !why_unready(cluster, &cluster->nodes[i]);
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
-                is_any_ready |= health.is_ready;
-                is_any_unready |= !health.is_ready && fact && fact->state != MR_NODE_ABSENT;
-                is_any_late |= !health.is_ready &&
-                               cluster_node_is_late(cluster->facts, cluster->nodes[i].name);
+                is_any_ready |= is_ready;
+                is_any_unready |= !is_ready && fact && fact->state != MR_NODE_ABSENT;
+                is_any_late |=
+                        !is_ready && cluster_node_is_late(cluster->facts, cluster->nodes[i].name);
         }
         if ((is_any_ready && !is_any_unready) || is_any_late)
                 certificates_add_probe(cluster, is_any_late, probes);

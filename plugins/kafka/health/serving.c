@@ -24,7 +24,7 @@ void kafka_serving(const KafkaCluster *cluster, MrDesired *ret) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 MrNodeHealth *health = &ret->health.items[i];
                 const MrTree *topics = view_tree(no_spare, ID_KEY(cluster->nodes[i].id));
-                are_ready = are_ready && health->is_ready;
+                are_ready = are_ready && kafka_is_ready(cluster, health->node);
                 if (mr_tree_size(topics) > 0)
                         health->interrupts = mr_arena_strf(
                                 cluster->arena,

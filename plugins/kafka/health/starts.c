@@ -126,7 +126,8 @@ void starts_desire(const KafkaCluster *cluster, MrDesired *out) {
                                          (!look_node_runs(cluster, node) || fact->since == 0)))
                         continue;
                 MrTree *record = carry_record(cluster, node, out->status);
-                if (health->is_ready && !mr_node_is_unready(cluster->facts, node->name))
+                if (kafka_is_ready(cluster, node->name) &&
+                    !mr_node_is_unready(cluster->facts, node->name))
                         kafka_probe(out)->is_waited_for |= !note_in_sync(cluster, node, record);
                 else if (mr_streq(health->reason, MR_HEALTH_CATCHING_UP))
                         health->reason = note_lag(cluster, node, record);
@@ -152,7 +153,7 @@ void starts_note_elected(MrDesired *out, const KafkaNode *node) {
 }
 
 bool starts_is_working(const KafkaCluster *cluster, const MrHealth *health, size_t i) {
-        return health->items[i].is_ready ||
+        return kafka_is_ready(cluster, health->items[i].node) ||
                (i < cluster->n_nodes && mr_streq(health->items[i].reason, MR_HEALTH_LAGGING) &&
                 starts_stalled_sec(cluster, &cluster->nodes[i]) < PASSING_SEC);
 }

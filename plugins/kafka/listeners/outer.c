@@ -194,14 +194,14 @@ void outer_add_services(const KafkaCluster *cluster, MrParts *parts) {
         KafkaNode node;
 
         if (excluded)
-                mr_parts_block(parts, "NodesExcluded",
-                               OUTER_ANNOTATION
-                               " waits, because the ports 9090 and 9091 would get the ranges of a "
-                               "listener, which lack the address of %s; name the ranges of the "
-                               "nodes and daemons of both sides in "
-                               "spec.kafka.template.%s.metadata.annotations, or in that template "
-                               "of each pool. relocation.md in the manual lists the annotations",
-                               excluded->name, template_of(asked_kind(cluster)));
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "NodesExcluded"},
+                         OUTER_ANNOTATION
+                         " waits, because the ports 9090 and 9091 would get the ranges of a "
+                         "listener, which lack the address of %s; name the ranges of the "
+                         "nodes and daemons of both sides in "
+                         "spec.kafka.template.%s.metadata.annotations, or in that template "
+                         "of each pool. relocation.md in the manual lists the annotations",
+                         excluded->name, template_of(asked_kind(cluster)));
         warn_if_open(cluster, parts);
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 for (size_t k = 0; k < MR_ELEMENTS(endpoints); k++)

@@ -57,8 +57,8 @@ void dynamic_convert(const KafkaCluster *cluster, MrDesired *out) {
                 return;
         const char *waits = find_obstacle(cluster) ?: conversion_waits(cluster, &out->health);
         if (waits)
-                return mr_parts_block(out->parts, "StaticQuorum",
-                                      "the quorum does not become dynamic yet: %s", waits);
+                return mr_waitf(out->parts, (MrWait){MR_GATE_SPEC, .reason = "StaticQuorum"},
+                                "the quorum does not become dynamic yet: %s", waits);
         KafkaSetting setting = {.scope = "feature/", .key = FEATURE, .value = "1"};
         mr_parts_add(out->parts,
                      (MrPart){.kind = MR_PART_ENTITY,

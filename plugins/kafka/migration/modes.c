@@ -33,8 +33,8 @@ static int check_migrating(KafkaCluster *cluster, MrError *err) {
                                "the migration still needs ZooKeeper; keep spec.zookeeper until "
                                "status.kafkaMetadataState is KRaft");
         if (asked && !mr_streq(asked, cluster->version->name))
-                kafka_block(cluster, "ProcedureWaits", "the change to Kafka %s waits: %s", asked,
-                            migration_work.reason);
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "ProcedureWaits",
+                           "the change to Kafka %s waits: %s", asked, migration_work.reason);
         return 0;
 }
 

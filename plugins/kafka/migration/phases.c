@@ -78,7 +78,8 @@ static const char *await_reverted(const Run *run) {
                 return await_nodes(run, MODE_BOTH) ?: "a broker still runs without ZooKeeper";
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
-                if (cluster->nodes[i].is_broker && !run->out->health.items[i].is_ready && fact &&
+                if (cluster->nodes[i].is_broker &&
+                    !kafka_is_ready(cluster, cluster->nodes[i].name) && fact &&
                     fact->restarts == 0 &&
                     mr_facts_now(cluster->facts) - fact->since < PATIENCE_SEC)
                         return await_node(run, i, MODE_BOTH);
@@ -161,16 +162,6 @@ static const char *ask_to_finish(MrRun *driven _unused_) {
                "or 'millctl procedure undo'";
 }
 
-static void release_node(const Run *run, const char *node) {
-        MrHealth *health = &run->out->health;
-        MrNodeHealth *items = mr_arena_new_array(run->cluster->arena, MrNodeHealth, health->n + 1);
-
-        for (size_t i = 0; i < health->n; i++)
-                items[i] = health->items[i];
-        items[health->n++] = (MrNodeHealth){.node = node, .is_ready = true, .may_stop = true};
-        health->items = items;
-}
-
 /* Without its record, a migration is in this phase as soon as the last controller starts. */
 static const char *remove_zookeeper(MrRun *driven) {
         const Run *run = driven->own;
@@ -185,7 +176,8 @@ static const char *remove_zookeeper(MrRun *driven) {
              (fact = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));)
                 if (ensemble_ordinal(cluster->resource, fact) >= 0 &&
                     fact->state != MR_NODE_ABSENT) {
-                        release_node(run, fact->node);
+                        mr_health_add(run->out->parts, &run->out->health, fact->node);
+                        mr_grant(run->out->parts, MR_GATE_STOP, fact->node);
                         waits = mr_arena_strf(cluster->arena, "%s still exists", fact->node);
                 }
         return waits;
@@ -235,8 +227,6 @@ static const char *remove_controllers(MrRun *driven) {
         for (size_t i = 0; i < cluster->n_leftovers; i++) {
                 const KafkaLeftover *leftover = &cluster->leftovers[i];
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, leftover->name);
-                if (leftover->was_controller)
-                        run->out->health.items[cluster->n_nodes + i].may_stop = true;
                 if (leftover->was_controller || !mr_node_told(fact))
                         waits = mr_arena_strf(cluster->arena, "%s still exists", leftover->name);
         }
@@ -364,11 +354,12 @@ static bool may_begin(const Run *run, bool is_new) {
                 return false;
         if (!mr_streq(run->asked, "migration")) {
                 if (cluster->idle_pool)
-                        mr_parts_block(run->out->parts, MIGRATION_REASON,
-                                       "the controllers of the pool %s run only with the "
-                                       "annotation " KRAFT_ANNOTATION
-                                       "=migration; set it, or delete the pool",
-                                       cluster->idle_pool);
+                        mr_waitf(run->out->parts,
+                                 (MrWait){MR_GATE_SPEC, .reason = MIGRATION_REASON},
+                                 "the controllers of the pool %s run only with the "
+                                 "annotation " KRAFT_ANNOTATION
+                                 "=migration; set it, or delete the pool",
+                                 cluster->idle_pool);
                 /* For a cluster that was deleted during a migration. */
                 if (mr_streq(run->asked, "rollback") && !run->migration->kraft_claim &&
                     !run->migration->unseen_node)
@@ -380,17 +371,16 @@ static bool may_begin(const Run *run, bool is_new) {
                        : "the annotation " KRAFT_ANNOTATION
                          " was set under an earlier millrace; remove it, and set it again";
         if (obstacle)
-                mr_parts_block(run->out->parts, MIGRATION_REASON,
-                               "the cluster stays with ZooKeeper: %s", obstacle);
+                mr_waitf(run->out->parts, (MrWait){MR_GATE_SPEC, .reason = MIGRATION_REASON},
+                         "the cluster stays with ZooKeeper: %s", obstacle);
         return !obstacle;
 }
 
 /* The core has the record meanwhile. A request that comes now must count as new afterwards. */
 static void wait_for_adoption(const Run *run) {
         if (!run->cluster->is_kraft && is_request_new(run) && mr_streq(run->asked, "migration"))
-                mr_parts_block(run->out->parts, MIGRATION_REASON,
-                               "the cluster stays with ZooKeeper: %s",
-                               mr_run_obstacle(&run->driven));
+                mr_waitf(run->out->parts, (MrWait){MR_GATE_SPEC, .reason = MIGRATION_REASON},
+                         "the cluster stays with ZooKeeper: %s", mr_run_obstacle(&run->driven));
 }
 
 void migration_desire(const KafkaCluster *cluster, MrDesired *out) {

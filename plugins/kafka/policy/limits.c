@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "desired.h"
 #include "plugins/kafka/options/retention.h"
 
 #define NAMED_MAX 5U
@@ -220,7 +221,8 @@ int64_t team_retention_ms(const MrPairs *brokers, const char *policy, const char
 /* --- refusals */
 
 void team_refuse(MrDesired *out, const char *why) {
-        desired_lacks(out, MR_REASON_TEAM_RULE, why);
+        mr_wait(out->parts,
+                (MrWait){MR_GATE_RESOURCE, NULL, MR_REASON_TEAM_RULE, why, MR_ENDS_BY_USER});
 }
 
 void team_ask_again(MrDesired *out) {
@@ -237,7 +239,8 @@ bool team_awaits_listing(const MrFacts *facts, const char *kind, MrDesired *out)
 
         if (!listing || listing->is_complete(listing->source, kind))
                 return false;
-        desired_lacks(out, NULL, "the team's usage has not been read from the cluster yet");
+        mr_wait(out->parts,
+                RESOURCE_LACKS("the team's usage has not been read from the cluster yet"));
         team_ask_again(out);
         return true;
 }

@@ -285,12 +285,12 @@ static bool admit(KafkaCluster *cluster, const KafkaNode *node, const char *all,
         if (!why && !inherited_is_adopted(node->entry) && !has_run(cluster, node)) {
                 why = inherited_node_waits(cluster, node);
                 if (why)
-                        kafka_block(cluster, "InheritedOptions", "%s", why);
+                        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "InheritedOptions", "%s", why);
                 return !why;
         }
         if (!why)
                 return true;
-        kafka_block(cluster, REASON, "%s", why);
+        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, REASON, "%s", why);
         cluster->lacks = cluster->lacks ?: why;
         return false;
 }

@@ -137,15 +137,17 @@ static bool take_lost_vote(const KafkaCluster *cluster, MrParts *parts) {
 
 static bool dismiss(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
         if (!inherited_is_secured(cluster)) {
-                mr_parts_block(parts, "ControllerScaling",
-                               "%s stays a voter, because inherited options name it; " SECURE_FIRST,
-                               node->name);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "ControllerScaling"},
+                         "%s stays a voter, because inherited options name it; " SECURE_FIRST,
+                         node->name);
                 return false;
         }
         if (node->leaves && inherited_joins_by_itself(cluster, node)) {
-                mr_parts_await(parts, cluster->facts, "ControllerScaling",
-                               "%s stays a voter until it has restarted without " OPTION_AUTO_JOIN,
-                               node->name);
+                mr_waitf(parts,
+                         (MrWait){MR_GATE_SPEC, .reason = "ControllerScaling",
+                                  .ends = MR_ENDS_BY_ITSELF},
+                         "%s stays a voter until it has restarted without " OPTION_AUTO_JOIN,
+                         node->name);
                 return false;
         }
         return !dynamic_is_needed(cluster, node) && take_vote_of(cluster, node, parts);
@@ -310,8 +312,8 @@ static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
         size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
 
         if (n_voters > 0 && !dynamic_may_shrink(cluster))
-                return mr_parts_block(
-                        parts, "ControllerScaling",
+                return mr_waitf(
+                        parts, (MrWait){MR_GATE_SPEC, .reason = "ControllerScaling"},
                         "the voters do not change: no controller would remain; %s",
                         cluster->lacks && asks_for_controllers(cluster)
                                 ? "new controllers can only join present ones, so keep the new "
@@ -323,7 +325,8 @@ static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
             take_diskless_vote(cluster, parts))
                 return;
         if (paused && kafka_voters_stage(cluster) != MR_STAGE_END && n_voters % 2 == 1)
-                mr_parts_block(parts, "ProcedureWaits", "the voters do not change: %s", paused);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "ProcedureWaits"},
+                         "the voters do not change: %s", paused);
         else if (!add_vote(cluster, parts))
                 take_vote(cluster, parts);
 }

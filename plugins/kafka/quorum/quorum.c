@@ -198,31 +198,32 @@ static void keep_roles(KafkaCluster *cluster, KafkaNode *node) {
                 node->is_controller = true;
                 node->leaves = cluster->is_dynamic;
                 if (node->leaves)
-                        kafka_await(cluster, "RoleChange", "%s stays a controller while it votes",
-                                    node->name);
+                        kafka_wait(cluster, MR_ENDS_BY_ITSELF, "RoleChange",
+                                   "%s stays a controller while it votes", node->name);
                 else
-                        kafka_block(cluster, "RoleChange", "%s stays a controller: " STATIC_ADVICE,
-                                    node->name);
+                        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "RoleChange",
+                                   "%s stays a controller: " STATIC_ADVICE, node->name);
         }
         if (had_role(cluster, node, "broker") && !node->is_broker &&
             (kafka_kept_by(cluster, node->id) != 0 || moves_throttle(cluster, node->id))) {
                 node->is_broker = node->sheds_broker_role = true;
-                kafka_await(cluster, "RoleChange", "%s stays a broker: %s", node->name,
-                            kafka_kept_by(cluster, node->id) < 0
-                                    ? "it is not known yet whether it hosts partitions"
-                            : kafka_kept_by(cluster, node->id) == 0
-                                    ? "its throttle is removed first"
-                                    : "it hosts partitions; if they do not move, annotate "
-                                      "the Kafka with millrace.io/scale-down=automatic");
+                kafka_wait(cluster, MR_ENDS_BY_ITSELF, "RoleChange", "%s stays a broker: %s",
+                           node->name,
+                           kafka_kept_by(cluster, node->id) < 0
+                                   ? "it is not known yet whether it hosts partitions"
+                           : kafka_kept_by(cluster, node->id) == 0
+                                   ? "its throttle is removed first"
+                                   : "it hosts partitions; if they do not move, annotate "
+                                     "the Kafka with millrace.io/scale-down=automatic");
         }
         if (was_told_roles(cluster, node) && !had_role(cluster, node, "controller") &&
             node->is_controller) {
                 node->is_controller = false;
                 node->is_broker = true;
-                kafka_block(cluster, "RoleChange",
-                            "%s stays a broker only: a broker cannot become a controller; add "
-                            "controllers in another pool",
-                            node->name);
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "RoleChange",
+                           "%s stays a broker only: a broker cannot become a controller; add "
+                           "controllers in another pool",
+                           node->name);
         }
 }
 
@@ -309,12 +310,12 @@ bool kafka_is_joining(const KafkaCluster *cluster, const KafkaNode *node) {
  * That looks like a quorum that is down after a loss of the status, where new founders would erase
  * the metadata. Only the user can tell the two apart. */
 static void leave_out(KafkaCluster *cluster, const KafkaNode *node) {
-        kafka_block(cluster, "ControllerScaling", "%s is not created: %s%s", node->name,
-                    cluster->is_dynamic ? "the voters are not known yet" : STATIC_ADVICE,
-                    cluster->is_dynamic && cluster->voters.n == 0
-                            ? "; if this lasts and the cluster has never been ready, see 'millctl "
-                              "explain ControllerScaling'"
-                            : "");
+        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "ControllerScaling", "%s is not created: %s%s",
+                   node->name, cluster->is_dynamic ? "the voters are not known yet" : STATIC_ADVICE,
+                   cluster->is_dynamic && cluster->voters.n == 0
+                           ? "; if this lasts and the cluster has never been ready, see 'millctl "
+                             "explain ControllerScaling'"
+                           : "");
 }
 
 void kafka_roles_settle(KafkaCluster *cluster) {
@@ -328,7 +329,7 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                 KafkaNode *node = &cluster->nodes[i];
                 keep_roles(cluster, node);
                 if (node->kept_because && node->is_controller && !cluster->is_dynamic)
-                        kafka_block(cluster, "ControllerScaling", STATIC_ADVICE);
+                        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "ControllerScaling", STATIC_ADVICE);
                 if (!may_be_made(cluster, node, voters)) {
                         leave_out(cluster, node);
                         continue;

@@ -230,7 +230,8 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                 wanted = found;
         cluster->metadata_version = wanted->name;
         if (asked && level > wanted->level) {
-                kafka_add_note(cluster, mr_assumed(cluster->facts), "MetadataVersion",
+                kafka_add_note(cluster, mr_assumed(cluster->facts) ? MR_GATE_SPEC : 0,
+                               MR_ENDS_BY_USER, "MetadataVersion",
                                "spec.kafka.metadataVersion: the metadata stays at version %s, it "
                                "cannot go back to %s",
                                kafka_metadata_name(cluster->arena, level), asked);
@@ -321,8 +322,8 @@ void kafka_add_metadata(const KafkaCluster *cluster, MrParts *parts) {
                 return;
         const char *paused = mr_work_pause(&upgrade_work, cluster->resource);
         if (wanted && metadata < wanted->level && paused)
-                return mr_parts_block(parts, "ProcedureWaits",
-                                      "the metadata version does not rise: %s", paused);
+                return mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = "ProcedureWaits"},
+                                "the metadata version does not rise: %s", paused);
         if (wanted && metadata < wanted->level)
                 raise(cluster, METADATA_FEATURE, wanted->level, parts);
         for (size_t i = 0; i < MR_ELEMENTS(features); i++)
@@ -407,7 +408,8 @@ void kafka_hold_protocol(KafkaCluster *cluster) {
                 return;
         cluster->protocol = highest;
         if (!forbidden && is_rolled_out(cluster))
-                kafka_block(cluster, "ProcedureWaits", "the protocol does not rise: %s", paused);
+                kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "ProcedureWaits",
+                           "the protocol does not rise: %s", paused);
 }
 
 int kafka_release_check(KafkaCluster *cluster, MrError *err) {

@@ -150,10 +150,11 @@ void kafka_raise_feature(const KafkaCluster *cluster, KafkaSetting setting, MrPa
 
         if (refusal && strstr(refusal, ". Controller ") && removed_controllers_matter(cluster)) {
                 if (ids)
-                        mr_parts_block(parts, REMOVED_CONTROLLERS_REASON,
-                                       "%s does not rise, because Kafka remembers the removed "
-                                       "controllers %s with an older release; %s",
-                                       setting.key, ids, removed_controllers_remedy(cluster, ids));
+                        mr_waitf(parts,
+                                 (MrWait){MR_GATE_SPEC, .reason = REMOVED_CONTROLLERS_REASON},
+                                 "%s does not rise, because Kafka remembers the removed "
+                                 "controllers %s with an older release; %s",
+                                 setting.key, ids, removed_controllers_remedy(cluster, ids));
                 if (ids || !mr_facts_view(cluster->facts, "controllers"))
                         return;
         }

@@ -170,7 +170,7 @@ static void note_loss(KafkaCluster *cluster) {
                 "%s'%s%s",
                 n_lost, n, cluster->resource->name, cluster->resource->ns,
                 unused ? ". Before that: " : "", unused ?: "");
-        kafka_block(cluster, "QuorumLost", "%s", cluster->voters.loss);
+        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, "QuorumLost", "%s", cluster->voters.loss);
 }
 
 void kafka_voters_settle(KafkaCluster *cluster) {

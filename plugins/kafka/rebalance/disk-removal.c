@@ -132,7 +132,7 @@ static void warn(const Job *job) {
         const char *summary = job->notes ? job->notes->summary : NULL;
 
         if (job->obstacle)
-                mr_parts_block(job->mover->parts, REASON, "%s", job->obstacle);
+                mr_wait(job->mover->parts, (MrWait){MR_GATE_SPEC, NULL, REASON, job->obstacle});
         else if (summary)
                 mr_parts_warn(job->mover->parts, REASON, "%s", summary);
 }

@@ -152,7 +152,8 @@ static void elect_all(const Mover *mover, const KafkaNode *node, const MrTree *t
 }
 
 static bool can_lead(const KafkaCluster *cluster, const MrNodeHealth *health, bool returns) {
-        return (health->is_ready || (returns && mr_streq(health->reason, MR_HEALTH_LAGGING))) &&
+        return (kafka_is_ready(cluster, health->node) ||
+                (returns && mr_streq(health->reason, MR_HEALTH_LAGGING))) &&
                !health->has_expired && !mr_node_is_unready(cluster->facts, health->node);
 }
 
@@ -174,10 +175,10 @@ static void elect_node(const Mover *mover, const KafkaNode *node, Replicas demot
                 elect_all(mover, node, topics);
         if (!returns)
                 return;
-        health->is_ready = false;
         health->reason = MR_HEALTH_RESUMING;
-        health->waits = is_cached ? "leads its partitions again when clients have its new address"
-                                  : "does not lead its partitions again yet";
+        mr_waitf(out->parts, (MrWait){MR_GATE_READY, node->name, .ends = MR_ENDS_BY_ITSELF}, "%s",
+                 is_cached ? "leads its partitions again when clients have its new address"
+                           : "does not lead its partitions again yet");
 }
 
 void elections_desire(const Mover *mover, MrDesired *out) {

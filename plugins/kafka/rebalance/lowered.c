@@ -45,11 +45,10 @@ bool lowered_restore(const Mover *mover) {
                 if (!is_in_force(mover, topic, option)) {
                         MR_DROP(mover->record->lowered, topic);
                 } else if (mr_tree_get(offline, topic)) {
-                        mr_parts_block(mover->parts, "EligibleLeaders",
-                                       MINIMUM_OPTION
-                                       " of %s stays at %s, as a move left it, until "
-                                       "%s-%" PRId64 " has a leader",
-                                       topic, value, topic, mr_tree_get_int(offline, topic, -1));
+                        mr_waitf(mover->parts, (MrWait){MR_GATE_SPEC, .reason = "EligibleLeaders"},
+                                 MINIMUM_OPTION " of %s stays at %s, as a move left it, until "
+                                                "%s-%" PRId64 " has a leader",
+                                 topic, value, topic, mr_tree_get_int(offline, topic, -1));
                 } else {
                         batch_write(mover, mr_arena_strf(mover->cluster->arena, "topic/%s", topic),
                                     MINIMUM_OPTION, value, option.before);

@@ -131,7 +131,7 @@ static const char *find_unready(Mover *mover, const MrHealth *health) {
                         continue;
                 if (!starts_is_working(cluster, health, i))
                         return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
-                mover->lags |= !health->items[i].is_ready;
+                mover->lags |= !kafka_is_ready(cluster, node->name);
                 if (node->is_broker && !MR_FIND(cluster->view->disks, ID_KEY(node->id)))
                         return mr_arena_strf(cluster->arena, "%s does not report its disks",
                                              node->name);
@@ -329,15 +329,16 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
                 if (jobs[i].is_wanted && relocation_work(cluster) &&
                     purposes[i] != &relocation_purpose) {
                         jobs[i].is_wanted = false;
-                        mr_parts_block(out->parts, "ProcedureWaits", "the %s waits: %s",
-                                       purposes[i]->name, relocation_work(cluster)->reason);
+                        mr_waitf(out->parts, (MrWait){MR_GATE_SPEC, .reason = "ProcedureWaits"},
+                                 "the %s waits: %s", purposes[i]->name,
+                                 relocation_work(cluster)->reason);
                 }
                 if (jobs[i].is_wanted && mover.run.undoes) {
                         jobs[i].is_wanted = false;
-                        mr_parts_block(out->parts, "ProcedureWaits",
-                                       "the %s is cancelled; to continue, run "
-                                       "'millctl procedure resume'",
-                                       purposes[i]->name);
+                        mr_waitf(out->parts, (MrWait){MR_GATE_SPEC, .reason = "ProcedureWaits"},
+                                 "the %s is cancelled; to continue, run "
+                                 "'millctl procedure resume'",
+                                 purposes[i]->name);
                 }
                 is_wanted |= jobs[i].is_wanted;
         }

@@ -209,36 +209,37 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
         MrParts *parts = job->mover->parts;
 
         if (is_leaving && job->obstacle)
-                mr_parts_block(parts, REASON, "%s stays: %s; %s", node->name,
-                               kafka_hosted_topics(cluster, node->id), job->obstacle);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON}, "%s stays: %s; %s",
+                         node->name, kafka_hosted_topics(cluster, node->id), job->obstacle);
         else if (mr_assumed(cluster->facts) && node->sheds_broker_role && !is_leaving)
-                mr_parts_block(parts, REASON, "%s stays a broker while it hosts partitions",
-                               node->name);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
+                         "%s stays a broker while it hosts partitions", node->name);
         else if (!node->kept_because)
                 return;
         else if (mr_assumed(cluster->facts) &&
                  (is_leaving || (node->leaves && dynamic_may_shrink(cluster))))
                 mr_remark(cluster->facts, MR_LATER, "%s is removed", node->name);
         else if (is_leaving)
-                mr_parts_block(parts, REASON,
-                               "%s is removed once millrace has moved its partitions", node->name);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
+                         "%s is removed once millrace has moved its partitions", node->name);
         else if (replicas_have(s->leaving, node->id) && kafka_kept_by(cluster, node->id) > 0 &&
                  job->mover->procedure->request == MR_PROCEDURE_CANCEL)
-                mr_parts_block(parts, REASON,
-                               "%s stays: %s; to resume the scale-down, run "
-                               "'millctl procedure resume'",
-                               node->name, kafka_hosted_topics(cluster, node->id));
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
+                         "%s stays: %s; to resume the scale-down, run "
+                         "'millctl procedure resume'",
+                         node->name, kafka_hosted_topics(cluster, node->id));
         else if (node->leaves && dynamic_may_shrink(cluster))
-                mr_parts_block(parts, REASON, "%s leaves the quorum first, and is then removed",
-                               node->name);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
+                         "%s leaves the quorum first, and is then removed", node->name);
         else if (can_leave(cluster, node) && kafka_kept_by(cluster, node->id) > 0 &&
                  !mode_of(cluster->resource) && !is_specified(job, node))
-                mr_parts_block(parts, REASON,
-                               "%s stays: %s; to let millrace move them, annotate the Kafka "
-                               "with " SCALE_DOWN_ANNOTATION "=automatic",
-                               node->name, node->kept_because);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
+                         "%s stays: %s; to let millrace move them, annotate the Kafka "
+                         "with " SCALE_DOWN_ANNOTATION "=automatic",
+                         node->name, node->kept_because);
         else
-                mr_parts_block(parts, REASON, "%s stays: %s", node->name, node->kept_because);
+                mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON}, "%s stays: %s",
+                         node->name, node->kept_because);
 }
 
 static void warn(const Job *job) {

@@ -139,10 +139,10 @@ void auto_report(const Job *job, const char *mode, Replicas brokers) {
                 mr_tree_append(mr_tree_need_list(entry, "brokers"),
                                mr_tree_new_int(brokers.ids[i]));
         if (name && !auto_template(job->cluster, mode))
-                mr_parts_block(job->out->parts, "RebalanceTemplate",
-                               "the template of %s is missing; create the KafkaRebalance %s with "
-                               "the annotation " TEMPLATE_ANNOTATION "=true",
-                               mode, name);
+                mr_waitf(job->out->parts, (MrWait){MR_GATE_SPEC, .reason = "RebalanceTemplate"},
+                         "the template of %s is missing; create the KafkaRebalance %s with "
+                         "the annotation " TEMPLATE_ANNOTATION "=true",
+                         mode, name);
 }
 
 /* The scale-down has reported by now. */

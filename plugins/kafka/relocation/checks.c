@@ -206,7 +206,8 @@ static void check_nodes(const KafkaCluster *cluster, const MrHealth *health, Pro
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 if (!starts_is_working(cluster, health, i))
-                        add(p, "%s is not ready: %s", node->name, health->items[i].waits);
+                        add(p, "%s is not ready: %s", node->name,
+                            mr_waiting(cluster->parts, MR_GATE_READY, node->name)->message);
                 else if (!outer_is_in_force(cluster, node))
                         add(p, "its nodes restart for their new addresses; let that end");
         }

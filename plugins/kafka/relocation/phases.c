@@ -271,8 +271,8 @@ static void join(KafkaCluster *cluster, const char *description) {
         if (!r->has_nodes || !version || mr_streq(version->name, cluster->version->name) ||
             r->phase == RELOCATION_JOINED)
                 return;
-        kafka_block(cluster, RELOCATION_REASON, "the nodes stay on Kafka %s: %s", version->name,
-                    join_work.reason);
+        kafka_wait(cluster, MR_ENDS_WITH_CAUSE, RELOCATION_REASON, "the nodes stay on Kafka %s: %s",
+                   version->name, join_work.reason);
         cluster->version = version;
 }
 

@@ -67,8 +67,8 @@ void pass_list_blockers(Pass *p, MrStrings blockers) {
                 mr_tree_append(
                         mr_tree_need_list(p->status, "blockers"),
                         mr_tree_new_string(mr_parts_literal(p->out->parts, blockers.items[i])));
-                mr_parts_block(p->out->parts, RELOCATION_REASON, "the relocation cannot begin: %s",
-                               blockers.items[i]);
+                mr_waitf(p->out->parts, (MrWait){MR_GATE_SPEC, .reason = RELOCATION_REASON},
+                         "the relocation cannot begin: %s", blockers.items[i]);
         }
 }
 
@@ -101,12 +101,14 @@ static void freeze(const Pass *p) {
                 MrNodeHealth *health = &p->out->health.items[i];
                 if (relocation_releases(p->cluster, node.id))
                         continue;
-                health->may_stop = health->may_lose_data = false;
-                health->in_the_way = health->only_here = why;
+                mr_wait(p->out->parts, (MrWait){MR_GATE_STOP, node.name, RELOCATION_REASON, why});
+                mr_wait(p->out->parts,
+                        (MrWait){MR_GATE_INTERRUPT, node.name, RELOCATION_REASON, why});
+                mr_wait(p->out->parts,
+                        (MrWait){MR_GATE_DISCARD, node.name, RELOCATION_REASON, why});
                 /* A node that was stopped for its removal then waits for the next view. */
                 if (!p->r->is_seen)
                         health->reason = MR_HEALTH_UNCHECKED;
-                mr_parts_refuse_restart(p->out->parts, node.name, why);
         }
 }
 
@@ -164,9 +166,10 @@ static void report(const Pass *p) {
                 mr_parts_finding(p->out->parts, (MrFinding){MR_VERDICT_CHANGING, message});
         }
         if (p->is_blocked && !p->r->has_nodes && !p->r->is_deleted)
-                desired_lacks(p->out, RELOCATION_REASON, message);
+                mr_wait(p->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, RELOCATION_REASON, message,
+                                                MR_ENDS_BY_USER});
         else if (p->is_blocked)
-                mr_parts_block(p->out->parts, RELOCATION_REASON, "%s", message);
+                mr_wait(p->out->parts, (MrWait){MR_GATE_SPEC, NULL, RELOCATION_REASON, message});
         else if (p->core->frozen)
                 mr_parts_warn(p->out->parts, RELOCATION_REASON, "%s", p->core->frozen);
 }

@@ -124,13 +124,10 @@ static void copy(Pass *p) {
 static void keep_running(const Pass *p, const char *why) {
         KafkaNode node;
 
-        for (size_t i = 0; kafka_member_at(p->cluster, i, &node); i++) {
-                MrNodeHealth *health = &p->out->health.items[i];
-                if (!starts_is_working(p->cluster, &p->out->health, i) || !health->may_stop)
-                        continue;
-                health->may_stop = false;
-                health->in_the_way = why;
-        }
+        for (size_t i = 0; kafka_member_at(p->cluster, i, &node); i++)
+                if (starts_is_working(p->cluster, &p->out->health, i))
+                        mr_wait(p->out->parts,
+                                (MrWait){MR_GATE_STOP, node.name, RELOCATION_REASON, why});
 }
 
 /* The moves cancel their batch first, and remove its throttles. */

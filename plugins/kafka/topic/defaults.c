@@ -362,6 +362,6 @@ const char *topic_await_defaults(const Topic *topic, const TopicChange *change) 
         if (others.n + merge->kept.n == 0 && !mr_tree_get(topic->old, "replicasChange"))
                 return waits;
         merge->sending = others;
-        mr_parts_block(topic->out->parts, DEFAULTS_REASON, "%s", waits);
+        mr_wait(topic->out->parts, (MrWait){MR_GATE_SPEC, NULL, DEFAULTS_REASON, waits});
         return NULL;
 }

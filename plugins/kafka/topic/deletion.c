@@ -2,6 +2,7 @@
 
 #include "pass.h"
 
+#include "desired.h"
 #include "internal/kafka-rules.h"
 #include "internal/tenants.h"
 #include "sdk/approval.h"
@@ -28,7 +29,8 @@ static bool is_confirmed(const Topic *topic, const char *doubt) {
         const char *waits = mr_approval_wait(
                 topic->out->parts, topic->facts,
                 (MrApproval){"DeleteInCluster", topic->resource->name, .loss = loss});
-        desired_lacks(topic->out, "UnconfirmedDeletion", waits);
+        mr_wait(topic->out->parts,
+                (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedDeletion", waits, MR_ENDS_BY_USER});
         return !waits;
 }
 
@@ -65,7 +67,7 @@ void topic_delete(const Topic *topic) {
         if (topic->policy.missing || topic->fact.owner || mr_tree_get(sync, "deletedInKafka") ||
             !(sync || mr_tree_get(topic->old, "topicId")))
                 return;
-        desired_lacks(topic->out, NULL, topic->fact.unknown);
+        mr_wait(topic->out->parts, RESOURCE_LACKS(topic->fact.unknown));
         if (!topic->fact.found || own_topic_find(topic->name) ||
             mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
                 return;

@@ -65,7 +65,8 @@ void topic_guard_drift(const TopicChange *change, const MrStrings *losing, const
                 return;
         merge->sending = others;
         keep_defaults(change, &held, arena);
-        desired_lacks(out, "UnconfirmedChange", waits);
+        mr_wait(out->parts,
+                (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedChange", waits, MR_ENDS_BY_USER});
         /* A longer default of the brokers may end the loss. */
         out->recheck_sec = out->recheck_sec ?: DEFAULTS_RECHECK_SEC;
 }

@@ -121,7 +121,8 @@ static const char *follow_procedure(const ReplicasChange *change, bool differs,
         }
         request(change, target);
         if (is_pending && lack)
-                desired_lacks(change->out, "Updating", mr_arena_strdup(arena, lack));
+                mr_wait(change->out->parts,
+                        (MrWait){MR_GATE_RESOURCE, NULL, "Updating", mr_arena_strdup(arena, lack)});
         if (is_pending)
                 return lack ? mr_arena_strdup(arena, lack)
                        : moves_record_has_batch(record)

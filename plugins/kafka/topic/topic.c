@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "internal/tenants.h"
 #include "plugins/kafka/config/minimum.h"
@@ -302,12 +303,9 @@ static void warn(const Topic *topic, const TopicMerge *merge) {
         }
         topic_warn_of_options(topic->spec, &topic->policy, topic->out->parts);
         if (merge->shrinks)
-                desired_lacks(
-                        topic->out, REASON_NOT_SUPPORTED,
-                        mr_arena_strf(
-                                topic->arena,
-                                "Kafka cannot remove partitions; set spec.partitions to %s or more",
-                                topic_shown(&merge->kafka, TOPIC_PARTITIONS)));
+                mr_waitf(topic->out->parts, RESOURCE_NEEDS_USER(REASON_NOT_SUPPORTED),
+                         "Kafka cannot remove partitions; set spec.partitions to %s or more",
+                         topic_shown(&merge->kafka, TOPIC_PARTITIONS));
 }
 
 /* Without a base, nothing shows that the author of the spec knew the topic's values. An adoption
@@ -332,7 +330,8 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge, MrSt
                               is_adopting ? "would change it" : "could lose its data", words)};
         const char *waits = mr_approval_wait(topic->out->parts, topic->facts, approval);
         if (waits)
-                desired_lacks(topic->out, "UnconfirmedChange", waits);
+                mr_wait(topic->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedChange",
+                                                    waits, MR_ENDS_BY_USER});
         return waits;
 }
 
@@ -397,38 +396,30 @@ static void synchronize(const Topic *topic) {
 /* Says why nothing can be done for the topic now, if that is so. */
 static bool is_blocked(const Topic *topic) {
         if (topic->policy.missing)
-                desired_lacks(topic->out, NULL, topic->policy.missing);
+                mr_wait(topic->out->parts, RESOURCE_LACKS(topic->policy.missing));
         else if (!mr_streq(topic->name, topic_name_in_spec(topic->resource)))
-                desired_lacks(
-                        topic->out, REASON_NOT_SUPPORTED,
-                        mr_arena_strf(topic->arena,
-                                      "Kafka cannot rename a topic; set spec.topicName back to %s",
-                                      topic->name));
+                mr_waitf(topic->out->parts, RESOURCE_NEEDS_USER(REASON_NOT_SUPPORTED),
+                         "Kafka cannot rename a topic; set spec.topicName back to %s", topic->name);
         else if (topic->fact.owner && topic->policy.team &&
                  !mr_below(strchr(topic->fact.owner, '/') + 1, topic->resource->ns))
-                desired_lacks(
-                        topic->out, MR_REASON_CONFLICT,
-                        mr_arena_strf(topic->arena,
-                                      "%s manages the topic %s already; to take it over, keep "
-                                      "this resource, and ask the owner of that one to "
-                                      "annotate it with " MANAGED_ANNOTATION "=false",
-                                      topic->fact.owner, topic->name));
+                mr_waitf(topic->out->parts, RESOURCE_NEEDS_USER(MR_REASON_CONFLICT),
+                         "%s manages the topic %s already; to take it over, keep "
+                         "this resource, and ask the owner of that one to "
+                         "annotate it with " MANAGED_ANNOTATION "=false",
+                         topic->fact.owner, topic->name);
         else if (topic->fact.owner)
-                desired_lacks(topic->out, MR_REASON_CONFLICT,
-                              mr_arena_strf(topic->arena,
-                                            "%s manages the topic %s already; delete only this "
-                                            "resource, which keeps the topic",
-                                            topic->fact.owner, topic->name));
+                mr_waitf(topic->out->parts, RESOURCE_NEEDS_USER(MR_REASON_CONFLICT),
+                         "%s manages the topic %s already; delete only this "
+                         "resource, which keeps the topic",
+                         topic->fact.owner, topic->name);
         else if (topic->fact.found && topic_is_of_other_cluster(topic))
-                desired_lacks(topic->out, "OtherCluster",
-                              mr_arena_strf(topic->arena,
-                                            "the cluster id changed from %s to %s; to manage the "
-                                            "topic there, delete this resource and apply it again",
-                                            mr_tree_get_string(topic->old, "clusterId"),
-                                            topic->cluster_id));
+                mr_waitf(topic->out->parts, RESOURCE_NEEDS_USER("OtherCluster"),
+                         "the cluster id changed from %s to %s; to manage the "
+                         "topic there, delete this resource and apply it again",
+                         mr_tree_get_string(topic->old, "clusterId"), topic->cluster_id);
         else
-                desired_lacks(topic->out, NULL, topic->fact.unknown);
-        return topic->out->health.n > 0;
+                mr_wait(topic->out->parts, RESOURCE_LACKS(topic->fact.unknown));
+        return desired_lack(topic->out);
 }
 
 static bool is_foreign(const Topic *topic) {

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "plugins/kafka/options/authorizer.h"
@@ -60,7 +61,7 @@ static bool has_more(const MrTree *set, const MrTree *other, bool of_denials) {
 /* A ready user without ACLs in Kafka would later look as if it had lost them; see drift.c. */
 static void lack(const User *user, const char *why) {
         if (!mr_assumed(user->facts))
-                desired_lacks(user->out, NULL, why);
+                mr_wait(user->out->parts, RESOURCE_LACKS(why));
 }
 
 /* --- the spec gives the user more than a node does */

@@ -2,6 +2,7 @@
 
 #include "user.h"
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "plugins/kafka/options/authorizer.h"
@@ -43,7 +44,8 @@ bool user_gets_all_rights(const User *user) {
 }
 
 void user_await_roll(const User *user, const char *what) {
-        mr_parts_await(user->out->parts, user->facts, "RightsWaitForRoll", "%s", what);
+        mr_wait(user->out->parts,
+                (MrWait){MR_GATE_SPEC, NULL, "RightsWaitForRoll", what, MR_ENDS_BY_ITSELF});
         mr_remark(user->facts, MR_LATER, "%s", what);
         recheck(user);
 }
@@ -161,7 +163,7 @@ bool user_await_limits(const User *user) {
         mr_remark(user->facts, MR_LATER, "%s", why);
         if (mr_assumed(user->facts))
                 return false;
-        desired_lacks(user->out, NULL, why);
+        mr_wait(user->out->parts, RESOURCE_LACKS(why));
         recheck(user);
         return true;
 }
@@ -179,8 +181,8 @@ void user_precede_cluster(const User *user) {
 
 void user_await_authorizer(const User *user) {
         user_precede_cluster(user);
-        desired_lacks(user->out, NULL,
-                      "Kafka stores its ACLs once the nodes have restarted with an authorizer");
+        mr_wait(user->out->parts, RESOURCE_LACKS("Kafka stores its ACLs once the nodes have "
+                                                 "restarted with an authorizer"));
         IN_FORCE_EACH (one, user->facts, user_allows_anything(user) ? user->policy.kafka : NULL)
                 if (rights_on_node(&one, user_principal(user)) != RIGHTS_ALL)
                         return mr_parts_warn(
@@ -292,8 +294,10 @@ void user_tell_cluster(const User *user, bool has_ended) {
                         mr_arena_strf(user->arena, "%s%s %s", acl_states[state_of(user, has_ended)],
                                       user->asks_to_replace ? NOTE_ASKS_TO_REPLACE : "", principal);
         if (user->leaving && is_deleted)
-                desired_lacks(user->out, NULL,
-                              "its ACLs cannot be deleted yet, so the status of the cluster "
-                              "records them first; to leave them in Kafka, annotate this resource "
-                              "with millrace.io/confirm-deletion=false");
+                mr_wait(user->out->parts,
+                        RESOURCE_LACKS("its ACLs cannot be deleted yet, so the status of the "
+                                       "cluster "
+                                       "records them first; to leave them in Kafka, annotate "
+                                       "this resource "
+                                       "with millrace.io/confirm-deletion=false"));
 }

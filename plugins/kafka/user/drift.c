@@ -52,7 +52,8 @@ static const char *ask(const User *user, const char *identity, const char *loss)
                 user->out->parts, user->facts,
                 (MrApproval){"KafkaDiffers", user->resource->name, identity, loss});
 
-        desired_lacks(user->out, "UnconfirmedChange", waits);
+        mr_wait(user->out->parts,
+                (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedChange", waits, MR_ENDS_BY_USER});
         return waits;
 }
 

@@ -3,6 +3,7 @@
 
 #include "user.h"
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "plugins/kafka/options/authorizer.h"
@@ -62,15 +63,17 @@ const char *user_guard_hand_over(User *user, const char *lacks) {
         user->manages_nothing = !has_managed(user);
         user->password = NULL;
         if (!lacks)
-                desired_lacks(user->out, MR_REASON_EXISTING_PASSWORD, lacks = wait_text(user));
+                mr_wait(user->out->parts,
+                        (MrWait){MR_GATE_RESOURCE, NULL, MR_REASON_EXISTING_PASSWORD,
+                                 lacks = wait_text(user), MR_ENDS_BY_USER});
         return lacks;
 }
 
 void user_keep_hand_over(User *user) {
-        MrNodeHealth *health = &user->out->health.items[0];
-
-        if (health->reason || !has_waited(user) || !user_has_type(user->spec, USER_SCRAM_SHA_512))
+        if (desired_lack(user->out)->reason || !has_waited(user) ||
+            !user_has_type(user->spec, USER_SCRAM_SHA_512))
                 return;
-        *health = (MrNodeHealth){.waits = wait_text(user), .reason = MR_REASON_EXISTING_PASSWORD};
+        mr_wait(user->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, MR_REASON_EXISTING_PASSWORD,
+                                           wait_text(user), MR_ENDS_BY_USER});
         user->asks_to_replace = true;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "internal/clocks.h"
 #include "internal/tenant-notes.h"
@@ -160,7 +161,10 @@ static bool await_name(User *user, const char *name) {
                                                    user->name, (left + DAY_SEC - 1) / DAY_SEC)});
         if (!waits)
                 return false;
-        desired_lacks(user->out, is_being_recorded(user, name) ? NULL : "UnconfirmedChange", waits);
+        mr_wait(user->out->parts,
+                (MrWait){MR_GATE_RESOURCE,
+                         .reason = is_being_recorded(user, name) ? NULL : "UnconfirmedChange",
+                         .message = waits});
         user->out->recheck_sec = user->out->recheck_sec
                                          ?: left > 0 && left < DAY_SEC ? left
                                     : left > 0                         ? DAY_SEC
@@ -184,7 +188,7 @@ bool user_await_revoked(User *user) {
 static bool is_deleted_in_kafka(const User *user) {
         PART_EACH (part, user->out->parts, MR_PART_ENTITY)
                 return false;
-        return user->resource->is_deleted && user->out->health.n == 0;
+        return user->resource->is_deleted && !desired_lack(user->out);
 }
 
 static void forget(const User *user) {
@@ -212,10 +216,13 @@ void user_revoke_certificate(const User *user) {
             (is_deleted || recorded(user, ENDED))) {
                 if (!ask_cluster(user, name)) {
                         if (is_deleted)
-                                desired_lacks(user->out, NULL,
-                                              "the cluster first records that its certificate is "
-                                              "revoked; to go on without that, annotate this "
-                                              "resource with " USER_DELETION_ANNOTATION "=false");
+                                mr_wait(user->out->parts,
+                                        RESOURCE_LACKS("the cluster first records that its "
+                                                       "certificate is "
+                                                       "revoked; to go on without that, annotate "
+                                                       "this "
+                                                       "resource with " USER_DELETION_ANNOTATION
+                                                       "=false"));
                         return;
                 }
                 if (!user->resource->is_deleted) {

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "internal/certificates.h"
 #include "internal/tenant-leaving.h"
@@ -312,7 +313,7 @@ static void desire_password(User *user) {
 
         if (user_awaits_confirmation(user))
                 (void) find_password(user);
-        desired_lacks(user->out, NULL, lacks);
+        mr_wait(user->out->parts, RESOURCE_LACKS(lacks));
         user_warn_of_copied_key(user);
         /* A Secret that the administrator wrote serves as it is. */
         if (!lacks && !(is_written(user) && (user->password || user->resource->is_deleted)))
@@ -432,7 +433,7 @@ static void keep_parts(const User *user) {
 }
 
 void user_keep_secret(const User *user) {
-        bool waits = user->out->health.n > 0;
+        bool waits = desired_lack(user->out);
 
         PART_EACH (part, user->out->parts, MR_PART_ENTITY)
                 waits = waits || (part->entity.found && user_awaits_confirmation(user));

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "desired.h"
 #include "internal/tenant-leaving.h"
 #include "plugins/kafka/policy/team.h"
 
@@ -217,10 +218,10 @@ static bool may_begin(const User *user, const MrTree *record) {
         if (other_namespace(user) || user_why_rights_exceed(user, twin))
                 team_ask_again(user->out);
         for (size_t i = 0; i < _OF_MAX; i++)
-                desired_lacks(user->out, NULL,
-                              mr_facts_entity(user->facts, user_entities[i].kind,
-                                              user_entity_name(i, user->name, user->arena))
-                                      .unknown);
+                mr_wait(user->out->parts,
+                        RESOURCE_LACKS(mr_facts_entity(user->facts, user_entities[i].kind,
+                                                       user_entity_name(i, user->name, user->arena))
+                                               .unknown));
         if (!mr_streq(mr_tree_get_string(record, "acls"), user_principal(user)))
                 team_refuse(user->out,
                             user_why_rights_exceed(user, mr_facts_entity(user->facts, ACL_ENTITY,
@@ -229,7 +230,7 @@ static bool may_begin(const User *user, const MrTree *record) {
                                     ?: user_why_rights_exceed(user, twin));
         team_refuse(user->out, user_why_acls_refused(user));
         team_refuse(user->out, user_why_quotas_refused(user));
-        return user->out->health.n == 0 &&
+        return !desired_lack(user->out) &&
                !team_awaits_listing(user->facts, PASSWORD_ENTITY, user->out) &&
                !(user->policy.has_acls &&
                  team_awaits_listing(user->facts, ACL_ENTITY, user->out)) &&

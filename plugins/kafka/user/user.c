@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "desired.h"
 #include "internal/assumed.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/kafka/acls/revoked.h"
@@ -250,7 +251,7 @@ static bool withdraw(User *user, const Section *section, const char *name) {
         if (mr_starts_with(name, section->prefix) &&
             is_the_daemon(user, name + strlen(section->prefix)))
                 return false;
-        desired_lacks(user->out, NULL, fact.unknown);
+        mr_wait(user->out->parts, RESOURCE_LACKS(fact.unknown));
         MrEntity entity = {.kind = section->kind,
                            .name = name,
                            .found = fact.found,
@@ -287,17 +288,17 @@ static void grant(const User *user, const Section *section, const char *name) {
         const char *refusal = section->why_not ? section->why_not(user) : NULL;
 
         if (fact.owner) {
-                desired_lacks(user->out, MR_REASON_CONFLICT,
-                              mr_arena_strf(user->arena,
-                                            "%s manages the user %s already; give this resource "
-                                            "another user name, or delete it and keep the other",
-                                            fact.owner, user->name));
+                mr_waitf(user->out->parts, RESOURCE_NEEDS_USER(MR_REASON_CONFLICT),
+                         "%s manages the user %s already; give this resource "
+                         "another user name, or delete it and keep the other",
+                         fact.owner, user->name);
         } else if (refusal) {
-                desired_lacks(user->out, REASON_NOT_SUPPORTED, refusal);
+                mr_wait(user->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, REASON_NOT_SUPPORTED,
+                                                   refusal, MR_ENDS_BY_USER});
         } else if (is_acls(section) && user_acls_are_off(user, name)) {
                 user_await_authorizer(user);
         } else if (fact.unknown) {
-                desired_lacks(user->out, NULL, fact.unknown);
+                mr_wait(user->out->parts, RESOURCE_LACKS(fact.unknown));
         } else if (!is_refused(user, section, &entity)) {
                 section->want(user, &entity);
                 add(user, section, entity);
@@ -427,21 +428,22 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
         desired_keep_status(ret, user.resource);
         if (user.policy.team && !resource->is_deleted && !user_is_admitted(&user)) {
                 user_keep_hand_over(&user);
-                user_tell_cluster(&user, ret->health.items[0].reason != NULL);
+                user_tell_cluster(&user, desired_lack(ret)->reason != NULL);
                 return 0;
         }
         mr_tree_set_string(ret->status, "username", user.name);
         if (!resource->is_deleted)
-                desired_lacks(ret, NULL, user.policy.missing);
+                mr_wait(ret->parts, RESOURCE_LACKS(user.policy.missing));
         user_warn_of_acls(&user);
         r = user_add_secret(&user, err);
         if (user_is_inherited(&user) && user.spec->authorization && !resource->is_deleted)
-                desired_lacks(ret, NULL, user_why_not_adopted(&user, user_principal(&user)));
+                mr_wait(ret->parts,
+                        RESOURCE_LACKS(user_why_not_adopted(&user, user_principal(&user))));
         /* Entries that were set by hand do not go with a resource that never managed them. */
         bool leaves_entries = resource->is_deleted && user.policy.has_manual_users;
         if (r < 0)
                 return r;
-        if (user_is_inherited(&user) && (ret->health.n > 0 || leaves_entries)) {
+        if (user_is_inherited(&user) && (desired_lack(ret) || leaves_entries)) {
                 user_tell_cluster(&user, true);
                 return 0;
         }

@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "claim-fact.h"
 #include "manifest.h"
 #include "model/facts-stored.h"
 #include "model/facts-unready.h"
@@ -127,10 +128,10 @@ static void claims_are_of_one_namespace(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *claims =
                 json("{\"x/data\": {\"node_id\": 1}, \"y/data\": {\"node_id\": 2}}");
 
-        assert_null(mr_facts_claim(facts, "data"));
+        assert_false(mr_claim_fact(facts, "data").is_seen);
         facts_set_claims(facts, "y", claims);
-        assert_int_equal(mr_tree_get_int(mr_facts_claim(facts, "data"), "node_id", 0), 2);
-        assert_null(mr_facts_claim(facts, "other"));
+        assert_int_equal(mr_claim_fact(facts, "data").identity.node_id.value, 2);
+        assert_false(mr_claim_fact(facts, "other").is_seen);
 }
 
 static void views_by_probe(void **state _unused_) {

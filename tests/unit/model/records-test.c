@@ -72,7 +72,7 @@ static void renew_records_keep_any_reason_apart_from_the_consent(void **state _u
                         mr_renew_record_text(arena, (MrRenewRecord){reasons[i / 2], i % 2});
                 assert_string_equal(mr_renew_record_read(text).reason, reasons[i / 2]);
                 assert_int_equal(mr_renew_record_read(text).may_lose_data, i % 2);
-                /* As released plugins read it. */
+                /* As it is stored. */
                 assert_int_equal(mr_starts_with(text, "with --lose-data: "), i % 2);
         }
         assert_false(mr_renew_record_read(NULL).may_lose_data);

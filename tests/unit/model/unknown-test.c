@@ -89,17 +89,14 @@ static void an_older_plugin_reads_a_claim_under_the_released_keys(void **state _
                                    .storage_class = "s",
                                    .assigned_class = "a",
                                    .size = mr_number(5)};
-        _cleanup_(facts_freep) MrFacts *facts = facts_new(1, "paper");
-        _cleanup_(mr_tree_freep) MrTree *claims = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *written = mr_claim_write(&claim);
         _cleanup_(mr_tree_freep) MrTree *released = mr_json_parse(
                 "{\"cluster_id\": \"i\", \"role\": \"r\", \"quorum\": \"q\", \"directory_id\": "
                 "\"d\", \"node_id\": 3, \"node\": \"n\", \"directory\": \"/d\", \"prepared\": "
                 "true, \"lost\": true, \"blank\": true, \"ephemeral\": true, \"storage_class\": "
                 "\"s\", \"class\": \"a\", \"size\": 5}");
 
-        mr_tree_set(claims, "ns/c", mr_claim_write(&claim));
-        facts_set_claims(facts, "ns", claims);
-        assert_true(mr_tree_equal(mr_facts_claim(facts, "c"), released));
+        assert_true(mr_tree_equal(written, released));
 }
 
 int main(void) {

@@ -15,7 +15,7 @@ static Case *judge_shown(const char *nodes, const char *kafka, const int64_t sho
                         (long long) shown[0], (long long) shown[1], (long long) shown[2]);
 
         world_see_view(result->world, "tls", tls);
-        result->health = (MrHealth){};
+        result->health = (JudgedNodes){};
         if (world_health(result->world, world_find(result->world, "Kafka", "c"), &result->health,
                          &err) < 0)
                 fail_msg("%s", err.message);
@@ -40,7 +40,7 @@ static void what_is_unknown_keeps_nobody_whose_certificate_has_ended(void **stat
         assert_true(of(c, "c-p-1")->has_expired && of(c, "c-p-1")->may_stop);
         assert_false(of(c, "c-p-2")->has_expired || of(c, "c-p-2")->may_stop);
         assert_false(of(alone, "c-p-0")->may_stop);
-        assert_says(of(alone, "c-p-0")->in_the_way, "only 1 of the other controllers run");
+        assert_says(of(alone, "c-p-0")->stop_blocker, "only 1 of the other controllers run");
 }
 
 static void a_node_that_stops_among_refused_voters_says_how_long(void **state _unused_) {
@@ -73,10 +73,10 @@ static void a_leader_nobody_can_follow_is_not_waited_for(void **state _unused_) 
         assert_true(of(c, "c-p-0")->may_stop);
         assert_false(of(c, "c-p-2")->may_stop); /* it can wait until the first has restarted */
         assert_false(of(other, "c-p-0")->may_stop);
-        assert_says(of(other, "c-p-0")->in_the_way, "1 partitions would lose");
+        assert_says(of(other, "c-p-0")->stop_blocker, "1 partitions would lose");
         assert_true(of(both, "c-p-0")->may_stop && of(both, "c-p-2")->may_stop);
         assert_false(of(good, "c-p-0")->has_expired || of(good, "c-p-0")->may_stop);
-        assert_says(of(good, "c-p-0")->in_the_way, "4 partitions would lose");
+        assert_says(of(good, "c-p-0")->stop_blocker, "4 partitions would lose");
 }
 
 static Case *judge_members(const char *nodes, const int64_t shown[3]) {
@@ -92,7 +92,7 @@ static Case *judge_members(const char *nodes, const int64_t shown[3]) {
                         (long long) shown[0], (long long) shown[1], (long long) shown[2]);
 
         world_see_view(result->world, "tls", tls);
-        result->health = (MrHealth){};
+        result->health = (JudgedNodes){};
         if (world_health(result->world, world_find(result->world, "Kafka", "c"), &result->health,
                          &err) < 0)
                 fail_msg("%s", err.message);
@@ -115,7 +115,7 @@ static void members_whose_certificates_have_ended_wait_for_those_that_run(void *
         assert_false(of(c, "c-zookeeper-2")->has_expired);
         assert_false(of(good, "c-zookeeper-0")->has_expired || of(good, "c-zookeeper-0")->may_stop);
         assert_false(of(alone, "c-zookeeper-0")->may_stop);
-        assert_says(of(alone, "c-zookeeper-0")->in_the_way,
+        assert_says(of(alone, "c-zookeeper-0")->stop_blocker,
                     "only 1 of the other 2 members run, the quorum needs 2");
 }
 

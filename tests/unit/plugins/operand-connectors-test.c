@@ -131,11 +131,7 @@ static void assert_at(const MrTree *tree, const char *path, const char *expected
 }
 
 static const char *lack_of(const Fixture *f) {
-        const MrHealth *health = &f->desired.health;
-
-        return health->n > 0 && !health->items[health->n - 1].node
-                       ? health->items[health->n - 1].waits
-                       : "";
+        return parts_wait(f->desired.parts, MR_GATE_RESOURCE, NULL) ?: "";
 }
 
 static void only_differences_are_written(void **state) {
@@ -299,7 +295,8 @@ static void a_mirror_owns_its_connectors(void **state) {
 
         plan(f, MIRROR(""), "KafkaMirrorMaker2", "{unknown: it is down}");
         assert_null(entity_of(f, SOURCE));
-        assert_string_equal(lack_of(f), SOURCE ": it is down");
+        assert_string_equal(lack_of(f),
+                            SOURCE ": it is down; s->t.MirrorCheckpointConnector: it is down");
         plan(f, MIRROR("strimzi.io/restart-connector: typo"), "KafkaMirrorMaker2",
              "{entities: {Connector/old: {found: {}}, 'Connector/s->t.MirrorCheckpointConnector': "
              "{unknown: it hangs}}}");

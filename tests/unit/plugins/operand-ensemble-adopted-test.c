@@ -294,7 +294,7 @@ static void the_others_keep_the_address_of_a_member_until_it_has_moved(void **st
 static bool may_move(const char *traffic, MrTree *nodes) {
         mr_tree_set_string(mr_tree_get(nodes, "c-zookeeper-1"), "host", "h7");
         _cleanup_(world_freep) World *world = world_with(MOVED, 3, traffic, nodes);
-        MrHealth health;
+        JudgedNodes health;
 
         assert_int_equal(world_health(world, world_find(world, "Kafka", "c"), &health, NULL), 0);
         MR_EACH (item, health)

@@ -45,7 +45,7 @@ static World *adopting(void) {
 }
 
 static bool may_stop(World *world, const char *node) {
-        MrHealth health = {};
+        JudgedNodes health = {};
 
         assert_int_equal(world_health(world, world->documents[0], &health, NULL), 0);
         MR_EACH (one, health)

@@ -110,7 +110,7 @@ static void a_member_whose_certificate_has_ended_needs_a_majority_beside_it(void
                         mr_strf("{\"c-zookeeper-0\": {\"state\": \"running\"}, \"c-zookeeper-1\": "
                                 "{\"state\": \"running\"}, \"c-zookeeper-2\": {\"state\": \"%s\"}}",
                                 cases[i].second);
-                MrHealth health = {};
+                JudgedNodes health = {};
 
                 world_see_nodes(world, nodes);
                 world_see_view(world, "tls",

@@ -48,7 +48,7 @@ static void a_controller_that_lags_keeps_the_others_up(void **state _unused_) {
 
         assert_true(of(c, "c-b-1")->may_stop);
         assert_false(of(c, "c-b-3")->may_stop);
-        assert_says(of(c, "c-b-3")->in_the_way, "only 1 of the other controllers");
+        assert_says(of(c, "c-b-3")->stop_blocker, "only 1 of the other controllers");
 }
 
 #define SINCE(sec) "{\"state\": \"running\", \"since\": " #sec "}"
@@ -89,7 +89,7 @@ static void a_controller_the_platform_saw_stop_does_not_count(void **state _unus
 
         assert_false(of(c, "c-b-1")->may_stop);
         assert_false(of(c, "c-b-1")->may_lose_data);
-        assert_says(of(c, "c-b-1")->in_the_way, "only 1 of the other controllers");
+        assert_says(of(c, "c-b-1")->stop_blocker, "only 1 of the other controllers");
         assert_true(of(c, "c-b-3")->may_lose_data);
 }
 
@@ -116,7 +116,7 @@ static bool refuses_restart(const char *third, const char *lag_of_first) {
                 judge(KRAFT_CLUSTER(POOL("a", "1", "broker") POOL("b", "3", "controller")), nodes,
                       view, NULL);
 
-        return mr_parts_restart_refusal(c->world->parts[0], "c-b-1");
+        return parts_wait(c->world->parts[0], MR_GATE_INTERRUPT, "c-b-1");
 }
 
 static void a_starting_voter_stays_up_while_the_majority_needs_it(void **state _unused_) {

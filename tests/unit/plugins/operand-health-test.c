@@ -16,14 +16,15 @@ static void data_that_is_only_there_stays(void **state _unused_) {
 
         assert_true(of(c, "c-kafka-0")->may_lose_data);
         assert_false(of(c, "c-kafka-1")->may_lose_data);
-        assert_says(of(c, "c-kafka-1")->only_here, "2 partitions are in sync on no other broker");
+        assert_says(of(c, "c-kafka-1")->discard_blocker,
+                    "2 partitions are in sync on no other broker");
         assert_false(of(c, "c-zookeeper-0")->may_lose_data);
-        assert_says(of(c, "c-zookeeper-0")->only_here, "not a majority");
+        assert_says(of(c, "c-zookeeper-0")->discard_blocker, "not a majority");
         assert_true(of(c, "c-zookeeper-2")->may_lose_data);
         _cleanup_(case_freep) Case *unknown =
                 judge(ZOOKEEPER_CLUSTER("3", "1"), "{" THREE_BROKERS "}", NULL, NULL);
         assert_false(of(unknown, "c-kafka-0")->may_lose_data);
-        assert_says(of(unknown, "c-kafka-0")->only_here, "not been asked yet");
+        assert_says(of(unknown, "c-kafka-0")->discard_blocker, "not been asked yet");
         assert_false(of(unknown, "c-zookeeper-0")->may_lose_data);
 }
 
@@ -36,7 +37,7 @@ static void a_broker_that_is_down_but_still_listed_keeps_its_data(void **state _
                 "{\"controller\": 0, " REGISTERED ", \"partitions\": {\"only_here\": {}}}", NULL);
 
         assert_false(of(c, "c-kafka-1")->may_lose_data);
-        assert_says(of(c, "c-kafka-1")->only_here, "does not know yet that it is down");
+        assert_says(of(c, "c-kafka-1")->discard_blocker, "does not know yet that it is down");
 }
 
 static void a_broker_that_kafka_lists_on_another_host_names_that_host(void **state _unused_) {
@@ -49,7 +50,7 @@ static void a_broker_that_kafka_lists_on_another_host_names_that_host(void **sta
                       "\"2\": {}}, \"partitions\": {\"only_here\": {}}}",
                       NULL);
 
-        assert_says(of(c, "c-kafka-1")->only_here, "Kafka lists it at h4");
+        assert_says(of(c, "c-kafka-1")->discard_blocker, "Kafka lists it at h4");
 }
 
 static void healthy_brokers_are_ready_and_can_be_spared(void **state _unused_) {
@@ -81,7 +82,7 @@ static void without_a_view_no_broker_is_stopped(void **state _unused_) {
 
         assert_false(of(c, "c-kafka-0")->is_ready);
         assert_false(of(c, "c-kafka-0")->may_stop);
-        assert_says(of(c, "c-kafka-0")->in_the_way, "not been asked yet");
+        assert_says(of(c, "c-kafka-0")->stop_blocker, "not been asked yet");
 }
 
 static void a_failed_look_stops_no_broker(void **state _unused_) {
@@ -91,7 +92,7 @@ static void a_failed_look_stops_no_broker(void **state _unused_) {
                                               NULL);
 
         assert_false(of(c, "c-kafka-0")->may_stop);
-        assert_says(of(c, "c-kafka-0")->in_the_way, "connection refused");
+        assert_says(of(c, "c-kafka-0")->stop_blocker, "connection refused");
         assert_says(of(c, "c-kafka-0")->waits, "connection refused");
 }
 
@@ -110,8 +111,8 @@ static void partitions_keep_a_broker_up(void **state _unused_) {
                       NULL);
 
         assert_false(of(c, "c-kafka-0")->may_stop);
-        assert_says(of(c, "c-kafka-0")->in_the_way, "12 partitions");
-        assert_says(of(c, "c-kafka-0")->in_the_way, "t-1 has 2 of 3");
+        assert_says(of(c, "c-kafka-0")->stop_blocker, "12 partitions");
+        assert_says(of(c, "c-kafka-0")->stop_blocker, "t-1 has 2 of 3");
         assert_true(of(c, "c-kafka-1")->may_stop);
         assert_false(of(c, "c-kafka-1")->is_ready);
         assert_says(of(c, "c-kafka-1")->waits, "5 of its partitions");
@@ -129,7 +130,7 @@ static bool may_stop_after(const char *yaml, int sec) {
 
         assert_true(of(c, "c-kafka-0")->is_ready);
         assert_false(of(c, "c-kafka-1")->may_stop);
-        assert_says(of(c, "c-kafka-1")->in_the_way, "look for c-kafka-0 at its former address");
+        assert_says(of(c, "c-kafka-1")->stop_blocker, "look for c-kafka-0 at its former address");
         assert_int_equal(of(c, "c-kafka-1")->passes_sec, 31);
         return of(c, "c-kafka-0")->may_stop;
 }
@@ -192,7 +193,7 @@ static void log_recovery_is_left_alone(void **state _unused_) {
                       NULL, NULL);
 
         assert_false(of(c, "c-kafka-0")->may_stop);
-        assert_says(of(c, "c-kafka-0")->in_the_way, "still starting: port 9091");
+        assert_says(of(c, "c-kafka-0")->stop_blocker, "still starting: port 9091");
         assert_true(of(c, "c-kafka-1")->may_stop);
         assert_true(of(c, "c-kafka-2")->may_stop);
         assert_says(of(c, "c-kafka-2")->waits, "is failed");
@@ -214,7 +215,7 @@ static void members_keep_their_majority(void **state _unused_) {
                       "\"leader\"}, \"c-zookeeper-2\": {\"state\": \"looking\"}}}");
 
         assert_false(of(c, "c-zookeeper-0")->may_stop);
-        assert_says(of(c, "c-zookeeper-0")->in_the_way,
+        assert_says(of(c, "c-zookeeper-0")->stop_blocker,
                     "only 1 of the other 2 members serve, the quorum needs 2");
         assert_true(of(c, "c-zookeeper-2")->may_stop);
         assert_false(of(c, "c-zookeeper-2")->is_ready);
@@ -255,7 +256,7 @@ static void without_a_view_no_member_is_stopped(void **state _unused_) {
                 judge(ZOOKEEPER_CLUSTER("1", "1"), "{\"c-zookeeper-0\": " RUNNING "}", NULL, NULL);
 
         assert_false(of(c, "c-zookeeper-0")->may_stop);
-        assert_says(of(c, "c-zookeeper-0")->in_the_way, "is not known yet");
+        assert_says(of(c, "c-zookeeper-0")->stop_blocker, "is not known yet");
         assert_true(of(alone, "c-zookeeper-0")->may_stop);
 }
 

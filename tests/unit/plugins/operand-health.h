@@ -45,7 +45,7 @@
 
 typedef struct Case {
         World *world;
-        MrHealth health;
+        JudgedNodes health;
 } Case;
 
 /* What the two probes saw; NULL: nobody has looked yet. */
@@ -73,7 +73,7 @@ static inline void case_freep(Case **c) {
         free(*c);
 }
 
-static inline const MrNodeHealth *of(const Case *c, const char *node) {
+static inline const Judged *of(const Case *c, const char *node) {
         for (size_t i = 0; i < c->health.n; i++)
                 if (mr_streq(c->health.items[i].node, node))
                         return &c->health.items[i];

@@ -235,20 +235,19 @@ static void next_node_ids_waits_for_a_claim_that_kafka_has_not_shown_empty(void 
         assert_nodes(world, "c-a-0");
 }
 
-static MrNodeHealth health_of_twins(const char *nodes, const char *node) {
+static Judged health_of_twins(const char *nodes, const char *node) {
         _cleanup_(world_freep) World *world = world_of(A_AND_B(""));
-        MrHealth health;
+        JudgedNodes health;
 
         world_see_nodes(world, nodes);
         world_see_claims(world, "{" CLAIM("c-b-1", DATA) ", " CLAIM("c-x-1", DATA) "}");
         assert_int_equal(world_health(world, world_find(world, "Kafka", "c"), &health, NULL), 0);
         for (size_t i = 0; i < health.n; i++)
                 if (mr_streq(health.items[i].node, node))
-                        return (MrNodeHealth){.may_stop = health.items[i].may_stop,
-                                              .start_waits =
-                                                      health.items[i].start_waits ? "yes" : NULL};
+                        return (Judged){.may_stop = health.items[i].may_stop,
+                                        .start_waits = health.items[i].start_waits ? "yes" : NULL};
         fail_msg("%s has no health", node);
-        return (MrNodeHealth){};
+        return (Judged){};
 }
 
 #define TWINS(b, x)                                                                                \
@@ -276,7 +275,7 @@ static bool may_remove_broker_since(int64_t since) {
                 mr_strf("{\"c-b-1\": {\"state\": \"running\", \"owner\": \"default/c\", "
                         "\"role\": \"kafka\", \"since\": %lld}}",
                         (long long) since);
-        MrHealth health;
+        JudgedNodes health;
 
         world_see_nodes(world, nodes);
         world_see_view(world, "kafka",

@@ -332,12 +332,12 @@ static void the_platform_is_told_each_host_that_inherited_listeners_name(void **
 
 static void a_controller_moves_only_after_the_move_to_mutual_tls(void **state _unused_) {
         _cleanup_(world_freep) World *world = edited("id: 0,", "id: 0, host: h9,");
-        MrHealth health = {};
+        JudgedNodes health = {};
 
         world_see_nodes(world, "{\"c-a-0\": {\"state\": \"running\", \"host\": \"h0\"}}");
         assert_int_equal(world_health(world, world_find(world, "Kafka", "c"), &health, NULL), 0);
         assert_false(health.items[0].may_lose_data);
-        assert_non_null(strstr(health.items[0].only_here, "internalTraffic: mtls"));
+        assert_non_null(strstr(health.items[0].discard_blocker, "internalTraffic: mtls"));
 }
 
 #define WITH(option) "config: {inter.broker", "config: {" option ", inter.broker"

@@ -278,15 +278,10 @@ static void an_annotation_that_hides_zookeeper_is_named(void **state _unused_) {
 
 static void assert_lacks(World *world, const char *kind, const char *name, const char *message) {
         _cleanup_error_ MrError err = {};
-        const char *lacks = NULL;
-        MrHealth health;
+        MrDesired desired = {};
 
-        assert_int_equal(world_health(world, world_find(world, kind, name), &health, &err), 0);
-        for (size_t i = 0; i < health.n; i++)
-                if (!health.items[i].node) {
-                        assert_false(health.items[i].is_ready);
-                        lacks = health.items[i].waits;
-                }
+        assert_int_equal(world_desire(world, world_find(world, kind, name), &desired, &err), 0);
+        const char *lacks = parts_wait(desired.parts, MR_GATE_RESOURCE, NULL);
         if (!message)
                 assert_null(lacks);
         else if (!lacks || !strstr(lacks, message))

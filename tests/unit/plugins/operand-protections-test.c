@@ -106,8 +106,8 @@ static const char cluster[] =
                 POOL("w", "replicas: 1, roles: [broker]");
 
 /* The leader sees all three voters caught up. */
-static MrHealth health_of(World *world, const char *nodes, const char *claims) {
-        MrHealth health;
+static JudgedNodes health_of(World *world, const char *nodes, const char *claims) {
+        JudgedNodes health;
 
         assert_true(world_read(world, cluster, NULL) >= 0);
         world_see_nodes(world, nodes);
@@ -121,11 +121,11 @@ static MrHealth health_of(World *world, const char *nodes, const char *claims) {
 
 static void assert_second_voter(const char *nodes, const char *claims, bool may_stop) {
         _cleanup_(world_freep) World *world = world_new();
-        MrHealth health = health_of(world, nodes, claims);
+        JudgedNodes health = health_of(world, nodes, claims);
 
-        assert_string_equal(health.items[0].in_the_way ?: "", "");
+        assert_string_equal(health.items[0].stop_blocker ?: "", "");
         assert_string_equal(
-                health.items[1].in_the_way ?: "",
+                health.items[1].stop_blocker ?: "",
                 may_stop ? ""
                          : "only 1 of the other controllers have caught up, the quorum needs 2");
 }
@@ -142,10 +142,10 @@ static void no_voter_stops_when_two_fail_a_check_that_they_passed(void **state _
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 _cleanup_(world_freep) World *world = world_new();
-                MrHealth health = health_of(world, cases[i], "{}");
+                JudgedNodes health = health_of(world, cases[i], "{}");
                 for (size_t k = 0; k < 3; k++)
                         assert_non_null(
-                                strstr(health.items[k].in_the_way ?: "", "the quorum needs 2"));
+                                strstr(health.items[k].stop_blocker ?: "", "the quorum needs 2"));
         }
 }
 

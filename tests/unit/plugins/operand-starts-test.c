@@ -32,7 +32,7 @@ static Outcome after(int sec, int partitions, int messages) {
         assert_int_equal(world_desire(world, world_find(world, "Kafka", "c"), &out, &err), 0);
         const MrTree *record = mr_tree_get(mr_tree_get(status, "brokerStarts"), "c-kafka-1");
         assert_int_equal(mr_tree_get_int(record, "behind", 0), partitions);
-        return (Outcome){!mr_streq(of(&(Case){world, out.health}, "c-kafka-1")->reason,
+        return (Outcome){!mr_streq(of(&(Case){world, desired_nodes(&out)}, "c-kafka-1")->reason,
                                    MR_HEALTH_CATCHING_UP),
                          WORLD_NOW - mr_tree_get_int(record, "behindSince", 0)};
 }

@@ -179,7 +179,7 @@ static void a_worker_beyond_the_replicas_may_go(void **state _unused_) {
         _cleanup_run_ run = run_of(
                 PODS, "{\"c-connect-0\": {}, \"c-connect-1\": {}, \"c-connect-1-connect-2\": {}}",
                 CONNECT("c", FOREIGN "groupId: g"));
-        const MrHealth *health = &run.desired.health;
+        const JudgedNodes nodes = desired_nodes(&run.desired), *health = &nodes;
 
         assert_int_equal(health->n, 2);
         assert_string_equal(health->items[1].node, "c-connect-1");

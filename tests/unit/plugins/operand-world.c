@@ -117,7 +117,6 @@ static int desire(const World *world, const Document *document, MrDesired *all, 
         _cleanup_(mr_tree_freep) MrTree *status = mr_tree_new_map();
         MrArena *arena = mr_parts_arena(all->parts);
 
-        all->health.items = mr_arena_new_array(arena, MrNodeHealth, JOINED_MAX);
         all->probes.items = mr_arena_new_array(arena, MrProbe, JOINED_MAX);
         for (size_t i = 0; i < registry_operands(world->registry); i++) {
                 const MrOperandOps *ops = registry_operand_at(world->registry, i);
@@ -130,8 +129,8 @@ static int desire(const World *world, const Document *document, MrDesired *all, 
                         all->recheck_sec = one.recheck_sec;
                         all->answered = one.answered;
                 }
-                for (size_t k = 0; k < one.health.n && all->health.n < JOINED_MAX; k++)
-                        all->health.items[all->health.n++] = one.health.items[k];
+                for (size_t k = 0; k < one.health.n; k++)
+                        *mr_health_add(all->parts, &all->health, NULL) = one.health.items[k];
                 for (size_t k = 0; k < one.probes.n && all->probes.n < JOINED_MAX; k++)
                         all->probes.items[all->probes.n++] = one.probes.items[k];
         }
@@ -148,11 +147,45 @@ int world_desire(World *world, const Document *document, MrDesired *ret, MrError
         return desire(world, document, ret, err);
 }
 
-int world_health(World *world, const Document *document, MrHealth *ret, MrError *err) {
+const char *parts_wait(const MrParts *parts, MrGate gate, const char *subject) {
+        const MrWait *wait = mr_waiting(parts, gate, subject);
+
+        return wait ? wait->message : NULL;
+}
+
+JudgedNodes desired_nodes(const MrDesired *desired) {
+        MrParts *parts = desired->parts;
+        JudgedNodes all = {
+                mr_arena_new_array(mr_parts_arena(parts), Judged, desired->health.n + 1)};
+
+        for (; all.n < desired->health.n; all.n++) {
+                const MrNodeHealth *h = &desired->health.items[all.n];
+                Judged one = {h->node,
+                              h->reason,
+                              h->interrupts,
+                              h->order,
+                              h->has_expired,
+                              h->leads,
+                              .waits = parts_wait(parts, MR_GATE_READY, h->node),
+                              .stop_blocker = parts_wait(parts, MR_GATE_STOP, h->node),
+                              .discard_blocker = parts_wait(parts, MR_GATE_DISCARD, h->node),
+                              .start_waits = parts_wait(parts, MR_GATE_START, h->node)};
+                one.is_ready = !one.waits;
+                one.passes_sec =
+                        one.stop_blocker ? mr_waiting(parts, MR_GATE_STOP, h->node)->seconds : 0;
+                one.may_stop = !one.stop_blocker && mr_is_granted(parts, MR_GATE_STOP, h->node);
+                one.may_lose_data =
+                        !one.discard_blocker && mr_is_granted(parts, MR_GATE_DISCARD, h->node);
+                all.items[all.n] = one;
+        }
+        return all;
+}
+
+int world_health(World *world, const Document *document, JudgedNodes *ret, MrError *err) {
         MrDesired all = {};
         int r = world_desire(world, document, &all, err);
 
-        *ret = all.health;
+        *ret = desired_nodes(&all);
         return r;
 }
 

@@ -24,6 +24,21 @@ typedef struct World {
         size_t n_parts, allocated_parts;
 } World;
 
+/* What the operands say of a node: its health, and its waits at each gate. */
+typedef struct Judged {
+        const char *node, *reason, *interrupts;
+        int order;
+        bool has_expired, leads;
+        int64_t passes_sec;
+        bool is_ready, may_stop, may_lose_data;
+        const char *waits, *stop_blocker, *discard_blocker, *start_waits;
+} Judged;
+
+typedef struct JudgedNodes {
+        Judged *items;
+        size_t n;
+} JudgedNodes;
+
 #define WORLD_NOW INT64_C(1790000000)
 
 World *world_new(void);
@@ -42,8 +57,12 @@ void world_see_view(World *world, const char *probe, const char *json);
 /* All operands' parts, health and status of one document. */
 int world_parts(const World *world, const Document *document, MrParts *parts, MrError *err);
 int world_desire(World *world, const Document *document, MrDesired *ret, MrError *err);
-int world_health(World *world, const Document *document, MrHealth *ret, MrError *err);
+int world_health(World *world, const Document *document, JudgedNodes *ret, MrError *err);
 int world_status(World *world, const Document *document, MrTree *status, MrError *err);
+
+JudgedNodes desired_nodes(const MrDesired *desired);
+/* The message of the waits at a gate, or NULL. */
+const char *parts_wait(const MrParts *parts, MrGate gate, const char *subject);
 
 /* Parts as text, one line a fact, in the order they were made; warnings at the end. */
 void parts_write(const MrParts *parts, MrBuf *out);

@@ -104,7 +104,8 @@ static int desire(const MrResource *resource, const void *spec _unused_, const M
         mr_tree_set_string(ret->status, "shines", mr_tree_get_string(found, "color"));
         if (mr_streq(mr_tree_get_string(found, "color"), "blue")) {
                 mr_parts_warn(ret->parts, "Cold", "blue is cold");
-                mr_parts_block(ret->parts, "Dim", "blue needs a stronger bulb");
+                mr_waitf(ret->parts, (MrWait){MR_GATE_SPEC, .reason = "Dim"},
+                         "blue needs a stronger bulb");
         }
         return 0;
 }

@@ -68,14 +68,6 @@ static MrProbe *add_probe(MrDesired *ret) {
         return probe;
 }
 
-static int desire_with_words(const MrResource *resource _unused_, const void *spec _unused_,
-                             const MrFacts *facts _unused_, MrDesired *ret, MrError *err _unused_) {
-        static const char *words[] = {"quotas", "sasl=PLAIN", "any-name"};
-
-        add_probe(ret)->also = (MrStrings){.items = words, .n = MR_ELEMENTS(words)};
-        return 0;
-}
-
 static int desire_with_short_login(const MrResource *resource _unused_, const void *spec _unused_,
                                    const MrFacts *facts _unused_, MrDesired *ret,
                                    MrError *err _unused_) {
@@ -108,10 +100,6 @@ static void assert_plugin_login(const MrOperandOps *slots, bool accepts_any_name
         assert_login(world, "PLAIN", accepts_any_name);
 }
 
-static void a_released_plugin_logs_in_with_words_among_its_questions(void **state _unused_) {
-        assert_plugin_login(&(MrOperandOps){.desire = desire_with_words}, true);
-}
-
 static void a_login_is_not_read_beyond_its_size(void **state _unused_) {
         assert_plugin_login(&(MrOperandOps){.desire = desire_with_short_login}, false);
 }
@@ -119,7 +107,7 @@ static void a_login_is_not_read_beyond_its_size(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_probe_of_an_adopted_cluster_logs_in_as_its_brokers_do),
-                cmocka_unit_test(a_released_plugin_logs_in_with_words_among_its_questions),
+
                 cmocka_unit_test(a_login_is_not_read_beyond_its_size),
         };
 

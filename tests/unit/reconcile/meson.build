@@ -6,6 +6,7 @@ unit_tests += [
   'reconcile/ignored',
   'reconcile/loaded',
   'reconcile/order/drain',
+  'reconcile/order/gates',
   'reconcile/order/order',
   'reconcile/order/removals',
   'reconcile/order/resize',

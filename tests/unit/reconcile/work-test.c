@@ -1,5 +1,4 @@
-/* A released plugin knows only procedure.h. Its work is stored and described like any other.
- * The effects of work come from its table alone. */
+/* The effects of work come from its table alone. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,56 +10,12 @@
 #include "internal/effects.h"
 #include "model/facts.h"
 #include "reconcile/work.h"
+#include "sdk/stored.h"
 #include "sdk/verdict.h"
 
-static const MrPhase phases[] = {{"Reading"}, {"Copying", true, true}, {"Closing"}, {}};
 static const MrKind resource_kind = {.name = "Cache"};
 
-static void assert_json(const MrTree *tree, const char *json) {
-        _cleanup_(mr_tree_freep) MrTree *expected = mr_json_parse(json);
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_json_write(tree, 0, &text);
-        if (!expected || !mr_tree_equal(tree, expected))
-                fail_msg("%s", mr_buf_text(&text));
-}
-
-static void check_described(int64_t version) {
-        const MrProcedureKind kind = {"Copy", version, phases};
-        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
-        _cleanup_(desire_freep) Desire *desire = desire_new();
-        _cleanup_free_ char *record = mr_strf("{\"kind\": \"Copy\", \"version\": %d, \"phase\": "
-                                              "\"Copying\", \"since\": 1, \"data\": {}}",
-                                              (int) version);
-        MrResource resource = {.kind = &resource_kind};
-
-        facts_remember(facts, MR_PROCEDURE_KEY, record);
-        mr_pairs_set(desire->arena, &resource.annotations, MR_PROCEDURE_ANNOTATION, "pause");
-        desire->procedure = mr_procedure_read(&kind, &resource, facts, desire->parts);
-        desire->procedure.activity = "3 keys left";
-        desire_record_procedure(desire);
-        work_answer(&resource, desire);
-        _cleanup_(mr_tree_freep) MrTree *list = work_describe(desire);
-
-        assert_true(mr_procedure_locks(mr_tree_get(desire->status, MR_PROCEDURE_KEY)));
-        assert_json(mr_tree_find(desire->status, "procedure.changesNodes", false), "true");
-        assert_json(
-                list,
-                "[{\"kind\": \"Copy\", \"title\": \"the procedure Copy\", \"phase\": \"Copying\", "
-                "\"phases\": [\"Reading\", \"Copying\", \"Closing\"], \"message\": \"3 keys "
-                "left\", "
-                "\"isPaused\": true, \"isUndoing\": false, \"needsFinish\": false, "
-                "\"isFinishAsked\": false, \"awaitsFinish\": false, "
-                "\"holdsUp\": [\"a change of operator\"]}]");
-}
-
-static void the_kind_of_a_released_plugin_is_described(void **state _unused_) {
-        check_described(1);
-        check_described(0);
-}
-
-static void a_released_plugin_takes_an_undo_for_a_cancel_and_ignores_a_finish(
-        void **state _unused_) {
+static void a_procedure_takes_an_undo_for_a_cancel_and_ignores_a_finish(void **state _unused_) {
         static const struct {
                 const char *value;
                 MrProcedureRequest request;
@@ -69,16 +24,13 @@ static void a_released_plugin_takes_an_undo_for_a_cancel_and_ignores_a_finish(
                     {"finish", MR_PROCEDURE_RUN},
                     {"pause", MR_PROCEDURE_PAUSE},
                     {"typo", MR_PROCEDURE_PAUSE}};
-        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
         _cleanup_(desire_freep) Desire *desire = desire_new();
-        const MrProcedureKind kind = {"Copy", 1, phases};
         MrResource resource = {.kind = &resource_kind};
 
         for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
                 mr_pairs_set(desire->arena, &resource.annotations, MR_PROCEDURE_ANNOTATION,
                              rows[i].value);
-                assert_int_equal(mr_procedure_read(&kind, &resource, facts, desire->parts).request,
-                                 rows[i].request);
+                assert_int_equal(mr_procedure_request(&resource), rows[i].request);
         }
 }
 
@@ -124,8 +76,8 @@ static void a_start_by_hand_ends_the_outage_before_the_next_verdict(void **state
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(the_kind_of_a_released_plugin_is_described),
-                cmocka_unit_test(a_released_plugin_takes_an_undo_for_a_cancel_and_ignores_a_finish),
+
+                cmocka_unit_test(a_procedure_takes_an_undo_for_a_cancel_and_ignores_a_finish),
                 cmocka_unit_test(work_that_keeps_nodes_down_wins_over_work_that_starts_them),
                 cmocka_unit_test(a_start_by_hand_ends_the_outage_before_the_next_verdict),
         };

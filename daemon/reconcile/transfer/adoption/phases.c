@@ -54,7 +54,7 @@ static void block(Adoption *adoption, const char *reason, const char *format, ..
         if (out->dropped)
                 out->state = (DesireState){reason, mr_arena_strdup(out->arena, message),
                                            .is_quiet = true};
-        mr_parts_block(out->parts, reason, "%s", message);
+        mr_wait(out->parts, (MrWait){MR_GATE_SPEC, NULL, reason, message});
 }
 
 /* These belong to one phase, or to the turn of one node. */
@@ -153,7 +153,6 @@ static const char *begin(MrRun *run) {
 static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
         for (size_t i = 0; i < adoption->nodes.n; i++) {
                 const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->nodes.items[i]);
-                const MrNodeHealth *health = desire_health_of(adoption->usual, fact->node);
                 const char *cause = facts_node_unready(adoption->facts, fact->node);
                 if (fact->state == MR_NODE_STOPPING && cause)
                         return mr_arena_strf(adoption->out->arena, "%s is not ready: %s",
@@ -165,10 +164,10 @@ static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
                                 mr_is_empty(fact->message) ? "starting" : fact->message);
                 if (fact->since >= since &&
                     !desire_node_is_back(adoption->usual, adoption->facts, fact->node))
-                        return mr_arena_strf(
-                                adoption->out->arena, "%s is not ready: %s", fact->node,
-                                health && health->waits ? health->waits
-                                                        : mr_node_state_name(fact->state));
+                        return mr_arena_strf(adoption->out->arena, "%s is not ready: %s",
+                                             fact->node,
+                                             desire_why_unready(adoption->usual, fact->node)
+                                                     ?: mr_node_state_name(fact->state));
         }
         return NULL;
 }
@@ -207,7 +206,6 @@ static const char *with_way_back(const Adoption *adoption, const char *waits) {
 /* For the node whose turn it is, once it is taken and until it is ready. */
 static const char *find_failure(Adoption *adoption) {
         const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->node);
-        const MrNodeHealth *health = desire_health_of(adoption->usual, adoption->node);
         bool has_own = mr_foreign_fact(adoption->facts, adoption->node).has_own;
         MrTree *data = adoption->out->procedure.data;
         const int64_t sec = standstill_clock_sec(adoption->facts, data, data, DATA_TAKEN);
@@ -229,11 +227,12 @@ static const char *find_failure(Adoption *adoption) {
                 return NULL;
         if (!has_own)
                 return "its objects could not be created; see the events";
-        return mr_arena_strf(
-                adoption->out->arena, "it was not ready after %d minutes: %s",
-                READY_PATIENCE_SEC / 60,
-                (fact->state == MR_NODE_RUNNING && health ? health->waits : fact->message)
-                        ?: mr_node_state_name(fact->state));
+        return mr_arena_strf(adoption->out->arena, "it was not ready after %d minutes: %s",
+                             READY_PATIENCE_SEC / 60,
+                             (fact->state == MR_NODE_RUNNING
+                                      ? desire_why_unready(adoption->usual, fact->node)
+                                      : fact->message)
+                                     ?: mr_node_state_name(fact->state));
 }
 
 /* Returns whether the node's turn has ended. */

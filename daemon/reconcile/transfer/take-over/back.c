@@ -129,13 +129,13 @@ void transfer_watch_other(Transfer *transfer) {
 
         if (!transfer->own_node && !(is_reversible && transfer->foreign.pods.n > 0))
                 return;
-        mr_parts_block(transfer->out->parts, "TwoOperators",
-                       MR_FOREIGN_OPERATOR
-                       " acts on this cluster too, and millrace %s; stop " MR_FOREIGN_OPERATOR
-                       "'s operator and take the cluster over again, or hand it back with the "
-                       "annotation " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_UNDO,
-                       is_reversible ? "gives up each node that " MR_FOREIGN_OPERATOR " starts"
-                                     : "changes nothing, so two processes may use one volume");
+        mr_waitf(transfer->out->parts, (MrWait){MR_GATE_SPEC, .reason = "TwoOperators"},
+                 MR_FOREIGN_OPERATOR
+                 " acts on this cluster too, and millrace %s; stop " MR_FOREIGN_OPERATOR
+                 "'s operator and take the cluster over again, or hand it back with the "
+                 "annotation " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_UNDO,
+                 is_reversible ? "gives up each node that " MR_FOREIGN_OPERATOR " starts"
+                               : "changes nothing, so two processes may use one volume");
         if (is_reversible)
                 give_way(transfer);
 }

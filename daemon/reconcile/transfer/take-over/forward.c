@@ -71,7 +71,8 @@ static void report_stopped(const char *why, bool is_inspected, Desire *out) {
                         mr_arena_strf(out->arena, "millrace does not take it over %s: %s",
                                       is_inspected ? "as a stopped cluster" : "yet", why),
                         .is_quiet = true};
-                mr_parts_block(out->parts, "TakeOverWaits", "%s", out->state.message);
+                mr_wait(out->parts,
+                        (MrWait){MR_GATE_SPEC, NULL, "TakeOverWaits", out->state.message});
                 return;
         }
         out->state = (DesireState){

@@ -93,8 +93,8 @@ static void plan_transfer(Transfer *transfer, const Desire *usual, const MrError
                  mr_matches(transfer->request, MR_TAKE_OVER_STOPPED "|" MR_TAKE_OVER_INSPECT))
                 transfer_forward(transfer, usual, failure);
         else if (mr_streq(transfer->request, MR_TAKE_OVER_START) && cancelled)
-                mr_parts_block(out->parts, "AdoptionWaits", "the adoption does not begin: %s",
-                               cancelled);
+                mr_waitf(out->parts, (MrWait){MR_GATE_SPEC, .reason = "AdoptionWaits"},
+                         "the adoption does not begin: %s", cancelled);
         if (transfer->is_foreign && !out->procedure.kind)
                 transfer_watch_other(transfer);
 }
@@ -111,8 +111,8 @@ static bool replaces_operands(const Transfer *transfer, Desire *usual) {
                                     ?: mr_forbidden(transfer->facts, mr_work_declared(usual->parts), hand_back_work.changes)
                                     ?: transfer_back_waits(transfer, usual->parts);
         if (waits)
-                mr_parts_block(usual->parts, "TakeOverWaits",
-                               "millrace does not hand it back yet: %s", waits);
+                mr_waitf(usual->parts, (MrWait){MR_GATE_SPEC, .reason = "TakeOverWaits"},
+                         "millrace does not hand it back yet: %s", waits);
         return !waits;
 }
 

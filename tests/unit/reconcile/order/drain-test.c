@@ -28,10 +28,11 @@ static void assert_verdict(World *w, const char *state_of_a, const char *expecte
         _cleanup_buf_ MrBuf text = {};
 
         mr_parts_guard_drains(parts);
+        add_checks(w, parts);
         drain_judge(parts, w->facts, &w->all);
 
         const MrDrain *drain = mr_parts_drain(parts, "c");
-        mr_buf_printf(&text, "%s;", drain->waits ?: "-");
+        mr_buf_printf(&text, "%s;", drain->wait.message ?: "-");
         for (size_t i = 0; i < drain->exempt.n; i++)
                 mr_buf_printf(&text, " %s", drain->exempt.items[i]);
         assert_string_equal(mr_buf_text(&text), expected);
@@ -46,6 +47,7 @@ static void a_resource_that_does_not_ask_gets_no_verdict(void **state _unused_) 
         _cleanup_world_ *w = world_new();
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(w, "running");
 
+        add_checks(w, parts);
         drain_judge(parts, w->facts, &w->all);
         assert_null(mr_parts_drain(parts, "c"));
 }
@@ -61,7 +63,7 @@ static void a_node_that_may_not_stop_holds_a_drain(void **state _unused_) {
         _cleanup_world_ *w = world_new();
 
         w->health[2].may_stop = false;
-        w->health[2].in_the_way = "it is needed";
+        w->health[2].stop_blocker = "it is needed";
         assert_verdict(w, "running", "b must keep running: it is needed;");
 }
 
@@ -104,6 +106,7 @@ static void beside_another_a_failed_node_keeps_needed_ephemeral_data(void **stat
         lag(w, 2);
         mr_parts_add(parts, (MrPart){MR_PART_VOLUME, .volume = {"a", .is_ephemeral = true}});
         mr_parts_guard_drains(parts);
+        add_checks(w, parts);
         drain_judge(parts, w->facts, &w->all);
         assert_int_equal(mr_parts_drain(parts, "c")->exempt.n, 0);
 }

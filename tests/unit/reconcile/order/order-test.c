@@ -124,7 +124,7 @@ static void the_plan_prints_itself(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *tree = NULL;
 
         w->health[0].may_stop = false;
-        w->health[0].in_the_way = "so";
+        w->health[0].stop_blocker = "so";
         make(w);
         plan_print_text(w->plan, &text);
         assert_string_equal(mr_buf_text(&text),

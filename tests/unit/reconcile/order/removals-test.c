@@ -21,14 +21,14 @@ static void a_node_its_operand_lets_go_is_removed(void **state _unused_) {
         find(w, "Unit", "c", "c", "old", 3);
         find(w, "File", "c/f", "c", "old", 2);
         find(w, "Volume", "data-c", "c", "old", 1);
-        w->health[3] = (MrNodeHealth){.node = "c", .is_ready = true, .may_stop = true};
-        w->all.n = 4;
+        w->health[3] = (Checked){.node = "c", .is_ready = true, .may_stop = true};
+        w->n_checked = 4;
         assert_plan(w, "remove unit c, remove file c/f");
         assert_true(step_of(w, MR_VERB_REMOVE, "unit c")->is_gated);
-        w->health[3] = (MrNodeHealth){.node = "c", .in_the_way = "it hosts 2 partitions"};
+        w->health[3] = (Checked){.node = "c", .stop_blocker = "it hosts 2 partitions"};
         assert_plan(w, "remove unit c?, remove file c/f?");
         assert_string_equal(step_of(w, MR_VERB_REMOVE, "unit c")->waits, "it hosts 2 partitions");
-        w->health[3] = (MrNodeHealth){.node = "c", .is_ready = true, .may_stop = true};
+        w->health[3] = (Checked){.node = "c", .is_ready = true, .may_stop = true};
         mr_pairs_set(w->arena, &w->holds, "c", "maintenance");
         assert_plan(w, "remove unit c?, remove file c/f?");
 }
@@ -68,7 +68,7 @@ static void data_stays_while_something_would_be_lost(void **state _unused_) {
 
         hold_data(w, "data-a", "a");
         mr_pairs_set(w->arena, &w->discards, "a", "a test");
-        w->health[1].only_here = "3 partitions are only here";
+        w->health[1].discard_blocker = "3 partitions are only here";
         assert_plan(w, "stop a?, remove volume data-a?");
         assert_string_equal(step_of(w, MR_VERB_STOP, "a")->waits, "3 partitions are only here");
         w->health[1].may_lose_data = true;
@@ -82,7 +82,7 @@ static void data_stays_while_something_would_be_lost(void **state _unused_) {
         assert_plan(w, "stop a?, remove volume data-a?");
         w->holds = (MrPairs){};
         assert_plan(w, "stop a, remove volume data-a?");
-        w->all.n = 0;
+        w->n_checked = 0;
         assert_plan(w, "stop a?, remove volume data-a?");
 }
 
@@ -108,7 +108,7 @@ static void a_node_that_is_to_give_its_data_up_stays_down_for_a_while(void **sta
         see(w, "a", "stopped", NULL, NOW - 1);
         hold_data(w, "data-a", "a");
         mr_pairs_set(w->arena, &w->discards, "a", "a test");
-        w->health[1].only_here = "nothing is known yet";
+        w->health[1].discard_blocker = "nothing is known yet";
         assert_plan(w, "remove volume data-a?, start a?");
         w->health[1].may_lose_data = true;
         assert_plan(w, "remove volume data-a");
@@ -150,25 +150,6 @@ static void storage_in_use_waits_for_its_node(void **state _unused_) {
         volume.body = body_of("old");
         mr_manifests_add(w->found, volume);
         assert_plan(w, "update unit a, restart a, remove volume data-1-a");
-}
-
-static void an_older_operand_keeps_a_claim_through_its_health(void **state _unused_) {
-        _cleanup_world_ *w = running("");
-        MrTree *claims = w->trees[w->n_trees++] = mr_tree_new_map();
-
-        mr_tree_need_map(claims, "default/data-1-a");
-        facts_set_claims(w->facts, "default", claims);
-        mr_manifests_add(w->found, (MrManifest){.kind = "Volume",
-                                                .ns = "default",
-                                                .name = "data-1-a",
-                                                .node = "a",
-                                                .owner = OWNER,
-                                                .body = body_of("old")});
-        w->health[1] =
-                (MrNodeHealth){.node = "data-1-a", .is_ready = true, .only_here = "it has data"};
-        assert_plan(w, "remove volume data-1-a?");
-        w->health[1].may_lose_data = true;
-        assert_plan(w, "remove volume data-1-a");
 }
 
 static void what_a_wanted_node_no_longer_needs_goes(void **state _unused_) {
@@ -323,7 +304,7 @@ int main(void) {
                 cmocka_unit_test(a_node_that_is_to_give_its_data_up_stays_down_for_a_while),
                 cmocka_unit_test(a_failed_pod_is_stopped_before_its_data_goes),
                 cmocka_unit_test(storage_in_use_waits_for_its_node),
-                cmocka_unit_test(an_older_operand_keeps_a_claim_through_its_health),
+
                 cmocka_unit_test(what_a_wanted_node_no_longer_needs_goes),
                 cmocka_unit_test(files_go_after_the_process_that_uses_them),
                 cmocka_unit_test(what_others_own_is_left_alone),

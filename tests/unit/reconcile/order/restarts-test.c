@@ -37,11 +37,11 @@ static void a_closed_gate_stops_the_roll(void **state _unused_) {
         _cleanup_world_ *w = running("12");
 
         w->health[1].may_stop = false;
-        w->health[1].in_the_way = "12 partitions are not in sync";
+        w->health[1].stop_blocker = "12 partitions are not in sync";
         assert_plan(w, "update unit a?, restart a?, update unit b?, restart b?");
         assert_string_equal(step_of(w, MR_VERB_UPDATE, "unit a")->waits,
                             "12 partitions are not in sync");
-        w->health[1].in_the_way = NULL;
+        w->health[1].stop_blocker = NULL;
         make(w);
         assert_string_equal(step_of(w, MR_VERB_RESTART, "a")->waits, "it may not stop now");
 }
@@ -114,7 +114,7 @@ static void whoever_has_expired_keeps_the_other_rules(void **state _unused_) {
 
         w->health[2].has_expired = true;
         w->health[2].may_stop = false;
-        w->health[2].in_the_way = "3 partitions";
+        w->health[2].stop_blocker = "3 partitions";
         assert_plan(w, "update unit b?, restart b?, update unit a, restart a");
         assert_string_equal(step_of(w, MR_VERB_RESTART, "b")->waits, "3 partitions");
         w->health[2].may_stop = true;
@@ -458,11 +458,9 @@ static void a_node_that_its_platform_calls_unready_stops_the_roll(void **state _
 }
 
 static void no_request_restarts_a_starting_node_that_the_others_need(void **state _unused_) {
-        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
         _cleanup_world_ *w = running("");
 
-        w->parts = parts;
-        mr_parts_refuse_restart(parts, "a", "it votes");
+        w->health[1].interrupt_blocker = "it votes";
         mr_pairs_set(w->arena, &w->restarts, "a", "it hangs");
         see_starting(w, NOW - 121);
         assert_plan(w, "restart a?");

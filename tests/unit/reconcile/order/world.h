@@ -17,19 +17,30 @@
 #define NOW 1790000000
 #define OWNER "default/c"
 
+/* What the operand has found of a node. add_checks() turns it into health, waits and grants. */
+typedef struct Checked {
+        const char *node, *reason;
+        int order;
+        bool has_expired, is_ready, may_stop, may_lose_data;
+        const char *waits, *stop_blocker, *discard_blocker, *interrupt_blocker; /* may be NULL */
+        int64_t passes_sec;
+} Checked;
+
 /* Three nodes of one cluster: zk is cold-started first, a and b after it. */
 typedef struct World {
         MrArena *arena;
         MrManifests *wanted, *found;
         MrFacts *facts;
-        MrNodeHealth health[4];
+        Checked health[4];
+        size_t n_checked;
         MrHealth all;
         MrPairs holds, restarts, discards;
         MrTree *trees[24];
         size_t n_trees;
         bool is_deleted;
         const MrPlatformOps *platform;
-        const MrParts *parts;
+        const MrParts *parts; /* each plan takes its parts from here; may be NULL */
+        MrParts *checked;
         Plan *plan;
 } World;
 
@@ -87,8 +98,8 @@ static inline World *world_new(void) {
         w->found = mr_manifests_new();
         w->facts = facts_new(NOW, "paper");
         for (size_t i = 0; i < 3; i++)
-                w->health[i] = (MrNodeHealth){.node = names[i], .is_ready = true, .may_stop = true};
-        w->all = (MrHealth){.items = w->health, .n = 3};
+                w->health[i] = (Checked){.node = names[i], .is_ready = true, .may_stop = true};
+        w->n_checked = 3;
         return w;
 }
 
@@ -96,6 +107,7 @@ static inline void world_freep(World **world) {
         World *w = *world;
 
         plan_free(w->plan);
+        mr_parts_free(w->checked);
         facts_free(w->facts);
         mr_manifests_free(w->wanted);
         mr_manifests_free(w->found);
@@ -136,11 +148,40 @@ static inline World *running(const char *old) {
         return w;
 }
 
-static inline void make(World *w) {
+static inline void add_checks(World *w, MrParts *parts) {
+        w->all = (MrHealth){};
+        for (const Checked *c = w->health; c < w->health + w->n_checked; c++) {
+                const MrNodeFact *fact = mr_facts_node(w->facts, c->node);
+                *mr_health_add(parts, &w->all, c->node) =
+                        (MrNodeHealth){c->node, c->reason, c->order, c->has_expired};
+                mr_grant(parts, MR_GATE_STOP, c->node);
+                mr_grant(parts, MR_GATE_DISCARD, c->node);
+                if (!c->is_ready)
+                        mr_wait(parts,
+                                (MrWait){MR_GATE_READY, c->node,
+                                         .message = c->waits
+                                                            ?: mr_node_state_name(
+                                                                       fact ? fact->state
+                                                                            : MR_NODE_ABSENT)});
+                if (!c->may_stop)
+                        mr_wait(parts, (MrWait){MR_GATE_STOP, c->node,
+                                                .message = c->stop_blocker ?: "it may not stop now",
+                                                .seconds = c->passes_sec});
+                if (!c->may_lose_data)
+                        mr_wait(parts, (MrWait){MR_GATE_DISCARD, c->node,
+                                                .message = c->discard_blocker
+                                                                   ?: "its data is nowhere else"});
+                mr_wait(parts,
+                        (MrWait){MR_GATE_INTERRUPT, c->node, .message = c->interrupt_blocker});
+        }
+}
+
+/* Plans with the waits that `parts` has. */
+static inline void make_with(World *w, const MrParts *parts) {
         _cleanup_error_ MrError err = {};
         PlanInput input = {
                 .platform = w->platform,
-                .parts = w->parts,
+                .parts = parts,
                 .wanted = w->wanted,
                 .found = w->found,
                 .facts = w->facts,
@@ -155,6 +196,15 @@ static inline void make(World *w) {
 
         w->plan = plan_free(w->plan);
         assert_int_equal(plan_make(&input, &w->plan, &err), 0);
+}
+
+static inline void make(World *w) {
+        mr_parts_free(w->checked);
+        w->checked = mr_parts_new();
+        for (size_t i = 0; w->parts && i < mr_parts_size(w->parts); i++)
+                mr_parts_add(w->checked, *mr_parts_at(w->parts, i));
+        add_checks(w, w->checked);
+        make_with(w, w->checked);
 }
 
 /* The plan as words: "verb subject" with "?" for what waits. */

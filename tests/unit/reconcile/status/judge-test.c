@@ -153,13 +153,16 @@ static NodeStates nodes_of(Desire *desire, const char *letters) {
         const size_t n = strlen(letters);
         NodeStates nodes = {mr_arena_new_array(desire->arena, NodeState, n), n, n};
 
-        desire->health = (MrHealth){mr_arena_new_array(desire->arena, MrNodeHealth, n), n};
         for (size_t i = 0; i < n; i++) {
                 const char *name = mr_arena_strf(desire->arena, "%c", 'a' + (int) i);
                 const bool is_ready = letters[i] == 'R';
                 nodes.items[i] = (NodeState){name, .state = states[(unsigned char) letters[i]],
                                              .since = 1, .is_ready = is_ready};
-                desire->health.items[i] = (MrNodeHealth){.node = name, .is_ready = is_ready};
+                mr_health_add(desire->parts, &desire->health, name);
+                if (!is_ready)
+                        mr_wait(desire->parts,
+                                (MrWait){MR_GATE_READY, name,
+                                         .message = mr_node_state_name(nodes.items[i].state)});
         }
         return nodes;
 }

@@ -140,7 +140,7 @@ static void a_budget_without_pods_needs_none_and_spares_none(void **state _unuse
         _cleanup_world_ w = world_of_three(1);
 
         see_nodes(&w, seen);
-        drains_set(w.parts, "c-db", (MrDrain){.waits = "data moves"});
+        drains_set(w.parts, "c-db", (MrDrain){.wait.message = "data moves"});
         assert_int_equal(least(&w), 3);
         assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.minAvailable"), -1);
         assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.maxUnavailable"), -1);
@@ -164,7 +164,7 @@ static void a_closed_budget_leaves_out_the_exempt_pods(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
                 "c-db-1", CAUGHT_UP) "," POD("c-db-2", CAUGHT_UP) "}");
         _cleanup_world_ w = world_of(&asking, 2);
-        MrDrain drain = {.waits = "c-db-1 lags"};
+        MrDrain drain = {.wait.message = "c-db-1 lags"};
 
         see_nodes(&w, seen);
         mr_strings_add(mr_parts_arena(w.parts), &drain.exempt, "c-db-1");
@@ -201,7 +201,7 @@ static void the_plain_budget_stays_until_a_ready_cluster_has_its_labels(void **s
         _cleanup_world_ w = world_of_three(1);
 
         see_nodes(&w, seen);
-        drains_set(w.parts, "c-db", (MrDrain){.waits = "data moves"});
+        drains_set(w.parts, "c-db", (MrDrain){.wait.message = "data moves"});
         assert_int_equal(least(&w), 2);
         assert_null(kube_find(&w, "Pod", "c-db-1-0"));
         drains_set(w.parts, GUARD_ALL_NODES, (MrDrain){});
@@ -214,7 +214,7 @@ static void a_printed_budget_follows_no_verdict(void **state _unused_) {
         _cleanup_world_ w = world_of(&asking, 1);
 
         kube_see_host(&w, "{\"is_printed\": true}");
-        drains_set(w.parts, "c-db", (MrDrain){.waits = "no node runs"});
+        drains_set(w.parts, "c-db", (MrDrain){.wait.message = "no node runs"});
         assert_int_equal(least(&w), 2);
 }
 

@@ -9,11 +9,9 @@
 #include "plugins/kafka/spec/listener-lists.h"
 
 const Listener *inherited_listener(const KafkaCluster *cluster, const char *name) {
-        const Listener *listeners = cluster->spec->kafka->listeners.items;
-
-        for (size_t i = 0; i < cluster->spec->kafka->listeners.n; i++)
-                if (mr_streq(listeners[i].inherited, name))
-                        return &listeners[i];
+        LISTENER_EACH (listener, cluster->spec->kafka)
+                if (mr_streq(listener->inherited, name))
+                        return listener;
         return NULL;
 }
 

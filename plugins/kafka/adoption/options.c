@@ -105,11 +105,9 @@ MrPairs inherited_options(const KafkaCluster *cluster, const KafkaNode *node) {
 /* --- in server.properties */
 
 bool inherited_uses_own_tls(const KafkaCluster *cluster) {
-        const Listener *listeners = cluster->spec->kafka->listeners.items;
-
-        for (size_t i = 0; i < cluster->spec->kafka->listeners.n; i++)
-                if (listeners[i].tls && (!listeners[i].inherited ||
-                                         listener_key_pair_file(cluster->arena, &listeners[i])))
+        LISTENER_EACH (listener, cluster->spec->kafka)
+                if (listener->tls &&
+                    (!listener->inherited || listener_key_pair_file(cluster->arena, listener)))
                         return true;
         return cluster->traffic > TRAFFIC_INHERITED;
 }

@@ -65,11 +65,9 @@ typedef struct Names {
 } Names;
 
 static Names names_of(const KafkaCluster *cluster) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
         Names names = {};
 
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
+        LISTENER_EACH (listener, cluster->spec->kafka) {
                 names.has_subjects |= listener->authentication &&
                                       !listener_has(listener, AUTHENTICATION_SCRAM_SHA_512);
                 names.has_words |=

@@ -169,8 +169,6 @@ static void add_internal_address(Writer *writer, Addresses *addresses, const cha
 }
 
 static void add_broker_addresses(Writer *writer, Addresses *addresses, MrParts *parts) {
-        const MrList *listeners = &writer->cluster->spec->kafka->listeners;
-
         if (frozen_has_control_plane(writer->cluster))
                 add_internal_address(writer, addresses, LISTENER_CONTROL, ENDPOINT_CONTROL);
         if (writer->cluster->traffic > TRAFFIC_INHERITED)
@@ -178,8 +176,7 @@ static void add_broker_addresses(Writer *writer, Addresses *addresses, MrParts *
                                      ENDPOINT_REPLICATION);
         if (writer->cluster->traffic >= TRAFFIC_SWITCHED)
                 set(writer, "inter.broker.listener.name", writer->cluster->replication_listener);
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
+        LISTENER_EACH (listener, writer->cluster->spec->kafka) {
                 if (!listener->inherited)
                         add_listener_address(writer, addresses, listener);
                 set_listener(writer, listener, parts);

@@ -112,13 +112,10 @@ static void add_broker_setting(const KafkaCluster *cluster, const KafkaNode *nod
 /* Whether the key is a limit of a listener in the spec:
  * "listener.name.plain-9092.max.connections". */
 static bool is_limit(const KafkaCluster *cluster, const char *key) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
-
         if (mr_streq(option_of_listener(key), key))
                 return false;
-        for (size_t i = 0; i < listeners->n; i++) {
-                const char *id =
-                        listener_id(cluster->arena, (const Listener *) listeners->items + i);
+        LISTENER_EACH (listener, cluster->spec->kafka) {
+                const char *id = listener_id(cluster->arena, listener);
                 if (mr_streq(key, listener_key(cluster->arena, id, option_of_listener(key))))
                         return true;
         }

@@ -152,11 +152,9 @@ static void add_endpoints(const KafkaCluster *cluster, const KafkaNode *node, Mr
 }
 
 static void add_listener_files(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
         MrArena *arena = cluster->arena;
 
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
+        LISTENER_EACH (listener, cluster->spec->kafka) {
                 if (listener_has(listener, AUTHENTICATION_OAUTH))
                         oauth_add_files(cluster, node, listener, parts);
                 if (!listener_has(listener, AUTHENTICATION_CUSTOM))

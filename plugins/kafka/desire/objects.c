@@ -245,13 +245,11 @@ static size_t aside_accesses(const KafkaCluster *cluster, const MrParts *parts, 
 }
 
 static MrTags firewall_tags(const KafkaCluster *cluster) {
-        const MrList *list = &cluster->spec->kafka->listeners;
-        const Listener *listeners = list->items;
         MrTags tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
         const char *ports = NULL;
 
-        for (size_t i = 0; i < list->n; i++) {
-                const char *port = logins_strict_port(cluster, &listeners[i], true);
+        LISTENER_EACH (listener, cluster->spec->kafka) {
+                const char *port = logins_strict_port(cluster, listener, true);
                 if (port)
                         ports = ports ? mr_arena_strf(cluster->arena, "%s,%s", ports, port) : port;
         }

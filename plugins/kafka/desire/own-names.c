@@ -35,7 +35,7 @@ static const char *bootstrap_of(const KafkaCluster *cluster, const Listener *lis
         if (declared && (declared->host || declared->alternative_names.n > 0))
                 return declared->host;
         if (!contact || !mr_environment(cluster->facts)->has_services ||
-            listener->type == LISTENER_NODE_PORT || brokers->n == 0 ||
+            listener_is(listener, LISTENER_MACHINE_PORT) || brokers->n == 0 ||
             !mr_starts_with(brokers->items[0].value, "@{"))
                 return NULL;
         const char *host = mr_arena_strf(cluster->arena, "@{host:%s}", contact);
@@ -104,8 +104,7 @@ static void check_kerberos(const KafkaCluster *cluster, const Listener *listener
                              check);
         }
         if (is_assigned && mr_environment(cluster->facts)->has_services &&
-            !listener_has_domain(listener) &&
-            (listener->type == LISTENER_INTERNAL || listener->type == LISTENER_CLUSTER_IP))
+            !listener_has_domain(listener) && listener_is(listener, LISTENER_INSIDE))
                 mr_parts_warn(cluster->parts, "KerberosNames",
                               "%s: Kerberos needs fully qualified names, but the advertised ones "
                               "end in .svc; set configuration.useServiceDnsDomain to true, and "

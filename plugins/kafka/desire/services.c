@@ -2,14 +2,15 @@
  * each external listener a bootstrap service and one service per broker. */
 
 #include "desire.h"
+
+#include <inttypes.h>
+
 #include "internal/closed.h"
 #include "plugins/common/java/jmx.h"
 #include "plugins/kafka/cluster/templates.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/logins.h"
-
-#include <inttypes.h>
-#include <string.h>
+#include "plugins/kafka/spec/listener-template.h"
 
 typedef struct ServiceMaker {
         const KafkaCluster *cluster;
@@ -62,7 +63,7 @@ static void set_internal_ports(const ServiceMaker *maker, bool with_control, boo
         ports[n++] = (MrServicePort){.name = ENDPOINT_REPLICATION, .port = 9091};
         for (size_t i = 0; i < n_listeners(maker); i++) {
                 const Listener *listener = view_of(maker, i).listener;
-                if (listener->type == LISTENER_INTERNAL)
+                if (!listener_is(listener, LISTENER_OWN_SERVICES))
                         ports[n++] = (MrServicePort){
                                 .name = listener_endpoint(maker->arena, listener),
                                 .port = listener->port,
@@ -132,19 +133,6 @@ static void add_nodes(ServiceMaker *maker) {
 
 /* --- external services */
 
-static MrReach reach_of(const Listener *listener) {
-        return listener->type == LISTENER_LOAD_BALANCER ? MR_REACH_BALANCER
-               : listener->type == LISTENER_NODE_PORT   ? MR_REACH_NODE_PORT
-                                                        : MR_REACH_INSIDE;
-}
-
-static MrRouting routing_of(const Listener *listener) {
-        return listener->type == LISTENER_INGRESS     ? MR_ROUTING_INGRESS
-               : listener->type == LISTENER_TLS_ROUTE ? MR_ROUTING_GATEWAY
-               : listener->type == LISTENER_ROUTE     ? MR_ROUTING_ROUTE
-                                                      : MR_ROUTING_NONE;
-}
-
 static void set_port(const ServiceMaker *maker, const ListenerView *view, MrService *service) {
         MrServicePort *port = mr_arena_new_array(maker->arena, MrServicePort, 1);
 
@@ -205,11 +193,11 @@ static void add_first_contact(ServiceMaker *maker, const ListenerView *view) {
         const char *suffix = mr_arena_strf(maker->arena, "%s-bootstrap", listener->name);
         MrService service = shared_service(maker, suffix, "externalBootstrapService");
 
-        if (listener->type == LISTENER_LOAD_BALANCER &&
+        if (listener_is(listener, LISTENER_BALANCED) &&
             !mr_tree_get_bool(view->configuration, "createBootstrapService", true))
                 return;
-        service.reach = reach_of(listener);
-        service.routing = routing_of(listener);
+        service.reach = listener_types[listener->type].reach;
+        service.routing = listener_types[listener->type].routing;
         service.selector = broker_selector(maker);
         service.options = view->configuration;
         service.own = mr_tree_get(view->configuration, "bootstrap");
@@ -231,31 +219,13 @@ static void add_first_contact(ServiceMaker *maker, const ListenerView *view) {
         add_service(maker, service);
 }
 
-/* Expands {nodeId} and {nodePodName} for one broker. */
-static const char *for_node(const ServiceMaker *maker, const KafkaNode *node, const char *text) {
-        static const char id[] = "{nodeId}", pod[] = "{nodePodName}";
-        _cleanup_buf_ MrBuf out = {};
-
-        while (*text) {
-                if (mr_starts_with(text, id)) {
-                        mr_buf_printf(&out, "%" PRId64, node->id);
-                        text += strlen(id);
-                } else if (mr_starts_with(text, pod)) {
-                        mr_buf_puts(&out, node->name);
-                        text += strlen(pod);
-                } else
-                        mr_buf_putc(&out, *text++);
-        }
-        return mr_arena_strdup(maker->arena, mr_buf_text(&out));
-}
-
 static void add_for_node(const ServiceMaker *maker, const KafkaNode *node, const MrTree *map,
                          MrPairs *pairs) {
         for (size_t i = 0; i < mr_tree_size(map); i++) {
                 const char *text = mr_tree_string(mr_tree_at(map, i));
                 if (text)
                         mr_pairs_set(maker->arena, pairs, mr_tree_key(map, i),
-                                     for_node(maker, node, text));
+                                     template_host(maker->arena, text, node->id, node->name));
         }
 }
 
@@ -266,14 +236,6 @@ static const MrTree *find_broker(const ListenerView *view, int64_t id) {
                 if (mr_tree_get_int(mr_tree_at(brokers, i), "broker", -1) == id)
                         return mr_tree_at(brokers, i);
         return NULL;
-}
-
-static const char *node_host(const ServiceMaker *maker, const ListenerView *view,
-                             const KafkaNode *node, const MrTree *own) {
-        const char *host = mr_tree_get_string(own, "host");
-        const char *template = mr_tree_get_string(view->configuration, "hostTemplate");
-
-        return host ? host : template ? for_node(maker, node, template) : NULL;
 }
 
 static const char *const node_templates[] = {
@@ -310,12 +272,12 @@ static void add_for_broker(ServiceMaker *maker, const ListenerView *view, const 
         MrService service = {
                 .name = listener_service(maker->cluster, listener, node),
                 .node = node->name,
-                .reach = reach_of(listener),
-                .routing = routing_of(listener),
+                .reach = listener_types[listener->type].reach,
+                .routing = listener_types[listener->type].routing,
                 .selector = kafka_node_selector(maker->cluster, node),
                 .options = view->configuration,
                 .own = own,
-                .host = node_host(maker, view, node, own),
+                .host = listener_routed_host(maker->arena, listener, node),
                 .template = kafka_template(maker->cluster, node, "perPodService"),
                 .with_unready =
                         mr_tree_get_bool(view->configuration, "publishNotReadyAddresses", false),
@@ -341,11 +303,11 @@ void kafka_add_services(const KafkaCluster *cluster, MrParts *parts) {
         add_nodes(&maker);
         for (size_t i = 0; i < n_listeners(&maker); i++) {
                 ListenerView view = view_of(&maker, i);
-                bool is_internal = view.listener->type == LISTENER_INTERNAL;
+                bool has_own = listener_is(view.listener, LISTENER_OWN_SERVICES);
                 /* The bootstrap service of a former type stays for the roll, so it is closed. */
-                if (!is_internal || logins_close_service(cluster, view.listener, NULL))
+                if (has_own || logins_close_service(cluster, view.listener, NULL))
                         add_first_contact(&maker, &view);
-                for (size_t k = 0; !is_internal && k < cluster->n_nodes; k++)
+                for (size_t k = 0; has_own && k < cluster->n_nodes; k++)
                         if (cluster->nodes[k].is_broker)
                                 add_for_broker(&maker, &view, &cluster->nodes[k]);
         }

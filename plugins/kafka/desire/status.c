@@ -99,7 +99,7 @@ static void add_addresses(const KafkaCluster *cluster, const Listener *listener,
         const char *port = contact ? mr_arena_strf(cluster->arena, "@{port:%s}", contact) : NULL;
 
         mr_tree_set_string(entry, "bootstrapServers",
-                           contact && listener->type != LISTENER_NODE_PORT
+                           contact && !listener_is(listener, LISTENER_MACHINE_PORT)
                                    ? add_service(cluster, listener, contact, port, addresses)
                                    : add_brokers(cluster, listener, port, addresses));
 }
@@ -198,11 +198,9 @@ static void add_certificates(const KafkaCluster *cluster, const Listener *listen
 }
 
 static void add_listeners(const KafkaCluster *cluster, MrTree *status) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
         MrTree *list = mr_tree_need_list(status, "listeners");
 
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
+        LISTENER_EACH (listener, cluster->spec->kafka) {
                 MrTree *entry = mr_tree_append(list, mr_tree_new_map());
                 mr_tree_set_string(entry, "name", listener->name);
                 if (!listener_keep_addresses(cluster, listener, entry))

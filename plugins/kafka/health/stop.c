@@ -150,7 +150,7 @@ static bool is_reached_directly(const KafkaCluster *cluster, const KafkaNode *no
 
         for (size_t i = 0; !mr_streq(aliases, MR_ALIASES_ADOPTED) && i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
-                if (listener->type == LISTENER_INTERNAL &&
+                if (!listener_is(listener, LISTENER_OWN_SERVICES) &&
                     (!aliases || listener_is_pinned(cluster->arena, listener, node)))
                         return true;
         }

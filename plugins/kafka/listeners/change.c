@@ -126,11 +126,9 @@ static bool admits(const MrTree *other, const MrPairs *fields, const char *login
 /* The first listener of the spec with the same authentication, among the recorded or all. */
 static const Listener *first_like(const KafkaCluster *cluster, const Listener *like,
                                   const MrTree *recorded) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
         const Listener *first = NULL;
 
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *one = (const Listener *) listeners->items + i;
+        LISTENER_EACH (one, cluster->spec->kafka) {
                 if ((like->authentication ? listener_has(one, like->authentication->type)
                                           : !one->authentication) &&
                     (!recorded || mr_tree_get(recorded, one->name)) &&
@@ -202,7 +200,7 @@ static Fields fields_of(const KafkaCluster *cluster, const Listener *listener,
         /* Its first peer then lets clients in, and locks none out. */
         if (listener->peers.n == 0 && listener_is_guarded(cluster, listener))
                 mr_pairs_set(cluster->arena, &fields.now, PEERS, "");
-        if (mr_streq(mr_pairs_get(&fields.now, "type"), "loadbalancer"))
+        if (listener_type_has(mr_pairs_get(&fields.now, "type"), LISTENER_BALANCED))
                 collect(&fields, "template.",
                         mr_tree_find(cluster->resource->tree, "spec.kafka.template", false), false);
         return fields;

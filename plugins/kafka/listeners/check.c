@@ -42,15 +42,13 @@ static int check_host_name(const KafkaCluster *cluster, const char *host, const 
 static int check_host(const KafkaCluster *cluster, const Listener *listener, const KafkaNode *node,
                       MrError *err) {
         const char *host = listener_routed_host(cluster->arena, listener, node);
-        bool needs_host =
-                listener->type == LISTENER_INGRESS || listener->type == LISTENER_TLS_ROUTE;
 
-        if (!needs_host && listener->type != LISTENER_ROUTE)
+        if (!listener_is(listener, LISTENER_ROUTED))
                 return 0;
         int r = check_host_name(cluster, listener_bootstrap_host(listener), "bootstrap.host", err);
         if (r < 0)
                 return r;
-        if (host || !needs_host)
+        if (host || !listener_is(listener, LISTENER_NEEDS_HOSTS))
                 return check_host_name(cluster, host, "brokers", err);
         return mr_fail(err, MR_INVALID, "brokers",
                        "broker %" PRId64 " has no host; add one, or a hostTemplate for all",
@@ -249,14 +247,14 @@ static const char *address_at_service(const KafkaCluster *cluster, const Listene
         MrArena *arena = cluster->arena;
         const char *host = listener_host(arena, listener, node),
                    *port = listener_advertised_port(arena, listener, node);
-        bool is_routed = listener->type == LISTENER_ROUTE || listener->type == LISTENER_INGRESS ||
-                         listener->type == LISTENER_TLS_ROUTE;
 
         if (!node->is_broker || has_reference(host) ||
-            (has_reference(port) && listener->type == LISTENER_NODE_PORT))
+            (has_reference(port) && listener_is(listener, LISTENER_MACHINE_PORT)))
                 return NULL;
         if (has_reference(port))
-                port = is_routed ? "443" : mr_arena_strf(arena, "%" PRId64, listener->port);
+                port = listener_is(listener, LISTENER_ROUTED)
+                               ? "443"
+                               : mr_arena_strf(arena, "%" PRId64, listener->port);
         return listener_address(arena, host, port);
 }
 
@@ -375,8 +373,8 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
 }
 
 bool listener_is_preferred(const Listener *a, const Listener *b) {
-        bool is_internal = a->type == LISTENER_INTERNAL;
+        bool is_indirect = listener_is(a, LISTENER_OWN_SERVICES);
 
-        return is_internal != (b->type == LISTENER_INTERNAL) ? is_internal
-                                                             : strcmp(a->name, b->name) < 0;
+        return is_indirect != listener_is(b, LISTENER_OWN_SERVICES) ? !is_indirect
+                                                                    : strcmp(a->name, b->name) < 0;
 }

@@ -18,7 +18,7 @@
 
 /* Strimzi's original two listeners keep their legacy port names. */
 const char *listener_endpoint(MrArena *arena, const Listener *listener) {
-        if (listener->type != LISTENER_INTERNAL)
+        if (listener_is(listener, LISTENER_OWN_SERVICES))
                 return mr_arena_strf(arena, "tcp-%s", listener->name);
         if (listener->port == 9092 && mr_streq(listener->name, "plain"))
                 return "tcp-clients";
@@ -140,8 +140,7 @@ static const char *host_reference(MrArena *arena, const Listener *listener, cons
 /* A router may refuse a declared host. Where routes are observed, the platform says which host is
  * in use. */
 static bool asks_router(const KafkaCluster *cluster, const Listener *listener) {
-        return (listener->type == LISTENER_ROUTE || listener->type == LISTENER_TLS_ROUTE) &&
-               mr_environment(cluster->facts)->routes;
+        return listener_is(listener, LISTENER_ADMITTED) && mr_environment(cluster->facts)->routes;
 }
 
 const char *listener_host(MrArena *arena, const Listener *listener, const KafkaNode *node) {
@@ -222,10 +221,6 @@ const char *listener_bootstrap_port(const KafkaCluster *cluster, const Listener 
 
 /* --- certificates */
 
-bool listener_is_outside(const Listener *listener) {
-        return listener->type != LISTENER_INTERNAL && listener->type != LISTENER_CLUSTER_IP;
-}
-
 static void add_name(MrArena *arena, MrStrings *names, const char *name) {
         if (!name)
                 return;
@@ -269,7 +264,7 @@ const char *listener_first_contact(const KafkaCluster *cluster, const Listener *
 
         if (listener->configuration && listener->configuration->creates_bootstrap == 0)
                 return NULL;
-        if (listener->type == LISTENER_INTERNAL)
+        if (!listener_is(listener, LISTENER_OWN_SERVICES))
                 return mr_arena_strf(cluster->arena, "%s-bootstrap/%s", kafka_group(cluster),
                                      endpoint);
         return mr_arena_strf(cluster->arena, "%s-%s-bootstrap/%s", kafka_group(cluster),
@@ -300,26 +295,25 @@ static void add_configured(const KafkaCluster *cluster, const Listener *listener
                 add_name(arena, names, listener_routed_host(arena, listener, node));
         }
         /* An external plaintext listener may sit behind a TLS proxy. */
-        if (listener->tls || listener_is_outside(listener))
+        if (listener->tls || listener_is(listener, LISTENER_OUTSIDE))
                 add_name(arena, names, advertised_host(arena, listener, node));
         for (size_t k = 0; bootstrap && k < bootstrap->alternative_names.n; k++)
                 add_name(arena, names, bootstrap->alternative_names.items[k]);
 }
 
 void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrStrings *names) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
         MrArena *arena = cluster->arena;
 
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
-                if (listener->tls && listener->type == LISTENER_CLUSTER_IP)
+        LISTENER_EACH (listener, cluster->spec->kafka) {
+                if (listener->tls && listener_is(listener, LISTENER_INSIDE) &&
+                    listener_is(listener, LISTENER_OWN_SERVICES))
                         add_service_names(cluster, listener, node, names);
                 if (listener->configuration)
                         add_configured(cluster, listener, node, names);
                 if (listener->tls &&
-                    (listener_is_outside(listener) || listener_has_domain(listener)))
+                    (listener_is(listener, LISTENER_OUTSIDE) || listener_has_domain(listener)))
                         add_name(arena, names, listener_host_in_use(cluster, listener, node));
-                if (listener->tls && listener_is_outside(listener))
+                if (listener->tls && listener_is(listener, LISTENER_OUTSIDE))
                         add_first_contact(cluster, listener, names);
                 add_name(arena, names, listener_former_host(cluster, listener, node));
         }
@@ -328,8 +322,8 @@ void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrS
 /* --- peers */
 
 bool listener_admits_machines(const KafkaCluster *cluster, const Listener *listener) {
-        return !mr_environment(cluster->facts)->has_services && !listener_is_outside(listener) &&
-               listener_is_anonymous(listener);
+        return !mr_environment(cluster->facts)->has_services &&
+               listener_is(listener, LISTENER_INSIDE) && listener_is_anonymous(listener);
 }
 
 static bool is_restricted(const KafkaCluster *cluster, const Listener *listener) {

@@ -12,7 +12,6 @@ const char *listener_endpoint(MrArena *arena, const Listener *listener);
 const char *listener_id(MrArena *arena, const Listener *listener);
 /* "none", or the type of its authentication */
 const char *listener_login(const Listener *listener);
-bool listener_is_outside(const Listener *listener); /* its type is for clients outside */
 /* "PLAINTEXT", "SASL_SSL" … */
 const char *listener_protocol(const Listener *listener);
 

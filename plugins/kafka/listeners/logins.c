@@ -10,8 +10,6 @@
 #include "plugins/kafka/options/authorizer.h"
 #include "sdk/spelling.h"
 
-#define OUTSIDE "route|tlsroute|ingress|loadbalancer|nodeport"
-
 /* `wanted` has the settings that the same broker gets. */
 static bool has_login(const KafkaCluster *cluster, const InForce *one,
                       const RunningListener *running, const Listener *listener,
@@ -98,13 +96,12 @@ const char *logins_strict_port(const KafkaCluster *cluster, const Listener *list
 
 /* A new Service may take over the node port or the host of the old one before the first restart. */
 const char *logins_service_ports(const KafkaCluster *cluster, const Listener *listener) {
-        const char *strict =
-                listener->type == LISTENER_LOAD_BALANCER || listener->type == LISTENER_NODE_PORT
-                        ? logins_strict_port(cluster, listener, false)
-                        : NULL;
+        const char *strict = listener_is(listener, LISTENER_EXPOSED)
+                                     ? logins_strict_port(cluster, listener, false)
+                                     : NULL;
         const Lag lag = lag_of(cluster, listener, NULL, true);
 
-        if (!lag.name || lag.login || lag.narrows || !listener_is_outside(listener))
+        if (!lag.name || lag.login || lag.narrows || !listener_is(listener, LISTENER_OUTSIDE))
                 return strict;
         return mr_arena_strf(cluster->arena, "%s%s%" PRId64 MR_STRICT_NUMBER, strict ?: "",
                              strict ? "," : "", listener->port);
@@ -114,8 +111,9 @@ bool logins_close_service(const KafkaCluster *cluster, const Listener *listener,
                           const KafkaNode *node) {
         const MrTree *before = listener_record(cluster, listener);
         const char *type = mr_tree_get_string(before, "type") ?: "";
-        bool is_outside = listener_is_outside(listener), was_outside = mr_matches(type, OUTSIDE),
-             moves = !mr_streq(type, listener_type_name(listener->type));
+        bool is_outside = listener_is(listener, LISTENER_OUTSIDE),
+             was_outside = listener_type_has(type, LISTENER_OUTSIDE),
+             moves = !mr_streq(type, listener_types[listener->type].name);
 
         if (!before || !(is_outside || (was_outside && !node)))
                 return false;
@@ -131,6 +129,6 @@ bool logins_close_service(const KafkaCluster *cluster, const Listener *listener,
                 return (lag.narrows && is_outside) ||
                        (lag.loses_authorizer && was_outside && !node);
         /* A Service keeps its old reach by itself, but a route in front of it does not. */
-        return lag.narrows && !mr_matches(type, "loadbalancer|nodeport") &&
+        return lag.narrows && !listener_type_has(type, LISTENER_EXPOSED) &&
                listener_changes_reach(cluster, listener);
 }

@@ -9,7 +9,7 @@
 
 /* Every certificate has the names of an internal listener. */
 static bool needs_names(const KafkaCluster *cluster, const Listener *listener) {
-        return listener->tls > 0 && listener->type != LISTENER_INTERNAL &&
+        return listener->tls > 0 && listener_is(listener, LISTENER_OWN_SERVICES) &&
                mr_environment(cluster->facts)->has_services;
 }
 
@@ -30,7 +30,7 @@ static bool has_other_type(const KafkaCluster *cluster, const Listener *listener
                            const MrTree *told) {
         const char *type = type_of(cluster, listener, told);
 
-        return type && !mr_streq(type, listener_type_name(listener->type));
+        return type && !mr_streq(type, listener_types[listener->type].name);
 }
 
 /* The listener's name on a broker that has another name or type for it, or NULL. */
@@ -112,7 +112,7 @@ void listeners_record_types(const KafkaCluster *cluster, const KafkaNode *node, 
                 if (needs_names(cluster, &listeners[i]) &&
                     (mr_tree_get(told, key) || has_other_type(cluster, &listeners[i], told)))
                         mr_pairs_set(cluster->arena, settings, key,
-                                     listener_type_name(listeners[i].type));
+                                     listener_types[listeners[i].type].name);
                 if (host)
                         mr_pairs_set(cluster->arena, settings, host_key(cluster, &listeners[i]),
                                      host);

@@ -54,10 +54,7 @@ static bool names_classes(const Listener *listener) {
 }
 
 void oauth_add_jar(const KafkaCluster *cluster, MrStrings *jars) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
-
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
+        LISTENER_EACH (listener, cluster->spec->kafka) {
                 if (!listener_has(listener, AUTHENTICATION_OAUTH) &&
                     !(listener_has(listener, AUTHENTICATION_CUSTOM) && names_classes(listener)))
                         continue;

@@ -64,8 +64,7 @@ static const char *why_skipped(const KafkaCluster *cluster, const Listener *list
 /* A router or a load balancer accepts a connection whether or not the broker does. Without
  * Services, only a declared host can lead to one. */
 static bool is_behind_proxy(const KafkaCluster *cluster, const Listener *listener) {
-        if (listener->type == LISTENER_INTERNAL || listener->type == LISTENER_CLUSTER_IP ||
-            listener->type == LISTENER_NODE_PORT)
+        if (!listener_is(listener, LISTENER_ROUTED | LISTENER_BALANCED))
                 return false;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (!mr_starts_with(listener_host(cluster->arena, listener, &cluster->nodes[i]),
@@ -79,7 +78,8 @@ static const char *machine_of_daemon(const Check *check, const char *recorded) {
         const MrFacts *facts = check->cluster->facts;
         const MrTree *machines = mr_environment(facts)->machines;
 
-        if (mr_environment(facts)->has_services && check->listener->type == LISTENER_NODE_PORT)
+        if (mr_environment(facts)->has_services &&
+            listener_is(check->listener, LISTENER_MACHINE_PORT))
                 return mr_tree_get_string(mr_facts_view(facts, MR_REACH_VIEW), "boot") ?: recorded;
         for (size_t i = 0; i < mr_tree_size(machines); i++)
                 if (mr_tree_get_bool(mr_tree_at(machines, i), MR_MACHINE_KEY(is_local), false))

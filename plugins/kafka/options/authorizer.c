@@ -98,8 +98,8 @@ static bool loses_anonymous(const MrFacts *facts, const MrResource *kafka, MrAre
         const KafkaSpec *spec = kafka->spec;
         const MrList *listeners = &spec->kafka->listeners;
 
-        for (size_t i = 0; i < listeners->n; i++)
-                if (listener_is_anonymous((const Listener *) listeners->items + i))
+        LISTENER_EACH (listener, spec->kafka)
+                if (listener_is_anonymous(listener))
                         return false;
         /* An adopted node has listeners that the spec does not show. */
         IN_FORCE_EACH (one, facts, spec->inherited ? NULL : kafka)

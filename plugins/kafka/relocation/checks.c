@@ -141,7 +141,7 @@ static void check_target(const KafkaCluster *cluster, Problems p) {
         check_own_authority(cluster, cluster->spec->clients_ca, "-clients-ca", p);
         for (size_t i = 0; is_closed && i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
-                if (listener->type == LISTENER_INTERNAL || listener->type == LISTENER_CLUSTER_IP)
+                if (listener_is(listener, LISTENER_INSIDE))
                         add(p,
                             "clients outside cannot reach its listener %s; give that a type such "
                             "as route or loadbalancer",

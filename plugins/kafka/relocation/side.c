@@ -210,18 +210,15 @@ static const MrTree *list_of(const KafkaCluster *cluster, MrStrings texts) {
 
 /* A bootstrap host may be the target's own. The source keeps its names for clients to move by. */
 static MrStrings names_of(const KafkaCluster *cluster) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
         MrStrings names = {};
 
-        for (size_t i = 0; i < listeners->n; i++) {
-                const Listener *listener = (const Listener *) listeners->items + i;
+        LISTENER_EACH (listener, cluster->spec->kafka) {
                 const ListenerBootstrap *bootstrap =
                         listener->configuration ? listener->configuration->bootstrap : NULL;
                 /* A router leads only the names of its own objects to the brokers. */
                 const bool is_routed = relocation_is_target(cluster) &&
                                        mr_environment(cluster->facts)->has_services &&
-                                       listener->type >= LISTENER_ROUTE &&
-                                       listener->type <= LISTENER_INGRESS;
+                                       listener_is(listener, LISTENER_ROUTED);
                 for (size_t k = 0; bootstrap && !is_routed && k < bootstrap->alternative_names.n;
                      k++)
                         mr_strings_add(cluster->arena, &names,

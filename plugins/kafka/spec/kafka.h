@@ -15,14 +15,28 @@
 #include "sdk/java.h"
 #include "secret-keys.h"
 
-typedef enum ListenerType {
-        LISTENER_INTERNAL,
-        LISTENER_CLUSTER_IP,
-        LISTENER_ROUTE,
-        LISTENER_TLS_ROUTE,
-        LISTENER_INGRESS,
-        LISTENER_LOAD_BALANCER,
-        LISTENER_NODE_PORT,
+typedef enum ListenerTrait {
+        LISTENER_INSIDE = 1 << 0,       /* it is for clients within the platform */
+        LISTENER_OWN_SERVICES = 1 << 1, /* one for the bootstrap, and one for each broker */
+        LISTENER_ROUTED = 1 << 2,       /* a router tells those apart by host name, on port 443 */
+        LISTENER_ADMITTED = 1 << 3,     /* that router reports which host it has admitted */
+        LISTENER_BALANCED = 1 << 4,     /* each has a load balancer */
+        LISTENER_MACHINE_PORT = 1 << 5, /* each has a port of every machine */
+        LISTENER_HAS_CLASS = 1 << 6,    /* configuration.class chooses a controller */
+        LISTENER_NEEDS_TLS = 1 << 7,
+        LISTENER_NEEDS_HOSTS = 1 << 8,
+        LISTENER_NEEDS_GATEWAY = 1 << 9,
+        /* The Service itself leads clients in, with no router in front of it. */
+        LISTENER_EXPOSED = LISTENER_BALANCED | LISTENER_MACHINE_PORT,
+        LISTENER_OUTSIDE = LISTENER_ROUTED | LISTENER_EXPOSED,
+} ListenerTrait;
+
+/* A row of the table in listener-types.c. */
+typedef struct ListenerType {
+        const char *name;
+        unsigned traits;
+        MrReach reach;
+        MrRouting routing;
 } ListenerType;
 
 typedef enum AuthenticationType {
@@ -121,7 +135,7 @@ typedef struct ListenerPeer {
 typedef struct Listener {
         const char *name;
         int64_t port;
-        int type;
+        int type; /* an index of listener_types[] */
         int tls;
         ListenerAuthentication *authentication;
         ListenerConfiguration *configuration;
@@ -199,6 +213,11 @@ typedef struct KafkaServer {
         const MrTree *not_yet;
 } KafkaServer;
 
+#define LISTENER_EACH(one, server)                                                                 \
+        for (const Listener *one = (server)->listeners.items;                                      \
+             one && one < (const Listener *) (server)->listeners.items + (server)->listeners.n;    \
+             one++)
+
 /* spec.clusterCa, spec.clientsCa */
 typedef enum ExpirationPolicy {
         EXPIRATION_RENEW_CERTIFICATE,
@@ -268,7 +287,8 @@ extern const MrField listener_fields[];
 extern const MrField listener_configuration_fields[], listener_bootstrap_fields[],
         listener_broker_fields[];
 extern const MrField listener_authentication_fields[];
-extern const MrEnum listener_types[];
+extern const MrEnum listener_type_words[];
+extern const ListenerType listener_types[];
 int listener_rule(const void *object, MrError *err);
 int listeners_check(const MrList *listeners, MrError *err);
 void old_forms_explain(const MrTree *document, MrTree *warnings, MrError *err);
@@ -283,6 +303,10 @@ int tiered_storage_rule(const void *object, MrError *err);
 
 bool listener_has(const Listener *listener, AuthenticationType type);
 bool listener_is_anonymous(const Listener *listener); /* it asks for no login */
-const char *listener_type_name(int type);             /* "cluster-ip" */
+/* Whether the type has any of these traits. The second is false for an unknown name. */
+static inline bool listener_is(const Listener *listener, unsigned traits) {
+        return listener_types[listener->type].traits & traits;
+}
+bool listener_type_has(const char *name, unsigned traits);
 
 #define REASON_NOT_SUPPORTED "NotSupported"

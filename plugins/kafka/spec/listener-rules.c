@@ -10,41 +10,37 @@
 #include "listener-template.h"
 #include "str.h"
 
-#define ONLY(type) (1U << LISTENER_##type)
-#define ROUTED (ONLY(ROUTE) | ONLY(TLS_ROUTE) | ONLY(INGRESS))
-#define EXTERNAL (ROUTED | ONLY(CLUSTER_IP) | ONLY(LOAD_BALANCER) | ONLY(NODE_PORT))
-
 typedef struct Option {
         const char *name;
-        unsigned types;
+        unsigned traits; /* the type needs one of them */
 } Option;
 
 static const Option configuration_options[] = {
-        {"useServiceDnsDomain", ONLY(INTERNAL) | ONLY(CLUSTER_IP)},
-        {"ipFamilyPolicy", EXTERNAL},
-        {"ipFamilies", EXTERNAL},
-        {"class", ONLY(INGRESS) | ONLY(LOAD_BALANCER)},
-        {"preferredNodePortAddressType", ONLY(NODE_PORT)},
-        {"publishNotReadyAddresses", EXTERNAL},
-        {"externalTrafficPolicy", ONLY(LOAD_BALANCER) | ONLY(NODE_PORT)},
-        {"loadBalancerSourceRanges", ONLY(LOAD_BALANCER)},
-        {"allocateLoadBalancerNodePorts", ONLY(LOAD_BALANCER)},
-        {"finalizers", ONLY(LOAD_BALANCER)},
-        {"hostTemplate", ROUTED},
-        {"perBrokerAnnotationsTemplate", EXTERNAL},
-        {"perBrokerLabelsTemplate", EXTERNAL},
-        {"parentRefs", ONLY(TLS_ROUTE)},
+        {"useServiceDnsDomain", LISTENER_INSIDE},
+        {"ipFamilyPolicy", LISTENER_OWN_SERVICES},
+        {"ipFamilies", LISTENER_OWN_SERVICES},
+        {"class", LISTENER_HAS_CLASS},
+        {"preferredNodePortAddressType", LISTENER_MACHINE_PORT},
+        {"publishNotReadyAddresses", LISTENER_OWN_SERVICES},
+        {"externalTrafficPolicy", LISTENER_EXPOSED},
+        {"loadBalancerSourceRanges", LISTENER_BALANCED},
+        {"allocateLoadBalancerNodePorts", LISTENER_BALANCED},
+        {"finalizers", LISTENER_BALANCED},
+        {"hostTemplate", LISTENER_ROUTED},
+        {"perBrokerAnnotationsTemplate", LISTENER_OWN_SERVICES},
+        {"perBrokerLabelsTemplate", LISTENER_OWN_SERVICES},
+        {"parentRefs", LISTENER_NEEDS_GATEWAY},
         {},
 };
 
 /* Options of both `bootstrap` and `brokers[]`. */
 static const Option contact_options[] = {
-        {"host", ROUTED},
-        {"loadBalancerIP", ONLY(LOAD_BALANCER)},
-        {"nodePort", ONLY(NODE_PORT) | ONLY(LOAD_BALANCER)},
-        {"externalIPs", ONLY(NODE_PORT)},
-        {"annotations", EXTERNAL},
-        {"labels", EXTERNAL},
+        {"host", LISTENER_ROUTED},
+        {"loadBalancerIP", LISTENER_BALANCED},
+        {"nodePort", LISTENER_EXPOSED},
+        {"externalIPs", LISTENER_MACHINE_PORT},
+        {"annotations", LISTENER_OWN_SERVICES},
+        {"labels", LISTENER_OWN_SERVICES},
         {},
 };
 
@@ -70,24 +66,16 @@ static bool is_set(const MrField *field, const void *object) {
         }
 }
 
-const char *listener_type_name(int type) {
-        const MrEnum *row = listener_types;
+/* "a, b or c" */
+static const char *types_text(unsigned traits, MrBuf *out) {
+        const char *last = NULL;
 
-        while (row->value != type)
-                row++;
-        return row->name;
-}
-
-static const char *types_text(unsigned types, MrBuf *out) {
-        for (const MrEnum *row = listener_types; row->name; row++)
-                if (types & (1U << row->value)) {
-                        types &= ~(1U << row->value);
-                        mr_buf_printf(out, "%s%s",
-                                      out->size == 0 ? ""
-                                      : types        ? ", "
-                                                     : " or ",
-                                      row->name);
+        for (const ListenerType *type = listener_types; type->name; type++)
+                if (type->traits & traits) {
+                        mr_buf_printf(out, "%s%s", out->size > 0 ? ", " : "", last ?: "");
+                        last = type->name;
                 }
+        mr_buf_printf(out, "%s%s", out->size > 0 ? " or " : "", last ?: "");
         return mr_buf_text(out);
 }
 
@@ -96,13 +84,13 @@ static int check_options(const Listener *listener, const Option *options, const 
         for (; options->name; options++) {
                 const MrField *field = mr_field_find(fields, options->name);
                 _cleanup_buf_ MrBuf types = {};
-                if ((options->types & (1U << listener->type)) || !field || !is_set(field, object))
+                if (listener_is(listener, options->traits) || !field || !is_set(field, object))
                         continue;
                 return mr_fail(err, MR_INVALID, options->name,
                                "does not apply to a listener of type %s, only to type %s; remove "
                                "it, or change the type",
-                               listener_type_name(listener->type),
-                               types_text(options->types, &types));
+                               listener_types[listener->type].name,
+                               types_text(options->traits, &types));
         }
         return 0;
 }
@@ -163,7 +151,7 @@ static int check_configuration(const Listener *listener, MrError *err) {
                 return mr_fail(err, MR_INVALID, "brokerCertChainAndKey",
                                "a listener without TLS uses no certificate; set tls to true, or "
                                "remove it");
-        if (configuration->creates_bootstrap == 0 && listener->type != LISTENER_LOAD_BALANCER)
+        if (configuration->creates_bootstrap == 0 && !listener_is(listener, LISTENER_BALANCED))
                 return mr_fail(err, MR_INVALID, "createBootstrapService",
                                "applies only to a listener of type loadbalancer; remove it");
         int r = check_options(listener, configuration_options, listener_configuration_fields,
@@ -182,7 +170,7 @@ static int check_configuration(const Listener *listener, MrError *err) {
 /* These listeners route by host name alone, so the bootstrap and each broker need one. */
 static int check_names(const Listener *listener, MrError *err) {
         const ListenerConfiguration *configuration = listener->configuration;
-        const char *type = listener_type_name(listener->type);
+        const char *type = listener_types[listener->type].name;
 
         if (!configuration || !configuration->bootstrap || !configuration->bootstrap->host)
                 return mr_fail(err, MR_INVALID, "configuration.bootstrap.host",
@@ -192,7 +180,7 @@ static int check_names(const Listener *listener, MrError *err) {
                                "a listener of type %s needs a host for each broker; add them, or a "
                                "hostTemplate",
                                type);
-        if (listener->type == LISTENER_TLS_ROUTE && configuration->parents.n == 0)
+        if (listener_is(listener, LISTENER_NEEDS_GATEWAY) && configuration->parents.n == 0)
                 return mr_fail(err, MR_INVALID, "configuration.parentRefs",
                                "a listener of type tlsroute needs a gateway; name it");
         return 0;
@@ -272,8 +260,7 @@ int listener_rule(const void *object, MrError *err) {
         int r = check_port(listener->port, err);
         if (r < 0)
                 return r;
-        if ((listener->type == LISTENER_ROUTE || listener->type == LISTENER_INGRESS) &&
-            !listener->tls)
+        if (listener_is(listener, LISTENER_NEEDS_TLS) && !listener->tls)
                 return mr_fail(err, MR_INVALID, "tls",
                                "a route or ingress carries only TLS; set tls to true");
         if (listener->configuration) {
@@ -281,7 +268,7 @@ int listener_rule(const void *object, MrError *err) {
                 if (r < 0)
                         return mr_error_within(err, r, "configuration");
         }
-        if (listener->type == LISTENER_INGRESS || listener->type == LISTENER_TLS_ROUTE)
+        if (listener_is(listener, LISTENER_NEEDS_HOSTS))
                 r = check_names(listener, err);
         if (r >= 0 && listener->authentication)
                 r = check_authentication(listener, err);

@@ -10,16 +10,12 @@
 #define DEPTH_MAX 16
 #define NUMBER_MAX 1000000000
 
-static bool is_at(const char *text, const char *placeholder) {
-        return strncmp(text, placeholder, strlen(placeholder)) == 0;
-}
-
 static void replace(const char *text, int64_t id, const char *node, MrBuf *out) {
         while (*text) {
-                if (is_at(text, "{nodeId}")) {
+                if (mr_starts_with(text, "{nodeId}")) {
                         mr_buf_printf(out, "%" PRId64, id);
                         text += strlen("{nodeId}");
-                } else if (node && is_at(text, "{nodePodName}")) {
+                } else if (node && mr_starts_with(text, "{nodePodName}")) {
                         mr_buf_puts(out, node);
                         text += strlen("{nodePodName}");
                 } else

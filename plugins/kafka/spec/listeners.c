@@ -18,17 +18,6 @@
 #define NETWORK_FORM "a network in CIDR notation, such as 10.0.0.0/8"
 #define ADDRESS_FORM "an IP address"
 
-const MrEnum listener_types[] = {
-        {"internal", LISTENER_INTERNAL, "For clients that reach the nodes directly."},
-        {"cluster-ip", LISTENER_CLUSTER_IP, "Behind a service address for each broker."},
-        {"route", LISTENER_ROUTE, "Behind an OpenShift route for each broker; needs tls."},
-        {"tlsroute", LISTENER_TLS_ROUTE, "Behind a TLSRoute of the Gateway API for each broker."},
-        {"ingress", LISTENER_INGRESS, "Behind an ingress for each broker; needs tls."},
-        {"loadbalancer", LISTENER_LOAD_BALANCER, "Behind a load balancer for each broker."},
-        {"nodeport", LISTENER_NODE_PORT, "On a port of every machine of the cluster."},
-        {},
-};
-
 static const MrEnum traffic_policies[] = {
         {"Cluster", 0, "Traffic may take a second hop."},
         {"Local", 1, "Traffic goes only to brokers of the machine it reached."},
@@ -214,7 +203,7 @@ const MrField listener_fields[] = {
         MR_INT("port", Listener, port, .min = 9092, .max = 65535, .flags = MR_REQUIRED,
                .doc = "Port of the listener, unique within the cluster. Where several nodes share "
                       "a host, the first has this port and the others have one near it."),
-        MR_ENUM("type", Listener, type, listener_types, .flags = MR_REQUIRED,
+        MR_ENUM("type", Listener, type, listener_type_words, .flags = MR_REQUIRED,
                 .doc = "From where clients reach the listener. On hosts every type is reached at "
                        "the address of the host, unless the configuration says otherwise."),
         MR_BOOL("tls", Listener, tls, .flags = MR_REQUIRED,

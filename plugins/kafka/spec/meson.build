@@ -6,6 +6,7 @@ kafka_sources += files(
   'listener-lists.c',
   'listener-rules.c',
   'listener-template.c',
+  'listener-types.c',
   'listeners.c',
   'old-forms.c',
   'plugins.c',

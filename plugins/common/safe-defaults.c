@@ -30,7 +30,7 @@ static bool may_belong(MrClaimFact claim, const char *cluster) {
 
 static Past past_of_claims(const char *cluster, const MrFacts *facts) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const MrPairs claims = storage_claims(arena, facts, mr_arena_strf(arena, "%s-", cluster));
+        const MrPairs claims = storage_cluster_claims(arena, facts, cluster);
         Past past = PAST_NONE;
 
         for (size_t i = 0; i < claims.n; i++) {

@@ -98,8 +98,7 @@ static MrPairs releases_in_use(const Choice *choice) {
 static bool has_data(const Choice *choice) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const char *owner = mr_owner_short(cluster_key(arena, choice->resource));
-        MrPairs claims = storage_claims(arena, choice->facts,
-                                        mr_arena_strf(arena, "%s-", choice->resource->name));
+        MrPairs claims = storage_cluster_claims(arena, choice->facts, choice->resource->name);
 
         for (size_t i = 0; i < claims.n; i++) {
                 MrClaimFact claim = mr_claim_fact(choice->facts, claims.items[i].key);

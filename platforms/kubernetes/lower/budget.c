@@ -117,7 +117,7 @@ static const char *first_irreplaceable(const Lowering *lowering, const MrStrings
         return why;
 }
 
-static void leave_out(MrTree *body, const char *label, const MrStrings *values) {
+static void exclude_label(MrTree *body, const char *label, const MrStrings *values) {
         if (values->n == 0)
                 return;
         MrTree *rule = mr_tree_append(
@@ -168,7 +168,7 @@ static void close_first(const Lowering *lowering, const MrStrings *nodes, const 
         mark_closed(body);
         mr_tree_set_int(mr_tree_get(body, "spec"), "minAvailable",
                         (int64_t) (n < nodes->n ? nodes->n - 1 : n));
-        leave_out(body, POD_NAME_LABEL, exempt);
+        exclude_label(body, POD_NAME_LABEL, exempt);
 }
 
 static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const char *name) {
@@ -179,8 +179,8 @@ static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const 
         PART_EACH (part, lowering->parts, MR_PART_GUARD) {
                 const MrPair *label = guard_label_within(&part->guard, guard);
                 if (label)
-                        leave_out(body, label->key,
-                                  &(MrStrings){(const char *[]){label->value}, 1});
+                        exclude_label(body, label->key,
+                                      &(MrStrings){(const char *[]){label->value}, 1});
         }
         return body;
 }
@@ -205,8 +205,8 @@ static const char *second_name(const Lowering *lowering, const MrGuard *guard) {
 }
 
 /* The second budget is made first, so that no pod is ever without one. */
-static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drain,
-                   const MrStrings *nodes, MrTree *take_first) {
+static void add_safe_drain_budgets(Lowering *lowering, const MrGuard *guard, const MrDrain *drain,
+                                   const MrStrings *nodes, MrTree *take_first) {
         const char *obstacle = first_irreplaceable(lowering, nodes) ?: drain->wait.message;
         const char *waits = obstacle ?: label_pods(lowering, nodes);
         const MrStrings exempt = exempt_pods(lowering, drain);
@@ -220,8 +220,8 @@ static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drai
         if (mr_effects(lowering->parts).keeps_nodes_down)
                 shut(take_first);
         shut(second);
-        leave_out(second, POD_NAME_LABEL, &exempt);
-        leave_out(second, CAUGHT_UP_LABEL, &(MrStrings){(const char *[]){"true"}, 1});
+        exclude_label(second, POD_NAME_LABEL, &exempt);
+        exclude_label(second, CAUGHT_UP_LABEL, &(MrStrings){(const char *[]){"true"}, 1});
         mr_manifests_gate_drains(lowering->out,
                                  add_budget(lowering, second, rank_of(lowering, guard) - 1), waits);
         mr_manifests_gate_drains(lowering->out,
@@ -289,7 +289,7 @@ static const char *refusal_of(const Lowering *lowering, const MrGuard *guard,
         return why;
 }
 
-bool guard_lacks_label(const Lowering *lowering, const MrWorkload *workload) {
+bool budget_lacks_label(const Lowering *lowering, const MrWorkload *workload) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
 
         PART_EACH (part, lowering->parts, MR_PART_GUARD)
@@ -336,7 +336,7 @@ static const MrDrain *drain_of(Lowering *lowering, const MrGuard *guard, const M
         return has_second || is_explicit(guard) || prepare_pods(lowering, nodes) ? drain : NULL;
 }
 
-void lower_guard(Lowering *lowering, const MrGuard *guard) {
+void lower_budget(Lowering *lowering, const MrGuard *guard) {
         const MrStrings nodes = nodes_of(lowering, guard);
         const MrDrain *drain = drain_of(lowering, guard, &nodes);
         const bool is_stopped = mr_effects(lowering->parts).keeps_nodes_down;
@@ -356,7 +356,7 @@ void lower_guard(Lowering *lowering, const MrGuard *guard) {
                 mr_tree_set_int(spec, "minAvailable",
                                 (int64_t) nodes.n > most ? (int64_t) nodes.n - most : 0);
         if (drain)
-                return follow(lowering, guard, drain, &nodes, body);
+                return add_safe_drain_budgets(lowering, guard, drain, &nodes, body);
         const MrManifest *plain = add_budget(lowering, body, rank_of(lowering, guard));
         if (is_stopped)
                 mr_manifests_gate_drains(lowering->out, plain, NULL);

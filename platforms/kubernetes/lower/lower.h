@@ -326,9 +326,9 @@ void place_add_arguments(Lowering *lowering, const MrWorkload *workload, MrTree 
 void lower_service(Lowering *lowering, const MrService *service);
 void service_set_families(const Lowering *lowering, MrTree *spec, const MrService *service);
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall);
-void lower_guard(Lowering *lowering, const MrGuard *guard);
+void lower_budget(Lowering *lowering, const MrGuard *guard);
 /* Whether the spec asks for safe drains, and the node's pod lacks CAUGHT_UP_LABEL. */
-bool guard_lacks_label(const Lowering *lowering, const MrWorkload *workload);
+bool budget_lacks_label(const Lowering *lowering, const MrWorkload *workload);
 void lower_account(Lowering *lowering, const MrAccount *account);
 void lower_volume(Lowering *lowering, const MrVolume *volume);
 /* Why the pod of the node must not end, and how to save its data; NULL if no claim of it is being

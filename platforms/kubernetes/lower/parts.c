@@ -95,7 +95,7 @@ int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *pa
                         r = lower_workload(&lowering, &mr_parts_at(parts, i)->workload, err);
         /* A guard may replace what a workload wants of its pod. */
         PART_EACH (part, parts, MR_PART_GUARD)
-                lower_guard(&lowering, &part->guard);
+                lower_budget(&lowering, &part->guard);
         if (r >= 0)
                 r = lower_aliases(&lowering, err);
         spread_warn(&lowering);

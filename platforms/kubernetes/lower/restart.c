@@ -148,7 +148,7 @@ void lower_unwritable(const Lowering *lowering, const MrWorkload *workload, cons
         if (!fact || !mr_tree_get(seen, "unwritable"))
                 return;
         const MrShortName pod = mr_pod_name(workload->node);
-        const char *label = guard_lacks_label(lowering, workload)
+        const char *label = budget_lacks_label(lowering, workload)
                                     ? CAUGHT_UP_LABEL
                                     : lost_label(fact, mr_manifests_find(lowering->out, "Pod",
                                                                          lowering->ns, pod.text));

@@ -140,7 +140,7 @@ static void add_private_ports(Lowering *lowering, const char *machine, MrBuf *ou
         }
 }
 
-int lower_guard(Lowering *lowering, const char *node, MrError *err) {
+int lower_filter(Lowering *lowering, const char *node, MrError *err) {
         _cleanup_buf_ MrBuf peers = {}, private_ports = {};
 
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
@@ -169,7 +169,7 @@ static const char *control_host(const Lowering *lowering) {
         return NULL;
 }
 
-void lower_guard_control_host(Lowering *lowering) {
+void lower_filter_control_host(Lowering *lowering) {
         const char *machine = control_host(lowering);
         _cleanup_buf_ MrBuf lines = {};
 
@@ -240,7 +240,7 @@ static const char *filter_advice(const Lowering *lowering, const char *node) {
                              lower_home(lowering, node).machine ?: "this host");
 }
 
-const char *lower_guard_pending(const Lowering *lowering, const char *node) {
+const char *lower_filter_pending(const Lowering *lowering, const char *node) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
 
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
@@ -285,7 +285,7 @@ static void tell_of(Lowering *lowering, const MrEndpoint *endpoint, const char *
 }
 
 /* All nodes have the same listeners, so each is told once. */
-void lower_guard_tell(Lowering *lowering) {
+void lower_filter_report(Lowering *lowering) {
         bool has_warned = false;
 
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
@@ -297,7 +297,7 @@ void lower_guard_tell(Lowering *lowering) {
                 if (!mr_pairs_get(mr_manifests_admitted(lowering->out), name))
                         tell_of(lowering, endpoint, name);
                 if (!lacks_filter(lowering, endpoint) ||
-                    lower_guard_pending(lowering, endpoint->node))
+                    lower_filter_pending(lowering, endpoint->node))
                         continue;
                 mr_manifests_admit(lowering->out, name,
                                    is_for_root(endpoint) ? "every account of its host"

@@ -64,13 +64,13 @@ MrDistribution lower_distribution(const Lowering *lowering, const MrWorkload *wo
  * before it. */
 MrStrings lower_networks(MrArena *arena, const MrStrings *peers);
 /* Adds a node's files for the packet filter. */
-int lower_guard(Lowering *lowering, const char *node, MrError *err) _must_check_;
+int lower_filter(Lowering *lowering, const char *node, MrError *err) _must_check_;
 /* Keeps the other accounts of the control host from the private ports of all nodes. */
-void lower_guard_control_host(Lowering *lowering);
+void lower_filter_control_host(Lowering *lowering);
 /* What a new node waits for, because its host would admit everyone. NULL: nothing. */
-const char *lower_guard_pending(const Lowering *lowering, const char *node);
+const char *lower_filter_pending(const Lowering *lowering, const char *node);
 /* Says who may connect, and warns about peers that cannot be enforced. */
-void lower_guard_tell(Lowering *lowering);
+void lower_filter_report(Lowering *lowering);
 /* Adds a node's "ports" file. */
 int lower_firewall(Lowering *lowering, const char *node, MrError *err) _must_check_;
 /* Adds a node's "liveness" file, unless the launcher's defaults apply. */

@@ -173,7 +173,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 const MrPart *part = mr_parts_at(parts, i);
                 if (part->kind != MR_PART_WORKLOAD || homes_elsewhere(parts, part->workload.node))
                         continue;
-                r = lower_guard(&lowering, part->workload.node, err);
+                r = lower_filter(&lowering, part->workload.node, err);
                 if (r >= 0)
                         r = lower_firewall(&lowering, part->workload.node, err);
                 if (r >= 0)
@@ -190,8 +190,8 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 warn_about_sharing(&lowering);
         if (mr_assumed(facts))
                 assume_nodes(&lowering);
-        lower_guard_control_host(&lowering);
-        lower_guard_tell(&lowering);
+        lower_filter_control_host(&lowering);
+        lower_filter_report(&lowering);
         lower_warn_of_sizes(&lowering);
         lower_warn_of_growth(&lowering);
         lower_warn_of_changes(&lowering);

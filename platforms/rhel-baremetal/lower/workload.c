@@ -377,7 +377,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         if (!pending)
                 pending = options_pending(lowering, workload);
         if (!pending)
-                pending = lower_guard_pending(lowering, workload->node);
+                pending = lower_filter_pending(lowering, workload->node);
         if (!pending)
                 pending = founders_pending(lowering, workload);
         const char *problem = volumes_problem(lowering, workload->node),

@@ -102,7 +102,7 @@ static const char *id_in_status(const MrResource *resource) {
  * with data. Running nodes may have claims of a former cluster of their name beside them. */
 static const char *id_on_other_claims(const MrResource *resource, const MrFacts *facts,
                                       bool of_zookeeper, bool is_used, MrArena *arena) {
-        MrPairs claims = storage_claims(arena, facts, mr_arena_strf(arena, "%s-", resource->name));
+        MrPairs claims = storage_cluster_claims(arena, facts, resource->name);
         const char *end = mr_arena_strf(arena, "/%s", resource->name);
         const MrNodeFact *fact;
 

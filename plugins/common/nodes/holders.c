@@ -86,7 +86,7 @@ static IdHolders merge(IdHolders sorted) {
 }
 
 IdHolders holders_find(const char *cluster, const MrFacts *facts, MrArena *arena) {
-        MrPairs claims = storage_claims(arena, facts, mr_arena_strf(arena, "%s-", cluster));
+        MrPairs claims = storage_cluster_claims(arena, facts, cluster);
         Search search = {cluster, facts, arena};
         const MrNodeFact *fact;
         size_t n = claims.n;

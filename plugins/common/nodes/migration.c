@@ -72,7 +72,7 @@ static void find_nodes(Migration *m, const MrResource *resource, const char *own
 /* A claim whose identity was read from its volume names no owner. */
 static void find_claims(Migration *m, const MrResource *resource, const MrFacts *facts,
                         MrArena *arena) {
-        MrPairs claims = storage_claims(arena, facts, mr_arena_strf(arena, "%s-", resource->name));
+        MrPairs claims = storage_cluster_claims(arena, facts, resource->name);
         const char *owner = mr_owner_short(cluster_key(arena, resource));
 
         for (size_t i = 0; i < claims.n; i++) {

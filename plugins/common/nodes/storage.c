@@ -239,3 +239,7 @@ MrPairs storage_claims(MrArena *arena, const MrFacts *facts, const char *prefix)
         }
         return claims;
 }
+
+MrPairs storage_cluster_claims(MrArena *arena, const MrFacts *facts, const char *cluster) {
+        return storage_claims(arena, facts, mr_arena_strf(arena, "%s-", cluster));
+}

@@ -56,3 +56,5 @@ bool storage_keep_persistent(Storage *volume, const MrResource *cluster, const M
 /* The observed claims "data-NODE" and "data-ID-NODE" whose NODE begins with `prefix`, as sorted
  * pairs of the claim's name and NODE. The claims of other clusters are not read. */
 MrPairs storage_claims(MrArena *arena, const MrFacts *facts, const char *prefix);
+/* Those whose NODE has the name of the cluster. */
+MrPairs storage_cluster_claims(MrArena *arena, const MrFacts *facts, const char *cluster);

@@ -4,9 +4,7 @@
 #include "inherited.h"
 
 #include <inttypes.h>
-#include <string.h>
 
-#include "claim-fact.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/spec/listener-lists.h"
 #include "sdk/adoption.h"

@@ -62,8 +62,7 @@ int inherited_check_voter(const KafkaCluster *cluster, const KafkaNode *node, Mr
         if (!node->is_controller || !inherited_is_adopted(node->entry) || names.n == 0 ||
             cluster->traffic >= TRAFFIC_OWN)
                 return 0;
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        const MrTree *told = kafka_node_settings(cluster, node->name);
         const char *name = names.items[0];
         int64_t port = inherited_port(arena, mr_pairs_get(&node->inherited, OPTION_BOUND), name),
                 before = inherited_port(arena, mr_tree_get_string(told, OPTION_BOUND), name);

@@ -1,6 +1,10 @@
 /* Certificates of a cluster, from the authorities to the files of a node. */
 
 #include "certificates.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
 #include "chain.h"
 #include "ciphers.h"
 #include "internal/authorities.h"
@@ -12,9 +16,6 @@
 #include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/outer.h"
-
-#include <ctype.h>
-#include <inttypes.h>
 
 /* The kinds of TLS connection, for the table of which releases can reload their certificates. A
  * broker reloads on any change of its own dynamic configuration (KIP-226). Connections of the
@@ -187,12 +188,6 @@ static void add_certificate(const KafkaCluster *cluster, const KafkaNode *node, 
         mr_parts_add(parts, (MrPart){.kind = MR_PART_CERTIFICATE, .certificate = certificate});
 }
 
-static const Listener *listener_at(const KafkaCluster *cluster, size_t i) {
-        const MrList *listeners = &cluster->spec->kafka->listeners;
-
-        return i < listeners->n ? (const Listener *) listeners->items + i : NULL;
-}
-
 static bool has_own_pair(const KafkaCluster *cluster, const Listener *listener) {
         return listener_key_pair_file(cluster->arena, listener) != NULL;
 }
@@ -201,9 +196,8 @@ static bool has_own_pair(const KafkaCluster *cluster, const Listener *listener) 
  * `with_client_certificates`, those that present the node's certificate. */
 static MrStrings endpoints_of(const KafkaCluster *cluster, bool with_client_certificates) {
         MrStrings endpoints = {};
-        const Listener *listener;
 
-        for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
+        LISTENER_EACH (listener, cluster->spec->kafka)
                 if (!listener->inherited &&
                     (with_client_certificates ? listener_has(listener, AUTHENTICATION_TLS)
                                               : listener->tls && !has_own_pair(cluster, listener)))
@@ -223,9 +217,7 @@ static const char *told_by(const KafkaCluster *cluster, const char *listener, co
 }
 
 static const char *first_with_clients(const KafkaCluster *cluster) {
-        const Listener *listener;
-
-        for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
+        LISTENER_EACH (listener, cluster->spec->kafka)
                 if (listener->tls && !listener->inherited &&
                     listener_has(listener, AUTHENTICATION_TLS))
                         return listener_id(cluster->arena, listener);
@@ -337,7 +329,6 @@ static void add_pair_file(const KafkaCluster *cluster, const KafkaNode *node,
 void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
         MrFileEffect effect =
                 link_rereads(cluster, LINK_LISTENER) ? MR_EFFECT_NONE : MR_EFFECT_RESTART;
-        const Listener *listener;
 
         add_certificate(cluster, node, parts);
         if (inherited_uses_own_tls(cluster))
@@ -345,7 +336,7 @@ void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, M
         if (!node->is_broker)
                 return;
         add_clients_file(cluster, node, effect, parts);
-        for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
+        LISTENER_EACH (listener, cluster->spec->kafka)
                 if (has_own_pair(cluster, listener))
                         add_pair_file(cluster, node, listener, effect, parts);
 }
@@ -354,10 +345,9 @@ void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, M
  * restart. */
 static MrStrings looked_at(const KafkaCluster *cluster) {
         MrStrings endpoints = {};
-        const Listener *listener;
         bool all = kafka_uses_zookeeper(cluster);
 
-        for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
+        LISTENER_EACH (listener, cluster->spec->kafka)
                 if (listener->tls &&
                     (has_own_pair(cluster, listener) ||
                      (!listener->inherited && (all || listener_has(listener, AUTHENTICATION_TLS)))))

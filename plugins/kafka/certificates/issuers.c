@@ -151,11 +151,9 @@ int issuers_check(const KafkaCluster *cluster, MrParts *parts, MrError *err) {
 
 /* ZooKeeper's members have the same CA, but never call a broker. A pool may have their name. */
 static bool is_of_ensemble(const KafkaCluster *cluster, const char *secret) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (mr_streq(cluster->nodes[i].name, secret))
-                        return false;
-        return mr_starts_with(
-                secret, mr_arena_strf(cluster->arena, "%s-zookeeper-", cluster->resource->name));
+        return !kafka_node_named(cluster, secret) &&
+               mr_starts_with(secret, mr_arena_strf(cluster->arena, "%s-zookeeper-",
+                                                    cluster->resource->name));
 }
 
 MrStrings issuers_principals(const KafkaCluster *cluster) {

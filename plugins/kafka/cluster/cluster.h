@@ -5,6 +5,8 @@
 
 #include "plugins/kafka/spec/kafka.h"
 
+#include "claim-fact.h"
+#include "internal/assumed.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/holders.h"
 #include "plugins/common/nodes/migration.h"
@@ -162,7 +164,7 @@ bool kafka_uses_zookeeper(const KafkaCluster *cluster);
 MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage);
 
 /* Explains why a pool that was probably meant for this cluster does not belong to it, or NULL. */
-const char *kafka_stray_pool(const KafkaCluster *cluster);
+const char *kafka_orphan_pool(const KafkaCluster *cluster);
 /* leftovers.c: the nodes that exist outside the spec. */
 void kafka_leftovers_find(KafkaCluster *cluster);
 /* Name, id and roles of a leftover, for the rules that count nodes. */
@@ -194,6 +196,16 @@ KafkaServer *kafka_edit_server(KafkaCluster *cluster);
 const char *kafka_group(const KafkaCluster *cluster);
 size_t kafka_brokers(const KafkaCluster *cluster);
 size_t kafka_controllers(const KafkaCluster *cluster);
+/* These four return NULL if there is no such node. */
+const KafkaNode *kafka_node_named(const KafkaCluster *cluster, const char *name);
+const KafkaNode *kafka_node_of_holder(const KafkaCluster *cluster, const IdHolder *holder);
+const KafkaNode *kafka_node_of_id(const KafkaCluster *cluster, int64_t id);
+const KafkaNode *kafka_broker_of_id(const KafkaCluster *cluster, int64_t id);
+/* The settings that a node was last given; see mr_node_told(). May be NULL. */
+const MrTree *kafka_node_settings(const KafkaCluster *cluster, const char *node);
+/* The options that a broker has reported. May be NULL. */
+const MrTree *kafka_reported_options(const KafkaCluster *cluster, const KafkaNode *node);
+MrClaimFact kafka_metadata_claim(const KafkaCluster *cluster, const KafkaNode *node);
 /* The id of the directory in which a controller keeps the metadata log. */
 const char *kafka_directory_id(const KafkaCluster *cluster, const KafkaNode *node);
 /* "@{dir:data}/kafka-log0" */
@@ -212,7 +224,8 @@ const char *inherited_directory(const KafkaNode *node, size_t volume);
  * or metrics are off. */
 const char *kafka_metrics_looked_at(const KafkaCluster *cluster);
 
-/* missing.c: why a resource cannot be ready, and what to do. NULL: the cluster lacks nothing. */
-const char *kafka_lacks(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
-                        MrArena *arena);
-const char *kafka_missing(const char *name, const MrFacts *facts, const char *ns, MrArena *arena);
+/* missing.c: why a resource cannot be ready, and what to do. The first may return NULL. */
+const char *kafka_missing_authorities(const MrResource *resource, const KafkaSpec *spec,
+                                      const MrFacts *facts, MrArena *arena);
+const char *kafka_missing_cluster(const char *name, const MrFacts *facts, const char *ns,
+                                  MrArena *arena);

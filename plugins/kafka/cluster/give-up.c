@@ -7,7 +7,6 @@
 #include "cluster.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "claim-fact.h"
 #include "internal/assumed.h"
@@ -57,8 +56,7 @@ static const char *find_node(const KafkaCluster *cluster, int64_t id) {
 /* A broker that is gone has left its claims. */
 static bool has_claim_without_pool(const KafkaCluster *cluster, int64_t id) {
         MrPairs claims =
-                storage_claims(cluster->arena, cluster->facts,
-                               mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
+                storage_cluster_claims(cluster->arena, cluster->facts, cluster->resource->name);
 
         for (size_t i = 0; i < claims.n; i++) {
                 MrClaimFact claim = mr_claim_fact(cluster->facts, claims.items[i].key);

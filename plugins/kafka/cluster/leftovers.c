@@ -9,14 +9,6 @@
 #include "plugins/common/nodes/pools.h"
 #include "strays.h"
 
-static bool is_known(const KafkaCluster *cluster, const IdHolder *holder) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == holder->id &&
-                    mr_streq(cluster->nodes[i].name, holder->node))
-                        return true;
-        return false;
-}
-
 static bool is_recorded_voter(const KafkaCluster *cluster, int64_t id) {
         for (size_t i = 0; i < cluster->voters.n; i++)
                 if (cluster->voters.items[i].id == id)
@@ -41,7 +33,7 @@ static KafkaLeftover leftover_of(const KafkaCluster *cluster, const IdHolder *ho
         };
 }
 
-const char *kafka_stray_pool(const KafkaCluster *cluster) {
+const char *kafka_orphan_pool(const KafkaCluster *cluster) {
         const char *name = cluster->resource->name, *ns = cluster->resource->ns, *why = NULL;
         const MrResource *pool;
 
@@ -67,7 +59,7 @@ const char *kafka_stray_pool(const KafkaCluster *cluster) {
 
 /* Without pools, the brokers are those of spec.kafka. A pool named kafka continues them. */
 static const char *advice(const KafkaCluster *cluster, const IdHolder *holder) {
-        const char *stray = kafka_stray_pool(cluster);
+        const char *stray = kafka_orphan_pool(cluster);
 
         if (stray)
                 return mr_arena_strf(cluster->arena, ": %s", stray);
@@ -102,7 +94,7 @@ void kafka_leftovers_find(KafkaCluster *cluster) {
         cluster->leftovers =
                 mr_arena_new_array(cluster->arena, KafkaLeftover, cluster->holders.n + 1);
         HOLDER_EACH (holder, cluster->holders) {
-                if (!holder->fact || is_known(cluster, holder) ||
+                if (!holder->fact || kafka_node_of_holder(cluster, holder) ||
                     (!holder->fact->owner && holder->fact->state != MR_NODE_UNKNOWN))
                         continue;
                 KafkaLeftover *leftover = &cluster->leftovers[cluster->n_leftovers++];

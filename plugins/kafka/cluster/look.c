@@ -189,3 +189,8 @@ bool look_may_unregister_controllers(const KafkaCluster *cluster) {
                mr_number_or(view_feature(cluster->view, "metadata.version"), -1) >=
                        kafka_metadata("4.4-IV2")->level;
 }
+
+bool look_takes_options(const KafkaCluster *cluster, const KafkaNode *node) {
+        return node->is_broker &&
+               (!mr_facts_node(cluster->facts, node->name) || look_node_runs(cluster, node));
+}

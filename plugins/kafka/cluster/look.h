@@ -6,6 +6,8 @@
 
 /* Uses the platform's state, which is more current than Kafka's. */
 bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node);
+/* False for a broker that is down or starting, which gets its options from its file. */
+bool look_takes_options(const KafkaCluster *cluster, const KafkaNode *node);
 /* See former.h. */
 const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether the process tells other nodes this address. */

@@ -2,10 +2,7 @@
 
 #include "plugins/kafka/spec/kafka.h"
 
-#include <string.h>
-
 #include "cluster.h"
-#include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "strays.h"
 
@@ -35,8 +32,8 @@ static bool is_of_user(const CertificateAuthority *authority) {
         return authority && authority->generate == 0 && authority->type != AUTHORITY_CERT_MANAGER;
 }
 
-const char *kafka_lacks(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
-                        MrArena *arena) {
+const char *kafka_missing_authorities(const MrResource *resource, const KafkaSpec *spec,
+                                      const MrFacts *facts, MrArena *arena) {
         const char *lacks = NULL;
 
         if (is_of_user(spec->cluster_ca))
@@ -48,7 +45,8 @@ const char *kafka_lacks(const MrResource *resource, const KafkaSpec *spec, const
 }
 
 /* The name may have a typo, so those there are come with it. */
-const char *kafka_missing(const char *name, const MrFacts *facts, const char *ns, MrArena *arena) {
+const char *kafka_missing_cluster(const char *name, const MrFacts *facts, const char *ns,
+                                  MrArena *arena) {
         const MrResource *kafka;
         const char *others = NULL;
 

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <stdarg.h>
 
-#include "claim-fact.h"
 #include "relocation.h"
 #include "sdk/adoption.h"
 
@@ -130,8 +129,7 @@ int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError 
 /* An existing claim keeps the directory id it was created with. A claim without one belongs to a
  * controller that joined later; its vote uses the id on its disk. */
 const char *kafka_directory_id(const KafkaCluster *cluster, const KafkaNode *node) {
-        MrClaimFact claim =
-                mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
+        MrClaimFact claim = kafka_metadata_claim(cluster, node);
         char id[MR_KAFKA_ID_MAX];
 
         /* An empty claim that a user made counts as a new one. */
@@ -201,4 +199,47 @@ const char *kafka_metrics_looked_at(const KafkaCluster *cluster) {
         return cluster->spec->kafka->metrics && java_is_in_container(cluster->facts)
                        ? METRICS_ENDPOINT
                        : NULL;
+}
+
+const KafkaNode *kafka_node_named(const KafkaCluster *cluster, const char *name) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (mr_streq(cluster->nodes[i].name, name))
+                        return &cluster->nodes[i];
+        return NULL;
+}
+
+const KafkaNode *kafka_node_of_holder(const KafkaCluster *cluster, const IdHolder *holder) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].id == holder->id &&
+                    mr_streq(cluster->nodes[i].name, holder->node))
+                        return &cluster->nodes[i];
+        return NULL;
+}
+
+const KafkaNode *kafka_node_of_id(const KafkaCluster *cluster, int64_t id) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].id == id)
+                        return &cluster->nodes[i];
+        return NULL;
+}
+
+const KafkaNode *kafka_broker_of_id(const KafkaCluster *cluster, int64_t id) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].id == id && cluster->nodes[i].is_broker)
+                        return &cluster->nodes[i];
+        return NULL;
+}
+
+const MrTree *kafka_node_settings(const KafkaCluster *cluster, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node);
+
+        return fact ? mr_node_told(fact) : NULL;
+}
+
+const MrTree *kafka_reported_options(const KafkaCluster *cluster, const KafkaNode *node) {
+        return view_tree(cluster->raw_view->configs, kafka_id_text(cluster, node->id));
+}
+
+MrClaimFact kafka_metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
+        return mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
 }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/kafka/spec/listener-lists.h"
 #include "retained.h"
 
 bool side_has_node(const Side *side, int64_t id) {
@@ -37,8 +38,7 @@ const char *relocation_servers(const KafkaCluster *cluster) {
                 return NULL;
         MR_EACH (node, cluster->relocation->peer.nodes)
                 if (node->control)
-                        list = list ? mr_arena_strf(cluster->arena, "%s,%s", list, node->control)
-                                    : node->control;
+                        list = list_append(cluster->arena, list, node->control);
         return list;
 }
 

@@ -3,12 +3,11 @@
 
 #include "authorization.h"
 
-#include <inttypes.h>
-
 #include "plugins/common/java/software.h"
 #include "plugins/kafka/acls/rollout.h"
 #include "plugins/kafka/certificates/issuers.h"
 #include "plugins/kafka/cluster/trust.h"
+#include "plugins/kafka/options/options.h"
 #include "sdk/properties.h"
 #include "str.h"
 
@@ -99,10 +98,6 @@ static void add_own_super_users(const KafkaCluster *cluster, MrPairs *properties
         add_super_user(arena, "CN=cluster-operator,O=" CLUSTER_ORGANIZATION, properties);
 }
 
-static const char *number(MrArena *arena, int64_t value) {
-        return value == MR_INT_UNSET ? NULL : mr_arena_strf(arena, "%" PRId64, value);
-}
-
 static void add_all(MrArena *arena, const MrPair *options, size_t n, MrPairs *properties) {
         for (size_t i = 0; i < n; i++)
                 if (options[i].value)
@@ -119,13 +114,14 @@ static void add_keycloak(const KafkaCluster *cluster, MrPairs *properties, MrPar
                 {KEYCLOAK "token.endpoint.uri", mr_parts_literal(parts, asked->token_uri)},
                 {KEYCLOAK "client.id", mr_parts_literal(parts, asked->client_id)},
                 {KEYCLOAK "delegate.to.kafka.acl", asked->delegates ? "true" : "false"},
-                {KEYCLOAK "grants.refresh.period.seconds", number(arena, asked->refresh_sec)},
-                {KEYCLOAK "grants.refresh.pool.size", number(arena, asked->pool_size)},
-                {KEYCLOAK "grants.max.idle.time.seconds", number(arena, asked->idle_sec)},
-                {KEYCLOAK "grants.gc.period.seconds", number(arena, asked->gc_sec)},
-                {KEYCLOAK "connect.timeout.seconds", number(arena, asked->connect_sec)},
-                {KEYCLOAK "read.timeout.seconds", number(arena, asked->read_sec)},
-                {KEYCLOAK "http.retries", number(arena, asked->retries)},
+                {KEYCLOAK "grants.refresh.period.seconds",
+                 option_of_number(arena, asked->refresh_sec)},
+                {KEYCLOAK "grants.refresh.pool.size", option_of_number(arena, asked->pool_size)},
+                {KEYCLOAK "grants.max.idle.time.seconds", option_of_number(arena, asked->idle_sec)},
+                {KEYCLOAK "grants.gc.period.seconds", option_of_number(arena, asked->gc_sec)},
+                {KEYCLOAK "connect.timeout.seconds", option_of_number(arena, asked->connect_sec)},
+                {KEYCLOAK "read.timeout.seconds", option_of_number(arena, asked->read_sec)},
+                {KEYCLOAK "http.retries", option_of_number(arena, asked->retries)},
                 {KEYCLOAK "reuse.grants", asked->always_latest ? "false" : NULL},
                 {KEYCLOAK "enable.metrics", asked->has_metrics ? "true" : NULL},
                 {KEYCLOAK "include.accept.header", asked->has_accept_header ? NULL : "false"},
@@ -149,9 +145,10 @@ static void add_opa(const KafkaCluster *cluster, MrPairs *properties, MrParts *p
                 {OPA "url", mr_parts_literal(parts, asked->url)},
                 {OPA "allow.on.error", asked->allows_on_error ? "true" : "false"},
                 {OPA "metrics.enabled", asked->has_metrics ? "true" : "false"},
-                {OPA "cache.initial.capacity", number(arena, asked->cache_initial)},
-                {OPA "cache.maximum.size", number(arena, asked->cache_max)},
-                {OPA "cache.expire.after.seconds", number(arena, asked->expire_ms / 1000)},
+                {OPA "cache.initial.capacity", option_of_number(arena, asked->cache_initial)},
+                {OPA "cache.maximum.size", option_of_number(arena, asked->cache_max)},
+                {OPA "cache.expire.after.seconds",
+                 option_of_number(arena, asked->expire_ms / 1000)},
         };
 
         add_all(arena, options, MR_ELEMENTS(options), properties);

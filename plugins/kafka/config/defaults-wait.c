@@ -6,8 +6,6 @@
 
 #include "defaults.h"
 
-#include <string.h>
-
 #include "inherited.h"
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
@@ -88,9 +86,7 @@ static Hold hold_of(const KafkaCluster *cluster, const Retention *option) {
 }
 
 static const MrTree *told_to(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-
-        return fact && node->is_broker ? mr_node_told(fact) : NULL;
+        return node->is_broker ? kafka_node_settings(cluster, node->name) : NULL;
 }
 
 static bool restarts_for_time(const KafkaCluster *cluster, const KafkaNode *node) {

@@ -2,14 +2,12 @@
  * at an adoption stay, until the spec says something new about them. So the status records what the
  * spec said then. */
 
-#include "plugins/kafka/adoption/inherited.h"
-
 #include "inherited.h"
 #include "plugins/kafka/options/options.h"
 #include "plugins/kafka/options/retention.h"
+#include "properties.h"
 #include "quotas.h"
 #include "sdk/stored.h"
-#include "settings.h"
 
 static bool is_in(const MrPairs *config, const char *key) {
         const Retention *retention = retention_of_broker(key);

@@ -21,10 +21,6 @@ static bool is_still_to_move(const KafkaCluster *cluster, const KafkaNode *node)
                mr_foreign_fact(cluster->facts, node->name).state == MR_FOREIGN_RUNS;
 }
 
-static bool is_seen(const KafkaCluster *cluster, const KafkaNode *node) {
-        return view_tree(cluster->raw_view->configs, kafka_id_text(cluster, node->id));
-}
-
 static const char *value_wanted(const KafkaCluster *cluster, const KafkaNode *node,
                                 const Retention *option) {
         const MrPairs *config = &cluster->spec->kafka->config;
@@ -44,7 +40,7 @@ static const char *value_lost(const KafkaCluster *cluster, const KafkaNode *node
                 mr_tree_get(mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
                                          EFFECT_RECORD "." STATUS_KEY, false),
                             node->name);
-        const char *value = is_seen(cluster, node)
+        const char *value = kafka_reported_options(cluster, node)
                                     ? overrides_value_lost(cluster, node, option, to) ?: to
                             : old ? mr_tree_get_string(old, option->key) ?: option->usual
                                   : NULL;
@@ -117,7 +113,7 @@ void frozen_keep_retention(const KafkaCluster *cluster, const KafkaNode *node, M
 void frozen_guard_retention(const KafkaCluster *cluster) {
         for (size_t i = 0; cluster->is_adopting && i < cluster->n_nodes; i++)
                 if (is_still_to_move(cluster, &cluster->nodes[i]) &&
-                    !is_seen(cluster, &cluster->nodes[i]))
+                    !kafka_reported_options(cluster, &cluster->nodes[i]))
                         mr_wait(cluster->parts,
                                 (MrWait){MR_GATE_STOP, cluster->nodes[i].name, "RetentionUnknown",
                                          "it has not reported its retention yet"});

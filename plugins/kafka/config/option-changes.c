@@ -30,10 +30,6 @@ static const MrTree *recorded(const KafkaCluster *cluster) {
                             EFFECT_RECORD "." STATUS_KEY, false);
 }
 
-static const MrTree *reported(const KafkaCluster *cluster, const KafkaNode *node) {
-        return view_tree(cluster->raw_view->configs, kafka_id_text(cluster, node->id));
-}
-
 /* The static options of a broker. NULL for another node, or a new one. */
 static const MrTree *started_with(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = node->is_broker ? mr_facts_node(cluster->facts, node->name) : NULL;
@@ -52,10 +48,11 @@ static void state(const KafkaCluster *cluster, const KafkaNode *node,
         if (!from && option_is_dynamic(key, cluster->version)) {
                 bool is_stopped =
                         mr_facts_node(cluster->facts, node->name)->state == MR_NODE_STOPPED;
-                if (inherited_keeps(cluster, key) ||
-                    !(reported(cluster, node) || (is_stopped && mr_streq(key, option->key))))
+                if (inherited_keeps(cluster, key) || !(kafka_reported_options(cluster, node) ||
+                                                       (is_stopped && mr_streq(key, option->key))))
                         return;
-                from = mr_tree_get_string(reported(cluster, node) ?: recorded(cluster), key);
+                from = mr_tree_get_string(
+                        kafka_reported_options(cluster, node) ?: recorded(cluster), key);
         }
         from = setting_recorded(cluster->arena, key, from);
         to = setting_recorded(cluster->arena, key, to);
@@ -162,7 +159,7 @@ void option_changes_record(const KafkaCluster *cluster, MrTree *status) {
                         mr_tree_need_list(mr_tree_need_map(status, EFFECT_RECORD), OTHERS_KEY),
                         mr_tree_new_string(others.items[i].key));
         for (size_t i = 0; i < cluster->n_nodes && !seen; i++) {
-                seen = reported(cluster, &cluster->nodes[i]);
+                seen = kafka_reported_options(cluster, &cluster->nodes[i]);
                 is_new = is_new && !seen && !started_with(cluster, &cluster->nodes[i]);
         }
         for (size_t i = 0; (option = option_at(i)); i++) {

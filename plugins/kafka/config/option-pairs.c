@@ -144,20 +144,12 @@ static int check_form(const Form *form, const MrPairs *config, MrError *err) {
                        err);
 }
 
-/* Returns false if the value is not a literal number. */
-static bool read_option(const MrPairs *config, const char *key, int64_t usual, int64_t *ret) {
-        const char *text = mr_pairs_get(config, key);
-
-        *ret = usual;
-        return !text || mr_parse_int(text, ret) == 0;
-}
-
 static int check_pair(const Pair *pair, const MrPairs *config, MrError *err) {
         bool has_low = mr_pairs_get(config, pair->low), has_high = mr_pairs_get(config, pair->high);
         int64_t low, high;
 
-        if (!read_option(config, pair->low, pair->usual_low, &low) ||
-            !read_option(config, pair->high, pair->usual_high, &high) || low < high ||
+        if (!option_read_number(config, pair->low, pair->usual_low, &low) ||
+            !option_read_number(config, pair->high, pair->usual_high, &high) || low < high ||
             (low == high && !pair->must_differ) ||
             (pair->slack && low > 0 && low - pair->slack <= high) || (pair->may_be_off && high < 1))
                 return 0;
@@ -173,8 +165,9 @@ static int check_pair(const Pair *pair, const MrPairs *config, MrError *err) {
 static int check_cleaner(const MrPairs *config, MrError *err) {
         int64_t size, threads;
 
-        if (!read_option(config, BUFFER, 128 * MIB, &size) ||
-            !read_option(config, THREADS, 1, &threads) || threads < 1 || size / threads > MIB)
+        if (!option_read_number(config, BUFFER, 128 * MIB, &size) ||
+            !option_read_number(config, THREADS, 1, &threads) || threads < 1 ||
+            size / threads > MIB)
                 return 0;
         int r = mr_fail(err, MR_INVALID, NULL,
                         "each cleaner thread needs more than 1 MiB; raise " BUFFER
@@ -187,7 +180,7 @@ static int check_local(const MrPairs *config, const char *key, const char *gener
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         int64_t local, all;
 
-        if (!read_option(config, key, -2, &local) ||
+        if (!option_read_number(config, key, -2, &local) ||
             mr_parse_int(retention_in(arena, retention_of_broker(general), config) ?: "", &all) <
                     0 ||
             all < 0 || (local != -1 && local <= all))

@@ -14,7 +14,6 @@
 #include "claim-fact.h"
 #include "inherited.h"
 #include "internal/tenants.h"
-#include "plugins/common/effect.h"
 #include "plugins/kafka/cluster/entity.h"
 #include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/options/options.h"
@@ -71,14 +70,9 @@ static bool is_seen(const Override *o, const KafkaNode *node) {
         return node->is_broker && view_tree(o->cluster->raw_view->configs, id_of(o, node));
 }
 
-static bool can_be_told(const KafkaCluster *cluster, const KafkaNode *node) {
-        return node->is_broker &&
-               (!mr_facts_node(cluster->facts, node->name) || look_node_runs(cluster, node));
-}
-
 /* A view may be older than the broker's stop. */
 static bool is_running(const Override *o, const KafkaNode *node) {
-        return is_seen(o, node) && can_be_told(o->cluster, node);
+        return is_seen(o, node) && look_takes_options(o->cluster, node);
 }
 
 /* The value in the file that the broker started with. */
@@ -277,7 +271,7 @@ static void add_settings(const Override *o, MrParts *parts) {
 
         for (size_t i = 0; i < o->cluster->n_nodes; i++) {
                 const KafkaNode *node = &o->cluster->nodes[i];
-                if (!can_be_told(o->cluster, node))
+                if (!look_takes_options(o->cluster, node))
                         continue;
                 add_of_broker(o, node, parts);
                 if (o->shared && !(is_seen(o, node) && keeps_enough(o, file_value(o, node))))
@@ -298,7 +292,7 @@ static bool lengthen_first(const Override *policy, const Override *time, MrParts
                 if (!now || strstr(now, "delete") || !strstr(policy->goal, "delete") ||
                     keeps_enough(time, value_now(time, node)) ||
                     inherited_keeps(time->cluster, time->option->key) ||
-                    !can_be_told(time->cluster, node))
+                    !look_takes_options(time->cluster, node))
                         continue;
                 waits = true;
                 if (!time->asked && !top_value(time, node))

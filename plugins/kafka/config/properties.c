@@ -27,12 +27,9 @@
 #include "plugins/kafka/spec/listener-lists.h"
 #include "providers.h"
 #include "quotas.h"
-#include "readers.h"
 #include "sdk/properties.h"
 #include "tiered-change.h"
 #include "tiered.h"
-#include "tls.h"
-#include "zookeeper-link.h"
 
 typedef struct Writer {
         const KafkaCluster *cluster;

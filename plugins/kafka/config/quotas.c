@@ -2,7 +2,6 @@
 
 #include "quotas.h"
 
-#include <inttypes.h>
 #include <math.h>
 
 #include "plugins/common/java/software.h"
@@ -104,10 +103,6 @@ static const char *number_text(MrArena *arena, double number) {
         return mr_arena_strdup(arena, mr_buf_text(&text));
 }
 
-static const char *whole_text(MrArena *arena, int64_t number) {
-        return number == MR_INT_UNSET ? NULL : mr_arena_strf(arena, "%" PRId64, number);
-}
-
 /* Brokers and millrace are exempt from quotas. */
 static const char *excluded(const KafkaCluster *cluster, MrParts *parts) {
         const MrStrings *users = &quotas_of(cluster)->excluded;
@@ -166,9 +161,9 @@ void quotas_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPa
                  mr_arena_strf(arena, "%sio.strimzi.kafka.quotas.StaticQuotaCallback",
                                software_condition(arena, cluster->facts, CLUSTER_SOFTWARE,
                                                   cluster->version->name, PLUGIN_JAR))},
-                {PREFIX "produce", whole_text(arena, quotas->producer_byte_rate)},
-                {PREFIX "fetch", whole_text(arena, quotas->consumer_byte_rate)},
-                {VOLUME "bytes", whole_text(arena, quotas->min_available_bytes)},
+                {PREFIX "produce", option_of_number(arena, quotas->producer_byte_rate)},
+                {PREFIX "fetch", option_of_number(arena, quotas->consumer_byte_rate)},
+                {VOLUME "bytes", option_of_number(arena, quotas->min_available_bytes)},
                 {VOLUME "ratio", number_text(arena, quotas->min_available_ratio)},
                 {PREFIX "excluded.principal.name.list", excluded(cluster, parts)},
         };

@@ -3,9 +3,8 @@
  * "group.consumer." and "log.retention." are not listed, because ControllerConfigurationValidator
  * checks topic and group values against them. An unlisted option counts as read by all nodes. */
 
-#include "readers.h"
+#include "properties.h"
 
-#include "alloc.h"
 #include "str.h"
 
 /* An entry that ends with a dot is a prefix. */

@@ -8,6 +8,7 @@
 #include "internal/kafka-rules.h"
 #include "minimum.h"
 #include "plugins/common/safe-defaults.h"
+#include "plugins/kafka/options/options.h"
 #include "sdk/stored.h"
 #include "spelling.h"
 
@@ -43,14 +44,6 @@ static const Topics all_topics[] = {
          "tiering pauses", .since = 403, .is_of_tiers = true},
 };
 
-/* Returns false for a value that the broker resolves, such as ${env:…}. */
-static bool read_option(const KafkaCluster *cluster, const char *key, int64_t usual, int64_t *ret) {
-        const char *text = mr_pairs_get(&cluster->spec->kafka->config, key);
-
-        *ret = usual;
-        return !text || mr_parse_int(text, ret) == 0;
-}
-
 static const char *own(const KafkaCluster *cluster, const char *key) {
         return mr_pairs_get(&cluster->spec->kafka->config, key) ? "" : " (Kafka's default)";
 }
@@ -75,13 +68,6 @@ static bool needs_check(const KafkaCluster *cluster, const Topics *topics) {
 
 /* --- the defaults of a new cluster */
 
-static int64_t number_in(const MrTree *map, const char *key, int64_t otherwise) {
-        const char *text = mr_tree_get_string(map, key);
-        int64_t number;
-
-        return text && mr_parse_int(text, &number) == 0 ? number : otherwise;
-}
-
 static int64_t brokers_wanted(const KafkaCluster *cluster) {
         int64_t n = 0;
 
@@ -102,7 +88,8 @@ static int64_t choose_factor(const KafkaCluster *cluster, const Topics *topics) 
                     !strstr(mr_tree_get_string(told, "process.roles") ?: "", "broker"))
                         continue;
                 present++;
-                last = MAX(last, number_in(told, topics->factor, topics->usual_factor));
+                last = MAX(last, number_or(mr_tree_get_string(told, topics->factor),
+                                           topics->usual_factor));
         }
         present = MAX(present, (int64_t) kafka_brokers(cluster));
         return MIN(MAX(MAX(wanted, MIN(last, present)), 1), USUAL_FACTOR);
@@ -114,10 +101,11 @@ static bool may_raise_minimum(const KafkaCluster *cluster) {
         const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const SeenPartitions *partitions = &cluster->view->partitions;
 
-        if (number_in(mr_tree_get(status, KAFKA_CHOSEN_KEY), MINIMUM_OPTION, 1) > 1)
+        if (number_or(mr_tree_get_string(mr_tree_get(status, KAFKA_CHOSEN_KEY), MINIMUM_OPTION),
+                      1) > 1)
                 return true;
         MR_EACH (broker, cluster->raw_view->configs)
-                if (number_in(broker->tree, MINIMUM_OPTION, 1) > 1)
+                if (number_or(mr_tree_get_string(broker->tree, MINIMUM_OPTION), 1) > 1)
                         return true;
         if (partitions->are_known)
                 return cluster->view->brokers.n >= USUAL_FACTOR && partitions->below_three == 0 &&
@@ -152,7 +140,8 @@ void replication_choose(KafkaCluster *cluster) {
                         continue;
                 choose(cluster, topics->factor, factor, topics->usual_factor);
                 bool has_spare = factor == USUAL_FACTOR &&
-                                 read_option(cluster, topics->factor, factor, &factor) &&
+                                 option_read_number(&cluster->spec->kafka->config, topics->factor,
+                                                    factor, &factor) &&
                                  factor >= USUAL_FACTOR;
                 if (mr_streq(topics->minimum, MINIMUM_OPTION))
                         has_spares &= has_spare;
@@ -180,8 +169,11 @@ static void warn_of_topics(const KafkaCluster *cluster, const Topics *topics, in
                            MrParts *parts) {
         int64_t factor, minimum;
 
-        if (!read_option(cluster, topics->factor, topics->usual_factor, &factor) ||
-            !read_option(cluster, topics->minimum, topics->usual_minimum, &minimum) || factor < 1)
+        if (!option_read_number(&cluster->spec->kafka->config, topics->factor, topics->usual_factor,
+                                &factor) ||
+            !option_read_number(&cluster->spec->kafka->config, topics->minimum,
+                                topics->usual_minimum, &minimum) ||
+            factor < 1)
                 return;
         bool is_minimum_high = brokers > 1 && minimum >= brokers;
         if (factor > brokers)
@@ -224,7 +216,9 @@ static void advise_former(const KafkaCluster *cluster, int64_t brokers, MrParts 
                 advise(cluster, DEFAULT_FACTOR, MIN(brokers, USUAL_FACTOR),
                        "new topics have one replica, and are lost with its disk", parts);
         if (brokers >= USUAL_FACTOR &&
-            read_option(cluster, DEFAULT_FACTOR, USUAL_FACTOR, &factor) && factor >= USUAL_FACTOR)
+            option_read_number(&cluster->spec->kafka->config, DEFAULT_FACTOR, USUAL_FACTOR,
+                               &factor) &&
+            factor >= USUAL_FACTOR)
                 advise(cluster, MINIMUM_OPTION, 2,
                        "a message may be acknowledged while only one broker has it", parts);
 }

@@ -12,8 +12,8 @@
 #include "plugins/kafka/options/retention.h"
 #include "plugins/kafka/options/table.h"
 #include "plugins/kafka/spec/listener-lists.h"
+#include "properties.h"
 #include "providers.h"
-#include "settings.h"
 
 #define NO_LIMIT "2147483647"
 
@@ -85,20 +85,10 @@ static const char *broker_scope(const KafkaCluster *cluster, const KafkaNode *no
         return mr_arena_strf(cluster->arena, "broker/%" PRId64, node->id);
 }
 
-static const MrTree *configs_of(const KafkaCluster *cluster, const KafkaNode *node) {
-        return view_tree(cluster->raw_view->configs, kafka_id_text(cluster, node->id));
-}
-
-/* A broker that is down or starting gets its options from its file. */
-static bool can_be_told(const KafkaCluster *cluster, const KafkaNode *node) {
-        return node->is_broker &&
-               (!mr_facts_node(cluster->facts, node->name) || look_node_runs(cluster, node));
-}
-
 static void add_broker_setting(const KafkaCluster *cluster, const KafkaNode *node,
                                const MrPair *pair, MrParts *parts) {
         MrArena *arena = cluster->arena;
-        const char *seen = mr_tree_get_string(configs_of(cluster, node), pair->key),
+        const char *seen = mr_tree_get_string(kafka_reported_options(cluster, node), pair->key),
                    *value = option_as_reported(arena, pair->key, pair->value, seen);
 
         if (is_pool_size(pair->key))
@@ -130,7 +120,8 @@ static const char *shared_now(const KafkaCluster *cluster, const char *key) {
 
 static bool is_any_broker_without(const KafkaCluster *cluster, const char *key, const char *value) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const char *seen = mr_tree_get_string(configs_of(cluster, &cluster->nodes[i]), key);
+                const char *seen = mr_tree_get_string(
+                        kafka_reported_options(cluster, &cluster->nodes[i]), key);
                 if (seen && !mr_streq(option_as_reported(cluster->arena, key, value, seen), seen))
                         return true;
         }
@@ -182,7 +173,7 @@ static const char *follower_of_shared(const KafkaCluster *cluster, const char *k
                 const char *id = kafka_id_text(cluster, cluster->nodes[i].id);
                 if (mr_tree_get(view_tree(cluster->raw_view->overrides, id), key))
                         return NULL;
-                if (!first && configs_of(cluster, &cluster->nodes[i]))
+                if (!first && kafka_reported_options(cluster, &cluster->nodes[i]))
                         first = id;
         }
         return first;
@@ -228,7 +219,7 @@ static void add_resets(const KafkaCluster *cluster, const MrPairs *wanted, const
  * enough. Set it to Kafka's default, which is unlimited. */
 static void add_lifted_limits(const KafkaCluster *cluster, const MrPairs *wanted,
                               const KafkaNode *node, MrParts *parts) {
-        const MrTree *configs = configs_of(cluster, node);
+        const MrTree *configs = kafka_reported_options(cluster, node);
 
         for (size_t i = 0; i < mr_tree_size(configs); i++) {
                 const char *key = mr_tree_key(configs, i);
@@ -367,7 +358,7 @@ void options_add_settings(const KafkaCluster *cluster, MrParts *parts) {
 
         add_shared(cluster, &wanted, parts);
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (can_be_told(cluster, &cluster->nodes[i]))
+                if (look_takes_options(cluster, &cluster->nodes[i]))
                         add_of_broker(cluster, &wanted, &cluster->nodes[i], parts);
         add_resets(cluster, &wanted, "", parts);
         overrides_add_settings(cluster, parts);

@@ -118,18 +118,15 @@ static bool is_left_behind(const MrNodeFact *node) {
         return node->state == MR_NODE_HELD || node->state == MR_NODE_UNKNOWN;
 }
 
-/* Its options name another supervisor's files, so no node of millrace can run with them. */
-static bool is_foreign(const KafkaCluster *cluster, const MrNodeFact *node) {
-        return mr_node_is_foreign(cluster->facts, node->node);
-}
-
-/* A broker with tiered storage, or NULL. */
+/* A broker with tiered storage, or NULL. A foreign one comes last, because its options name another
+ * supervisor's files. */
 static const MrNodeFact *present_broker(const KafkaCluster *cluster) {
         const MrNodeFact *node, *best = NULL;
 
         for (size_t i = 0; (node = next_broker(cluster, &i));)
-                if (tiered_is_on(node) && (!best || is_foreign(cluster, best) ||
-                                           (is_left_behind(best) && !is_foreign(cluster, node))))
+                if (tiered_is_on(node) &&
+                    (!best || mr_node_is_foreign(cluster->facts, best->node) ||
+                     (is_left_behind(best) && !mr_node_is_foreign(cluster->facts, node->node))))
                         best = node;
         return best;
 }
@@ -332,7 +329,7 @@ int tiered_settle(KafkaCluster *cluster, MrError *err) {
             (!is_true(mr_pairs_get(&wanted, TIERED_STORAGE_OPTION)) ||
              mr_streq(mr_tree_get_string(told, PARTITIONS), mr_pairs_get(&wanted, PARTITIONS))))
                 return 0;
-        const bool is_ours = !is_foreign(cluster, present);
+        const bool is_ours = !mr_node_is_foreign(cluster->facts, present->node);
         /* Another supervisor's key stores always differ, which is no reason for a caution. */
         Hiding change = compare(cluster, told, &wanted, is_ours ? cluster->parts : scratch);
         if (!change.text || has_begun(cluster, &wanted, scratch))

@@ -1,6 +1,6 @@
 /* The TLS options of the listeners between nodes. */
 
-#include "tls.h"
+#include "properties.h"
 
 #include "plugins/common/tls-change.h"
 #include "plugins/kafka/adoption/inherited.h"

@@ -1,4 +1,6 @@
-#include "zookeeper-link.h"
+/* How a node reaches ZooKeeper. */
+
+#include "properties.h"
 
 #include <inttypes.h>
 
@@ -18,8 +20,7 @@ static const MrPair tls_options[] = {
 
 /* A broker keeps its list while the ensemble changes its size, so that it restarts only once. */
 static const char *kept_list(const KafkaCluster *cluster, const KafkaNode *node, bool has_tls) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        const MrTree *told = kafka_node_settings(cluster, node->name);
 
         if (has_tls != mr_streq(mr_tree_get_string(told, ZOOKEEPER_CLIENT_TLS), "true") ||
             !ensemble_plan(cluster->resource, cluster->facts).is_changing)

@@ -1,7 +1,9 @@
-/* The view has the members and the options of the spec. It has no partitions, because files do not
+/* The cluster's part of internal/assumed.h.
+ *
+ * The view has the members and the options of the spec. It has no partitions, because files do not
  * tell where those are. So each rule that needs them takes its careful branch. */
 
-#include "assume.h"
+#include "desire.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -159,8 +161,8 @@ static void remark_on_defaults(const KafkaCluster *cluster) {
                                   pair->key, pair->value);
 }
 
-static void remark_on_node(const KafkaCluster *cluster, const KafkaNode *node) {
-        if (!node->kept_because && replication_will_fall(cluster))
+static void remark_on_node(const KafkaCluster *cluster, const KafkaNode *node, bool factors_fall) {
+        if (!node->kept_because && factors_fall)
                 mr_remark(cluster->facts, MR_LATER, "%s restarts with lower replication factors",
                           node->name);
         if (node->is_broker && (node->kept_because || node->sheds_broker_role))
@@ -187,8 +189,9 @@ void kafka_assume(const KafkaCluster *cluster) {
         compare_storage(cluster, false, view);
         remark_on_providers(cluster);
         remark_on_defaults(cluster);
+        const bool factors_fall = replication_will_fall(cluster);
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                remark_on_node(cluster, &cluster->nodes[i]);
+                remark_on_node(cluster, &cluster->nodes[i], factors_fall);
         for (size_t i = 0; i < cluster->n_leftovers; i++)
                 if (cluster->leftovers[i].was_broker &&
                     kafka_kept_by(cluster, cluster->leftovers[i].id) != 0)

@@ -75,9 +75,7 @@ static int settle_mode(KafkaCluster *cluster, MrError *err) {
 
 /* The pool with the missing role may exist, with a wrong label. */
 static const char *advice_for_role(const KafkaCluster *cluster) {
-        const char *stray = kafka_stray_pool(cluster);
-
-        return stray ? stray : "add it to one";
+        return kafka_orphan_pool(cluster) ?: "add it to one";
 }
 
 static int check_roles(const KafkaCluster *cluster, MrError *err) {

@@ -2,7 +2,7 @@
  * disk can show that such a claim is empty. A platform that sets data aside looks itself. Any other
  * reads the claim first, and one that is not empty needs an approval. */
 
-#include "claims.h"
+#include "desire.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -249,8 +249,7 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
         const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const MrTree *stored = mr_tree_get(status, STATUS_KEY);
         MrPairs claims =
-                storage_claims(cluster->arena, cluster->facts,
-                               mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
+                storage_cluster_claims(cluster->arena, cluster->facts, cluster->resource->name);
         const char *discarded = follow_annotation(cluster, out, &claims, stored);
 
         for (size_t i = 0; i < claims.n; i++) {

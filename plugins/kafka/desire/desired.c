@@ -1,12 +1,15 @@
 /* The parts of one cluster: authorities, and for each node its certificate, volumes, ports, files
  * and process. */
 
+#include "desire.h"
+
+#include <inttypes.h>
+#include <string.h>
+
 #include "alias.h"
-#include "claims.h"
+#include "desired.h"
 #include "internal/guards.h"
-#include "losses.h"
-#include "own-names.h"
-#include "pitfalls.h"
+#include "internal/kafka-rules.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/acls/rollout.h"
@@ -20,6 +23,7 @@
 #include "plugins/kafka/cluster/templates.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/config/defaults.h"
+#include "plugins/kafka/config/inherited.h"
 #include "plugins/kafka/config/logging.h"
 #include "plugins/kafka/config/metrics.h"
 #include "plugins/kafka/config/minimum.h"
@@ -35,6 +39,7 @@
 #include "plugins/kafka/health/empty.h"
 #include "plugins/kafka/health/faults.h"
 #include "plugins/kafka/health/findings.h"
+#include "plugins/kafka/health/health.h"
 #include "plugins/kafka/health/serving.h"
 #include "plugins/kafka/health/starts.h"
 #include "plugins/kafka/health/survivors.h"
@@ -46,27 +51,14 @@
 #include "plugins/kafka/listeners/reach.h"
 #include "plugins/kafka/listeners/sasl-check.h"
 #include "plugins/kafka/migration/migration.h"
-#include "plugins/kafka/policy/team.h"
+#include "plugins/kafka/quorum/quorum.h"
 #include "plugins/kafka/quorum/removed-controllers.h"
 #include "plugins/kafka/quorum/undo.h"
 #include "plugins/kafka/rebalance/factor.h"
-#include "refusals.h"
+#include "plugins/kafka/team/usage.h"
 #include "sdk/drain.h"
 #include "sdk/properties.h"
 #include "sdk/spelling.h"
-
-#include <inttypes.h>
-#include <string.h>
-
-#include "assume.h"
-#include "desire.h"
-#include "desired.h"
-#include "internal/kafka-rules.h"
-#include "plugins/kafka/config/inherited.h"
-#include "plugins/kafka/config/settings.h"
-#include "plugins/kafka/health/health.h"
-#include "plugins/kafka/quorum/quorum.h"
-#include "plugins/kafka/team/usage.h"
 
 #define USUAL_HEAP (UINT64_C(1) << 30)
 #define HEAP_MAX (UINT64_C(5) << 30)
@@ -462,7 +454,8 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_assume(&cluster);
         mirrors_state_defaults(&cluster, ret->parts);
         own_names_check(&cluster, ret);
-        mr_wait(ret->parts, RESOURCE_LACKS(kafka_lacks(resource, spec, facts, arena)));
+        mr_wait(ret->parts,
+                RESOURCE_LACKS(kafka_missing_authorities(resource, spec, facts, arena)));
         if (!has_broker(&cluster))
                 mr_wait(ret->parts, RESOURCE_LACKS(cluster.lacks));
         return teams_desire(&cluster, ret, err);

@@ -1,9 +1,12 @@
-#include "losses.h"
+/* What a cluster loses with its nodes and volumes; see sdk/loss.h. */
+
+#include "desire.h"
 
 #include <inttypes.h>
 
 #include "claim-fact.h"
 #include "plugins/kafka/config/minimum.h"
+#include "plugins/kafka/options/options.h"
 #include "plugins/kafka/quorum/dynamic.h"
 #include "plugins/kafka/quorum/quorum.h"
 #include "sdk/loss.h"
@@ -72,12 +75,6 @@ static void state_voters(const KafkaCluster *cluster, MrParts *parts) {
                       : spare == 0 ? "stops while any controller is down"
                                    : mr_arena_strf(cluster->arena,
                                                    "survives the failure of at most %zu", spare));
-}
-
-static int64_t number_or(const char *text, int64_t otherwise) {
-        int64_t number;
-
-        return text && mr_parse_int(text, &number) == 0 ? number : otherwise;
 }
 
 /* -1: unknown. */

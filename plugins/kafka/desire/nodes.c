@@ -13,6 +13,7 @@
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/health/stop.h"
+#include "plugins/kafka/options/options.h"
 #include "plugins/kafka/policy/policy.h"
 #include "plugins/kafka/quorum/quorum.h"
 #include "plugins/kafka/rebalance/moves.h"
@@ -92,9 +93,8 @@ static void add_surplus(KafkaCluster *cluster, KafkaNode node) {
 /* "my-cluster-kafka-0" → 0 */
 static int64_t id_of(const char *name) {
         const char *dash = strrchr(name, '-');
-        int64_t id;
 
-        return dash && mr_parse_int(dash + 1, &id) == 0 ? id : -1;
+        return dash ? number_or(dash + 1, -1) : -1;
 }
 
 static int make_set(KafkaCluster *cluster, MrError *err) {
@@ -189,13 +189,6 @@ static bool is_founding(const KafkaCluster *cluster) {
                mr_facts_next_node_of(cluster->facts, cluster->resource, &cursor);
 }
 
-static bool has_id(const KafkaCluster *cluster, int64_t id) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == id)
-                        return true;
-        return false;
-}
-
 static bool is_claim_of_founder(const KafkaCluster *cluster, const char *name) {
         const MrClaimFact claim = mr_claim_fact(cluster->facts, name);
 
@@ -230,7 +223,7 @@ static MrStrings recorded_founders(const KafkaCluster *cluster) {
 static void add_founder(KafkaCluster *cluster, const char *name) {
         const IdHolder holder = {name, id_of(name)};
 
-        if (has_id(cluster, holder.id))
+        if (kafka_node_of_id(cluster, holder.id))
                 return;
         const MrResource *pool =
                 mr_facts_resource(cluster->facts, POOL_KIND,
@@ -265,7 +258,7 @@ static void make_pools(KafkaCluster *cluster) {
 }
 
 static int fail_without_nodes(const KafkaCluster *cluster, MrError *err) {
-        const char *stray = kafka_stray_pool(cluster);
+        const char *stray = kafka_orphan_pool(cluster);
 
         if (stray)
                 return mr_fail(err, MR_INVALID, "spec.kafka", "the cluster has no nodes: %s",

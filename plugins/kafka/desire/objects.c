@@ -19,13 +19,6 @@
 
 /* --- tags */
 
-static const KafkaNode *find_node(const KafkaCluster *cluster, const char *name) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (mr_streq(cluster->nodes[i].name, name))
-                        return &cluster->nodes[i];
-        return NULL;
-}
-
 /* The volume's subtree in the storage of the pool or the cluster. */
 static const MrTree *written_storage(const KafkaCluster *cluster, const KafkaNode *node,
                                      const char *name) {
@@ -98,7 +91,7 @@ static void tag_workload(const KafkaCluster *cluster, const KafkaNode *node, MrP
 }
 
 static void tag_certificate(const KafkaCluster *cluster, MrCertificate *certificate) {
-        if (find_node(cluster, certificate->name)) {
+        if (kafka_node_named(cluster, certificate->name)) {
                 certificate->tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
         } else if (certificate->authority) {
                 if (mr_ends_with(certificate->name, "-" OWN_CERTIFICATE))
@@ -131,10 +124,10 @@ static void tag_jmx(const KafkaCluster *cluster, MrSecretPart *secret) {
 }
 
 static void tag_part(const KafkaCluster *cluster, MrParts *parts, MrPart *part) {
-        const KafkaNode *node = part->kind == MR_PART_VOLUME ? find_node(cluster, part->volume.node)
-                                : part->kind == MR_PART_WORKLOAD
-                                        ? find_node(cluster, part->workload.node)
-                                        : NULL;
+        const KafkaNode *node =
+                part->kind == MR_PART_VOLUME     ? kafka_node_named(cluster, part->volume.node)
+                : part->kind == MR_PART_WORKLOAD ? kafka_node_named(cluster, part->workload.node)
+                                                 : NULL;
 
         if (part->kind == MR_PART_VOLUME && node)
                 tag_volume(cluster, node, &part->volume);

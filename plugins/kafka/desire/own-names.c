@@ -1,4 +1,6 @@
-#include "own-names.h"
+/* The names that the certificate in a listener's brokerCertChainAndKey needs. */
+
+#include "desire.h"
 
 #include <string.h>
 

@@ -1,4 +1,6 @@
-#include "pitfalls.h"
+/* Warnings about specs that can run, but not as their author expects. */
+
+#include "desire.h"
 
 #include <inttypes.h>
 #include <string.h>

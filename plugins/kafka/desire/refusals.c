@@ -1,9 +1,8 @@
-#include "refusals.h"
-
-#include <string.h>
+/* An upgrade waits while the new release is known not to start with the spec. The cluster
+ * is then made for its present release. So no file names the new one, even after a crash, and all
+ * other work goes on. */
 
 #include "desire.h"
-#include "owner.h"
 #include "plugins/common/java/classes.h"
 #include "plugins/common/java/sasl.h"
 #include "plugins/common/java/software.h"

@@ -21,7 +21,7 @@ typedef struct ServiceMaker {
 /* One listener, as the spec has it. */
 typedef struct ListenerView {
         const Listener *listener;
-        const MrTree *written, *configuration;
+        const MrTree *configuration;
 } ListenerView;
 
 static ListenerView view_of(const ServiceMaker *maker, size_t i) {
@@ -30,11 +30,7 @@ static ListenerView view_of(const ServiceMaker *maker, size_t i) {
         const Listener *listener =
                 (const Listener *) maker->cluster->spec->kafka->listeners.items + i;
 
-        return (ListenerView){
-                .listener = listener,
-                .written = written,
-                .configuration = mr_tree_get(written, "configuration"),
-        };
+        return (ListenerView){listener, mr_tree_get(written, "configuration")};
 }
 
 static size_t n_listeners(const ServiceMaker *maker) {
@@ -181,11 +177,12 @@ static void set_asked(const ServiceMaker *maker, const MrTree *labels, const MrT
 }
 
 /* Gateway routes use the same templates as OpenShift routes. */
-static const char *const bootstrap_templates[] = {
-        [MR_ROUTING_NONE] = NULL,
-        [MR_ROUTING_INGRESS] = "externalBootstrapIngress",
-        [MR_ROUTING_GATEWAY] = "externalBootstrapRoute",
-        [MR_ROUTING_ROUTE] = "externalBootstrapRoute",
+static const struct {
+        const char *bootstrap, *broker;
+} route_templates[] = {
+        [MR_ROUTING_INGRESS] = {"externalBootstrapIngress", "perPodIngress"},
+        [MR_ROUTING_GATEWAY] = {"externalBootstrapRoute", "perPodRoute"},
+        [MR_ROUTING_ROUTE] = {"externalBootstrapRoute", "perPodRoute"},
 };
 
 static void add_first_contact(ServiceMaker *maker, const ListenerView *view) {
@@ -206,9 +203,9 @@ static void add_first_contact(ServiceMaker *maker, const ListenerView *view) {
         service.with_unready =
                 mr_tree_get_bool(view->configuration, "publishNotReadyAddresses", false);
         service.route_tags = cluster_tags(maker->arena, maker->cluster->resource, NULL, "kafka");
-        if (bootstrap_templates[service.routing])
-                service.route_tags.template =
-                        kafka_template(maker->cluster, NULL, bootstrap_templates[service.routing]);
+        if (service.routing != MR_ROUTING_NONE)
+                service.route_tags.template = kafka_template(
+                        maker->cluster, NULL, route_templates[service.routing].bootstrap);
         set_port(maker, view, &service);
         close_if_needed(maker, listener, NULL, &service);
         const char *strict = logins_service_ports(maker->cluster, listener);
@@ -237,13 +234,6 @@ static const MrTree *find_broker(const ListenerView *view, int64_t id) {
                         return mr_tree_at(brokers, i);
         return NULL;
 }
-
-static const char *const node_templates[] = {
-        [MR_ROUTING_NONE] = NULL,
-        [MR_ROUTING_INGRESS] = "perPodIngress",
-        [MR_ROUTING_GATEWAY] = "perPodRoute",
-        [MR_ROUTING_ROUTE] = "perPodRoute",
-};
 
 static void set_node_tags(const ServiceMaker *maker, const ListenerView *view,
                           const KafkaNode *node, MrService *service) {
@@ -287,9 +277,9 @@ static void add_for_broker(ServiceMaker *maker, const ListenerView *view, const 
 
         service.route = service.name;
         service.tags.template = service.template;
-        if (node_templates[service.routing])
-                service.route_tags.template =
-                        kafka_template(maker->cluster, node, node_templates[service.routing]);
+        if (service.routing != MR_ROUTING_NONE)
+                service.route_tags.template = kafka_template(
+                        maker->cluster, node, route_templates[service.routing].broker);
         set_port(maker, view, &service);
         close_if_needed(maker, listener, node, &service);
         set_node_tags(maker, view, node, &service);

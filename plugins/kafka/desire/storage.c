@@ -9,11 +9,9 @@
 
 #include "claim-fact.h"
 #include "desire.h"
-#include "internal/assumed.h"
 #include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/quorum/quorum.h"
-#include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/claim.h"
 #include "sdk/quantity.h"
 

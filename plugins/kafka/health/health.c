@@ -1,6 +1,9 @@
 /* Decides whether a node is ready, and whether the quorum can spare its log. */
 
 #include "health.h"
+
+#include <inttypes.h>
+
 #include "faults.h"
 #include "findings.h"
 #include "former.h"
@@ -19,8 +22,6 @@
 #include "sdk/restart.h"
 #include "sessions.h"
 #include "stop.h"
-
-#include <inttypes.h>
 
 #define ORDER_FORMER_ADDRESS 9
 #define ORDER_NOT_READY 10

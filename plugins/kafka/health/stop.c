@@ -2,18 +2,17 @@
 
 #include "stop.h"
 
+#include <inttypes.h>
+
 #include "alias.h"
 #include "faults.h"
 #include "findings.h"
 #include "internal/clocks.h"
 #include "plugins/kafka/certificates/certificates.h"
+#include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "sessions.h"
 #include "starts.h"
-
-#include <inttypes.h>
-
-#include "plugins/kafka/cluster/relocation.h"
 
 /* How long Java caches a DNS answer; see networkaddress.cache.ttl in "Networking Properties" of the
  * JDK. */

@@ -45,10 +45,9 @@ static const char *text_of(MrArena *arena, const EffectRow *row, const MrTree *v
 }
 
 static bool broker_exists(const KafkaCluster *cluster, int64_t id) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == id)
-                        return mr_facts_node(cluster->facts, cluster->nodes[i].name);
-        return false;
+        const KafkaNode *node = kafka_node_of_id(cluster, id);
+
+        return node && mr_facts_node(cluster->facts, node->name);
 }
 
 /* A new broker has no clients, so its fields count as unchanged. */
@@ -80,8 +79,7 @@ static void collect(Fields *fields, const char *prefix, const MrTree *map, bool 
 static bool is_pending(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrPart *part = mr_parts_find_workload(cluster->parts, cluster->nodes[i].name);
-                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
-                const MrTree *told = fact ? mr_node_told(fact) : NULL;
+                const MrTree *told = kafka_node_settings(cluster, cluster->nodes[i].name);
                 if (part && cluster->nodes[i].is_broker && mr_tree_size(told) > 0 &&
                     lacks_authorizer(told) !=
                             mr_is_empty(mr_pairs_get(&part->workload.settings, AUTHORIZER_OPTION)))

@@ -220,20 +220,13 @@ int listeners_check_nodes(const KafkaCluster *cluster, MrError *err) {
 
 /* --- warnings */
 
-static bool is_broker(const KafkaCluster *cluster, int64_t id) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].is_broker && cluster->nodes[i].id == id)
-                        return true;
-        return false;
-}
-
 static void warn_of_brokers(const KafkaCluster *cluster, size_t i, MrParts *parts) {
         const ListenerConfiguration *configuration = listener_at(cluster, i)->configuration;
 
         for (size_t k = 0; configuration && k < configuration->brokers.n; k++) {
                 const ListenerBroker *broker =
                         (const ListenerBroker *) configuration->brokers.items + k;
-                if (!is_broker(cluster, broker->id))
+                if (!kafka_broker_of_id(cluster, broker->id))
                         mr_parts_warn(parts, "UnusedBroker",
                                       "spec.kafka.listeners[%zu].configuration.brokers[%zu] names "
                                       "broker %" PRId64 ", which does not exist",

@@ -101,8 +101,7 @@ const char *listener_former_host(const KafkaCluster *cluster, const Listener *li
 }
 
 void listeners_record_types(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        const MrTree *told = kafka_node_settings(cluster, node->name);
         const MrList *list = &cluster->spec->kafka->listeners;
         const Listener *listeners = list->items;
 

@@ -25,8 +25,7 @@ const char *listeners_allow_urls(const KafkaCluster *cluster, const KafkaNode *n
                 urls = urls ? mr_arena_strf(cluster->arena, "%s,%s", urls, url) : url;
         }
         const Sasl sasl = {.resources = {cluster->resource, kafka_node_pool(cluster, node)}};
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        const MrTree *told = kafka_node_settings(cluster, node->name);
         /* An older node would restart for it. One that a restore or a relocation creates needs it.
          */
         if (!urls || sasl_setting(&sasl, ALLOWED_URLS) ||

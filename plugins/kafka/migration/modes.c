@@ -65,9 +65,7 @@ int migration_check_spec(KafkaCluster *cluster, MrError *err) {
 /* --- nodes */
 
 static MetadataMode told_mode(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-
-        return migration_mode(fact ? mr_node_told(fact) : NULL);
+        return migration_mode(kafka_node_settings(cluster, node->name));
 }
 
 static bool was_broker(const KafkaCluster *cluster, const KafkaNode *node) {

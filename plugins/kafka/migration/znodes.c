@@ -5,6 +5,7 @@
 #include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
 #include "plugins/kafka/cluster/look.h"
+#include "plugins/kafka/options/options.h"
 
 #define PROBE "znodes"
 /* Records. An idle quorum writes two a second, and the two views are not of the same instant. */
@@ -72,11 +73,8 @@ static const char *read_znodes(const KafkaCluster *cluster, MrDesired *out, Znod
 static int64_t number_in(Znodes znodes, const char *path, const char *field) {
         const char *text = MR_GET(znodes.all, path).data;
         _cleanup_(mr_tree_freep) MrTree *json = mr_json_parse(text);
-        int64_t number;
 
-        if (field)
-                return mr_tree_get_int(json, field, -1);
-        return text && mr_parse_int(text, &number) == 0 ? number : -1;
+        return field ? mr_tree_get_int(json, field, -1) : number_or(text, -1);
 }
 
 bool znodes_have_copy(const KafkaCluster *cluster) {

@@ -96,7 +96,6 @@ bool leniency_lacks_super_user(const MrFacts *facts, const MrResource *kafka, Mr
 
 static bool loses_anonymous(const MrFacts *facts, const MrResource *kafka, MrArena *arena) {
         const KafkaSpec *spec = kafka->spec;
-        const MrList *listeners = &spec->kafka->listeners;
 
         LISTENER_EACH (listener, spec->kafka)
                 if (listener_is_anonymous(listener))
@@ -162,4 +161,10 @@ char *user_acl_words(const MrTree *entry) {
                        mr_tree_get_string(entry, "resource"), is_prefix ? "prefix " : "",
                        mr_tree_get_string(entry, "name"), is_anywhere ? "" : " from ",
                        is_anywhere ? "" : host);
+}
+
+void acl_set_add(MrTree *set, MrTree *take_entry) {
+        _cleanup_free_ char *words = user_acl_words(take_entry);
+
+        mr_tree_set(set, words, take_entry);
 }

@@ -83,5 +83,7 @@ extern const char *const acl_states[_ACLS_MAX];
 #define NOTICE_DEFERRED "deferred"   /* true: the first ACLs of some users wait for a roll */
 #define NOTICE_REPLACING "replacing" /* {KEY OF A USER: principal}, once that is approved */
 
+/* A set of entries is a map from each entry in words to the entry. */
+void acl_set_add(MrTree *set, MrTree *take_entry);
 /* One entry in words. The caller frees it. */
 char *user_acl_words(const MrTree *entry);

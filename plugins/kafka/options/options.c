@@ -215,3 +215,20 @@ const char *option_as_reported(MrArena *arena, const char *key, const char *valu
 bool topic_is_throttle(const char *field) {
         return mr_ends_with(field, ".replication.throttled.replicas");
 }
+
+int64_t number_or(const char *text, int64_t otherwise) {
+        int64_t number;
+
+        return text && mr_parse_int(text, &number) == 0 ? number : otherwise;
+}
+
+const char *option_of_number(MrArena *arena, int64_t number) {
+        return number == MR_INT_UNSET ? NULL : mr_arena_strf(arena, "%" PRId64, number);
+}
+
+bool option_read_number(const MrPairs *config, const char *key, int64_t usual, int64_t *ret) {
+        const char *text = mr_pairs_get(config, key);
+
+        *ret = usual;
+        return !text || mr_parse_int(text, ret) == 0;
+}

@@ -22,5 +22,11 @@ const char *option_canonical(MrArena *arena, const char *key, const char *value)
 const char *option_as_reported(MrArena *arena, const char *key, const char *value,
                                const char *reported);
 
+/* The whole number in `text`, which may be NULL. */
+int64_t number_or(const char *text, int64_t otherwise);
+/* NULL for MR_INT_UNSET. */
+const char *option_of_number(MrArena *arena, int64_t number);
+/* Returns false for a value that the broker resolves, such as ${env:…}. */
+bool option_read_number(const MrPairs *config, const char *key, int64_t usual, int64_t *ret);
 /* Whether a key of the config lists throttled replicas. Reassignments own those keys. */
 bool topic_is_throttle(const char *field);

@@ -6,8 +6,6 @@
 
 #include "table.h"
 
-#include <string.h>
-
 #include "effects.h"
 #include "str.h"
 

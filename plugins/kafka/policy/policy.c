@@ -166,7 +166,7 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
                                "a %s belongs to a cluster; add the label " CLUSTER_LABEL
                                " with the cluster's name",
                                mr_streq(tenant->kind->name, TOPIC_KIND) ? "topic" : "user");
-        ret->missing = why_not ?: kafka_missing(name ? name : "", facts, tenant->ns, arena);
+        ret->missing = why_not ?: kafka_missing_cluster(name ? name : "", facts, tenant->ns, arena);
         ret->authority = mr_arena_strf(arena, "%s-clients-ca", name ? name : "");
         return 0;
 }

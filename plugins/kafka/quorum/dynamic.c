@@ -8,12 +8,6 @@
 #include "plugins/kafka/listeners/outer.h"
 #include "plugins/kafka/spec/listener-lists.h"
 
-static const MrTree *told(const KafkaCluster *cluster, const char *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node);
-
-        return fact ? mr_node_told(fact) : NULL;
-}
-
 /* --- from static to dynamic */
 
 bool dynamic_is_asked(const MrResource *resource) {
@@ -35,7 +29,8 @@ bool dynamic_is_reached(const KafkaCluster *cluster) {
         if (!inherited_is_secured(cluster))
                 return false;
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (mr_tree_get(told(cluster, cluster->nodes[i].name), BOOTSTRAP_SERVERS))
+                if (mr_tree_get(kafka_node_settings(cluster, cluster->nodes[i].name),
+                                BOOTSTRAP_SERVERS))
                         return true;
         return dynamic_is_asked(cluster->resource) &&
                kafka_version_is_at_least(cluster->version, 4, 1) &&
@@ -71,7 +66,7 @@ const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings
 
 static bool is_listed(const KafkaCluster *cluster, const KafkaNode *controller,
                       const char *servers) {
-        const MrTree *settings = told(cluster, controller->name);
+        const MrTree *settings = kafka_node_settings(cluster, controller->name);
         const char *listener = dynamic_listener(cluster, settings);
 
         if (!listener || !servers || look_former_address(cluster, controller))
@@ -100,7 +95,8 @@ static bool are_enough(const KafkaCluster *cluster, const char *servers) {
 
 const char *dynamic_kept_servers(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const char *servers = mr_tree_get_string(told(cluster, node->name), BOOTSTRAP_SERVERS);
+        const char *servers =
+                mr_tree_get_string(kafka_node_settings(cluster, node->name), BOOTSTRAP_SERVERS);
 
         /* An upgrade or a change of listeners restarts the node anyway. */
         if (!servers || !inherited_is_secured(cluster) ||

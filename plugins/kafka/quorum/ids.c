@@ -15,14 +15,6 @@ static MrClaimFact claim_of(const KafkaCluster *cluster, const IdHolder *holder)
         return mr_claim_fact(cluster->facts, holder->claim);
 }
 
-static const KafkaNode *find_node(const KafkaCluster *cluster, const IdHolder *holder) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == holder->id &&
-                    mr_streq(cluster->nodes[i].name, holder->node))
-                        return &cluster->nodes[i];
-        return NULL;
-}
-
 static bool exists(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
@@ -67,7 +59,7 @@ bool ids_is_unused(const KafkaCluster *cluster, const IdHolder *holder) {
         if (!has_our_data(cluster, holder) || holder_yields_to(cluster->holders, holder))
                 return false;
         HOLDER_EACH (other, same) {
-                const KafkaNode *node = find_node(cluster, other);
+                const KafkaNode *node = kafka_node_of_holder(cluster, other);
                 bool is_used = node && has_run(cluster, node);
                 /* Another disk has replaced it. */
                 if (other == holder ? is_used : !holder->fact && (is_used || other->fact))
@@ -170,7 +162,7 @@ static bool is_abandoned(const KafkaCluster *cluster, const IdHolder *holder) {
 
 /* A node with something to lose that the spec does not have. */
 static bool is_without_pool(const KafkaCluster *cluster, const IdHolder *holder) {
-        return holder->fact && !find_node(cluster, holder) &&
+        return holder->fact && !kafka_node_of_holder(cluster, holder) &&
                (holder->claim || holder->fact->state == MR_NODE_RUNNING ||
                 holder->fact->state == MR_NODE_UNKNOWN);
 }
@@ -207,7 +199,7 @@ static bool would_found(const KafkaCluster *cluster) {
         HOLDER_EACH (holder, cluster->holders) {
                 if (holder->is_presumed || !has_our_data(cluster, holder))
                         continue;
-                const KafkaNode *node = find_node(cluster, holder);
+                const KafkaNode *node = kafka_node_of_holder(cluster, holder);
                 bool voted = has_directory_id(cluster, holder), votes = node && node->is_controller;
                 n_former += voted;
                 n_dropped += voted && !votes;
@@ -220,7 +212,7 @@ static bool would_found(const KafkaCluster *cluster) {
 /* The platform first reads a claim that has no identity, and then checks the voters itself. */
 static bool is_being_read(const KafkaCluster *cluster) {
         HOLDER_EACH (holder, cluster->holders)
-                if (holder->is_presumed && !holder->fact && find_node(cluster, holder))
+                if (holder->is_presumed && !holder->fact && kafka_node_of_holder(cluster, holder))
                         return true;
         return false;
 }
@@ -251,7 +243,7 @@ static bool is_in_the_way(const KafkaCluster *cluster, const KafkaNode *node,
                 return (holder->is_presumed || has_our_data(cluster, holder)) &&
                        !is_shown_empty(cluster, node->id);
         /* Nothing tells which of two disks ran last. That matters if the spec wants both. */
-        const KafkaNode *other = is_own ? NULL : find_node(cluster, holder);
+        const KafkaNode *other = is_own ? NULL : kafka_node_of_holder(cluster, holder);
         return other && has_run(cluster, other);
 }
 

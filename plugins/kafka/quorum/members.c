@@ -1,20 +1,19 @@
 /* Membership of a running cluster: adds and removes voters one at a time, and unregisters removed
  * nodes. */
 
-#include "dynamic.h"
-#include "plugins/kafka/cluster/entity.h"
-#include "plugins/kafka/cluster/look.h"
-#include "removed-controllers.h"
-
 #include <inttypes.h>
 #include <string.h>
 
 #include "claim-fact.h"
+#include "dynamic.h"
 #include "internal/assumed.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/cluster/entity.h"
+#include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/cluster/relocation.h"
 #include "quorum.h"
+#include "removed-controllers.h"
 
 /* A broker whose controllers have all left is fenced, and hangs at its shutdown. So the source
  * first stops each broker that has no vote. The leader goes last. */
@@ -183,8 +182,7 @@ static bool is_member(const KafkaCluster *cluster, const char *id) {
 /* A controller can vanish before it has left the quorum. Its claim shows that it was ours. */
 static bool take_vanished_vote(const KafkaCluster *cluster, MrParts *parts) {
         MrPairs claims =
-                storage_claims(cluster->arena, cluster->facts,
-                               mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
+                storage_cluster_claims(cluster->arena, cluster->facts, cluster->resource->name);
 
         for (size_t i = 0; i < claims.n; i++) {
                 MrClaimFact claim = mr_claim_fact(cluster->facts, claims.items[i].key);

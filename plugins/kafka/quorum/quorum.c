@@ -8,7 +8,6 @@
 
 #include "claim-fact.h"
 #include "ids.h"
-#include "internal/assumed.h"
 #include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/cluster/moves-record.h"
 #include "quorum.h"
@@ -95,10 +94,6 @@ bool kafka_may_vote(const KafkaCluster *cluster, int64_t id) {
         return !voters_seen(cluster) || MR_FIND(cluster->quorum->voters, ID_KEY(id));
 }
 
-static MrClaimFact metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
-        return mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
-}
-
 static const char *told(const KafkaCluster *cluster, const KafkaNode *node, const char *key) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
@@ -152,7 +147,7 @@ static bool is_told_of(const KafkaCluster *cluster, const char *directory) {
 
 /* Whether the node's data exists but the node does not. */
 static bool is_left_behind(const KafkaCluster *cluster, const KafkaNode *node) {
-        return !was_told_roles(cluster, node) && metadata_claim(cluster, node).held_data.yes;
+        return !was_told_roles(cluster, node) && kafka_metadata_claim(cluster, node).held_data.yes;
 }
 
 /* The founders are fixed when the first node is created. Once the quorum has been observed, every
@@ -248,7 +243,7 @@ bool dynamic_follows_with_another(const KafkaCluster *cluster, const KafkaNode *
 /* Whether the controller lacks the disk of its voter entry: the disk is missing or empty, or the
  * quorum lists it as an observer. That decides how it formats a disk, and removes no vote. */
 static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
-        MrClaimFact claim = metadata_claim(cluster, node);
+        MrClaimFact claim = kafka_metadata_claim(cluster, node);
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         /* The disk of a machine that is offline is unknown, not gone. */
@@ -292,7 +287,7 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
         if (node->joins || inherited_is_adopted(node->entry))
                 return true;
         /* The voters are unknown, so a node with a claim keeps its role. */
-        MrClaimFact claim = metadata_claim(cluster, node);
+        MrClaimFact claim = kafka_metadata_claim(cluster, node);
         node->joins = claim.is_empty ? !is_founder(cluster, node)
                                      : claim.is_seen && !claim.identity.directory_id;
         return claim.is_seen || is_there || kafka_had_data(cluster, node) ||
@@ -334,7 +329,8 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         leave_out(cluster, node);
                         continue;
                 }
-                if (kafka_is_joining(cluster, node) && !metadata_claim(cluster, node).is_unread &&
+                if (kafka_is_joining(cluster, node) &&
+                    !kafka_metadata_claim(cluster, node).is_unread &&
                     !look_has_lost_log(cluster, node) &&
                     !kafka_has_effect(cluster, KAFKA_KEEPS_MEMBERS))
                         kafka_note(cluster, "ControllerScaling",

@@ -4,7 +4,6 @@
 
 #include "undo.h"
 
-#include "dynamic.h"
 #include "internal/clocks.h"
 #include "internal/dates.h"
 #include "plugins/kafka/cluster/pace.h"

@@ -1,6 +1,8 @@
 /* Warns about the irreversible part of an upgrade while the user can still pin the old version,
  * about the clients that it drops, and about removed controllers that keep it from ending. */
 
+#include <string.h>
+
 #include "internal/kafka-rules.h"
 #include "plugins/kafka/cluster/cluster.h"
 #include "plugins/kafka/cluster/look.h"
@@ -8,8 +10,6 @@
 #include "removed-controllers.h"
 #include "stored.h"
 #include "undo.h"
-
-#include <string.h>
 
 #define REASON "NoWayBack"
 

@@ -10,18 +10,14 @@
 
 #include <string.h>
 
-static MrClaimFact metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
-        return mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
-}
-
 static bool has_data(const KafkaCluster *cluster, const KafkaNode *node) {
-        return mr_claim_has_data(metadata_claim(cluster, node));
+        return mr_claim_has_data(kafka_metadata_claim(cluster, node));
 }
 
 /* The disk of a machine that is offline is unknown, not gone. So is a claim without a marker. */
 static bool may_have_data(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        MrClaimFact claim = metadata_claim(cluster, node);
+        MrClaimFact claim = kafka_metadata_claim(cluster, node);
 
         return (fact && fact->state == MR_NODE_UNKNOWN) ||
                (!claim.held_data.no && claim.lost_data.no);

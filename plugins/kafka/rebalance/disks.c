@@ -19,15 +19,8 @@ typedef struct DiskMove {
         int64_t from, to;
 } DiskMove;
 
-static const KafkaNode *node_of(const KafkaCluster *cluster, int64_t id) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == id && cluster->nodes[i].is_broker)
-                        return &cluster->nodes[i];
-        return NULL;
-}
-
 BrokerDisks *disks_of(const Mover *mover, int64_t broker) {
-        const KafkaNode *node = node_of(mover->cluster, broker);
+        const KafkaNode *node = kafka_broker_of_id(mover->cluster, broker);
 
         return node && mover->layout.disks
                        ? layout_disks(mover->cluster, &mover->layout, node)
@@ -43,7 +36,7 @@ static DiskMove move_of(const Mover *mover, const DiskMoveRecord *entry) {
         const BrokerDisks *broker = disks_of(mover, id);
 
         return (DiskMove){
-                node_of(mover->cluster, id),
+                kafka_broker_of_id(mover->cluster, id),
                 broker,
                 disk_replica(broker, layout_find(&mover->layout, entry->topic,
                                                  mr_number_or(entry->partition, -1))),

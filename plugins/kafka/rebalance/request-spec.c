@@ -87,9 +87,8 @@ bool request_is_of_leaders(const RebalanceSpec *spec) {
 }
 
 static const char *check_broker(const KafkaCluster *cluster, int64_t id, const char *field) {
-        for (size_t i = 0; i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].id == id && cluster->nodes[i].is_broker)
-                        return NULL;
+        if (kafka_broker_of_id(cluster, id))
+                return NULL;
         return mr_arena_strf(cluster->arena, "the cluster has no broker %" PRId64 "; correct %s",
                              id, field);
 }

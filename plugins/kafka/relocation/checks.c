@@ -16,7 +16,6 @@
 #include "plugins/kafka/rebalance/layout.h"
 #include "relocation.h"
 #include "sdk/chain.h"
-#include "sdk/stored.h"
 
 #define CERTIFICATE_DAYS 30
 

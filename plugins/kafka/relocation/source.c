@@ -7,7 +7,6 @@
 #include "plugins/kafka/rebalance/moves.h"
 #include "relocation.h"
 #include "sdk/approval.h"
-#include "sdk/stored.h"
 #include "sdk/verdict.h"
 
 static void check(Pass *p) {

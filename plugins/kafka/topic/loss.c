@@ -10,6 +10,7 @@
 #include "internal/kafka-rules.h"
 #include "internal/tenants.h"
 #include "plugins/kafka/config/option-check.h"
+#include "plugins/kafka/options/options.h"
 #include "plugins/kafka/options/retention.h"
 #include "sdk/loss.h"
 
@@ -148,18 +149,11 @@ static EffectKind state_option(const TopicChange *change, const char *key, MrPar
         return EFFECT_LOSS;
 }
 
-/* -1: unknown. */
-static int64_t number_of(const char *text) {
-        int64_t n;
-
-        return text && mr_parse_int(text, &n) == 0 ? n : -1;
-}
-
 static int64_t minimum_of(const KafkaPolicy *policy, const char *value) {
         if (value || !policy->kafka)
-                return number_of(value);
+                return number_or(value, -1);
         value = mr_pairs_get(&policy->brokers, MINIMUM);
-        return value ? number_of(value) : 1;
+        return value ? number_or(value, -1) : 1;
 }
 
 static const char *risk_of(int64_t replicas, int64_t minimum) {
@@ -173,9 +167,9 @@ static void state_replicas(const TopicChange *change, MrParts *parts) {
         const KafkaPolicy *policy = change->policy;
         const TopicMerge *merge = change->merge;
         const char *name = change->name;
-        int64_t before = number_of(mr_pairs_get(&merge->kafka, TOPIC_REPLICAS)),
-                after = number_of(topic_value_after(merge, TOPIC_REPLICAS)),
-                partitions = number_of(mr_pairs_get(&merge->kafka, TOPIC_PARTITIONS)),
+        int64_t before = number_or(mr_pairs_get(&merge->kafka, TOPIC_REPLICAS), -1),
+                after = number_or(topic_value_after(merge, TOPIC_REPLICAS), -1),
+                partitions = number_or(mr_pairs_get(&merge->kafka, TOPIC_PARTITIONS), -1),
                 old_minimum =
                         minimum_of(policy, mr_pairs_get(&merge->kafka, MINIMUM)
                                                    ?: topic_running_default(change, MINIMUM, false,
@@ -250,7 +244,7 @@ MrStrings topic_state_losses(const TopicChange *change, MrParts *parts) {
                 bool loses;
                 remark_on_defaults(change, field);
                 if (mr_streq(field, TOPIC_REPLICAS))
-                        loses = !from || number_of(to) < number_of(from);
+                        loses = !from || number_or(to, -1) < number_or(from, -1);
                 else if (mr_streq(field, TOPIC_PARTITIONS))
                         loses = topic_is_compacted(change, arena) &&
                                 effect_state(parts, &compacted_partitions,

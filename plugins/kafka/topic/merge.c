@@ -40,15 +40,9 @@ MrPairs topic_fields(const MrTree *topic, MrArena *arena) {
         return fields;
 }
 
-static int64_t count_of(const char *text) {
-        int64_t count;
-
-        return text && mr_parse_int(text, &count) == 0 ? count : 0;
-}
-
 void topic_set_field(MrTree *topic, const char *field, const char *value) {
         if (topic_is_count(field))
-                mr_tree_set_int(topic, field, count_of(value));
+                mr_tree_set_int(topic, field, number_or(value, 0));
         else if (value)
                 mr_tree_set_string(mr_tree_need_map(topic, "config"), field, value);
         else
@@ -142,7 +136,8 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
                                    : base_of(last, field, spec, kafka);
         bool has_drifted = !is_same(kafka, base), kafka_changed = merge->is_two_way && has_drifted;
         bool spec_changed = !is_same(spec, base);
-        bool shrinks = mr_streq(field, TOPIC_PARTITIONS) && count_of(spec) < count_of(kafka);
+        bool shrinks =
+                mr_streq(field, TOPIC_PARTITIONS) && number_or(spec, 0) < number_or(kafka, 0);
 
         if (kafka_changed && spec_changed)
                 mr_strings_add(arena, &merge->conflicts, field);

@@ -24,12 +24,6 @@ static bool denies(const MrTree *entry) {
         return has(entry, "type", "deny");
 }
 
-static void add(MrTree *set, MrTree *take_entry) {
-        _cleanup_free_ char *words = user_acl_words(take_entry);
-
-        mr_tree_set(set, words, take_entry);
-}
-
 /* Whether `a` applies to every resource that `b` applies to. */
 static bool covers(const MrTree *a, const MrTree *b) {
         const char *name = mr_tree_get_string(a, "name") ?: "",
@@ -72,7 +66,7 @@ static void keep_all(const User *user, const MrTree *found, MrTree *wanted) {
                 if (denies(mr_tree_at(wanted, i)))
                         mr_tree_remove_at(wanted, i);
         for (size_t i = 0; i < mr_tree_size(found); i++)
-                add(wanted, mr_tree_copy(mr_tree_at(found, i)));
+                acl_set_add(wanted, mr_tree_copy(mr_tree_at(found, i)));
         if (mr_tree_size(wanted) == 0)
                 lack(user, "its denials wait until all nodes have restarted");
 }
@@ -88,10 +82,10 @@ static void keep_rights(const User *user, const MrTree *found, MrTree *wanted) {
         for (size_t i = 0; i < mr_tree_size(found); i++)
                 if (denies(mr_tree_at(found, i)) || !(mr_tree_get(wanted, mr_tree_key(found, i)) ||
                                                       any_covers(wanted, mr_tree_at(found, i))))
-                        add(kept, mr_tree_copy(mr_tree_at(found, i)));
+                        acl_set_add(kept, mr_tree_copy(mr_tree_at(found, i)));
         if (has_more(kept, NULL, false) && user_await_opening(user))
                 for (size_t i = 0; i < mr_tree_size(kept); i++)
-                        add(wanted, mr_tree_copy(mr_tree_at(kept, i)));
+                        acl_set_add(wanted, mr_tree_copy(mr_tree_at(kept, i)));
 }
 
 /* --- a new super user relies on lenient nodes */
@@ -125,20 +119,20 @@ static void defer_first_acls(const User *user, const MrTree *found, MrTree *want
 
         for (size_t i = 0; i < mr_tree_size(wanted); i++)
                 if (!is_closed_in_kafka(user, found, mr_tree_at(wanted, i)))
-                        add(deferred, mr_tree_copy(mr_tree_at(wanted, i)));
+                        acl_set_add(deferred, mr_tree_copy(mr_tree_at(wanted, i)));
         if (mr_tree_size(deferred) == 0)
                 return;
         const bool has_denial = has_more(deferred, NULL, true);
         for (size_t i = mr_tree_size(wanted); i-- > 0;) {
                 const char *words = mr_tree_key(wanted, i);
                 if (has_denial && !denies(mr_tree_at(wanted, i)) && !mr_tree_get(found, words))
-                        add(deferred, mr_tree_copy(mr_tree_at(wanted, i)));
+                        acl_set_add(deferred, mr_tree_copy(mr_tree_at(wanted, i)));
                 if (mr_tree_get(deferred, words))
                         mr_tree_remove_at(wanted, i);
         }
         for (size_t i = 0; i < mr_tree_size(found); i++)
                 if (any_covers(deferred, mr_tree_at(found, i)))
-                        add(wanted, mr_tree_copy(mr_tree_at(found, i)));
+                        acl_set_add(wanted, mr_tree_copy(mr_tree_at(found, i)));
         user_await_roll(user, mr_arena_strf(user->arena,
                                             "some new ACLs of %s wait until all nodes have "
                                             "restarted with the new super users, because they "
@@ -165,7 +159,7 @@ static bool add_placeholders(const MrTree *found, MrTree *wanted) {
         for (size_t i = 0; i < mr_tree_size(found); i++)
                 if (!mr_tree_get(asked, mr_tree_key(found, i) ?: "") &&
                     !any_covers(asked, mr_tree_at(found, i)))
-                        add(wanted, placeholder_for(mr_tree_at(found, i)));
+                        acl_set_add(wanted, placeholder_for(mr_tree_at(found, i)));
         return mr_tree_size(wanted) > mr_tree_size(asked);
 }
 

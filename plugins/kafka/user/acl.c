@@ -234,13 +234,6 @@ bool user_allows_anything(const User *user) {
         return false;
 }
 
-/* A set of entries is a map from each entry in words to the entry. */
-static void set_add(MrTree *set, MrTree *take_entry) {
-        _cleanup_free_ char *words = user_acl_words(take_entry);
-
-        mr_tree_set(set, words, take_entry);
-}
-
 static MrTree *entry_of(const AclRule *rule, const char *operation) {
         const AclResource *resource = rule->resource;
         bool is_cluster = resource->type == RESOURCE_CLUSTER;
@@ -262,9 +255,9 @@ static MrTree *set_of_spec(const UserAuthorization *authorization) {
         for (size_t i = 0; i < authorization->acls.n; i++) {
                 const AclRule *rule = (const AclRule *) authorization->acls.items + i;
                 if (rule->operation)
-                        set_add(set, entry_of(rule, rule->operation));
+                        acl_set_add(set, entry_of(rule, rule->operation));
                 for (size_t k = 0; k < rule->operations.n; k++)
-                        set_add(set, entry_of(rule, rule->operations.items[k]));
+                        acl_set_add(set, entry_of(rule, rule->operations.items[k]));
         }
         return set;
 }
@@ -274,7 +267,7 @@ static MrTree *set_of_body(const MrTree *body) {
         MrTree *set = mr_tree_new_map();
 
         for (size_t i = 0; i < mr_tree_size(rules); i++)
-                set_add(set, mr_tree_copy(mr_tree_at(rules, i)));
+                acl_set_add(set, mr_tree_copy(mr_tree_at(rules, i)));
         return set;
 }
 
@@ -289,7 +282,7 @@ static MrTree *set_respell(MrArena *arena, MrTree *take_set) {
                 MrTree *entry = mr_tree_copy(mr_tree_at(written, i));
                 if (host && mr_streq(mr_tree_get_string(entry, "type"), rule_types[RULE_DENY].name))
                         mr_tree_set_string(entry, "host", mr_java_address(arena, host) ?: host);
-                set_add(set, entry);
+                acl_set_add(set, entry);
         }
         return set;
 }
@@ -382,7 +375,7 @@ static void keep_denials(const User *user, const MrTree *found, MrTree *wanted) 
                 mr_parts_warn(user->out->parts, MR_REASON_BEYOND_RULE, "%s", excess);
         for (size_t i = 0; excess && i < mr_tree_size(found); i++)
                 if (denies(mr_tree_at(found, i)))
-                        set_add(wanted, mr_tree_copy(mr_tree_at(found, i)));
+                        acl_set_add(wanted, mr_tree_copy(mr_tree_at(found, i)));
 }
 
 /* --- changes */

@@ -1,8 +1,5 @@
 /* The Secret of a KafkaUser: a key with its certificate, or a password. */
 
-#include "sdk/approval.h"
-#include "user.h"
-
 #include <string.h>
 
 #include "desired.h"
@@ -13,7 +10,9 @@
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/policy/team.h"
+#include "sdk/approval.h"
 #include "secret-notes.h"
+#include "user.h"
 
 #define RENEW_ANNOTATION "strimzi.io/force-renew"
 

@@ -52,14 +52,16 @@ static bool is_accepted(const MrFacts *facts, const MrEntity *entity) {
         return body && mr_tree_equal(body, entity->wanted);
 }
 
-static bool all_run_as_wanted(const MrFacts *facts, const MrManifests *wanted) {
+/* The first node that does not run with its current files, or NULL. */
+static const char *outdated_node(const MrFacts *facts, const MrManifests *wanted, bool must_run) {
         for (size_t i = 0; i < mr_manifests_nodes(wanted); i++) {
                 const MrNodeWanted *node = mr_manifests_node_at(wanted, i);
                 const MrNodeFact *fact = mr_facts_node(facts, node->node);
-                if (!fact || !node->fingerprint || !mr_streq(fact->fingerprint, node->fingerprint))
-                        return false;
+                if (fact && fact->fingerprint ? !mr_streq(fact->fingerprint, node->fingerprint)
+                                              : !must_run)
+                        return node->node;
         }
-        return true;
+        return NULL;
 }
 
 /* The body that is wanted now, or NULL if the entity has only one. The caller frees it. */
@@ -69,7 +71,7 @@ static MrTree *choose_body(const MrFacts *facts, const MrManifests *wanted,
 
         if (!interim)
                 return NULL;
-        MrTree *body = mr_tree_copy(all_run_as_wanted(facts, wanted) ? entity->wanted : interim);
+        MrTree *body = mr_tree_copy(outdated_node(facts, wanted, false) ? interim : entity->wanted);
         mr_tree_remove(body, MR_ENTITY_INTERIM);
         return body;
 }
@@ -88,6 +90,13 @@ void entities_lower(const Loading *loading, MrManifests *wanted, MrManifests *fo
                                                       entity.reloads);
                 if (entity.probe && is_accepted(loading->facts, &entity))
                         entity.pending = "it was accepted, but is not in effect on all nodes yet";
+                const char *late = mr_tree_get(entity.wanted, MR_ENTITY_NEEDS_FILES)
+                                           ? outdated_node(loading->facts, wanted, true)
+                                           : NULL;
+                if (late)
+                        entity.pending = mr_arena_strf(
+                                loading->arena, "%s first restarts with the files that it names",
+                                late);
                 lower_entity(loading->ns, &entity, wanted, found);
         }
 }

@@ -11,6 +11,7 @@
 #include "plugins/common/java/sasl.h"
 #include "plugins/common/version.h"
 #include "spelling.h"
+#include "strays.h"
 
 /* What a client does, by its options. */
 typedef struct Offer {
@@ -128,18 +129,46 @@ static void await_listener(Workers *workers, const NamedKafka *named, const Offe
         workers->listener_waits = workers->listener_waits ?: waits;
 }
 
-static void check_listener(Workers *workers, const char *where, const NamedKafka *named,
-                           const Offer *offer) {
+/* Whether a worker or a connector has these servers already. */
+static bool is_in_use(const Workers *workers, const char *servers) {
+        const MrTree *entities =
+                mr_tree_get(mr_facts_view(workers->facts, MR_SYSTEM_VIEW), "entities");
+        const MrNodeFact *node;
+
+        for (size_t i = 0; (node = mr_facts_next_node_of(workers->facts, workers->resource, &i));)
+                if (mr_tree_has_string(node->settings, servers))
+                        return true;
+        for (size_t i = 0; i < mr_tree_size(entities); i++)
+                if (mr_tree_has_string(mr_tree_find(mr_tree_at(entities, i), "found.config", false),
+                                       servers))
+                        return true;
+        return false;
+}
+
+/* The Kafka of the same commit may arrive later. Servers that are in use hold nothing back, because
+ * another server of the list may work. */
+static void miss_listener(Workers *workers, const Client *client, const char *where,
+                          const NamedKafka *named, const MrBuf *ports) {
+        const char *lack = mr_arena_strf(
+                workers->arena,
+                "%s.bootstrapServers: the Kafka %s has no %slistener with the port %" PRId64
+                "; %s%s",
+                where, named->kafka->name, named->is_internal ? "internal " : "", named->port,
+                ports->size > 0 ? "use " : "add one", mr_buf_text(ports));
+
+        java_warn(workers->parts, "NoListener", "%s", lack);
+        if (mr_facts_next_node_of(workers->facts, workers->resource, &(size_t){0}) &&
+            !is_in_use(workers, client->servers))
+                workers->listener_waits = workers->listener_waits ?: lack;
+}
+
+static void check_listener(Workers *workers, const Client *client, const char *where,
+                           const NamedKafka *named, const Offer *offer) {
         _cleanup_buf_ MrBuf ports = {};
         const MrTree *listener = listener_of(named, &ports);
 
         if (!listener)
-                return java_warn(
-                        workers->parts, "NoListener",
-                        "%s.bootstrapServers: the Kafka %s has no %slistener with the port "
-                        "%" PRId64 "; %s%s",
-                        where, named->kafka->name, named->is_internal ? "internal " : "",
-                        named->port, ports.size > 0 ? "use " : "add one", mr_buf_text(&ports));
+                return miss_listener(workers, client, where, named, &ports);
         const char *problems[] = {
                 tls_problem(workers->arena, named->kafka, listener, offer),
                 login_problem(workers->arena, mr_tree_get(listener, "authentication"), offer),
@@ -191,6 +220,6 @@ void client_check_listeners(Workers *workers, const Client *client, const char *
                 /* The spec does not describe the listeners that an adopted cluster has inherited.
                  */
                 if (named.kafka && !mr_tree_find(named.kafka->tree, "spec.inherited", false))
-                        check_listener(workers, where, &named, &offer);
+                        check_listener(workers, client, where, &named, &offer);
         }
 }

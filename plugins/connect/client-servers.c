@@ -11,6 +11,7 @@
 #include "plugins/common/in-force.h"
 #include "plugins/common/nodes/pools.h"
 #include "sdk/restart.h"
+#include "strays.h"
 
 #define BOOTSTRAP "-kafka-bootstrap"
 
@@ -220,6 +221,28 @@ MrPairs client_places(MrArena *arena, const MrFacts *facts, const char *ns, cons
         return places;
 }
 
+/* The Kafka of this namespace with a broker on the server's host that has yet to open the port. */
+static NamedKafka next_advertiser_of(const Workers *workers, const Server *server) {
+        const char *host = mr_arena_strf(workers->arena, "://%s:", server->host);
+        const int64_t port = strtol(server->port, NULL, 10);
+        const MrResource *kafka;
+
+        for (size_t cursor = 0;
+             (kafka = mr_facts_next_resource(workers->facts, "Kafka", &cursor)) &&
+             mr_streq(kafka->ns, workers->resource->ns);) {
+                const MrTree *listeners = mr_tree_find(kafka->tree, "spec.kafka.listeners", false);
+                bool has_port = false;
+                for (size_t i = 0; i < mr_tree_size(listeners); i++)
+                        has_port |= mr_tree_get_int(mr_tree_at(listeners, i), "port", 0) == port;
+                IN_FORCE_EACH (one, workers->facts, has_port ? kafka : NULL)
+                        if (one.is_broker &&
+                            strstr(in_force_get(&one, "advertised.listeners") ?: "", host) &&
+                            !in_force_listener_id(workers->arena, one.settings, port))
+                                return (NamedKafka){kafka, port};
+        }
+        return (NamedKafka){};
+}
+
 /* The Kafka of this namespace with a broker that advertises the server. */
 static NamedKafka advertiser_of(const Workers *workers, const Server *server) {
         const char *owners = mr_arena_strf(workers->arena, "Kafka/%s", workers->resource->ns),
@@ -242,7 +265,7 @@ static NamedKafka advertiser_of(const Workers *workers, const Server *server) {
                 return (NamedKafka){mr_facts_resource(workers->facts, "Kafka", name),
                                     dash ? strtol(dash + 1, NULL, 10) : 0};
         }
-        return (NamedKafka){};
+        return next_advertiser_of(workers, server);
 }
 
 NamedKafka client_next_kafka(const Workers *workers, const char **list) {

@@ -80,8 +80,8 @@ void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPair
 /* client-listener.c */
 
 /* Warns if the client, with the `security` options of client_options(), cannot use the listener
- * that it names. Otherwise it sets `listener_waits`, until each broker has that listener. Only a
- * Kafka of the workers' namespace is known. */
+ * that it names. Sets `listener_waits` until the Kafka's spec and each broker have that listener.
+ * Only a Kafka of the workers' namespace is known. */
 void client_check_listeners(Workers *workers, const Client *client, const char *where,
                             const MrPairs *security);
 

@@ -21,6 +21,8 @@ release=(
         journeys/{losing-a-disk,own-topics,every-verb,storage-slips,needed-nodes,tiers-on-a-host} hosts/{slips-long,files,crash,standby,old-backup,replaced-host}
         # Offsets, transactions, share groups and tiered segments; addresses in ACLs, and mirrors that loop
         journeys/{all-state,denials-and-loops}
+        # Mirrors that move to a new listener
+        journeys/mirror-moves-{on-a-host,in-pods}
         # Removed thread counts and cordoned volumes
         journeys/dynamic-options
         # A late Secret, a wrong clock, a refused spec, Flux, and revocations

@@ -210,12 +210,12 @@ static int count_brokers_with(const Sim *sim, const char *port) {
 
 /* Names the worker's process or pod. "": there is none. */
 static const char *worker_of(Sim *sim, MrArena *arena) {
-        const SimNode *node = sim_node(sim, "w-connect-0");
+        const SimNode *node = sim_node(sim, "w-connect-0") ?: sim_node(sim, "w-mirrormaker2-0");
 
         if (node)
                 return node->running ? mr_arena_strf(arena, "%d", node->pid) : "";
         TREE_EACH (pod, objects_of(sim->kafka, POD))
-                if (mr_starts_with(text_at(pod, "metadata.name"), "w-connect-"))
+                if (mr_starts_with(text_at(pod, "metadata.name"), "w-"))
                         return mr_arena_strdup(arena, text_at(pod, "metadata.uid"));
         return "";
 }
@@ -266,6 +266,125 @@ static void a_worker_in_a_pod_follows_a_listener_to_its_new_port(void **state _u
         slip_done(&slip);
 }
 
+#define MIRROR(source, target)                                                                     \
+        "{apiVersion: kafka.strimzi.io/v1, kind: KafkaMirrorMaker2, metadata: {name: w}, spec: "   \
+        "{replicas: 2, version: 4.3.1, target: {alias: b, " target "}, mirrors: [{source: "        \
+        "{alias: a, " source "}, sourceConnector: {}}]}}"
+#define AT(servers) "bootstrapServers: '" servers "'"
+#define FAR AT("far:1")
+#define OLD_PORT AT("c-kafka-bootstrap:9096")
+#define NEW_PORT AT("c-kafka-bootstrap:9097")
+#define TRUSTS                                                                                     \
+        ", tls: {trustedCertificates: [{secretName: c-cluster-ca-cert, certificate: ca.crt}]}"
+#define ONE_LISTENER "spec: {kafka: {listeners: [" PLAIN("9096") "]}}"
+#define TWO_LISTENERS(tls)                                                                         \
+        "spec: {kafka: {listeners: [" PLAIN("9096") ", {name: next, port: 9097, type: internal, "  \
+                                                    "tls: " tls "}]}}"
+
+typedef struct Move {
+        const char *before, *after; /* the mirror */
+        const char *listeners;
+        bool arrives_first; /* the mirror does */
+} Move;
+
+static bool has_moved(Sim *sim) {
+        const MrTree *connector = sim_entity(sim, "Connector", "a->b.MirrorSourceConnector");
+        _cleanup_buf_ MrBuf text = {};
+
+        assert_non_null(connector);
+        mr_json_write(connector, 0, &text);
+        return strstr(text.data, ":9097");
+}
+
+static bool awaits(Sim *sim, const char *words) {
+        return strstr(stored(sim, "KafkaMirrorMaker2", "w", "status.conditions[Ready].message"),
+                      words);
+}
+
+static void move_mirror(Sim *sim, Move move) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+
+        sim->has_cause_to_restart = true;
+        sim->n_muted++; /* the rules would count the worker as a node of the Kafka */
+        sim_patch(sim, "Kafka", "c", ONE_LISTENER);
+        rest(sim);
+        sim_apply(sim, move.before);
+        sim_run(sim, 30 * SIM_SEC);
+        const char *first = worker_of(sim, arena);
+        assert_string_not_equal(first, "");
+        if (move.arrives_first) {
+                sim_apply(sim, move.after);
+                sim_run(sim, 20 * SIM_SEC);
+                assert_false(has_moved(sim));
+                assert_true(awaits(sim, "9097"));
+        }
+        sim_patch(sim, "Kafka", "c", move.listeners);
+        sim_apply(sim, move.after);
+        bool is_named = false;
+        /* The last broker serves neither listener once its restart begins. */
+        for (int i = 0; count_brokers_with(sim, "NEXT-9097") < 2; i++) {
+                assert_false(has_moved(sim));
+                assert_string_equal(worker_of(sim, arena), first);
+                is_named = is_named || awaits(sim, "first restarts with the listener on port 9097");
+                sim_run(sim, 100 * SIM_MSEC);
+                assert_true(i < 9000);
+        }
+        assert_true(is_named);
+        for (int i = 0; !has_moved(sim); i++) {
+                sim_run(sim, 100 * SIM_MSEC);
+                assert_true(i < 9000);
+        }
+}
+
+static void move_on_hosts(Move move) {
+        _cleanup_(sim_freep) Sim *sim = start_with("{}");
+
+        move_mirror(sim, move);
+}
+
+static void move_in_pods(Move move) {
+        Slip slip = slip_set_up(slip_cluster("pods-dual"), 1);
+
+        move_mirror(slip.sim, move);
+        slip_done(&slip);
+}
+
+static void a_mirror_keeps_its_workers_until_its_target_has_the_listener(void **state _unused_) {
+        move_on_hosts((Move){MIRROR(FAR, OLD_PORT), MIRROR(FAR, NEW_PORT), TWO_LISTENERS("false")});
+}
+
+static void a_mirror_that_arrives_before_its_listener_waits_for_it(void **state _unused_) {
+        const Move source = {MIRROR(OLD_PORT, FAR), MIRROR(NEW_PORT, FAR), TWO_LISTENERS("false"),
+                             .arrives_first = true},
+                   target = {MIRROR(FAR, OLD_PORT), MIRROR(FAR, NEW_PORT), TWO_LISTENERS("false"),
+                             .arrives_first = true};
+
+        move_in_pods(source);
+        move_in_pods(target);
+}
+
+static void a_mirror_waits_for_a_listener_at_the_address_of_a_broker(void **state _unused_) {
+        move_on_hosts((Move){MIRROR(AT("h1.example.com:9096"), FAR),
+                             MIRROR(AT("h1.example.com:9097"), FAR), TWO_LISTENERS("false")});
+}
+
+static bool has_loaded(const SimNode *node, const char *prefix) {
+        for (size_t i = 0; i < mr_tree_size(node->loaded); i++)
+                if (mr_starts_with(mr_tree_key(node->loaded, i), prefix))
+                        return true;
+        return false;
+}
+
+static void a_connector_names_a_file_only_when_its_workers_have_it(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = start_with("{}");
+
+        move_mirror(sim, (Move){MIRROR(OLD_PORT, FAR), MIRROR(NEW_PORT TRUSTS, FAR),
+                                TWO_LISTENERS("true")});
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (mr_streq(sim->nodes[i]->role, "connect") && sim->nodes[i]->loaded)
+                        assert_true(has_loaded(sim->nodes[i], "trusted-"));
+}
+
 /* The keytab has only its version and the hosts h1 to h3.example.com. */
 static void a_host_that_the_keytab_lacks_is_named(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = start_with("{}");
@@ -293,6 +412,10 @@ int main(void) {
                 cmocka_unit_test(a_worker_moves_to_a_new_listener_when_all_brokers_have_it),
                 cmocka_unit_test(a_worker_on_a_host_follows_a_listener_to_its_new_port),
                 cmocka_unit_test(a_worker_in_a_pod_follows_a_listener_to_its_new_port),
+                cmocka_unit_test(a_mirror_keeps_its_workers_until_its_target_has_the_listener),
+                cmocka_unit_test(a_mirror_that_arrives_before_its_listener_waits_for_it),
+                cmocka_unit_test(a_mirror_waits_for_a_listener_at_the_address_of_a_broker),
+                cmocka_unit_test(a_connector_names_a_file_only_when_its_workers_have_it),
                 cmocka_unit_test(a_host_that_the_keytab_lacks_is_named),
         };
 

@@ -8,6 +8,8 @@
 #include "internal/assumed.h"
 #include "internal/utf8.h"
 #include "plugins/common/java/classes.h"
+#include "plugins/connect/workers/workers.h"
+#include "sdk/interim.h"
 
 #define TASKS_OPTION "tasks.max"
 #define VERSION_OPTION "connector.plugin.version"
@@ -89,6 +91,19 @@ static void compare_config(Connector *connector) {
                 mr_buf_printf(&words, " and %zu more", mr_tree_size(keys) - NAMED_MAX);
         if (words.size > 0)
                 add_change(connector, mr_arena_strdup(connector->arena, words.data));
+}
+
+/* Whether the new config refers to a file of workers_share() that the present one does not. */
+static bool names_new_file(const Connector *connector) {
+        _cleanup_buf_ MrBuf old = {}, new = {};
+
+        mr_json_write(mr_tree_get(connector->fact.found, "config"), 0, &old);
+        mr_json_write(mr_tree_get(connector->wanted, "config"), 0, &new);
+        for (const char *at = mr_buf_text(&new); (at = strstr(at, SHARED_VALUE)); at++)
+                if (!strstr(mr_buf_text(&old),
+                            mr_arena_strndup(connector->arena, at, strcspn(at, "}") + 1)))
+                        return true;
+        return false;
 }
 
 /* --- state */
@@ -216,6 +231,8 @@ static void add_entity(Connector *connector, const MrTree *found) {
                            .secrets = secrets,
                            .reason = connector->change};
 
+        if (names_new_file(connector))
+                mr_tree_set_bool(connector->wanted, MR_ENTITY_NEEDS_FILES, true);
         mr_tree_set(secrets, MR_ENTITY_HIDDEN, mr_tree_copy(connector_hidden(connector)));
         mr_parts_add(connector->out->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }

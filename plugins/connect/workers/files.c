@@ -20,7 +20,7 @@ const char *workers_refuse_pair(const Workers *workers, const KeyPairSecret *pai
 }
 
 const char *workers_value(const Workers *workers, const char *name) {
-        return mr_arena_strf(workers->arena, "${strimzidir:" SHARED_DIRECTORY ":%s}", name);
+        return mr_arena_strf(workers->arena, SHARED_VALUE "%s}", name);
 }
 
 static MrTree *copy_template(const Workers *workers, const char *name) {

@@ -26,6 +26,7 @@
 #define REPORTER_CLASS "io.strimzi.kafka.metrics.prometheus.ClientMetricsReporter"
 /* In a worker's working directory: the files of workers_share(). */
 #define SHARED_DIRECTORY "node"
+#define SHARED_VALUE "${strimzidir:" SHARED_DIRECTORY ":" /* how workers_value() begins */
 
 typedef enum TracingType {
         TRACING_OPEN_TELEMETRY,

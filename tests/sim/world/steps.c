@@ -168,6 +168,15 @@ static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
         sim_nodes_review(sim);
 }
 
+static void set_private_ports(SimMachine *machine, const MrTree *step, const char *name) {
+        MrTree *files =
+                mr_tree_need_map(mr_tree_need_map(machine->relics, "host"), "private_ports");
+
+        mr_tree_set(files, name, mr_tree_copy(step));
+        if (!text(step, "content"))
+                mr_tree_remove(files, name);
+}
+
 void sim_step(Sim *sim, SimMachine *machine, const MrTree *step) {
         const char *name = text(step, "claim") ?: text(step, "instance");
 
@@ -176,6 +185,8 @@ void sim_step(Sim *sim, SimMachine *machine, const MrTree *step) {
         sim->n_muted += !!sim->kafka;
         if (!name)
                 fetch(sim, machine, step);
+        else if (is_op(step, "private-ports.set"))
+                set_private_ports(machine, step, name);
         else if (mr_starts_with(text(step, "op"), "origin."))
                 sim_host_carry_out(sim, step);
         else if (mr_tree_get(mr_tree_get(machine->relics, "instances"), name) ||

@@ -144,7 +144,7 @@ struct MrField {
         const MrEnum *values;  /* for ENUM */
         int64_t min, max;    /* inclusive bounds of INT, BYTES, MILLI, length of a LIST; both 0: no
                                 bounds */
-        const char *pattern; /* POSIX extended, for STRING and the elements of STRINGS */
+        const char *pattern; /* see mr_matches(); for STRING and the elements of STRINGS */
         const char *form;    /* what matches the pattern, in words: "three numbers such as 3.9.1" */
         const char *fallback; /* the default, written as in YAML */
         const char *unit;     /* "ms", "bytes" … for the documentation */

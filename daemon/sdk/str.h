@@ -26,8 +26,8 @@ int mr_parse_int(const char *s, int64_t *ret) _must_check_;
 int mr_parse_bytes(const char *s, uint64_t *ret) _must_check_;
 /* Kubernetes quantity of CPU: "500m", "2", "0.5" → thousandths of a core. Rounds up. */
 int mr_parse_milli(const char *s, uint64_t *ret) _must_check_;
-/* Matches a POSIX extended regular expression against the whole string. The pattern is ours, so a
- * bad one aborts. */
+/* Matches a regular expression of PCRE2 against the bytes of the whole string. The pattern is ours,
+ * so a bad one aborts. A match that needs far more than linear time counts as none. */
 bool mr_matches(const char *s, const char *pattern);
 /* An RFC 1123 label list as Kubernetes names objects: lower case, digits, '-', '.', at most 253
  * bytes. */

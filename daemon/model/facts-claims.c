@@ -76,7 +76,6 @@ const MrFactField mr_claim_fields[] = {
         MR_FACT("reserve", MrClaimFact, reserve),
         MR_FACT("kept", MrClaimFact, kept, .is_vital = true),
         MR_FACT("sets_aside", MrClaimFact, sets_aside),
-        MR_FACT("removal_waits", MrClaimFact, removal_waits),
         MR_FACT_ENUM("content", MrClaimFact, content, contents, .unknown = MR_CONTENT_UNREADABLE),
         MR_FACT("content_message", MrClaimFact, content_message),
         MR_FACT("content_since", MrClaimFact, content_since),

@@ -59,7 +59,6 @@ typedef struct MrClaimFact {
         /* Its removal; see aside.h. */
         MrTruth kept;              /* it stays when it is no longer wanted */
         bool sets_aside;           /* its removal can be undone for a while */
-        const char *removal_waits; /* why the platform cannot remove it safely yet */
         MrContent content;
         const char *content_message; /* what was found, or why it cannot be read */
         MrNumber content_since;      /* when the reading began */

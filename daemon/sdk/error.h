@@ -4,7 +4,7 @@
  * each caller adds only where. A function that can fail returns 0 (or a documented positive
  * answer), or a negative errno together with a filled MrError when the caller passed one.
  *
- *      if (listener->type == LISTENER_ROUTE && !listener->tls)
+ *      if (listener->is_route && !listener->tls)
  *              return mr_fail(err, MR_INVALID, "tls", "a route carries only TLS; set tls to true");
  *      …
  *      return mr_error_within(err, r, "listeners[%zu]", i);

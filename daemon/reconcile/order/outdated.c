@@ -2,6 +2,7 @@
 
 #include "environment.h"
 #include "internal/observed.h"
+#include "reconcile/readiness.h"
 
 static const char *machine_of(const PlanInput *input, const Step *step) {
         if (step->manifest && step->manifest->machine)
@@ -29,10 +30,12 @@ static const char *refusal_of(const PlanInput *input, const Step *step) {
         return changes_pod(step) ? mr_facts_outdated(input->facts, NULL) : NULL;
 }
 
+/* A node's files change only in its turn, so they wait with its restart. */
 static bool ends_anything(const Step *step) {
         return step->verb == MR_VERB_STOP || step->verb == MR_VERB_RESTART ||
+               (step->is_gated && step->node) ||
                (step->verb == MR_VERB_REMOVE && !step->is_of_drain &&
-                step->manifest->carrier != MR_CARRIER_SYSTEM);
+                step_carrier(step) != MR_CARRIER_SYSTEM);
 }
 
 static void hold(Plan *plan, size_t i, const char *why) {

@@ -99,7 +99,7 @@ static MrTree *facts_of(const Merge *merge, const char *successor) {
         mr_tree_remove(facts, "time");
         mr_tree_need_map(facts, MR_MACHINE_KEY(nodes));
         add_labels(machine, facts);
-        if (protocol_is_older(machine->answer))
+        if (!machine->offline && protocol_is_older(machine->answer))
                 mr_tree_set_string(
                         facts, OUTDATED_KEY,
                         mr_arena_strf(

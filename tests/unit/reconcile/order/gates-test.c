@@ -225,12 +225,43 @@ static void waits_end_at_a_time_only_if_each_does(void **state _unused_) {
         assert_null(mr_waiting(parts, MR_GATE_START, "a"));
 }
 
+static void outdate(World *w, const char *host) {
+        facts_set_host(w->facts, w->trees[w->n_trees++] = mr_json_parse(host));
+}
+
+static void a_node_keeps_its_files_while_an_outdated_host_holds_the_roll(void **state _unused_) {
+        _cleanup_world_ *w = running("1");
+
+        mr_manifests_add(w->wanted, (MrManifest){.kind = "File",
+                                                 .ns = "default",
+                                                 .name = "f",
+                                                 .machine = "h2",
+                                                 .body = body_of("new")});
+        outdate(w, "{\"machines\": {\"h2\": {\"outdated\": \"upgrade it\"}}}");
+        assert_plan(w, "create file f?, update unit a?, restart a?");
+}
+
+static void a_deletion_that_lacks_something_waits_for_an_outdated_launcher(void **state _unused_) {
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_world_ *w = world_new();
+
+        find(w, "Unit", "a", "a", "old", 3);
+        outdate(w, "{\"outdated\": \"upgrade it\"}");
+        w->is_deleted = true;
+        mr_wait(parts, (MrWait){MR_GATE_RESOURCE, .message = LASTING});
+        make_with(w, parts);
+        assert_string_equal(step_of(w, MR_VERB_REMOVE, "what is left")->waits,
+                            "upgrade it; " LASTING);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_gate_holds_its_step_and_shows_all_its_waits),
                 cmocka_unit_test(the_plan_a_drain_and_ok_to_stop_all_need_the_grant),
                 cmocka_unit_test(no_data_is_discarded_without_a_grant),
                 cmocka_unit_test(waits_end_at_a_time_only_if_each_does),
+                cmocka_unit_test(a_node_keeps_its_files_while_an_outdated_host_holds_the_roll),
+                cmocka_unit_test(a_deletion_that_lacks_something_waits_for_an_outdated_launcher),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

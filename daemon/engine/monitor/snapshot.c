@@ -121,9 +121,10 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
         }
         for (size_t i = 0; i < desire->health.n; i++) {
                 const MrNodeHealth *health = &desire->health.items[i];
+                const MrWait *data = mr_waiting(desire->parts, MR_GATE_DISCARD, health->node);
                 const char *why =
-                        desire_wait(desire, facts, HELD_DISCARD, health->node).message
-                                ?: desire_wait(desire, facts, HELD_STOP, health->node).message;
+                        data ? data->message
+                             : desire_wait(desire, facts, HELD_STOP, health->node).message;
                 if (why && mr_manifests_find_node(desire->wanted, health->node))
                         return mr_strf(MR_HOST_RISK "without %s, %s", health->node, why);
         }

@@ -221,12 +221,17 @@ static bool is_stopped_unchecked(const KafkaCluster *cluster, const KafkaNode *n
                fact->state == MR_NODE_STOPPED && kafka_hosted(cluster, node->id) < 0;
 }
 
-/* The way back from a migration removes all controllers, with their votes. */
+/* The way back from a migration removes all controllers, with their votes. That needs the saved
+ * phase, and a sight of every node. */
+static bool is_removing_controllers(const Migration *migration) {
+        return migration->is_active && migration->phase == MIGRATION_REMOVING_CONTROLLERS &&
+               migration->recorded == migration->phase && !migration->unseen_node;
+}
+
 static const char *why_leftover_stays(const KafkaCluster *cluster, const KafkaLeftover *leftover) {
         const int64_t n = kafka_kept_by(cluster, leftover->id);
 
-        if (leftover->was_controller && cluster->migration.is_active &&
-            cluster->migration.phase == MIGRATION_REMOVING_CONTROLLERS)
+        if (leftover->was_controller && is_removing_controllers(&cluster->migration))
                 return NULL;
         if (leftover->was_controller && kafka_may_vote(cluster, leftover->id))
                 return cluster->is_dynamic ? "it votes in the quorum of controllers"

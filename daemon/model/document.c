@@ -309,7 +309,7 @@ static int read_sections(const Registry *registry, Document *document, MrError *
                                 read_section(document, ops->section, &document->sections[i], &part),
                                 NULL);
         }
-        return r;
+        return r < 0 ? r : registry_check_sections(registry, document, err);
 }
 
 /* Decodes the spec and its sections, each with its operand's table. */

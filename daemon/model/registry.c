@@ -116,6 +116,24 @@ const MrKind **registry_watched_kinds(const Registry *registry, bool is_standalo
         return kinds;
 }
 
+/* Without its operand, everything that a section has made would count as unwanted. */
+int registry_check_sections(const Registry *registry, const Document *document, MrError *err) {
+        const MrKind *kind = document->resource.kind;
+
+        for (const MrField *field = kind->spec; field && field->name; field++) {
+                const MrTree *tree =
+                        field->flags & MR_SECTION
+                                ? mr_tree_get(mr_tree_get(document->tree, "spec"), field->name)
+                                : NULL;
+                if (tree && mr_tree_type(tree) != MR_TREE_NULL &&
+                    !is_section_taken(registry, &(MrSection){kind->name, field->name}))
+                        return mr_fail(err, MR_INVALID, field->name,
+                                       "needs a plugin that is not loaded; install or rebuild it, "
+                                       "and restart millraced");
+        }
+        return 0;
+}
+
 int registry_add(Registry *registry, const MrPlugin *plugin, MrError *err) {
         const MrOperandOps *ops = plugin->operand;
 

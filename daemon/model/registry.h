@@ -58,6 +58,8 @@ int document_read(const Registry *registry, MrTree *take_tree, const char *sourc
 int document_admit(const Registry *registry, const Document *document, MrError *err) _must_check_;
 Document *document_free(Document *document);
 DEFINE_CLEANUP(Document *, document_free);
+/* Refuses a section of the document whose operand is missing. */
+int registry_check_sections(const Registry *registry, const Document *document, MrError *err);
 /* The struct the i-th operand's slots get for this resource: spec or section; NULL when the operand
  * has no say. */
 const void *document_spec_for(const Registry *registry, const Document *document, size_t operand);

@@ -101,6 +101,7 @@ typedef enum MrFieldFlags {
         MR_CHOICE = 1U << 14,    /* selection of a volume for a claim */
         MR_CLASS = 1U << 15,     /* how volumes of a storage class are made */
         MR_COMPANION = 1U << 16, /* a separate process whose work the daemon does itself */
+        MR_SECTION = 1U << 17, /* a TREE that another operand owns; refused while none is loaded */
 } MrFieldFlags;
 
 #define MR_CONCERNS                                                                                \

@@ -13,7 +13,7 @@
 /* An operand may own a part of another operand's kind, for example spec.zookeeper of Kafka. */
 typedef struct MrSection {
         const char *kind;  /* "Kafka" */
-        const char *field; /* name of the MR_TREE row in that kind's spec: "zookeeper" */
+        const char *field; /* name of the MR_SECTION row in that kind's spec: "zookeeper" */
         const MrField *fields;
         size_t size;
         int (*rule)(const void *section, MrError *err);

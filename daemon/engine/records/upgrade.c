@@ -58,10 +58,10 @@ static void keep_version(NodeRecords *records, const Tracked *tracked, const MrT
         _cleanup_free_ char *key = own_key(tracked);
         const bool is_kept = mr_tree_get(known, key);
 
-        if (!tracked->kind && !is_kept)
+        if (!tracked->document && !is_kept)
                 (void) store_remember(records->args->store, key,
                                       mr_tree_get_string(known, VERSION_KEY) ?: "earlier", NULL);
-        else if (tracked->kind && is_kept)
+        else if (tracked->document && is_kept)
                 (void) store_remember(records->args->store, key, NULL, NULL);
 }
 

@@ -176,7 +176,7 @@ static int authority_rule(const void *object, MrError *err) {
 static const MrField kafka_fields[] = {
         MR_OBJECT("kafka", KafkaSpec, kafka, KafkaServer, server_fields, .flags = MR_REQUIRED,
                   .doc = "The brokers."),
-        MR_TREE("zookeeper", KafkaSpec, zookeeper,
+        MR_TREE("zookeeper", KafkaSpec, zookeeper, .flags = MR_SECTION,
                 .doc = "The ZooKeeper ensemble of a cluster before Kafka 4. Without it the cluster "
                        "runs in KRaft mode and "
                        "its nodes come from node pools."),

@@ -36,7 +36,7 @@ static int tank_rule(const void *section, MrError *err) {
 
 static const MrField fish_fields[] = {
         MR_INT("fins", Fish, fins, .fallback = "4", .doc = "Fins."),
-        MR_TREE("tank", Fish, tank, .doc = "Tank."),
+        MR_TREE("tank", Fish, tank, .flags = MR_SECTION, .doc = "Tank."),
         {},
 };
 static const MrField tank_fields[] = {
@@ -328,8 +328,18 @@ static void both_versions_are_served(void **state) {
         assert_string_equal(document->resource.api_version, "sea.example.com/v1beta1");
 }
 
+static void a_section_without_its_plugin_is_refused(void **state _unused_) {
+        _cleanup_(registry_freep) Registry *registry = registry_new();
+
+        assert_true(registry_add(registry, &fish_plugin, NULL) >= 0);
+        assert_refused(registry, HEAD "metadata: {name: a}\nspec:\n  tank: {size: 1}\n",
+                       "f.yaml:5:9: spec.tank: needs a plugin that is not loaded; install or "
+                       "rebuild it, and restart millraced");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_section_without_its_plugin_is_refused),
                 cmocka_unit_test(kinds_are_found_by_any_name),
                 cmocka_unit_test(nobody_takes_what_another_has),
                 cmocka_unit_test(a_document_becomes_a_resource),

@@ -39,6 +39,7 @@ const Option ctl_options[] = {
         {"passphrase-file", "FILE", "the first line of this file is the passphrase", 0,
          AT(passphrase_file)},
         {"host-key", NULL, "use the key of this host, as systemd-creds does", 0, AT(host_key)},
+        {"keep", "N", "make a numbered backup in a directory, and keep the last N", 0, AT(keep)},
         {"zones", "A,B,…", "the zone of each new host, in their order", 0, AT(zones)},
         {"package", "FILE", "install this package, and not a copy of this host's", 0, AT(package)},
         {"user", "USER", "log in as this user, who needs sudo (default: root)", 0, AT(user)},

@@ -31,7 +31,7 @@ typedef struct Options {
         bool wait, no_wait;
         const char *selector;
         const char *heap; /* of `check` */
-        const char *passphrase_file;
+        const char *passphrase_file, *keep;
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
         bool standby, with_nodes;

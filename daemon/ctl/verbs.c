@@ -223,10 +223,11 @@ static const Verb setup[] = {
 };
 
 static const Verb recovery[] = {
-        {"backup", "passphrase-file host-key", "FILE",
+        {"backup", "passphrase-file host-key keep", "FILE | DIRECTORY",
          "save resources, CAs and identities to an encrypted file",
-         "A restore needs the passphrase, or with --host-key the same host.\n", verb_backup,
-         .examples = "backup /root/millrace.backup", .where = WHERE_CONTROL_HOST},
+         "A restore needs the passphrase, or with --host-key the same host.\n"
+         "millrace-backup.timer makes one each day, once /etc/millrace/backup-passphrase exists.\n",
+         verb_backup, .examples = "backup /root/millrace.backup", .where = WHERE_CONTROL_HOST},
         {"restore", "passphrase-file dry-run", "FILE",
          "restore a backup, while the daemon is stopped",
          "Existing files are left unchanged. --dry-run checks the backup, also while the daemon "

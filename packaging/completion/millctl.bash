@@ -50,7 +50,7 @@ _millctl() {
         [[ $verb != create || ($prev != = && $cur != =) ]] || prev=--from-file cur=${cur#=}
 
         case $prev in
-        --socket | --context | --kubeconfig | -f | --filename | --before | --package | --from | --from-file | --cert | --key)
+        --socket | --context | --kubeconfig | -f | --filename | --before | --package | --from | --from-file | --cert | --key | --passphrase-file)
                 mapfile -t COMPREPLY < <(compgen -f -- "$cur")
                 [[ $verb == logs ]] || return
                 ;;
@@ -76,7 +76,7 @@ _millctl() {
                 mapfile -t COMPREPLY < <(compgen -W "condition=Ready complete delete" -- "$cur")
                 return
                 ;;
-        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id | --accept)
+        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id | --accept | --keep)
                 return
                 ;;
         esac

@@ -191,12 +191,12 @@
   summary: Host h2 is Offline
 - alert: MillraceBackupOld
   series:
-  - millrace_last_backup_timestamp_seconds{instance="h1"} -700000 -700000
-  - millrace_standby_current{instance="h1",host="h2"} 1 0
+  - millrace_last_backup_timestamp_seconds{instance="h1"} -500000 -700000
+  - millrace_standby_current{instance="h1",host="h2"} 1 1
   - millrace_last_backup_timestamp_seconds{instance="other"} -500000 -500000
   minutes: 60
   labels: 'instance="h1"'
-  summary: h1 has no current standby, and no backup of the last 7 days
+  summary: h1 has no good backup of the last 7 days
 - alert: MillraceUserCertificateExpiring
   series:
   - millrace_user_certificate_expiration_timestamp_seconds{@} 2000000 1000000

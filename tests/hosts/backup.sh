@@ -1,6 +1,6 @@
 #!/bin/bash
 # A bundle leaves the host without a secret, and is replayed. The daemon's state is saved, destroyed and restored: nothing
-# is restarted, and authorities and identities are the same.
+# is restarted, and authorities and identities are the same. The timer makes checked backups once it has a passphrase.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
@@ -60,7 +60,32 @@ check "the bundle has no secret" eval 'secrets | "$MILLRACE_REPOSITORY/tests/sta
 check "the pass recorded in the bundle is marked faithful, and has no steps" faithful
 check "the simulator replays the bundle to the same empty plan" replayed
 
+# --- the timer
+
+daily=/var/lib/millrace-backups
+daily_files() { h1 ls $daily | sed 's/-[0-9-]\{10\}\.backup$//' | xargs; }
+has_daily() { same "$1" "$(daily_files)" && same inactive "$(h1 systemctl show -P ActiveState millrace-backup)"; }
+last_backup() { h1 curl -s --unix-socket /run/millrace/api.sock http://localhost/metrics | sed -n 's/^millrace_last_backup_timestamp_seconds //p'; }
+
+check "the daemon has started the backup timer" h1 systemctl is-active millrace-backup.timer
+h1 systemctl start millrace-backup
+check "without a passphrase, the timer's service makes no backup" h1 test ! -e $daily
+check "the metric of the last backup is 0" same 0 "$(last_backup)"
+check "describe says that there is neither a backup nor a standby" says "no standby is current, and there is no backup" ctl describe kafka my-cluster
+h1 sh -c "echo 'correct horse battery' >/etc/millrace/backup-passphrase"
+install -D -m 0644 /dev/stdin "$(root_of h1)/etc/systemd/system/millrace-backup.timer.d/now.conf" <<<$'[Timer]\nOnActiveSec=1ms\nAccuracySec=1ms'
+h1 sh -c 'systemctl daemon-reload; systemctl restart millrace-backup.timer; rm -r /etc/systemd/system/millrace-backup.timer.d'
+check "with a passphrase, the timer makes a backup" wait_for 60 "the backup" has_daily millrace-000001
+h1 systemctl daemon-reload
+check "only root can read the timer's passphrase and backup" same "600 600" "$(h1 sh -c "stat -c %a /etc/millrace/backup-passphrase $daily/*" | xargs)"
+check "the metric has the time of the timer's backup" test "$(last_backup)" -gt 0
+check "describe no longer says that there is no backup" lacks "no backup" -- ctl describe kafka my-cluster
+h1 sh -c "cp $daily/millrace-000001-* $daily/millrace-000005-2020-01-01.backup"
+check "backup --keep 1 succeeds" ctl backup $daily --keep 1 --passphrase-file /etc/millrace/backup-passphrase
+check "backup --keep 1 deletes the timer's backup, and not the copy of it" has_daily "millrace-000005 millrace-000006"
+
 phrase "correct horse battery"
+check "the timer's backup opens with the passphrase" says "It is intact" ctl restore --dry-run $daily/millrace-000005-2020-01-01.backup --passphrase-file /root/phrase
 check "millctl backup writes a backup with a passphrase" ctl backup /root/backup --passphrase-file /root/phrase
 check "only root can read the backup" same "600 root" "$(h1 stat -c '%a %U' /root/backup)"
 check "a second backup to the same file succeeds" ctl backup /root/backup --passphrase-file /root/phrase
@@ -73,6 +98,10 @@ check "a restore is refused while the daemon runs" refused "systemctl stop millr
 # --- the state is lost, the files are not
 
 h1 systemctl stop millraced
+check "the backup timer stops with the daemon" wait_for 10 "the timer" eval '! h1 systemctl is-active millrace-backup.timer'
+h1 sh -c "echo damaged >$state/state.db.backup"
+check "a backup of a damaged state is refused" refuses "is not saved" ctl backup $daily --keep 1 --passphrase-file /root/phrase
+check "a refused backup is not saved, and deletes none" has_daily "millrace-000005 millrace-000006"
 h1 sh -c "rm -rf $state/* $state/.[!.]*"
 phrase "incorrect horse"
 check "a restore with a wrong passphrase is refused" refused "the passphrase is wrong" ctl restore /root/backup --passphrase-file /root/phrase

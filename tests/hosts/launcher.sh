@@ -37,13 +37,13 @@ fresh() {
         host up h1 || bail "the host does not boot"
         root=$(root_of h1)
         install -D "$launch" "$root/usr/libexec/millrace/millrace-launch"
-        install -m 0644 "$units"/*.{service,socket} "$MILLRACE_BUILD"/units/*@.service "$root/usr/lib/systemd/system/"
+        install -m 0644 "$units"/*.{service,socket,timer} "$MILLRACE_BUILD"/units/*@.service "$root/usr/lib/systemd/system/"
         rm "$root/usr/lib/systemd/system/org.millrace.Host1.service"
         install -m 0644 "$units/millrace.sysusers" "$root/usr/lib/sysusers.d/millrace.conf"
         install -m 0644 "$units/millrace.tmpfiles" "$root/usr/lib/tmpfiles.d/millrace.conf"
         install -m 0644 "$units/millrace.catalog" "$root/usr/lib/systemd/catalog/"
         # Programs that this test does not start have to exist for systemd-analyze verify.
-        for stub in /usr/bin/millraced /usr/libexec/millrace/millrace-hostd /usr/libexec/millrace/millrace-fetch; do
+        for stub in /usr/bin/mill{raced,ctl} /usr/libexec/millrace/millrace-hostd /usr/libexec/millrace/millrace-fetch; do
                 [ -x "$root$stub" ] || install -D "$root/bin/true" "$root$stub"
         done
         h1 systemd-sysusers

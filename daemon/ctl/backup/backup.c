@@ -148,6 +148,8 @@ int backup_write(const Backup *backup, const char *passphrase, MrBuf *out, MrErr
 
         mr_tree_set_int(head, "created", now_realtime_sec());
         mr_tree_set_string(head, "host", uname(&host) == 0 ? host.nodename : "");
+        if (backup->mark)
+                mr_tree_set_string(head, "mark", backup->mark);
         int r = new_key(kdf, passphrase, head, key, err);
         if (r >= 0)
                 r = backup_pack(backup, &packed, err);
@@ -193,6 +195,14 @@ static int read_head(const MrBuf *file, MrTree **ret, size_t *ret_size, MrError 
                                "it is not a backup that this version of millctl can read");
         *ret_size = (size_t) (end + 1 - text);
         return 0;
+}
+
+bool backup_has_mark(const MrBuf *file, const char *mark) {
+        _cleanup_(mr_tree_freep) MrTree *head = NULL;
+        size_t size;
+
+        return read_head(file, &head, &size, NULL) >= 0 &&
+               mr_streq(mr_tree_get_string(head, "mark"), mark);
 }
 
 int backup_needs_passphrase(const MrBuf *file, bool *ret, char **ret_host, MrError *err) {

@@ -9,6 +9,8 @@
  *      {"created":SECONDS,"host":NAME,"credential":BASE64}     systemd-creds(1) of the host knows
  * it
  *
+ * A numbered backup also has "mark"; see rotation.h.
+ *
  * Format 1 derives the key with scrypt. Format 2 uses PBKDF2, and is written only in FIPS mode.
  */
 
@@ -28,6 +30,7 @@ int backup_needs_passphrase(const MrBuf *file, bool *ret, char **ret_host,
 int backup_read(const MrBuf *file, const char *passphrase, Backup *ret, MrError *err) _must_check_;
 
 bool backup_has_header(const MrBuf *file);
+bool backup_has_mark(const MrBuf *file, const char *mark);
 /* Fails unless `path` is free, an empty file, or an earlier `what`, which `is_own` recognizes. */
 int backup_check_target(const char *path, const char *what, bool (*is_own)(const MrBuf *file),
                         MrError *err) _must_check_;

@@ -1,5 +1,6 @@
 ctl_sources += files(
   'backup.c',
   'metrics-port.c',
+  'rotation.c',
   'verb.c',
 )

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <systemd/sd-id128.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #include "crypto/secret.h"
 #include "ctl/backup/backup.h"
 #include "ctl/backup/restore.h"
+#include "ctl/backup/rotation.h"
 #include "ctl/ctl-api.h"
 #include "ctl/host/brain-files.h"
 #include "ctl/table.h"
@@ -82,6 +84,50 @@ static int need_passphrase(const Options *options, bool twice, char **ret, MrErr
                        : mr_fail(err, MR_INVALID, NULL, "the two passphrases differ");
 }
 
+/* --- the check of a backup */
+
+/* Opening checks the format, version and integrity. Closing makes a second copy, which is not
+ * needed.
+ */
+static int mark_state(const char *path, int64_t created, MrError *err) {
+        _cleanup_free_ char *copy = mr_strf("%s.backup", path);
+        Store *store = NULL;
+
+        int r = store_open(path, &store, err);
+        if (r >= 0)
+                r = store_mark_restored(store, created, err);
+        store_free(store);
+        (void) unlink(copy);
+        return r;
+}
+
+static int remove_entry(const char *path, const struct stat *st _unused_, int type _unused_,
+                        struct FTW *place _unused_) {
+        return remove(path);
+}
+
+/* Opens the state as a restore would, in a folder that only the caller can read. */
+static int check_state(const Backup *all, MrError *err) {
+        const MrBuf *state = &backup_find(all, BACKUP_STATE)->content;
+        char folder[] = "/tmp/millctl-XXXXXX";
+
+        if (!mkdtemp(folder))
+                return mr_fail_errno(err, errno, NULL, "cannot create a directory in /tmp");
+        _cleanup_free_ char *path = mr_strf("%s/" BACKUP_STATE, folder);
+        int r = write_file_atomic(path, mr_buf_text(state), state->size, 0600, err);
+        if (r >= 0)
+                r = mark_state(path, all->created, err);
+        (void) nftw(folder, remove_entry, 2, FTW_DEPTH | FTW_PHYS);
+        return r;
+}
+
+static int unseal(const MrBuf *file, const char *passphrase, Backup *ret, MrError *err) {
+        int r = backup_read(file, passphrase, ret, err);
+        if (r >= 0 && !backup_find(ret, BACKUP_STATE))
+                r = mr_fail(err, MR_INVALID, NULL, "it holds no " BACKUP_STATE);
+        return r;
+}
+
 /* --- backup */
 
 /* A running daemon locks the state file and keeps a copy next to it. It refreshes the copy after
@@ -109,9 +155,21 @@ static int collect(const Config *config, Backup *backup, MrError *err) {
         return r < 0 ? r : backup_add_resources(backup, config->site.resources, err);
 }
 
-static int backup(Ctl *ctl, const char *path, MrError *err) {
-        _cleanup_(config_freep) Config *config = NULL;
+/* What `restore --dry-run` does. It comes before the write, so a bad backup replaces no good one.
+ */
+static int verify(const MrBuf *file, const char *passphrase, MrError *err) {
         _cleanup_(backup_done) Backup all = {};
+        _cleanup_error_ MrError why = MR_ERROR_INIT;
+
+        if (unseal(file, passphrase, &all, &why) >= 0 && check_state(&all, &why) >= 0)
+                return 0;
+        return mr_fail(err, MR_INVALID, NULL,
+                       "the new backup fails its check, and is not saved: %s", why.message);
+}
+
+static int save(Ctl *ctl, const char *path, const char *mark, MrError *err) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(backup_done) Backup all = {.mark = mark};
         _cleanup_(secret_text_freep) char *passphrase = NULL;
         _cleanup_buf_ MrBuf file = {};
 
@@ -127,6 +185,8 @@ static int backup(Ctl *ctl, const char *path, MrError *err) {
         if (r >= 0)
                 r = backup_write(&all, passphrase, &file, err);
         if (r >= 0)
+                r = verify(&file, passphrase, err);
+        if (r >= 0)
                 r = write_file_atomic(path, mr_buf_text(&file), file.size, 0600, err);
         if (r < 0)
                 return r;
@@ -134,6 +194,25 @@ static int backup(Ctl *ctl, const char *path, MrError *err) {
                 passphrase ? "the passphrase" : "the key of this host, which alone can read it");
         /* A backup that only this host can open is lost with it. */
         return passphrase ? backup_notify(ctl, true, err) : 0;
+}
+
+static int backup(Ctl *ctl, const char *path, MrError *err) {
+        return save(ctl, path, NULL, err);
+}
+
+static int backup_numbered(Ctl *ctl, const char *folder, MrError *err) {
+        _cleanup_free_ char *path = NULL, *mark = NULL;
+        sd_id128_t machine;
+
+        int r = sd_id128_get_machine(&machine);
+        if (r < 0)
+                return mr_fail_errno(err, -r, NULL, "cannot read /etc/machine-id");
+        const Rotation rotation = {folder, SD_ID128_TO_STRING(machine),
+                                   strtoul(ctl->options.keep, NULL, 10)};
+        r = rotation_next(&rotation, &path, &mark, err);
+        if (r >= 0)
+                r = save(ctl, path, mark, err);
+        return r < 0 ? r : rotation_prune(&rotation, ctl->out, err);
 }
 
 /* --- restore */
@@ -155,21 +234,6 @@ static int give_to_daemon(const char *path, MrError *err) {
         return chown(path, user->pw_uid, user->pw_gid) < 0
                        ? mr_fail_errno(err, errno, NULL, "cannot give %s to " USER, path)
                        : 0;
-}
-
-/* Opening checks the format, version and integrity. Closing makes a second copy, which is not
- * needed.
- */
-static int mark_state(const char *path, int64_t created, MrError *err) {
-        _cleanup_free_ char *copy = mr_strf("%s.backup", path);
-        Store *store = NULL;
-
-        int r = store_open(path, &store, err);
-        if (r >= 0)
-                r = store_mark_restored(store, created, err);
-        store_free(store);
-        (void) unlink(copy);
-        return r;
 }
 
 static int put_aside(Ctl *ctl, const char *path, MrError *err) {
@@ -293,9 +357,7 @@ static int open_backup(Ctl *ctl, const char *path, Backup *ret, MrError *err) {
         if (r >= 0 && is_needed)
                 r = need_passphrase(&ctl->options, false, &passphrase, err);
         if (r >= 0)
-                r = backup_read(&file, passphrase, ret, err);
-        if (r >= 0 && !backup_find(ret, BACKUP_STATE))
-                r = mr_fail(err, MR_INVALID, NULL, "it holds no " BACKUP_STATE);
+                r = unseal(&file, passphrase, ret, err);
         return r < 0 ? mr_error_at(err, r, path, 0, 0) : 0;
 }
 
@@ -343,26 +405,6 @@ void restore_print_age(Ctl *ctl, const char *what, int64_t created) {
         fprintf(ctl->out, "%s is %s old: it was saved at %s.\n", what, age, time);
 }
 
-static int remove_entry(const char *path, const struct stat *st _unused_, int type _unused_,
-                        struct FTW *place _unused_) {
-        return remove(path);
-}
-
-/* Opens the state as a restore would, in a folder that only the caller can read. */
-static int check_state(const Backup *all, MrError *err) {
-        const MrBuf *state = &backup_find(all, BACKUP_STATE)->content;
-        char folder[] = "/tmp/millctl-XXXXXX";
-
-        if (!mkdtemp(folder))
-                return mr_fail_errno(err, errno, NULL, "cannot create a directory in /tmp");
-        _cleanup_free_ char *path = mr_strf("%s/" BACKUP_STATE, folder);
-        int r = write_file_atomic(path, mr_buf_text(state), state->size, 0600, err);
-        if (r >= 0)
-                r = mark_state(path, all->created, err);
-        (void) nftw(folder, remove_entry, 2, FTW_DEPTH | FTW_PHYS);
-        return r;
-}
-
 static int check(Ctl *ctl, const char *path, MrError *err) {
         _cleanup_(backup_done) Backup all = {};
 
@@ -405,7 +447,9 @@ static int run(Ctl *ctl, int (*verb)(Ctl *ctl, const char *path, MrError *err)) 
 }
 
 int verb_backup(Ctl *ctl) {
-        return run(ctl, backup);
+        if (ctl->options.keep && !mr_matches(ctl->options.keep, "^[1-9][0-9]{0,4}$"))
+                return ctl_misused(ctl, "--keep needs a number from 1 to 99999");
+        return run(ctl, ctl->options.keep ? backup_numbered : backup);
 }
 
 int verb_restore(Ctl *ctl) {

@@ -256,6 +256,15 @@ static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
                         mr_tree_get_string(answer, "survival"));
 }
 
+/* On several hosts, the warning NoStandby says it. */
+static void print_backup_risk(Ctl *ctl, const MrTree *answer) {
+        const char *risk = mr_tree_get_string(answer, "backupRisk");
+
+        if (risk && !has_message(mr_tree_find(answer, "status.conditions", false), risk))
+                fprintf(ctl->out, "%s backup      %s; see 'millctl help backup'\n",
+                        branch(ctl)->line, risk);
+}
+
 static void print_hints(Ctl *ctl, const MrTree *hints) {
         if (mr_tree_size(hints) > 0)
                 fputs("\nBetter placement; 'millctl move NODE HOST' moves a node\n", ctl->out);
@@ -381,6 +390,7 @@ static void print_all(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const MrTree *status = mr_tree_get(answer, "status");
 
         print_head(ctl, kind, answer);
+        print_backup_risk(ctl, answer);
         print_listeners(ctl, status);
         print_admitted(ctl, mr_tree_get(answer, "admits"));
         _cleanup_free_ char *indent = mr_strf("%s ", branch(ctl)->line);

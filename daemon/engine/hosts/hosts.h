@@ -48,6 +48,8 @@ Standbys *standbys_new(const EngineArgs *args, ResourceCache *cache, Observer *o
 void standbys_load(Standbys *standbys);
 /* The platform must be closed first. */
 void standbys_free(Standbys *standbys);
+/* Says that the daemon's state has neither a standby nor a recent backup. NULL if it has one. */
+const char *standbys_risk(Standbys *standbys);
 /* Warns if the cluster is on several hosts, and neither a standby nor a recent backup exists. While
  * an old state is under review, it names a standby to take over. */
 void standby_warn(Standbys *standbys, const Desire *desire);

@@ -22,7 +22,7 @@
 #define REFRESH_USEC (3600 * SEC)
 /* Observations share the connection, and must not wait long behind a part. */
 #define PART_SIZE ((size_t) 192 * 1024)
-#define BACKUP_RECENT_DAYS 7
+#define BACKUP_RECENT_DAYS 7 /* also in standbys_risk(), and in the alert MillraceBackupOld */
 #define KEEPS_COPY                                                                                 \
         "the daemon's state has gone back in time, so %s keeps its last copy until the review "    \
         "ends; to use that copy, stop millraced here and run 'millctl host promote' on %s"
@@ -367,24 +367,30 @@ static bool is_on_several_hosts(const MrManifests *wanted) {
         return false;
 }
 
-void standby_warn(Standbys *standbys, const Desire *desire) {
+const char *standbys_risk(Standbys *standbys) {
         int64_t last;
 
+        if (!has_state_to_lose(standbys))
+                return NULL;
+        LIST_EACH (Standby, standby, &standbys->all)
+                if (is_remote(standby) && !standby->error)
+                        return NULL;
+        if (store_remembered_time(standbys->args->store, STORE_LAST_BACKUP, &last, NULL) > 0 &&
+            last > now_realtime_sec() - BACKUP_RECENT_DAYS * INT64_C(86400))
+                return NULL;
+        return "no standby is current, and there is no backup of the last 7 days";
+}
+
+void standby_warn(Standbys *standbys, const Desire *desire) {
         LIST_EACH (Standby, standby, &standbys->all)
                 if (is_remote(standby) && review_is_of_old_state(standbys->review))
                         return mr_manifests_warn(desire->wanted, "StandbyIsNewer", KEEPS_COPY,
                                                  standby->name, standby->name);
-        if (!has_state_to_lose(standbys) || !is_on_several_hosts(desire->wanted))
-                return;
-        LIST_EACH (Standby, standby, &standbys->all)
-                if (is_remote(standby) && !standby->error)
-                        return;
-        if (store_remembered_time(standbys->args->store, STORE_LAST_BACKUP, &last, NULL) > 0 &&
-            last > now_realtime_sec() - BACKUP_RECENT_DAYS * INT64_C(86400))
-                return;
-        mr_manifests_warn(desire->wanted, "NoStandby",
-                          "losing the control host would lose the CAs and passwords: no standby is "
-                          "current, and there is no backup of the last %d days; run 'millctl host "
-                          "standby NAME' or 'millctl backup FILE'",
-                          BACKUP_RECENT_DAYS);
+        const char *risk = is_on_several_hosts(desire->wanted) ? standbys_risk(standbys) : NULL;
+        if (risk)
+                mr_manifests_warn(
+                        desire->wanted, "NoStandby",
+                        "losing the control host would lose the CAs and passwords: %s; run "
+                        "'millctl host standby NAME' or 'millctl backup FILE'",
+                        risk);
 }

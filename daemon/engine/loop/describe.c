@@ -151,6 +151,8 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
         }
         if (!tracked->tenant)
                 mr_tree_set(*ret, "kept", records_kept(&engine->records, ns, tracked->key));
+        if (mr_tree_size(nodes) > 0)
+                mr_tree_set_string(*ret, "backupRisk", standbys_risk(engine->standbys));
         add_awaiting(tracked, *ret);
         if (procedures_described(tracked))
                 mr_tree_set(*ret, "procedures", mr_tree_copy(procedures_described(tracked)));

@@ -273,12 +273,14 @@ spec:
         summary: "Host {{ $labels.host }} is {{ $labels.state }}"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-host-is-down
     - alert: MillraceBackupOld
-      # Fires when there is no current standby, and no backup of the last 7 days.
-      expr: time() - millrace_last_backup_timestamp_seconds > 7 * 86400 unless on (instance) millrace_standby_current == 1
+      # Fires when the last good backup is older than 7 days. If there has never been one, a current standby is enough.
+      expr: >-
+        time() - millrace_last_backup_timestamp_seconds > 7 * 86400
+        unless (millrace_last_backup_timestamp_seconds == 0 and on (instance) millrace_standby_current == 1)
       for: 1h
       labels: {severity: warning}
       annotations:
-        summary: "{{ $labels.instance }} has no current standby, and no backup of the last 7 days"
+        summary: "{{ $labels.instance }} has no good backup of the last 7 days"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#there-is-no-recent-backup
     - alert: MillraceStandbyStale
       # Fires when a standby lacks the current state.

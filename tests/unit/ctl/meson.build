@@ -4,6 +4,7 @@ test_support_sources += files(
 
 unit_tests += [
   'ctl/backup/backup',
+  'ctl/backup/rotation',
   'ctl/check/check',
   'ctl/ctl',
   'ctl/ctl-adopt',

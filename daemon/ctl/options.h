@@ -35,6 +35,8 @@ typedef struct Options {
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
         bool standby, with_nodes;
+        const char *run; /* of `host patch` */
+        bool resume, after_boot;
         const char *from_file, *from_literal, *label, *cert,
                 *key; /* of `create`; the last of each */
         bool update, all_hosts;

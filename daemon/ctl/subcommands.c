@@ -77,6 +77,14 @@ const Verb host_subcommands[] = {
         {"ok-to-stop", "wait timeout", "NAME",
          "say whether a host can shut down now; exits with 0 only if so",
          .examples = "host ok-to-stop h2"},
+        {"patch", "run resume after-boot user timeout dry-run", "[NAME…]",
+         "patch and reboot the hosts one by one, while the clusters keep serving",
+         "It stops a host's nodes, runs the command there as root with your ssh login, reboots,\n"
+         "and waits for the clusters. The control host is last. The first failure stops it.\n"
+         "--timeout limits each wait, and is an hour by default.\n",
+         .examples = "host patch --run 'dnf -y upgrade'\n"
+                     "host patch --run 'dnf -y upgrade' --resume",
+         .where = WHERE_CONTROL_HOST},
         {"replace", "zones package timeout lose-data dry-run", "OLD SPARE|USER@NEW",
          "start the nodes of a lost host on another one, with empty disks",
          "It adds a new machine, or takes a spare: a Host that is ready and has no nodes.\n",

@@ -181,8 +181,10 @@ static const Verb setup[] = {
          .where = WHERE_HOSTS},
         {"check", "heap", "", "check whether this host can run Kafka, and say what to change", NULL,
          verb_check, .examples = "check --heap 6Gi", .where = WHERE_THAT_HOST},
-        {"host", "wait zones package user standby with-nodes lose-data timeout dry-run", "COMMAND",
-         "add, drain, replace, remove and upgrade hosts", NULL, verb_host,
+        {"host",
+         "wait zones package user standby with-nodes lose-data run resume after-boot timeout "
+         "dry-run",
+         "COMMAND", "add, patch, drain, replace, remove and upgrade hosts", NULL, verb_host,
          .examples = "host add root@h1 root@h2 root@h3 --zones a,b,c\n"
                      "host maintain h2 --wait",
          .where = WHERE_HOSTS, .subcommands = host_subcommands},

@@ -76,7 +76,7 @@ _millctl() {
                 mapfile -t COMPREPLY < <(compgen -W "condition=Ready complete delete" -- "$cur")
                 return
                 ;;
-        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id | --accept | --keep)
+        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id | --accept | --keep | --run)
                 return
                 ;;
         esac
@@ -149,7 +149,7 @@ _millctl() {
         host)
                 case ${words[0]:-}:${#words[@]} in
                 :0) _millctl_words host ;;
-                drain:1 | maintain:1 | ok-to-stop:1 | undrain:1 | remove:1 | replace:1 | standby:* | unstandby:1 | upgrade:*) _millctl_words names hosts ;;
+                drain:1 | maintain:1 | ok-to-stop:1 | undrain:1 | remove:1 | replace:1 | standby:* | unstandby:1 | upgrade:* | patch:*) _millctl_words names hosts ;;
                 invite:1) [[ " ${COMP_WORDS[*]} " != *" --standby "* ]] || _millctl_words names hosts ;;
                 esac
                 ;;

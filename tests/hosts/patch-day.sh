@@ -1,6 +1,7 @@
 #!/bin/bash
-# Three hosts with real Kafka. The manual's patch-day loop reboots each of them under load. With one host down, the others are not
-# ok to stop and refuse to reboot. wait never answers from an old status, and plan names a frozen broker and a lost quorum.
+# Three hosts with real Kafka. millctl host patch reboots each of them under load, and is resumed after failures. With one host down,
+# the others are not ok to stop and refuse to reboot.
+# wait never answers from an old status, and plan names a frozen broker and a lost quorum.
 # patience: 1800
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
@@ -23,17 +24,21 @@ boot_ids() { local name; for name in h1 h2 h3; do on "$name" cat /proc/sys/kerne
 in_sync() { on client kcat -L -J -m 20 -b "$1:9092" -t load | jq '[.topics[].partitions[].isrs | length] | min'; } # HOST
 signal() { on "$1" kill "-$2" "$(pids_on "$1")"; } # HOST SIGNAL
 
-# Each host gets a dnf that records the in-sync replicas, as a client sees them.
-patch_day() {
+# Each host gets a dnf that records the in-sync replicas, as a client sees them. It fails while /root/broken exists.
+install_dnf() {
         local name
         for name in h1 h2 h3; do
                 install -m 0755 /dev/stdin "$(root_of "$name")/usr/local/bin/dnf" <<'END'
 #!/bin/sh
-kcat -L -J -m 60 -b h1:9092,h2:9092,h3:9092 -t load | jq '[.topics[].partitions[].isrs | length] | min' >/root/in-sync
+[ ! -e /root/broken ] || { echo "no mirror answers"; exit 7; }
+kcat -L -J -m 60 -b h1:9092,h2:9092,h3:9092 -t load | jq '[.topics[].partitions[].isrs | length] | min' >>/root/in-sync
 END
         done
-        on client sh -c "$(sed -n '/^set -e$/,/^```$/{/^```/!p}' "$MILLRACE_REPOSITORY/packaging/doc/hosts.md")"
 }
+patch() { ctl host patch --run 'dnf -y upgrade' --timeout 10m "$@"; }
+rebooted() { paste <(echo "$before") <(boot_ids) | awk '$1 != $2 {print "h" NR}' | xargs; }
+in_maintenance() { ctl get hosts -o json | jq -r '.items[] | select(.spec.maintenance) | .metadata.name' | xargs; }
+has_patched_itself() { h1 journalctl -b -u millrace-patch --no-pager | contains "h1: patched"; }
 
 sed '/^---$/{N;N;/KafkaUser/Q}; /name: \(tls\|mtls\|scram\|outside\)/d' "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" >"$spec"
 hosts_fresh h1 h2 h3
@@ -41,7 +46,6 @@ check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c
 check "the cluster is applied" ctl apply -f - <"$spec"
 check "the cluster becomes ready" ready || bail "there is no cluster"
 check "a producer starts" load_begin h1 h2 h3
-host_sshd client
 check "a host of a healthy cluster is ok to stop" exits 0 "h2 is ok to stop" ctl host ok-to-stop h2 --wait
 check "no host of a healthy cluster inhibits shutdown" uninhibited
 
@@ -78,13 +82,33 @@ check "all replicas are in sync when millctl wait returns" same 3 "$(in_sync h1)
 wait "$booting"
 rm -r "$(root_of h1)/etc/systemd/system/millrace-hostd.service.d"
 
-# --- the manual's loop
+# --- millctl host patch
 
+install_dnf
 before=$(boot_ids)
 mark
-check "the manual's patch-day loop succeeds" patch_day
-check "the patch-day loop has rebooted every host" same 6 "$({ echo "$before"; boot_ids; } | sort -u | wc -l)"
-check "two replicas were in sync while each host was patched" same "2 2 2" "$(for name in h1 h2 h3; do on "$name" cat /root/in-sync; done | xargs)"
+check "the control host is last in a patch" exits 0 "in this order: h2 h3 h1" patch --dry-run
+check "there is nothing to resume before a patch" exits 1 "no patch is unfinished" patch --resume
+on h3 touch /root/broken
+check "a patch stops at the host whose command fails" exits 1 "the command failed on h3 with exit code 7" patch
+check "only the host before the failure has rebooted" same h2 "$(rebooted)"
+check "the host of the failure stays in maintenance" same h3 "$(in_maintenance)"
+check "a new patch refuses the host in maintenance" exits 1 "add --resume" patch
+h1 systemctl restart millraced
+on h3 rm /root/broken
+on h3 systemd-run -q --unit=lock systemd-inhibit --what=shutdown --who=millrace --why=test sleep infinity
+inhibited h3 test
+check "a resumed patch stops at a lock against shutdown" exits 1 "h3 refuses to reboot" patch --resume
+check "a restart of the daemon and a refused reboot leave the maintenance" same "h2; h3" "$(rebooted); $(in_maintenance)"
+on h3 systemctl stop lock
+# The reboot of h1 may end the command before it exits.
+patch --resume 2>&1 | tee "$scratch/patch" | sed 's/^/# /'
+check "a resumed patch reaches the control host" contains "h1: rebooting" <"$scratch/patch"
+check "the control host finishes its turn after its boot" wait_for 600 "millrace-patch.service" has_patched_itself
+check "all replicas are in sync at the end of the patch" same 3 "$(in_sync h1)"
+check "every host has rebooted, and none is in maintenance" same "h1 h2 h3; " "$(rebooted); $(in_maintenance)"
+check "each host was patched once, with two replicas in sync" same "2 2 2" "$(for name in h1 h2 h3; do on "$name" cat /root/in-sync; done | xargs)"
+check "there is nothing to resume after a patch" exits 1 "no patch is unfinished" patch --resume
 note_gap "the patch day"
 load_end
 

@@ -132,6 +132,16 @@ void host_text_print(Ctl *ctl, const char *encoded);
 int host_read_journal(Ctl *ctl, MrTree *request, void (*add)(const char *line, void *userdata),
                       void *userdata, MrError *err) _must_check_;
 
+/* stop.c: a positive result is an exit code, as for a HostCommand. */
+
+/* As hosts_list(), but fails if there is no Host. */
+int hosts_list_several(Ctl *ctl, MrTree **ret, MrError *err) _must_check_;
+/* `host ok-to-stop`. The keys of the clusters that run nodes there are added to the map `clusters`,
+ * which may be NULL. */
+int host_ask_to_stop(Ctl *ctl, const char *name, MrTree *clusters, MrError *err) _must_check_;
+/* `host maintain`, or `host undrain`. */
+int host_set_maintenance(Ctl *ctl, const char *name, bool is_on, MrError *err) _must_check_;
+
 /* upgrade.c */
 
 /* Logs in as the user, and checks that the machine is this Host. For `otherwise`, see Login. */
@@ -153,6 +163,7 @@ int host_drain(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_maintain(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_undrain(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_ok_to_stop(Ctl *ctl, char **words, size_t n, MrError *err);
+int host_patch(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_remove(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_leave(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_replace(Ctl *ctl, char **words, size_t n, MrError *err);

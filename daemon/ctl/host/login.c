@@ -194,7 +194,8 @@ int login_run(Login *login, const char *const *words, int input, MrBuf *out, MrE
                 mr_buf_puts(&command, "sudo -n --");
         for (; *words; words++)
                 word_quote(*words, &command);
-        int r = ssh_run(login, NULL, mr_buf_text(&command), input, out, err);
+        int r = ssh_run(login, login->is_quiet ? "-q" : NULL, mr_buf_text(&command), input, out,
+                        err);
         return r == SSH_FAILED ? login_fail(login, "make that login work with ssh", err) : r;
 }
 

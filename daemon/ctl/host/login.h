@@ -13,6 +13,7 @@ typedef struct Login {
         char *host;    /* as the user wrote it, without brackets */
         char *port;    /* NULL: that of the user's ssh settings */
         bool is_here;  /* this very host, which needs no ssh */
+        bool is_quiet; /* ssh prints no errors, because the host may be down */
         char *control; /* directory of the shared connection; NULL before the first command */
         int output;    /* a descriptor that gets the output of commands, of any size; 0: none */
         const char *otherwise; /* borrowed advice for a user who has no such login; may be NULL */

@@ -6,6 +6,7 @@ ctl_sources += files(
   'login.c',
   'logs.c',
   'package.c',
+  'patch.c',
   'remove.c',
   'replace.c',
   'resources.c',

@@ -14,16 +14,21 @@
 #define POLL_MSEC 2000
 #define ASK_AGAIN_SEC 2
 
-static int host_check(Ctl *ctl, const char *name, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *hosts = NULL;
-        const MrTree *host = NULL;
-
-        int r = hosts_list(ctl, &hosts, err);
-        if (r >= 0 && mr_tree_size(hosts) == 0)
+int hosts_list_several(Ctl *ctl, MrTree **ret, MrError *err) {
+        int r = hosts_list(ctl, ret, err);
+        if (r >= 0 && mr_tree_size(*ret) == 0)
                 return mr_fail(err, MR_INVALID, NULL,
                                "this command needs several hosts, and none was added; a single "
                                "machine cannot stop without an outage, so only check that 'millctl "
                                "describe' shows no warning CannotStart");
+        return r;
+}
+
+static int host_check(Ctl *ctl, const char *name, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *hosts = NULL;
+        const MrTree *host = NULL;
+
+        int r = hosts_list_several(ctl, &hosts, err);
         return r < 0 ? r : hosts_find(hosts, name, &host, err);
 }
 
@@ -47,7 +52,14 @@ static int mode_set(Ctl *ctl, const char *name, const char *mode, const char *te
                 mode && !ctl->options.wait ? "; 'millctl get hosts' shows the progress" : "");
         if (ctl->options.timeout_sec < 0)
                 ctl->options.timeout_sec = STOP_WAIT_SEC;
-        return ctl->options.wait ? wait_for_condition(ctl, &host_kind, name, CONDITION_DRAINED) : 0;
+        return mode && ctl->options.wait
+                       ? wait_for_condition(ctl, &host_kind, name, CONDITION_DRAINED)
+                       : 0;
+}
+
+int host_set_maintenance(Ctl *ctl, const char *name, bool is_on, MrError *err) {
+        return is_on ? mode_set(ctl, name, "maintenance", "its nodes stop and keep their data", err)
+                     : mode_set(ctl, name, NULL, "may run nodes again", err);
 }
 
 int host_drain(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
@@ -55,11 +67,11 @@ int host_drain(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
 }
 
 int host_maintain(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
-        return mode_set(ctl, words[0], "maintenance", "its nodes stop and keep their data", err);
+        return host_set_maintenance(ctl, words[0], true, err);
 }
 
 int host_undrain(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
-        return mode_set(ctl, words[0], NULL, "may run nodes again", err);
+        return host_set_maintenance(ctl, words[0], false, err);
 }
 
 /* --- ok-to-stop */
@@ -76,9 +88,9 @@ static int verdict_print(Ctl *ctl, const char *name, const MrTree *answer) {
         return is_ok ? CTL_OK : CTL_FAILED;
 }
 
-int host_ok_to_stop(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
+int host_ask_to_stop(Ctl *ctl, const char *name, MrTree *clusters, MrError *err) {
         _cleanup_(fresh_done)
-                Fresh fresh = {.kind = &host_kind, .name = words[0], .route = "ok-to-stop"};
+                Fresh fresh = {.kind = &host_kind, .name = name, .route = "ok-to-stop"};
         _cleanup_free_ char *shown = NULL;
         const uint64_t start = now_usec();
         const int64_t limit = ctl->options.timeout_sec >= 0 ? ctl->options.timeout_sec
@@ -90,8 +102,12 @@ int host_ok_to_stop(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                 const char *why =
                         r > 0 ? mr_tree_string(mr_tree_at(mr_tree_get(fresh.answer, "waits"), 0))
                               : mr_tree_get_string(fresh.answer, "pending");
-                if (r > 0 && (!why || !ctl->options.wait))
+                if (r > 0 && (!why || !ctl->options.wait)) {
+                        const MrTree *served = mr_tree_get(fresh.answer, "serves");
+                        for (size_t i = 0; clusters && i < mr_tree_size(served); i++)
+                                mr_tree_set_bool(clusters, mr_tree_key(served, i), true);
                         return verdict_print(ctl, fresh.name, fresh.answer);
+                }
                 if ((int64_t) ((now_usec() - start) / 1000000) >= limit) {
                         (void) mr_fail(err, MR_TRANSIENT, NULL, "timed out, so do not stop %s: %s",
                                        fresh.name, why);
@@ -108,4 +124,8 @@ int host_ok_to_stop(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                 }
         }
         return r;
+}
+
+int host_ok_to_stop(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
+        return host_ask_to_stop(ctl, words[0], NULL, err);
 }

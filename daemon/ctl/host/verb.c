@@ -69,6 +69,7 @@ const HostCommand host_commands[] = {
         {"maintain", 1, 1, host_maintain},
         {"undrain", 1, 1, host_undrain},
         {"ok-to-stop", 1, 1, host_ok_to_stop},
+        {"patch", 0, SIZE_MAX, host_patch},
         {"replace", 2, 2, host_replace},
         {"remove", 1, 1, host_remove},
         {"leave", 0, 0, host_leave},
@@ -114,7 +115,7 @@ int verb_host(Ctl *ctl) {
                 command = command_find(host_commands, options);
         if (!command)
                 return ctl_misused(ctl, "use host add, invite, join, drain, maintain, undrain, "
-                                        "ok-to-stop, replace, "
+                                        "ok-to-stop, patch, replace, "
                                         "remove, leave, standby, unstandby, promote or upgrade");
         _cleanup_free_ char *name = mr_strf("%s%s", command->name, variant);
         const Verb *usage = verb_find_among(host_subcommands, name);

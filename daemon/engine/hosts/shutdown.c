@@ -112,6 +112,7 @@ void hosts_add_stop_waits(const Hosts *hosts, const char *machine, MrTree *waits
         free(owners.items);
 }
 
+/* "serves" gets the resources that `millctl host patch` waits for after the reboot. */
 static void add_verdict(Hosts *hosts, Tracked *owner, const char *machine, uint64_t since,
                         MrTree *answer) {
         const char *pending = monitor_need_fresh(hosts->monitor, owner, since);
@@ -125,6 +126,8 @@ static void add_verdict(Hosts *hosts, Tracked *owner, const char *machine, uint6
                 add_reason(waits, owner, "its last pass failed: ", owner->error);
         add_reasons(waits, owner, machine, "waits");
         add_reasons(mr_tree_get(answer, "breaks"), owner, machine, "breaks");
+        if (mr_tree_get_bool(mr_tree_get(stops_of(owner), machine), "serves", false))
+                mr_tree_set_bool(mr_tree_need_map(answer, "serves"), owner->key, true);
 }
 
 static void add_unmanaged(const Hosts *hosts, const MrTree *nodes, MrTree *waits) {

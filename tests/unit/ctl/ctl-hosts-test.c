@@ -212,6 +212,26 @@ static void ok_to_stop_succeeds_only_on_a_fresh_yes(void **state) {
         assert_says(fixture->out, "breaks   a reason\n");
 }
 
+static void a_patch_leaves_a_drain_or_maintenance_alone(void **state) {
+        CtlFixture *fixture = *state;
+
+        assert_int_equal(type(fixture, "host patch --dry-run"), CTL_USAGE);
+        assert_int_equal(type(fixture, "host patch --run true --dry-run"), CTL_FAILED);
+        assert_says(fixture->errors, "a single machine cannot stop without an outage");
+        put(fixture, "h2.yaml", H2 "\"metadata\": {\"name\": \"h2\"}}");
+        put(fixture, "h3.yaml", H2 "\"metadata\": {\"name\": \"h3\"}}");
+        assert_int_equal(type(fixture, "apply -f @/h2.yaml -f @/h3.yaml"), CTL_OK);
+        assert_int_equal(type(fixture, "host patch h3 h2 h3 --run true --dry-run"), CTL_OK);
+        assert_says(fixture->out, "in this order: h3 h2\n");
+        assert_int_equal(type(fixture, "host patch h2 h9 --run true --dry-run"), CTL_FAILED);
+        assert_int_equal(type(fixture, "host drain h3"), CTL_OK);
+        assert_int_equal(type(fixture, "host patch --run true --dry-run"), CTL_FAILED);
+        assert_int_equal(type(fixture, "host maintain h3"), CTL_OK);
+        assert_int_equal(type(fixture, "host patch --run true --dry-run"), CTL_FAILED);
+        assert_says(fixture->errors, "h3 is drained or in maintenance");
+        assert_int_equal(type(fixture, "host patch h2 --run true --dry-run"), CTL_OK);
+}
+
 /* Lets h2 replace h1, with `change` merged into the list that the daemon would give. */
 static void expect_spare(CtlFixture *fixture, const char *change, const char *error) {
         _cleanup_free_ char *text =
@@ -266,6 +286,7 @@ int main(void) {
                 TEST(commands_edit_the_resource),
                 TEST(maintenance_replaces_a_drain_and_undrain_ends_it),
                 TEST(ok_to_stop_succeeds_only_on_a_fresh_yes),
+                TEST(a_patch_leaves_a_drain_or_maintenance_alone),
                 TEST(only_a_ready_host_without_nodes_is_a_spare),
                 TEST(misuse_is_named),
         };

@@ -1,5 +1,6 @@
 /* Only the operands and the platform know what a field does. So a difference causes a restart if
- * the node would get another fingerprint without it. */
+ * the node would get another fingerprint without it, and a change in place if that object would
+ * differ. */
 
 #include "causes.h"
 
@@ -22,6 +23,7 @@ typedef struct Search {
         Revert revert;
         MrTree *effects; /* of the new specs */
         MrTree *nodes;   /* the set of those whose restart is explained; NULL: all objects count */
+        Outcome outcome; /* unless it is OUTCOME_NONE, only the objects of these steps count */
 } Search;
 
 static Document *read_with(const Registry *registry, MrTree *take_tree, const MrTree *spec,
@@ -49,13 +51,19 @@ static MrTree *pool_tree(const DesireInput *input, const MrKind *kind, const cha
         return tree;
 }
 
-/* {objects: their bodies, nodes: node → its fingerprint} */
+static char *key_of(const MrManifest *manifest) {
+        return mr_strf("%s/%s/%s", manifest->kind, manifest->ns ?: "", manifest->name);
+}
+
+/* {objects: key → body, nodes: node → its fingerprint} */
 static MrTree *effects_in(const MrManifests *wanted) {
         MrTree *effects = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_manifests_size(wanted); i++)
-                mr_tree_append(mr_tree_need_list(effects, "objects"),
-                               mr_tree_copy(mr_manifests_at(wanted, i)->body));
+        for (size_t i = 0; i < mr_manifests_size(wanted); i++) {
+                _cleanup_free_ char *key = key_of(mr_manifests_at(wanted, i));
+                mr_tree_set(mr_tree_need_map(effects, "objects"), key,
+                            mr_tree_copy(mr_manifests_at(wanted, i)->body));
+        }
         for (size_t i = 0; i < mr_manifests_nodes(wanted); i++) {
                 const MrNodeWanted *node = mr_manifests_node_at(wanted, i);
                 mr_tree_set_string(mr_tree_need_map(effects, "nodes"), node->node,
@@ -109,10 +117,25 @@ static const char *fingerprint_in(const MrTree *effects, const char *node) {
         return mr_tree_get_string(mr_tree_get(effects, "nodes"), node);
 }
 
+static bool has_same_objects(const Search *search, const MrTree *effects) {
+        for (size_t i = 0; effects && i < plan_size(search->plan); i++) {
+                const Step *step = plan_at(search->plan, i);
+                if (step->outcome != search->outcome || !step->manifest)
+                        continue;
+                _cleanup_free_ char *key = key_of(step->manifest);
+                if (!mr_tree_equal(mr_tree_get(mr_tree_get(effects, "objects"), key),
+                                   mr_tree_get(mr_tree_get(search->effects, "objects"), key)))
+                        return false;
+        }
+        return effects;
+}
+
 static bool has_same_effects(const MrTree *specs, void *userdata) {
         const Search *search = userdata;
         _cleanup_(mr_tree_freep) MrTree *effects = effects_of(search->input, specs);
 
+        if (search->outcome != OUTCOME_NONE)
+                return has_same_objects(search, effects);
         for (size_t i = 0; i < mr_tree_size(search->nodes); i++)
                 if (!mr_streq(fingerprint_in(effects, mr_tree_key(search->nodes, i)),
                               fingerprint_in(search->effects, mr_tree_key(search->nodes, i))))
@@ -152,6 +175,7 @@ static void rename_steps(const Search *search, const char *change, const char *w
         for (size_t i = 0; i < plan_size(search->plan); i++) {
                 Step *step = plan_step(search->plan, i);
                 if (step->change == change &&
+                    (search->outcome == OUTCOME_NONE || step->outcome == search->outcome) &&
                     (!search->nodes ||
                      (step->node && mr_tree_get(search->nodes, step->node) &&
                       (step->outcome == OUTCOME_NONE || step->outcome == OUTCOME_ROLL))))
@@ -167,10 +191,33 @@ static bool has_fingerprints(const Search *search) {
         return true;
 }
 
+/* Whether some steps for this change have the outcome, and others do not. */
+static bool is_mixed(const Plan *plan, const char *change, Outcome outcome) {
+        bool has[2] = {};
+
+        for (size_t i = 0; change && i < plan_size(plan); i++)
+                if (plan_at(plan, i)->change == change)
+                        has[plan_at(plan, i)->outcome == outcome] = true;
+        return has[0] && has[1];
+}
+
+static void narrow_in_place(Search search, const MrTree *specs, const char *change,
+                            Outcome outcome) {
+        if (!search.effects || !is_mixed(search.plan, change, outcome))
+                return;
+        _cleanup_(mr_tree_freep) MrTree *causes = mr_tree_copy(specs);
+
+        search.outcome = outcome;
+        search.revert.userdata = &search;
+        const char *words = narrow(&search, causes);
+        if (words)
+                rename_steps(&search, change, words);
+}
+
 void causes_narrow(const DesireInput *input, const MrTree *old, const char *change, Plan *plan) {
         _cleanup_(mr_tree_freep) MrTree *pools = change ? restarts_of(plan, change) : NULL;
 
-        if (mr_tree_size(pools) == 0)
+        if (mr_tree_size(pools) == 0 && !is_mixed(plan, change, OUTCOME_ALTER))
                 return;
         _cleanup_(mr_tree_freep)
                 MrTree *specs = specs_of(input->registry, &input->document->resource, input->facts),
@@ -178,7 +225,10 @@ void causes_narrow(const DesireInput *input, const MrTree *old, const char *chan
         Search search = {input, old, plan, {has_same_effects, &search}, effects};
         const size_t most = NODE_TRIES_MAX / (1 + mr_tree_size(mr_tree_get(effects, "nodes"))),
                      tries = most < TRIES_MAX ? most : TRIES_MAX;
-        bool is_known = true;
+        bool is_known = mr_tree_size(pools) > 0;
+        search.revert.tries = tries;
+        narrow_in_place(search, specs, change, OUTCOME_ALTER);
+        narrow_in_place(search, specs, change, OUTCOME_RELOAD);
         for (size_t i = 0; i < mr_tree_size(pools); i++) {
                 _cleanup_(mr_tree_freep) MrTree *causes = mr_tree_copy(specs);
                 search.nodes = mr_tree_at(pools, i);

@@ -116,6 +116,16 @@ static bool keeps_tiers(const TopicChange *change, const char *key, MrParts *par
         return true;
 }
 
+/* Kafka keeps a value that an earlier release has accepted. */
+static bool is_ever_valid(const char *key, const char *value) {
+        const Option *row;
+
+        for (size_t i = 0; (row = topic_option_at(i)); i++)
+                if (mr_streq(row->key, key) && option_check_value(row, value, NULL) >= 0)
+                        return true;
+        return false;
+}
+
 /* Returns the effect of an option that is being sent, and states it. */
 static EffectKind state_option(const TopicChange *change, const char *key, MrParts *parts) {
         const Option *option = topic_option_find(key, topic_version(change->policy));
@@ -127,7 +137,7 @@ static EffectKind state_option(const TopicChange *change, const char *key, MrPar
         if (!option || (to && option_check_value(option, to, NULL) < 0) || mr_streq(key, MINIMUM))
                 return EFFECT_NONE;
         const char *old = mr_pairs_get(&change->merge->kafka, key);
-        if (mr_assumed(change->facts) && old && option_check_value(option, old, NULL) < 0) {
+        if (mr_assumed(change->facts) && old && !is_ever_valid(key, old)) {
                 /* Only a placeholder may have stood for a value that Kafka took. */
                 mr_remark(change->facts, strpbrk(old, "${<") ? MR_UNKNOWN : "warnings",
                           "the old %s is invalid, so the files do not tell what Kafka has", key);

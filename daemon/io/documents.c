@@ -11,7 +11,6 @@
 
 #include "base/file.h"
 #include "internal/utf8.h"
-#include "io/appliers.h"
 #include "io/flaws.h"
 #include "io/kustomization.h"
 #include "io/other-files.h"
@@ -33,7 +32,9 @@ void documents_done(Documents *documents) {
         free(documents->items);
         mr_tree_free(documents->places);
         mr_tree_free(documents->flaws);
-        mr_tree_free(documents->appliers);
+        mr_tree_free(documents->others);
+        mr_tree_free(documents->parsed);
+        mr_tree_free(documents->unparsed);
         folders_done(&documents->folders);
         passed_over_done(&documents->passed_over);
         *documents = (Documents){};
@@ -194,12 +195,12 @@ static MrTree *list_element(const MrTree *list, size_t i) {
         return item;
 }
 
-static void add_applier(const Reading *reading, const MrTree *tree) {
+static void add_other(const Reading *reading, MrTree *tree) {
         Documents *documents = reading->documents;
 
-        documents->appliers = documents->appliers ?: mr_tree_new_list();
-        MrTree *entry = mr_tree_append(documents->appliers, mr_tree_new_map());
-        mr_tree_set(entry, "tree", mr_tree_copy(tree));
+        documents->others = documents->others ?: mr_tree_new_list();
+        MrTree *entry = mr_tree_append(documents->others, mr_tree_new_map());
+        mr_tree_set(entry, "tree", mr_tree_share(tree));
         mr_tree_set_string(entry, "source", reading->source);
 }
 
@@ -209,11 +210,10 @@ static int read_for_review(const Reading *reading, const MrTree *tree, MrError *
         _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(tree);
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (kind || applier_is(tree))
-                folders_kustomize(&reading->documents->folders, reading->source,
-                                  kind && kind->is_global, copy);
-        if (applier_is(tree) || applier_is_source(tree))
-                add_applier(reading, copy);
+        folders_kustomize(&reading->documents->folders, reading->source, kind && kind->is_global,
+                          copy);
+        if (foreign_kind(reading, copy))
+                add_other(reading, copy);
         mr_error_add(&err, take_known);
         if (err.message || (pass_over(reading, copy, &err) ?: read_one(reading, copy, &err)) < 0)
                 flaws_add(reading->documents->flaws, kind, reading->ns, reading->source, TAKE(copy),
@@ -349,8 +349,9 @@ static int read_file(const Registry *registry, const char *path, const char *ns,
         if (r < 0)
                 return r;
         ret->n_blank += strspn(mr_buf_text(&text), " \t\r\n") == text.size;
-        return documents_read_text(registry, mr_buf_text(&text), text.size,
-                                   mr_streq(path, "-") ? STDIN_NAME : path, ns, ret, err);
+        const char *source = mr_streq(path, "-") ? STDIN_NAME : path;
+        r = documents_read_text(registry, mr_buf_text(&text), text.size, source, ns, ret, err);
+        return ret->flaws ? flaws_note_text(ret, source, &text, r, err) : r;
 }
 
 static int is_visible(const struct dirent *entry) {

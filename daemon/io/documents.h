@@ -19,7 +19,12 @@ typedef struct Documents {
          * resource key → list of {tree, source, errors: list of {path, text}, perhaps is_data}.
          * Documents then also get the namespace and labels of their kustomization. */
         MrTree *flaws;
-        MrTree *appliers;     /* only of a review: list of {tree, source}, also for their sources */
+        /* The next three are only of a review, and NULL while empty. */
+        MrTree *others;   /* list of {tree, source}: the objects of other programs */
+        MrTree *parsed;   /* source → null, or a comment in it that is meant for a tool */
+        MrTree *unparsed; /* digest of a text that is no valid YAML → {source, error} */
+        /* Borrowed. If this is set, such a text is an error unless it is in `unparsed` of these. */
+        const struct Documents *former;
         const MrTree *copies; /* borrowed; the real paths of files that a folder is read without */
         size_t n_blank;       /* files with nothing but white space */
 } Documents;

@@ -31,6 +31,34 @@ void flaws_add(MrTree *flaws, const MrKind *kind, const char *ns, const char *so
         }
 }
 
+/* Argo CD skips a file with "+argocd:skip-file-rendering" anywhere, and ytt runs each "#@". */
+static const char *find_mark(const char *text) {
+        if (strstr(text, "+argocd:"))
+                return "+argocd:";
+        return strstr(text, "#@ ") || strstr(text, "#@overlay/") ? "#@" : NULL;
+}
+
+int flaws_note_text(Documents *documents, const char *source, MrBuf *text, int r, MrError *err) {
+        char digest[MR_DIGEST_MAX];
+
+        documents->parsed = documents->parsed ?: mr_tree_new_map();
+        if (r >= 0)
+                mr_tree_set(documents->parsed, source,
+                            mr_tree_new_string(find_mark(mr_buf_text(text))));
+        if (r >= 0 || !err)
+                return r;
+        mr_digest(mr_buf_text(text), text->size, digest);
+        if (documents->former && !mr_tree_get(documents->former->unparsed, digest))
+                return r;
+        _cleanup_free_ char *error = mr_error_text_one(err);
+        documents->unparsed = documents->unparsed ?: mr_tree_new_map();
+        MrTree *entry = mr_tree_need_map(documents->unparsed, digest);
+        mr_tree_set_string(entry, "source", source);
+        mr_tree_set_string(entry, "error", error);
+        mr_error_done(err);
+        return 0;
+}
+
 static bool is_any(const MrTree *tree _unused_, const void *userdata _unused_) {
         return true;
 }

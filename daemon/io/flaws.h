@@ -3,11 +3,16 @@
 /* Collects the documents that a review reads although they are refused; see `flaws` in documents.h.
  */
 
-#include "model/registry.h"
+#include "io/documents.h"
 
 /* `kind` is NULL if it is not known, and `ns` if the command names no namespace. */
 void flaws_add(MrTree *flaws, const MrKind *kind, const char *ns, const char *source,
                MrTree *take_tree, const MrError *err);
+
+/* Fills `parsed` and `unparsed`. `r` and `err` are the result of reading the text. Returns `r`, or
+ * 0 if the review can go on. */
+int flaws_note_text(Documents *documents, const char *source, MrBuf *text, int r,
+                    MrError *err) _must_check_;
 
 /* Whole lines of a text. `line` is the number of the first. */
 typedef struct Excerpt {

@@ -133,18 +133,6 @@ bool folders_have_ours(const char *path) {
         return may_hold_ours(path, false, seen);
 }
 
-size_t folders_common_length(const Folders *folders) {
-        const MrTree *read = folders->read;
-        const char *first = mr_tree_key(read, 0) ?: "";
-        size_t n = strlen(first);
-
-        for (size_t i = 1; i < mr_tree_size(read); i++)
-                while (n > 0 && (strncmp(first, mr_tree_key(read, i), n) != 0 ||
-                                 mr_tree_key(read, i)[n] != '/' || !strchr("/", first[n])))
-                        n--;
-        return n;
-}
-
 void folders_skip(Folders *folders, const char *path) {
         _cleanup_free_ char *real = folders_resolve(".", path);
 

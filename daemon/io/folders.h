@@ -23,8 +23,6 @@ const char *folders_next_unread(const Folders *folders, size_t *cursor);
 bool folders_have_patch(const Folders *folders, const char *file);
 /* Gives a document the namespace and the labels of the kustomizations above its file. */
 void folders_kustomize(const Folders *folders, const char *file, bool is_global, MrTree *document);
-/* The length of the real path of the folder that all folders are in. */
-size_t folders_common_length(const Folders *folders);
 void folders_done(Folders *folders);
 
 /* Whether a text, a file, or a folder at any depth seems to have one of our resources. Secrets and

@@ -3,11 +3,10 @@
 #include <string.h>
 
 #include "alloc.h"
-#include "appliers.h"
 #include "base/file.h"
 #include "str.h"
 
-static const char *const names[] = {"kustomization.yaml", "kustomization.yml"};
+static const char *const names[] = {"kustomization.yaml", "kustomization.yml", "Kustomization"};
 
 bool kustomization_is(const char *path) {
         const char *slash = path ? strrchr(path, '/') : NULL, *name = slash ? slash + 1 : path;
@@ -15,6 +14,7 @@ bool kustomization_is(const char *path) {
         return mr_is_among(name, names, MR_ELEMENTS(names));
 }
 
+/* The Kustomization of Flux may have the same file name. Only that one has a spec. */
 MrTree *kustomization_read(const char *folder) {
         for (size_t i = 0; i < MR_ELEMENTS(names); i++) {
                 _cleanup_free_ char *path = mr_strf("%s/%s", folder, names[i]);
@@ -23,7 +23,7 @@ MrTree *kustomization_read(const char *folder) {
                 if (read_file_text(path, MR_DOCUMENT_MAX, &text, NULL) >= 0 &&
                     mr_yaml_read(mr_buf_text(&text), text.size, path, &documents, NULL, NULL) >=
                             0 &&
-                    !applier_is(mr_tree_at(documents, 0)))
+                    !mr_tree_get(mr_tree_at(documents, 0), "spec"))
                         return mr_tree_size(documents) > 0 ? mr_tree_copy(mr_tree_at(documents, 0))
                                                            : mr_tree_new_map();
         }

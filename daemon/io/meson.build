@@ -1,5 +1,4 @@
 core_sources += files(
-  'appliers.c',
   'backup-files.c',
   'clocks.c',
   'columns.c',

@@ -61,11 +61,13 @@ bool other_file_is_unreadable(const char *path) {
         if (read_file_text(path, MR_DOCUMENT_MAX, &file, NULL) < 0)
                 return false;
         const char *text = mr_buf_text(&file);
+        if (is_in_chart(path) && strstr(text, "{{"))
+                return true;
         if (folders_text_has_ours(text) || strstr(text, "\nkind: Kafka"))
                 return false;
         if (is_in_chart(path))
                 return true;
-        return strstr(text, "apiVersion:") &&
+        return (strstr(text, "apiVersion:") || strstr(strrchr(path, '/'), "values")) &&
                read_yaml_parts(text, file.size, path, (YamlSkip){is_any}, &list, NULL, NULL) < 0 &&
                !(kustomization_is(path) && folders_have_ours(folder));
 }

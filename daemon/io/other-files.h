@@ -6,6 +6,6 @@
 
 /* Whether a file is valid YAML without anything like a resource. */
 bool other_file_is(const Registry *registry, const char *path);
-/* Whether a file is the template of a Helm chart, or has resources but is no valid YAML, and
- * nothing in its text suggests one of ours. */
+/* Whether a file is the template of a Helm chart, or is invalid YAML with the resources or values
+ * of other programs. */
 bool other_file_is_unreadable(const char *path);

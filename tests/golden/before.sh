@@ -208,7 +208,7 @@ verdict "each loss of an empty side has a code" "$(
         gives 1 '^loss +topic t' --before kafka -f none -R --fail-on-loss
         gives 0 '^accepted .*cluster is deleted' --before kafka -f none -R --fail-on-loss "${codes[@]}"
 )"
-verdict "two empty sides are refused" "$(gives 1 'neither side' --before none -f none; gives 1 'neither side' --before /dev/null -f none)"
+verdict "two empty sides are unknown" "$(for old in none /dev/null; do gives 1 '^unknown +neither side' --before $old -f none --fail-on-loss; done)"
 mkdir -p others/web/deep comments blank hidden/below
 echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}}' >others/web/deep/a.yaml
 echo '# kind: Kafka' >comments/a.yaml
@@ -216,12 +216,12 @@ echo '# kind: Kafka' >comments/a.yaml
 topic t '' >hidden/below/t.yaml
 verdict "the files of other programs are an empty side, at any depth" "$(
         for option in -R --fail-on-loss; do gives 0 '^create +topic t' --before others -f kafka/topics --fail-on-loss $option; done
-        gives 1 'neither side' --before others -f others -R
+        gives 0 '^warning +neither side' --before others -f others -R --fail-on-loss
 )"
 verdict "so is a folder of comments" "$(gives 0 '^create +topic t' --before comments -f kafka/topics --fail-on-loss)"
-verdict "a folder with only an empty file is refused" "$(gives 1 'nothing in blank' --before blank -f kafka/topics)"
+verdict "a folder with only an empty file is unknown" "$(gives 1 '^unknown .*nothing in blank' --before blank -f kafka/topics --fail-on-loss)"
 verdict "a folder with resources below it is not empty" "$(gives 1 'add -R' --before hidden -f kafka/topics)"
-verdict "invalid old files get advice" "$(gives 1 'last version that was applied' --before bad.yaml -f kafka)"
+verdict "invalid old files are unknown" "$(gives 1 '^unknown .*cannot be parsed.*bad.yaml' --before bad.yaml -f kafka --fail-on-loss)"
 verdict "a stray file is not taken to be new" "$(gives 2 'each old file its own --before' --before old.yaml bad.yaml -f kafka)"
 verdict "/dev/null stands for no resources" "$(gives 0 '^loss +topic t' --before kafka/topics -f /dev/null)"
 verdict "--fail-on-loss needs --before" "$(gives 2 'before is missing; to compare files' -f kafka --fail-on-loss)"

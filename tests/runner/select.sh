@@ -32,7 +32,7 @@ jobs_for() { # FILE
 		packaging/cockpit/|tests/console/               analysis/console
 		packaging/(.*/)?[^./]+$                         golden/usage
 		packaging/ssh/millrace-recover                  golden/recover
-		daemon/.*/before|tests/golden/review/           golden/{before,review,teams}
+		daemon/.*/before|tests/golden/review            golden/{before,review,steering,teams}
 		plugins/.*/(mirror|filters)                     golden/mirrors
 		plugins/.*/(sasl|syntax|.*-check|metrics-rules)  golden/start-checks
 		plugins/kafka/certificates/check                golden/start-checks

@@ -1,210 +1,331 @@
-/* The edits of an applier whose path may hold our resources. */
+/* The fields are those of api/v1/kustomization_types.go in Flux's kustomize-controller, and of
+ * pkg/apis/application/v1alpha1 in Argo CD. A field that is not listed here is taken to matter. */
+
+#include "appliers.h"
 
 #include <string.h>
 
-#include "internal/assumed.h"
-#include "io/appliers.h"
-#include "private.h"
-#include "sdk/str.h"
-#include "sdk/verdict.h"
+#include "kafka/trees.h"
 
-#define CHECK "check by hand what it would apply"
-/* With these, the cluster gets other resources than the files show. */
-#define REWRITING "components|helm|namePrefix|nameSuffix|patches|plugin"
+/* These say when to apply, as whom, and what happens at a deletion. Flux forgets what it has not
+ * pruned, so a later `prune: true` deletes nothing. `force` is a hazard. */
+#define FLUX_HARMLESS                                                                              \
+        "buildMetadata|decryption|deletionPolicy|dependsOn|force|healthCheckExprs|healthChecks|"   \
+        "ignore|ignoreMissingComponents|images|interval|prune|retryInterval|serviceAccountName|"   \
+        "suspend|timeout|wait"
+#define SOURCE_HARMLESS                                                                            \
+        "certSecretRef|insecure|interval|provider|proxySecretRef|pullSecret|secretRef|"            \
+        "serviceAccountName|suspend|timeout|verify"
+#define ARGO_HARMLESS                                                                              \
+        "ignoreDifferences|ignoreDuplicateResources|info|project|revisionHistoryLimit|syncPolicy"
+#define SET_HARMLESS "ignoreApplicationDifferences|preservedFields|strategy|syncPolicy"
+#define OPTION_HARMLESS                                                                            \
+        " *((ApplyOutOfSyncOnly|ClientSideApplyMigration|CreateNamespace|Delete|"                  \
+        "FailOnSharedResource|Prune|PruneLast|PrunePropagationPolicy|RespectIgnoreDifferences|"    \
+        "ServerSideApply|SkipDryRunOnMissingResource|SkipHealthCheck|Validate)=[A-Za-z]+|"         \
+        "(Force|Replace)=false) *"
+#define DIRECTIVE                                                                                  \
+        "(.*\\.)?(argoproj\\.io|config\\.(k8s|kubernetes)\\.io|configmanagement\\.gke\\.io|"       \
+        "configsync\\.gke\\.io|fleet\\.cattle\\.io|fluxcd\\.(controlplane\\.)?io|helm\\.sh|"       \
+        "k14s\\.io|kluctl\\.io|kpt\\.dev|werf\\.io)/.*"
+#define DIRECTIVE_HARMLESS                                                                         \
+        "(link\\.argocd|notifications|argocd-image-updater)\\.argoproj\\.io/.*|argocd\\.argoproj"  \
+        "\\.io/(compare-options|ignore-healthcheck|manifest-generate-paths|refresh|sync-wave)|"    \
+        "(kustomize\\.toolkit\\.fluxcd\\.io/prune|reconcile\\.fluxcd\\.io/.*)|"                    \
+        "helm\\.sh/(chart|resource-policy)"
+#define IN_CLUSTER "in-cluster|https://kubernetes\\.default\\.svc(\\.cluster\\.local)?(:443)?/?"
+#define TARGETS_MAX 1000
 
-static char *key_of(const MrTree *entry) {
-        const MrTree *tree = mr_tree_get(entry, "tree"), *metadata = mr_tree_get(tree, "metadata");
-
-        return mr_strf("%s/%.253s/%.253s", mr_tree_get_string(tree, "kind"),
-                       mr_tree_get_string(metadata, "namespace") ?: "default",
-                       mr_tree_get_string(metadata, "name") ?: "?");
+static bool is_of(const MrTree *document, const char *group, const char *kinds) {
+        return mr_starts_with(mr_tree_get_string(document, "apiVersion") ?: "", group) &&
+               mr_matches(mr_tree_get_string(document, "kind") ?: "", kinds);
 }
 
-static void add_repeated(const MrTree *list, MrTree *repeated) {
-        _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
-
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                _cleanup_free_ char *key = key_of(mr_tree_at(list, i));
-                mr_tree_set(mr_tree_get(seen, key) ? repeated : seen, key, NULL);
-        }
+/* Only a chart of a repository has a path. */
+static bool is_release(const MrTree *document) {
+        return is_of(document, "helm.toolkit.fluxcd.io/", "HelmRelease") &&
+               mr_matches(mr_tree_string(
+                                  mr_tree_find(document, "spec.chart.spec.sourceRef.kind", false))
+                                  ?: "",
+                          "GitRepository|Bucket");
 }
 
-/* Each cluster may have an applier of the same name. Their files then tell them apart. */
-MrTree *appliers_of(const Documents *documents, const Documents *other) {
-        _cleanup_(mr_tree_freep) MrTree *repeated = mr_tree_new_map();
-        const size_t n = folders_common_length(&documents->folders);
-        MrTree *all = mr_tree_new_map();
-
-        add_repeated(documents->appliers, repeated);
-        add_repeated(other->appliers, repeated);
-        for (size_t i = 0; i < mr_tree_size(documents->appliers); i++) {
-                const MrTree *entry = mr_tree_at(documents->appliers, i);
-                _cleanup_free_ char *key = key_of(entry),
-                                    *file = folders_resolve(".",
-                                                            mr_tree_get_string(entry, "source"));
-                const bool is_named = n > 0 && n < strlen(file) && file[n] == '/';
-                _cleanup_free_ char *whole = mr_tree_get(repeated, key) && is_named
-                                                     ? mr_strf("%s in %s", key, file + n + 1)
-                                             : mr_tree_get(all, key) ? mr_strf("%s (%zu)", key, i)
-                                                                     : mr_strdup(key);
-                if (applier_is(mr_tree_get(entry, "tree")))
-                        mr_tree_set(all, whole, mr_tree_copy(entry));
-        }
-        return all;
+static bool is_instance(const MrTree *document) {
+        return is_of(document, "fluxcd.controlplane.io/", "FluxInstance");
 }
 
-/* Another repository, branch or filter has other files. */
-static void add_source(const Survey *survey, const MrTree *source, MrTree *fields) {
-        const MrTree *all = survey->documents->appliers;
+static bool is_argo(const MrTree *document) {
+        return is_of(document, "argoproj.io/", "Application|ApplicationSet");
+}
 
-        for (size_t i = 0; source && i < mr_tree_size(all); i++) {
-                const MrTree *tree = mr_tree_get(mr_tree_at(all, i), "tree");
-                if (!mr_tree_equal(mr_tree_get(tree, "kind"), mr_tree_get(source, "kind")) ||
-                    !mr_tree_equal(mr_tree_find(tree, "metadata.name", false),
-                                   mr_tree_get(source, "name")))
+/* Flux's Kustomization often has the apiVersion of kustomize by mistake. */
+static bool is_mislabeled(const MrTree *document) {
+        return mr_streq(mr_tree_get_string(document, "kind"), "Kustomization") &&
+               mr_tree_find(document, "spec.sourceRef", false) &&
+               !is_of(document, "kustomize.toolkit.fluxcd.io/", "Kustomization");
+}
+
+bool applier_is(const MrTree *document) {
+        return is_of(document, "kustomize.toolkit.fluxcd.io/", "Kustomization") ||
+               is_mislabeled(document) || is_argo(document) || is_release(document) ||
+               is_instance(document);
+}
+
+bool applier_is_source(const MrTree *document) {
+        return is_of(document, "source.toolkit.fluxcd.io/",
+                     "Bucket|ExternalArtifact|GitRepository|OCIRepository");
+}
+
+static bool is_unset(const MrTree *value) {
+        if (mr_tree_type(value) == MR_TREE_STRING)
+                return mr_is_empty(mr_tree_string(value));
+        if (mr_tree_type(value) == MR_TREE_BOOL)
+                return !mr_tree_bool(value, false);
+        for (size_t i = 0; i < mr_tree_size(value); i++)
+                if (!is_unset(mr_tree_at(value, i)))
+                        return false;
+        return mr_tree_type(value) != MR_TREE_INT;
+}
+
+static void copy_fields(const MrTree *map, const char *harmless, MrTree *target) {
+        for (size_t i = 0; mr_tree_key(map, i); i++)
+                if (!mr_matches(mr_tree_key(map, i), harmless) && !is_unset(mr_tree_at(map, i)))
+                        mr_tree_set(target, mr_tree_key(map, i), mr_tree_copy(mr_tree_at(map, i)));
+}
+
+/* Fills "{{name}}" and "{{ .name }}" from `values`. Any other placeholder becomes "*". */
+static void put_filled(const char *text, const MrTree *values, MrBuf *out) {
+        while (*text) {
+                const bool is_open = mr_starts_with(text, "{{") || mr_starts_with(text, "${");
+                const char *end = is_open ? strchr(text, '}') : NULL;
+                if (!end) {
+                        mr_buf_putc(out, *text++);
                         continue;
-                _cleanup_(mr_tree_freep) MrTree *own = applier_source_fields(tree);
-                for (size_t k = 0; k < mr_tree_size(own); k++)
-                        mr_tree_append(mr_tree_need_list(fields, mr_tree_key(own, k)),
-                                       mr_tree_copy(mr_tree_at(own, k)));
+                }
+                text += 2 + strspn(text + 2, " .");
+                _cleanup_free_ char *name = mr_strndup(text, strcspn(text, " }"));
+                const char *rest = text + strlen(name),
+                           *value = mr_tree_get_string(values, name)
+                                            ?: mr_tree_string(mr_tree_find(values, name, false));
+                mr_buf_puts(out, value && rest + strspn(rest, " ") == end && !strpbrk(value, "{}")
+                                         ? value
+                                         : "*");
+                text = end + strspn(end, "}");
         }
 }
 
-/* What the kustomizations below a path do to its resources. */
-static void add_overlays(const Survey *survey, const char *root, MrTree *set) {
-        const MrTree *seen = mr_tree_get(survey_folder(survey, root), "seen");
+/* The path loses "." and needless slashes, so the root of a repository is "". */
+static void set_path(MrTree *target, const char *text, const MrTree *values) {
+        _cleanup_buf_ MrBuf filled = {}, path = {};
 
-        for (size_t i = 0; i < mr_tree_size(seen); i++) {
-                const MrTree *folder = survey_folder(survey, mr_tree_key(seen, i));
-                _cleanup_(mr_tree_freep) MrTree *fields =
-                        survey_fields(folder, mr_tree_get_bool(folder, "is_overlay", false));
-                char digest[MR_DIGEST_MAX];
-                mr_tree_digest(fields, digest);
-                if (mr_tree_size(fields) > 0 && (mr_tree_size(mr_tree_get(folder, "builds")) > 0 ||
-                                                 mr_tree_get(folder, "is_used")))
-                        mr_tree_set(set, digest, NULL);
+        put_filled(text ?: "", values, &filled);
+        for (char *rest = filled.data, *part; (part = strsep(&rest, "/"));)
+                if (*part && !mr_streq(part, "."))
+                        mr_buf_printf(&path, "%s%s", path.size > 0 ? "/" : "", part);
+        mr_tree_set_string(target, "path", mr_buf_text(&path));
+}
+
+static void add_flux(const MrTree *applier, MrTree *targets) {
+        const MrTree *spec =
+                mr_tree_find(applier, is_instance(applier) ? "spec.sync" : "spec", false);
+
+        if (!spec)
+                return;
+        MrTree *target = mr_tree_append(targets, mr_tree_new_map());
+        copy_fields(spec, is_instance(applier) ? SOURCE_HARMLESS : FLUX_HARMLESS, target);
+        set_path(target,
+                 mr_tree_string(mr_tree_find(
+                         spec, is_release(applier) ? "chart.spec.chart" : "path", false)),
+                 NULL);
+        MrTree *source = mr_tree_get(target, "sourceRef");
+        if (mr_tree_type(source) != MR_TREE_MAP)
+                return;
+        mr_tree_remove(source, "apiVersion");
+        if (mr_tree_equal(mr_tree_get(source, "namespace"),
+                          mr_tree_find(applier, "metadata.namespace", false)))
+                mr_tree_remove(source, "namespace");
+}
+
+/* One repository has several addresses. */
+static void simplify_url(MrTree *fields, const char *key) {
+        const char *url = mr_tree_get_string(fields, key) ?: "";
+        _cleanup_free_ char *plain = mr_strdup(strchr(url, '@')     ? strchr(url, '@') + 1
+                                               : strstr(url, "://") ? strstr(url, "://") + 3
+                                                                    : url);
+
+        for (char *colon; (colon = strchr(plain, ':'));)
+                *colon = '/';
+        while (mr_ends_with(plain, "/") || mr_ends_with(plain, ".git"))
+                plain[strlen(plain) - (mr_ends_with(plain, "/") ? 1 : strlen(".git"))] = '\0';
+        mr_tree_set_string(fields, key, plain);
+}
+
+MrTree *applier_source_fields(const MrTree *source) {
+        MrTree *fields = mr_tree_new_map();
+
+        copy_fields(mr_tree_get(source, "spec"), SOURCE_HARMLESS, fields);
+        simplify_url(fields, "url");
+        return fields;
+}
+
+/* The cluster of Argo CD itself has two names. */
+static void drop_spellings(MrTree *target) {
+        MrTree *destination = mr_tree_get(target, "destination");
+
+        simplify_url(target, "repoURL");
+        if (mr_streq(mr_tree_get_string(target, "targetRevision"), "HEAD"))
+                mr_tree_remove(target, "targetRevision");
+        for (size_t i = mr_tree_size(destination); i-- > 0;)
+                if (!mr_streq(mr_tree_key(destination, i), "namespace") &&
+                    mr_matches(mr_tree_string(mr_tree_at(destination, i)) ?: "",
+                               "(" IN_CLUSTER ")?"))
+                        mr_tree_remove_at(destination, i);
+}
+
+/* The entry of a folder has a `path`, which a template with Go's syntax calls path.path. A chart
+ * and a source that only lends its files have no path. */
+static void add_argo(const MrTree *spec, const MrTree *entry, MrTree *targets) {
+        const MrTree *sources = mr_tree_get(spec, "sources"),
+                     *only = mr_tree_find(spec, "sourceHydrator.drySource", false)
+                                     ?: mr_tree_size(sources) > 0 ? NULL
+                                                                  : mr_tree_get(spec, "source");
+        _cleanup_(mr_tree_freep) MrTree *values = mr_tree_copy(entry);
+
+        mr_tree_set_string(values, "path.path", mr_tree_get_string(entry, "path"));
+        for (size_t i = 0; i < (only ? 1 : mr_tree_size(sources)); i++) {
+                const MrTree *source = only ?: mr_tree_at(sources, i);
+                if (!mr_tree_get(source, "path") &&
+                    (mr_tree_get(source, "chart") || mr_tree_get(source, "ref")))
+                        continue;
+                MrTree *target = mr_tree_append(targets, mr_tree_new_map());
+                copy_fields(spec, ARGO_HARMLESS "|source|sources", target);
+                copy_fields(source, "kustomize|name|ref", target);
+                copy_fields(mr_tree_get(source, "kustomize"), "images|replicas|version", target);
+                drop_spellings(target);
+                set_path(target, mr_tree_get_string(source, "path"), values);
+                if (entry)
+                        mr_tree_set(target, "entry", mr_tree_copy(entry));
         }
 }
 
-/* {fields, paths, overlays} */
-static MrTree *describe(const Survey *survey, const MrTree *applier) {
-        const MrTree *places = mr_tree_get(applier, "places");
-        MrTree *all = mr_tree_new_map(), *fields = mr_tree_need_map(all, "fields");
-
-        for (size_t i = 0; i < mr_tree_size(places); i++) {
-                const MrTree *place = mr_tree_at(places, i), *target = mr_tree_get(place, "target"),
-                             *folders = mr_tree_get(place, "folders");
-                const char *path = mr_tree_get_string(target, "path");
-                mr_tree_set(mr_tree_need_map(all, "paths"), path, NULL);
-                if (mr_tree_get_bool(place, "unread", false))
-                        mr_tree_set(mr_tree_need_map(all, "overlays"), path, NULL);
-                for (size_t k = 0; k < mr_tree_size(folders); k++)
-                        add_overlays(survey, mr_tree_key(folders, k),
-                                     mr_tree_need_map(all, "overlays"));
-                for (size_t k = 0; k < mr_tree_size(target); k++)
-                        if (!mr_streq(mr_tree_key(target, k), "path"))
-                                survey_add_field(survey, mr_tree_key(folders, 0),
-                                                 mr_tree_key(target, k), mr_tree_at(target, k),
-                                                 fields);
-                add_source(survey, mr_tree_get(target, "sourceRef"), fields);
-        }
-        return all;
-}
-
-static bool have_same(const MrTree *a, const MrTree *b, const char *key) {
-        return mr_tree_size(mr_tree_get(a, key)) + mr_tree_size(mr_tree_get(b, key)) == 0 ||
-               mr_tree_equal(mr_tree_get(a, key), mr_tree_get(b, key));
-}
-
-/* A path may follow its folder. It changes nothing if it has the same overlays as before. */
-static void compare_fields(const Sides *sides, const char *key) {
-        _cleanup_(mr_tree_freep)
-                MrTree *a = describe(&sides->old, mr_tree_get(sides->old.appliers, key)),
-                       *b = describe(&sides->next, mr_tree_get(sides->next.appliers, key));
-        const MrTree *old = mr_tree_get(a, "fields"), *next = mr_tree_get(b, "fields");
-
-        for (size_t i = 0, n = mr_tree_size(old); i < n + mr_tree_size(next); i++) {
-                const char *name = i < n ? mr_tree_key(old, i) : mr_tree_key(next, i - n);
-                if (!have_same(old, next, name))
-                        before_add(sides->report, MR_UNKNOWN, NULL,
-                                   "the field %s of %s changes, but is not applied; " CHECK, name,
-                                   key);
-                else if (mr_matches(name, REWRITING))
-                        before_add(sides->report, "warnings", NULL,
-                                   "the field %s of %s is not applied", name, key);
-        }
-        if (!have_same(a, b, "paths") && !have_same(a, b, "overlays"))
-                before_add(sides->report, MR_UNKNOWN, NULL, "the path of %s changes; " CHECK, key);
-        before_note_edit(sides->report, a, b);
-}
-
-static void compare_hazards(const Sides *sides, const char *key, const MrTree *old,
-                            const MrTree *next) {
-        _cleanup_(mr_tree_freep) MrTree *from = applier_hazards(mr_tree_get(old, "tree")),
-                                        *to = applier_hazards(mr_tree_get(next, "tree"));
-
-        for (size_t i = 0; i < mr_tree_size(to); i++)
-                if (!mr_tree_get(from, mr_tree_key(to, i)))
-                        before_add(sides->report, MR_UNKNOWN, NULL,
-                                   "%s gets %s, which may delete or replace resources", key,
-                                   mr_tree_key(to, i));
-}
-
-static bool lacks(const MrTree *other, const MrTree *applier, const char *set, const char *key) {
-        return mr_tree_get(mr_tree_get(applier, set), key) &&
-               !mr_tree_get(mr_tree_get(other, set), key);
-}
-
-/* What `applier` holds and `other` does not, although that one's side has it. A resource that comes
- * or goes with its file has its own lines. NULL: nothing. */
-static const char *held_only_by(const Sides *sides, const MrTree *applier, const MrTree *other,
-                                const Survey *its_side, MrArena *arena) {
-        const MrTree *builds = mr_tree_get(applier, "builds");
-        _cleanup_(mr_tree_freep) MrTree *keys = mr_tree_new_map();
-
-        for (size_t i = 0; i < mr_tree_size(builds); i++) {
-                const char *key = mr_tree_key(builds, i);
-                if (survey_has(its_side, key) &&
-                    (lacks(other, applier, "builds", key) || lacks(other, applier, "reads", key)) &&
-                    !mr_tree_get(sides->dropped, key))
-                        mr_tree_set(keys, key, NULL);
-        }
-        if (mr_tree_size(keys) > 0) {
-                before_note_edit(sides->report, keys, NULL);
-                return mr_names_text(arena, keys);
-        }
-        return mr_tree_get(applier, "unread") && !other ? "the files in its path (not read)" : NULL;
-}
-
-static void compare(const Sides *sides, const char *key) {
-        const MrTree *old = mr_tree_get(sides->old.appliers, key),
-                     *next = mr_tree_get(sides->next.appliers, key);
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const char *lost = held_only_by(sides, old, next, &sides->next, arena),
-                   *taken = old || !mr_tree_get(next, "is_here")
-                                    ? NULL
-                                    : held_only_by(sides, next, NULL, &sides->old, arena);
-
-        if (lost)
-                before_add(sides->report, MR_UNKNOWN, NULL,
-                           "%s no longer applies %s, which may be deleted", key, lost);
-        if (taken) {
-                before_add(sides->report, MR_UNKNOWN, NULL, "%s begins to apply %s; " CHECK, key,
-                           taken);
-                before_note_edit(sides->report, NULL, mr_tree_find(next, "tree.spec", false));
-        }
-        if (old && next) {
-                compare_fields(sides, key);
-                compare_hazards(sides, key, old, next);
+/* Moves the elements, folders and files from a generator to `entries`, so that one of another
+ * application can change freely. */
+static void take_entries(MrTree *generator, const ApplierFiles *files, MrTree *entries) {
+        for (size_t i = mr_tree_size(generator); i-- > 0;) {
+                const char *key = mr_tree_key(generator, i) ?: "";
+                MrTree *part = mr_tree_at(generator, i);
+                if (!mr_matches(key, "elements|directories|files|requeueAfterSeconds")) {
+                        take_entries(part, files, entries);
+                        continue;
+                }
+                TREE_EACH (entry, part)
+                        if (!mr_streq(key, "files"))
+                                mr_tree_append(entries, mr_tree_copy(entry));
+                        else if (files)
+                                files->read(files->userdata,
+                                            mr_tree_get_string(entry, "path") ?: "", entries);
+                if (!mr_streq(key, "files"))
+                        mr_tree_remove_at(generator, i);
         }
 }
 
-void appliers_compare(const Sides *sides) {
-        const MrTree *old = sides->old.appliers, *next = sides->next.appliers;
+/* A generator may have a template of its own. */
+static bool overrides_path(const MrTree *set) {
+        _cleanup_buf_ MrBuf text = {};
 
-        for (size_t i = 0; i < mr_tree_size(old); i++)
-                compare(sides, mr_tree_key(old, i));
-        for (size_t i = 0; i < mr_tree_size(next); i++)
-                if (!mr_tree_get(old, mr_tree_key(next, i)))
-                        compare(sides, mr_tree_key(next, i));
+        mr_json_write(mr_tree_get(set, "generators"), 0, &text);
+        return strstr(strstr(mr_buf_text(&text), "\"template\":") ?: "", "\"path\":") ||
+               strstr(mr_tree_get_string(set, "templatePatch") ?: "", "path:");
+}
+
+static void add_set(const MrTree *set, const ApplierFiles *files, MrTree *targets) {
+        const MrTree *spec = mr_tree_find(set, "template.spec", false);
+        _cleanup_(mr_tree_freep) MrTree *generators = mr_tree_copy(mr_tree_get(set, "generators"));
+
+        TREE_EACH (generator, generators) {
+                _cleanup_(mr_tree_freep) MrTree *entries = mr_tree_new_list();
+                take_entries(generator, files, entries);
+                if (mr_tree_size(entries) == 0 || mr_tree_size(entries) > TARGETS_MAX)
+                        add_argo(spec, mr_tree_size(entries) > 0 ? entries : NULL, targets);
+                else
+                        TREE_EACH (entry, entries)
+                                add_argo(spec, entry, targets);
+        }
+        if (mr_tree_size(generators) == 0)
+                add_argo(spec, NULL, targets);
+        TREE_EACH (target, targets) {
+                if (overrides_path(set))
+                        mr_tree_set_string(target, "path", "*");
+                copy_fields(set, SET_HARMLESS "|generators|template", target);
+                mr_tree_set(target, "generators", mr_tree_share(generators));
+                /* An Application with another name replaces the old one. */
+                mr_tree_set_string(
+                        target, "template",
+                        mr_tree_string(mr_tree_find(set, "template.metadata.name", false)));
+        }
+}
+
+MrTree *applier_targets(const MrTree *applier, const ApplierFiles *files) {
+        const MrTree *spec = mr_tree_get(applier, "spec");
+        MrTree *targets = mr_tree_new_list();
+
+        if (!is_argo(applier))
+                add_flux(applier, targets);
+        else if (mr_tree_get(spec, "template"))
+                add_set(spec, files, targets);
+        else
+                add_argo(spec, NULL, targets);
+        return targets;
+}
+
+/* With force, both tools delete and create a resource whose update is refused. Argo CD prunes all
+ * that it has ever applied and Git now lacks, and a set does so with its Applications. */
+MrTree *applier_hazards(const MrTree *applier) {
+        const MrTree *spec = mr_tree_find(applier, "spec.template.spec", false)
+                                     ?: mr_tree_get(applier, "spec"),
+                     *automated = mr_tree_find(spec, "syncPolicy.automated", false),
+                     *options = mr_tree_find(spec, "syncPolicy.syncOptions", false);
+        const char *policy =
+                mr_tree_string(mr_tree_find(applier, "spec.syncPolicy.applicationsSync", false));
+        MrTree *set = mr_tree_new_map();
+
+        if (mr_tree_find(applier, "spec.generators", false) &&
+            mr_matches(policy ?: "sync", "sync|create-delete"))
+                mr_tree_set(set, "applicationsSync", NULL);
+        if (is_mislabeled(applier))
+                mr_tree_set(set, "another apiVersion", NULL);
+        if (mr_tree_get(applier, "operation"))
+                mr_tree_set(set, "operation", NULL);
+        if (mr_tree_get_bool(spec, "force", false))
+                mr_tree_set(set, "force", NULL);
+        if (mr_tree_get_bool(automated, "prune", false) &&
+            mr_tree_get_bool(automated, "enabled", true) &&
+            !mr_tree_has_string(options, "Prune=false") &&
+            !mr_tree_has_string(options, "Prune=confirm"))
+                mr_tree_set(set, "prune", NULL);
+        TREE_EACH (option, options)
+                if (!mr_matches(mr_tree_string(option) ?: "", OPTION_HARMLESS))
+                        mr_tree_set(set, mr_tree_string(option), NULL);
+        return set;
+}
+
+static void add_directives(const MrTree *tree, MrTree *found) {
+        TREE_EACH (value, tree) {
+                const char *key = mr_tree_key(tree, value_at) ?: "";
+                add_directives(value, found);
+                if (!strchr(key, '/') || mr_starts_with(key, "strimzi.io/") ||
+                    !mr_matches(key, DIRECTIVE) || mr_matches(key, DIRECTIVE_HARMLESS))
+                        continue;
+                if (!mr_streq(key, "argocd.argoproj.io/sync-options") ||
+                    !mr_matches(mr_tree_string(value) ?: "",
+                                OPTION_HARMLESS "(," OPTION_HARMLESS ")*"))
+                        mr_tree_set(found, key, mr_tree_copy(value));
+        }
+}
+
+MrTree *applier_directives(const MrTree *tree) {
+        MrTree *found = mr_tree_new_map();
+
+        add_directives(tree, found);
+        return found;
 }

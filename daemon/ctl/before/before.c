@@ -1,6 +1,8 @@
 #include "before.h"
 
+#include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "internal/assumed.h"
 #include "io/kustomization.h"
@@ -11,7 +13,8 @@
 typedef struct Side {
         Ctl *ctl;
         const char *option;
-        MrTree *report; /* about files that are not read */
+        MrTree *report;          /* about files that are not read */
+        const Documents *former; /* the old files, if these are the new ones */
 } Side;
 
 static const char *next_value(const Ctl *ctl, const char *option, size_t *cursor) {
@@ -27,6 +30,13 @@ static const char *next_value(const Ctl *ctl, const char *option, size_t *cursor
 
 static bool is_empty(const Documents *documents) {
         return documents->n + mr_tree_size(documents->flaws) == 0;
+}
+
+static bool has_resources(const Documents *documents) {
+        for (size_t i = 0; i < documents->n; i++)
+                if (!documents->items[i]->resource.kind->is_data)
+                        return true;
+        return mr_tree_size(documents->flaws) > 0;
 }
 
 static bool is_folder(const char *path) {
@@ -46,24 +56,19 @@ static void add_unread(const Side *side, const Documents *documents) {
                                    documents->is_recursive ? "name that folder too" : "add -R");
 }
 
-/* A pull request cannot correct the old files, so the reader's advice is not enough. */
-static int advise(const Side *side, int r, MrError *err) {
+static int advise(int r, MrError *err) {
         MrError advice = MR_ERROR_INIT;
 
         if (!err->source)
                 (void) mr_fail(&advice, MR_INVALID, NULL,
                                "nothing was compared; if a side is meant to have no resources, "
                                "name /dev/null or an empty folder");
-        else if (mr_streq(side->option, "before"))
-                (void) mr_fail(&advice, MR_INVALID, NULL,
-                               "the old files are invalid; give --before the last version that was "
-                               "applied, or review this change by hand");
         mr_error_add(err, &advice);
         return r;
 }
 
 static size_t count_others(const Documents *documents) {
-        size_t n = documents->passed_over.n;
+        size_t n = documents->passed_over.n + mr_tree_size(documents->unparsed);
 
         for (size_t i = 0; i < mr_tree_size(documents->flaws); i++)
                 n += mr_tree_size(mr_tree_at(documents->flaws, i));
@@ -71,24 +76,29 @@ static size_t count_others(const Documents *documents) {
 }
 
 /* A folder may be without resources. An empty file or stream is refused, because the program that
- * should have written it may have failed. */
+ * should have written it may have failed. In a folder, it may also be a placeholder. */
 static int read_paths(const Side *side, const Registry *registry, const MrTree *copies,
                       Documents *ret, MrError *err) {
         const char *path;
 
         *ret = (Documents){.is_recursive = side->ctl->options.recursive,
                            .flaws = mr_tree_new_map(),
-                           .copies = copies};
+                           .copies = copies,
+                           .former = side->former};
         for (size_t i = 0; (path = next_value(side->ctl, side->option, &i));) {
                 if (mr_streq(path, "/dev/null"))
                         continue;
                 size_t n = ret->n, n_others = count_others(ret), n_blank = ret->n_blank;
                 int r = documents_read_path(registry, path, side->ctl->options.ns, ret, err);
-                if (r >= 0 && count_others(ret) == n_others &&
-                    (!is_folder(path) || ret->n_blank > n_blank))
+                if (r >= 0 && count_others(ret) == n_others && !is_folder(path))
                         r = documents_require(ret, n, path, err);
+                else if (count_others(ret) == n_others && ret->n == n && ret->n_blank > n_blank)
+                        before_add(side->report, MR_UNKNOWN, NULL,
+                                   "there is nothing in %s but empty files; check the program that "
+                                   "wrote them",
+                                   path);
                 if (r < 0)
-                        return advise(side, r, err);
+                        return advise(r, err);
                 if (kustomization_is(path))
                         before_add(side->report, MR_UNKNOWN, NULL,
                                    "%s is not applied; compare the output of 'kustomize build'",
@@ -110,7 +120,7 @@ static bool reads_stdin(const Side *side) {
 static int read_side(const Side *side, const Registry *registry, Documents *ret, MrError *err) {
         int r = read_paths(side, registry, NULL, ret, err);
         _cleanup_(mr_tree_freep) MrTree *copies =
-                r >= 0 && ret->appliers && mr_tree_size(ret->flaws) > 0 && !reads_stdin(side)
+                r >= 0 && ret->others && mr_tree_size(ret->flaws) > 0 && !reads_stdin(side)
                         ? copies_find(registry, ret)
                         : NULL;
 
@@ -179,19 +189,64 @@ static void warn_of_same_folder(Ctl *ctl, const Documents *old, const Documents 
                                 mr_tree_get_string(mr_tree_at(next->folders.read, i), "path"));
 }
 
+/* The code of a repair covers only the resources that it brings to light. */
+static void note_repair(const Documents *old, const Documents *next, const char *digest,
+                        MrTree *report) {
+        _cleanup_(mr_tree_freep) MrTree *edit = mr_tree_new_map();
+
+        mr_tree_set_string(edit, "old", digest);
+        for (size_t i = 0; i < next->n; i++)
+                if (!next->items[i]->resource.kind->is_data &&
+                    !documents_find(old, &next->items[i]->resource))
+                        mr_tree_append(mr_tree_need_list(edit, "new"),
+                                       mr_tree_share(next->items[i]->tree));
+        before_note_edit(report, NULL, edit);
+}
+
+/* A pull request cannot correct the old files, so their syntax errors have a code. */
+static void add_unparsed(const Documents *old, const Documents *next, MrTree *report) {
+        TREE_EACH (entry, old->unparsed) {
+                const char *digest = mr_tree_key(old->unparsed, entry_at);
+                if (!mr_tree_get(next->unparsed, digest))
+                        note_repair(old, next, digest, report);
+                before_add(report, MR_UNKNOWN, NULL, "%s, so check by hand what it has: %s",
+                           mr_tree_get(next->unparsed, digest)
+                                   ? "an unchanged file cannot be parsed"
+                                   : "an old file cannot be parsed",
+                           mr_tree_get_string(entry, "error"));
+        }
+}
+
+/* Whether the Git repository of a folder has resources of ours anywhere. */
+static bool has_ours_elsewhere(const Documents *documents) {
+        _cleanup_free_ char *root = mr_strdup(mr_tree_key(documents->folders.read, 0) ?: "");
+
+        for (char *slash; (slash = strrchr(root, '/')); *slash = '\0') {
+                _cleanup_free_ char *git = mr_strf("%s/.git", root);
+                if (access(git, F_OK) == 0)
+                        return folders_have_ours(root);
+        }
+        return false;
+}
+
+/* A commit before the first resource looks like a review of the wrong folder. */
+static void doubt_paths(const Documents *old, const Documents *next, MrTree *report) {
+        if (has_resources(old) || has_resources(next) || old->unparsed)
+                return;
+        const bool is_blank = old->n + next->n == 0 && !old->others && !next->others;
+        before_add(report, is_blank || has_ours_elsewhere(next) ? MR_UNKNOWN : "warnings", NULL,
+                   "neither side has a resource that millrace manages, so nothing was compared; "
+                   "check the paths, and the program that wrote the files");
+}
+
 int plan_before(Ctl *ctl, OfflineArgs args, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *files = mr_tree_new_map(), *warnings = mr_tree_new_list();
+        _cleanup_(mr_tree_freep) MrTree *files = mr_tree_new_map(), *warnings = mr_tree_new_list(),
+                                        *read = mr_tree_new_map();
         _cleanup_documents_ Documents old = {}, next = {};
 
         int r = read_side(&(Side){ctl, "before", files}, args.registry, &old, err);
         if (r >= 0)
-                r = read_side(&(Side){ctl, "filename", files}, args.registry, &next, err);
-        if (r >= 0)
-                kustomize_compare(args.registry, &old, &next, files);
-        if (r >= 0 && is_empty(&old) && is_empty(&next) && !mr_tree_get(files, MR_UNKNOWN))
-                r = mr_fail(err, MR_INVALID, NULL,
-                            "neither side has a resource that millrace manages, so nothing was "
-                            "compared; check the paths, and the program that wrote the files");
+                r = read_side(&(Side){ctl, "filename", files, &old}, args.registry, &next, err);
         if (r < 0 && args.format != OFFLINE_TEXT)
                 print_failure(ctl, &args, err);
         if (r < 0)
@@ -201,7 +256,10 @@ int plan_before(Ctl *ctl, OfflineArgs args, MrError *err) {
                 fprintf(ctl->errors, "millctl: warning: skipped: %s\n", others);
         warn_of_same_folder(ctl, &old, &next);
         _cleanup_(mr_tree_freep) MrTree *reports =
-                stand_ins_plan(args, &old, &next, files, warnings);
+                stand_ins_plan(args, &old, &next, files, read, warnings);
+        add_unparsed(&old, &next, files);
+        doubt_paths(&old, &next, files);
+        steering_compare(args.registry, &old, &next, read, files);
         ctl_print_warnings(ctl, warnings);
         print_reports(ctl, &args, reports, TAKE(files));
         return judge(ctl, reports, err);

@@ -1,79 +1,159 @@
 #pragma once
 
-/* The review runs neither kustomize nor Flux nor Argo CD. It finds the edits whose effect only they
- * could show. An applier is as in io/appliers.h. */
+/* The review runs neither kustomize nor Flux nor Argo CD, and does not predict what they apply. It
+ * collects what could steer them, and calls each change of that unknown.
+ *
+ * A subject is an object that the review protects. Its route is all that stands between its file
+ * and the cluster. A step of a route is a kustomization or an applier (appliers.h). A route rather
+ * has a step too many than one too few.
+ *
+ * A path is relative to the top folder of its side, and is "" or begins with a slash. */
 
+#include "appliers.h"
 #include "io/documents.h"
+#include "kafka/trees.h"
 #include "reconcile/before/before.h"
 
 #define ADVICE "compare the output of 'kustomize build'"
+#define CHECK "check by hand what would be applied"
+/* An input of a kustomization that is no path. */
+#define REMOTE ".*(:|//|\\?).*|github\\.com/.*"
 
-/* What the folders and the appliers of one side would apply. */
+typedef enum Role {
+        ROLE_OTHER,
+        ROLE_RESOURCE, /* one of ours */
+        ROLE_DATA,     /* a Secret or ConfigMap that the planner can read */
+        ROLE_PRODUCER, /* an encrypted one, or what makes one */
+        ROLE_HOLDER,   /* its deletion takes data or other objects along */
+        ROLE_OPERATOR, /* a chart or URL that may bring the CRDs */
+        ROLE_APPLIER,
+        ROLE_SOURCE,
+        ROLE_OPAQUE, /* a template, chart or unread input that may produce resources of ours */
+} Role;
+
+/* The old files or the new ones. */
 typedef struct Survey {
         const Registry *registry;
         const Documents *documents;
-        /* The kustomization that each folder has, or could have → {exists, seen: the set of the
-         * real paths that it reaches, builds: key → whether its file is below the folder, unread:
-         * input → whether it is remote, may_hold_more: in those, missing: the set of its own inputs
-         * that do not exist, fields, applied: those that the reader applies unless is_overlay,
-         * is_component, is_used: as one, by our resources, files: without a kustomization, path
-         * below the folder → its keys} */
-        MrTree *folders;
-        MrTree *names; /* real path of a folder → its key in `folders` */
-        /* The key of each applier whose path may hold our resources → {tree, source, is_here: its
-         * path exists, builds, reads: those that it surely reads, unread: it may hold some that are
-         * not read, places: list of {target, folders, builds, unread}}. The `builds` of both maps
-         * have such keys too. */
-        MrTree *appliers;
-        const char *used; /* the old resources as one text, to look for variables */
+        char *top;             /* a real path */
+        const char *other_top; /* that of the other side */
+        /* Path → null for a folder, {} for a file with objects, and otherwise {digest; perhaps
+         * is_link, has_ours}. Hidden files are here too. */
+        MrTree *files;
+        /* Key → list of {role, tree; perhaps source, and the path `file`, or the path `folder` of
+         * the kustomization that has it}. */
+        MrTree *objects;
+        MrTree *listers; /* path → the set of the folders whose kustomization lists it */
+        MrTree *named;   /* the set of the paths that a step names in any field */
+        /* Key of an applier → list of {applier: that key, fields: as from applier_targets(),
+         * folders: the set that its path may mean; perhaps is_unread: it may hold more of ours}. */
+        MrTree *targets;
+        MrTree *covers; /* folder → list of the targets that have it */
+        MrTree *steps;  /* the set of those on the routes of subjects; a kustomization by its folder
+                         */
 } Survey;
 
 typedef struct Sides {
         Survey old, next;
         MrTree *report;
-        MrTree *dropped; /* the set of the keys that have a line for being left out */
+        const MrTree *read;        /* as in BeforeInput */
+        MrTree *subjects;          /* key → {old, next}: its routes */
+        MrTree *names;             /* of what new subjects and steps refer to → the bits of Use */
+        MrBuf old_text, next_text; /* the subjects and steps that have a variable */
+        MrBuf selectors;           /* the new steps that select by label or annotation */
+        MrTree *compared;          /* the set of the steps that are done */
+        MrTree *lines;             /* start of a finding → its end → the set of its keys */
+        MrTree *clusters;          /* the set of the names of the new Kafkas */
+        /* Some step renames objects, patches postBuild into an applier, or is of Argo CD. */
+        bool has_affixes, adds_post_build, has_argo;
 } Sides;
 
-/* survey.c. `appliers` has all of the side, with tree and source. */
-Survey survey_make(const Registry *registry, const Documents *documents, MrTree *take_appliers,
-                   const char *used);
-void survey_done(Survey *survey);
-/* The entry of a real path in `folders`, or NULL. */
-MrTree *survey_folder(const Survey *survey, const char *path);
-/* The fields of such an entry that the reader does not apply. The caller frees them. */
-MrTree *survey_fields(const MrTree *folder, bool is_overlay);
-/* Whether any text in it suggests our resources. This decides where the files are not here. */
-bool survey_has_hint(const MrTree *tree);
-/* Whether the side has this resource or applier. */
-bool survey_has(const Survey *survey, const char *key);
-/* Adds a field of a kustomization or an applier in the folder `root`, as far as it concerns us. */
-void survey_add_field(const Survey *survey, const char *root, const char *key, const MrTree *value,
-                      MrTree *fields);
+typedef enum Use {
+        USE_PLAIN = 1 << 0,     /* a field of a resource, which the planner may know */
+        USE_VARIABLES = 1 << 1, /* only the keys that are used as variables matter */
+        USE_OPAQUE = 1 << 2,
+} Use;
 
-/* paths.c. Completes the appliers, and removes those of other applications. */
-void paths_follow(const Survey *survey);
+/* survey.c */
+void survey_make(const Registry *registry, const Documents *old, const Documents *next, Sides *ret);
+void sides_done(Sides *sides);
+/* The path of a real path, or NULL if that is outside. It points into `real`. */
+const char *survey_path(const Survey *survey, const char *real);
+/* The path of `name` in a folder, or NULL if the side lacks it. Borrowed. */
+const char *survey_resolve(const Survey *survey, const char *folder, const char *name);
+const MrTree *survey_kustomization(const Survey *survey, const char *folder);
+/* Adds the paths that a glob may mean, which begins at the root of the repository. `file` has the
+ * glob, and may be NULL. */
+void survey_locate(const Survey *survey, const char *file, const char *glob, MrTree *found);
+/* The documents of a YAML file, or the digest of another. The caller frees the result. */
+MrTree *survey_read(const Survey *survey, const char *path);
+/* The folder of a path. The caller frees it. */
+char *path_folder(const char *path);
+/* Returns whether the key is new. */
+bool set_add(MrTree *set, char *take_key);
 
-/* kustomize.c. Adds to `report` what the tools may do beyond what the review compares. */
-void kustomize_compare(const Registry *registry, const Documents *old, const Documents *next,
-                       MrTree *report);
+/* files.c */
+void files_list(Survey *survey);
+/* Whether a text seems to have one of our resources, or an applier of them. */
+bool files_text_has_ours(const Survey *survey, const char *text);
+void files_compare(Sides *sides);
 
-/* appliers.c */
-/* The appliers of a side by key. The caller frees the map. */
-MrTree *appliers_of(const Documents *documents, const Documents *other);
-void appliers_compare(const Sides *sides);
+/* objects.c */
+void objects_list(Survey *survey, const Documents *other);
+Role objects_role(const MrTree *entries);
+/* Whether a name or a URL suggests resources of ours. */
+bool objects_is_hint(const char *text);
+/* What is compared of an object that the planner does not judge. The caller frees it. */
+MrTree *objects_content(const Sides *sides, const MrTree *entries, Use use);
+
+/* routes.c. A route has `kustomizations`: folder → whether the reader applies its namespace and
+ * labels, `appliers`: key → index → target, `unlisted`: the set of the folders above it whose
+ * kustomization does not lead to it, and `files`, `spots` and `places`, which show a move. */
+void routes_index(Survey *survey);
+/* NULL if the side lacks the object. The caller frees the route. */
+MrTree *route_of(const Survey *survey, const char *key);
+MrTree *route_of_entry(const Survey *survey, const MrTree *entry);
+bool route_has_moved(const Survey *old, const MrTree *from, const MrTree *to);
+
+/* subjects.c */
+void subjects_choose(Sides *sides);
+/* The bits of Use for a Secret, a ConfigMap or a source. */
+Use subjects_use(const Sides *sides, const MrTree *entries);
+
+/* fields.c. The fields of a step that are not harmless, with the files that they name. The caller
+ * frees the map. */
+MrTree *fields_of_kustomization(const Sides *sides, const Survey *survey, const char *folder,
+                                bool is_applied);
+MrTree *fields_of_target(const Sides *sides, const Survey *survey, const MrTree *target);
+
+/* steps.c */
+void steps_compare(Sides *sides, const char *key, const MrTree *from, const MrTree *to);
+void steps_compare_unread(Sides *sides, const char *applier);
+/* Whether a step selects objects by a key that `tree` has at any depth. */
+bool steps_select_by(const Sides *sides, const MrTree *tree);
+
+/* steering.c. Adds to `report` what the tools may do beyond the plan. `read` is as in BeforeInput.
+ */
+void steering_compare(const Registry *registry, const Documents *old, const Documents *next,
+                      const MrTree *read, MrTree *report);
+/* Adds a key to the finding "START KEYS END". */
+void steering_add(Sides *sides, const char *start, const char *key, const char *end);
 
 /* copies.c. The set of the files that no applier reaches, and of whose resources each is also in
  * a file that one does reach. The caller frees it. */
 MrTree *copies_find(const Registry *registry, const Documents *documents);
 
 /* variables.c */
-/* Our resources as one text. The caller frees it. */
-char *variables_text(const Documents *documents);
-/* What is left of Flux's postBuild for those that the text uses; may be NULL. Free it. */
-MrTree *variables_used(const MrTree *post_build, const char *text);
-void variables_compare(const Sides *sides);
+/* Appends a tree to a text, if it has a variable. */
+void variables_note(const MrTree *tree, MrBuf *text);
+/* Whether both sides use this variable, or any if `name` is NULL. */
+bool variables_use(const Sides *sides, const char *name);
+/* What is left of Flux's postBuild for the variables in use; may be NULL. The caller frees it. */
+MrTree *variables_used(const Sides *sides, const MrTree *post_build);
+/* Finds the references that Flux would take for its own variables. */
+void variables_check(Sides *sides);
 
 /* stand-ins.c. Like before_plan(), with stand-ins for placeholders. `files` is the report about
- * the files. */
+ * the files, and `read` as in BeforeInput. */
 MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *next, MrTree *files,
-                       MrTree *warnings);
+                       MrTree *read, MrTree *warnings);

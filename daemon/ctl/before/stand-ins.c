@@ -16,6 +16,7 @@ typedef struct Review {
         const Documents *old, *next;
         MrTree *choices; /* as from placeholders_choose() */
         MrTree *files;
+        MrTree *read;   /* as in BeforeInput */
         bool is_filled; /* as in BeforeInput */
 } Review;
 
@@ -23,7 +24,9 @@ typedef struct Review {
 static bool has_post_build(const Documents *documents) {
         _cleanup_buf_ MrBuf text = {};
 
-        mr_json_write(documents->appliers, 0, &text);
+        TREE_EACH (entry, documents->others)
+                if (applier_is(mr_tree_get(entry, "tree")))
+                        mr_json_write(entry, 0, &text);
         mr_json_write(documents->folders.read, 0, &text);
         return strstr(text.data, "postBuild");
 }
@@ -133,10 +136,10 @@ static MrTree *plan_of(const Review *review, const Documents *old, const Documen
 
         args.documents = next->items;
         args.n_documents = next->n;
-        return before_plan(
-                &args,
-                &(BeforeInput){old->items, old->n, old->flaws, next->flaws, review->is_filled},
-                warnings);
+        return before_plan(&args,
+                           &(BeforeInput){old->items, old->n, old->flaws, next->flaws,
+                                          review->is_filled, review->read},
+                           warnings);
 }
 
 static MrTree *plan_with(const Review *review, MrTree *const written[2], const MrTree *values,
@@ -193,9 +196,9 @@ static void vary(const Review *review, MrTree *const written[2], MrTree *reports
 }
 
 MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *next, MrTree *files,
-                       MrTree *warnings) {
+                       MrTree *read, MrTree *warnings) {
         _cleanup_(mr_tree_freep) MrTree *choices = mr_tree_new_map();
-        const Review review = {args, old, next, choices, files, has_post_build(next)};
+        const Review review = {args, old, next, choices, files, read, has_post_build(next)};
 
         choose(&review);
         if (mr_tree_size(choices) == 0)
@@ -207,10 +210,13 @@ MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *
         MrTree *const written[] = {from, to},
                       *reports = plan_with(&review, written, values, warnings);
         vary(&review, written, reports);
-        _cleanup_free_ char *used = variables_text(next);
+        _cleanup_buf_ MrBuf used = {};
+        TREE_EACH (entries, to)
+                if (!mr_tree_get(mr_tree_at(entries, 0), "is_data"))
+                        mr_json_write(entries, 0, &used);
         for (size_t i = 0; mr_tree_size(reports) > 0 && i < mr_tree_size(values); i++) {
                 const char *value = mr_tree_string(mr_tree_at(values, i));
-                if (strstr(used, mr_tree_key(values, i)))
+                if (strstr(mr_buf_text(&used), mr_tree_key(values, i)))
                         before_add(files, MR_DEPENDS, NULL, "%s stands in for %s",
                                    *value ? value : "the default", mr_tree_key(values, i));
         }

@@ -14,6 +14,8 @@ typedef struct BeforeInput {
         size_t n_old;
         const MrTree *old_flaws, *flaws; /* as in io/documents.h; may be NULL */
         bool is_filled;                  /* the files show that a tool fills their variables */
+        MrTree *read; /* may be NULL; gets the keys of the Secrets and ConfigMaps that a plan reads
+                       */
 } BeforeInput;
 
 /* `args` has the new files. Warnings about those that differ go to `warnings`, as in

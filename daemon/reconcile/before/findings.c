@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "crypto/certificate.h"
 #include "internal/tenants.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
@@ -171,13 +172,39 @@ static void add_volumes(const Pass *pass, MrTree *report) {
 
 /* --- what the files do not tell */
 
-static void add_values(const Pass *pass, const char *name, MrTree *list) {
-        const MrResource *secret = mr_facts_resource(pass->facts, "Secret", name);
+/* A renewal keeps the subject and the key of a CA, so all that it has signed stays valid. Returns
+ * whether the text has only certificates. */
+static bool add_identities(const char *pem, MrArena *arena, MrTree *set) {
+        MrStrings certificates = {};
 
-        if (!facts_is_written(pass->facts, name))
+        if (certificate_split(pem, arena, &certificates, NULL) < 0)
+                return false;
+        for (size_t i = 0; i < certificates.n; i++) {
+                _cleanup_certificate_facts_ CertificateFacts facts = {};
+                if (certificate_facts_read(certificates.items[i], &facts, NULL) < 0)
+                        return false;
+                mr_tree_set(set,
+                            mr_arena_strf(arena, "%s %s %d", facts.name_digest, facts.key_digest,
+                                          facts.is_authority),
+                            NULL);
+        }
+        return certificates.n > 0;
+}
+
+/* A key store and its password are made from the certificates. */
+static void add_values(const Pass *pass, const char *name, MrTree *list) {
+        MrArena *arena = pass->desire->arena;
+
+        if (!mr_facts_resource(pass->facts, "Secret", name) || !facts_is_written(pass->facts, name))
                 return;
-        mr_tree_append(list, mr_tree_copy(mr_tree_get(secret->tree, "data")));
-        mr_tree_append(list, mr_tree_copy(mr_tree_get(secret->tree, "stringData")));
+        const MrStrings keys = mr_facts_secret_keys(pass->facts, name, arena);
+        MrTree *set = mr_tree_append(list, mr_tree_new_map());
+        for (size_t i = 0; i < keys.n; i++) {
+                const char *key = keys.items[i], *value = mr_facts_secret(pass->facts, name, key);
+                if (!mr_matches(key, ".*\\.(p12|password)") &&
+                    !(mr_ends_with(key, ".crt") && add_identities(value ?: "", arena, set)))
+                        mr_tree_set_string(set, key, value);
+        }
 }
 
 MrTree *findings_trust(const Pass *pass) {
@@ -209,7 +236,8 @@ static void add_trust(const Pass *pass, MrTree *report) {
                 const MrTree *old = mr_tree_get(pass->item->trust, mr_tree_key(now, i));
                 if (old && !mr_tree_equal(old, mr_tree_at(now, i)))
                         before_add(report, MR_UNKNOWN, "Trust",
-                                   "the CA %s changes; with a new key, all nodes restart and "
+                                   "the CA %s changes; with a new key or subject, all nodes "
+                                   "restart and "
                                    "clients need the new CA",
                                    mr_tree_key(now, i));
         }
@@ -222,6 +250,8 @@ static void add_missing(const Pass *pass, MrTree *report) {
                 const char *kind = lookups->items[i].value,
                            *name = mr_below(lookups->items[i].key, kind);
                 const Item *data = before_world_find(pass->world, kind, pass->item->any->ns, name);
+                if (data)
+                        mr_tree_set(pass->world->read, data->key, NULL);
                 if (data && !data->next)
                         before_add(report, MR_UNKNOWN, NULL, "it uses the %s %s, which is deleted",
                                    kind, name);
@@ -364,7 +394,8 @@ static bool is_harmless(const World *world, const Item *item, const char *key, c
         static const char planned[] =
                 "strimzi\\.io/"
                 "(manual-rolling-update|node-pools|next-node-ids|rebalance.*|restart.*|"
-                "force-rebuild|in-place-resizing.*)|millrace\\.io/(roll-.*|namespaces|safe-drain|"
+                "force-rebuild|in-place-resizing.*|ca-cert-generation)|millrace\\.io/"
+                "(roll-.*|namespaces|safe-drain|"
                 "teams|unchecked-listeners|replication-throttle)";
         const Registry *registry = world->args->registry;
         const MrAnnotation *row = registry_annotation(registry, key);
@@ -381,16 +412,6 @@ static bool is_harmless(const World *world, const Item *item, const char *key, c
         return mr_matches(key, planned);
 }
 
-/* With these, Argo CD, Helm or Flux may delete a resource and create it again. */
-static bool is_replaced(const MrPairs *annotations) {
-        return mr_pairs_get(annotations, "argocd.argoproj.io/hook") ||
-               mr_pairs_get(annotations, "helm.sh/hook") ||
-               mr_matches(mr_pairs_get(annotations, "argocd.argoproj.io/sync-options") ?: "",
-                          ".*(Force|Replace)=true.*") ||
-               mr_matches(mr_pairs_get(annotations, "kustomize.toolkit.fluxcd.io/force") ?: "",
-                          "[Ee]nabled");
-}
-
 /* Most annotations steer the engine or a procedure, and neither runs here. On a new resource, only
  * one that confirms something or renews a Secret can touch what exists. */
 void findings_of_annotations(const World *world, const Item *item, MrTree *report) {
@@ -400,10 +421,6 @@ void findings_of_annotations(const World *world, const Item *item, MrTree *repor
                                      : "millrace.io/confirm-first-sync|" ANNOTATION_RENEW
                                        "|" ANNOTATION_REPLACE;
 
-        if (item->old && !item->any->kind->is_data && is_replaced(next) && !is_replaced(old))
-                before_add(report, MR_UNKNOWN, NULL,
-                           "its annotations make it a hook, or turn on Replace or Force, so your "
-                           "tool may delete it and create it again");
         for (size_t i = 0; i < old->n + next->n; i++) {
                 const char *key = i < old->n ? old->items[i].key : next->items[i - old->n].key;
                 if (mr_streq(mr_pairs_get(old, key), mr_pairs_get(next, key)) ||

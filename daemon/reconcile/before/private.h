@@ -50,6 +50,7 @@ typedef struct World {
         MrTree *tenants;  /* "KIND CLUSTER" → {total, deleted} */
         MrTree *flawed; /* key → report. Only a corrected one is also an item, as if it were new */
         MrTree *partial; /* key of a cluster → that of a flawed pool */
+        MrTree *read;    /* borrowed from BeforeInput */
 } World;
 
 typedef struct Pass {

@@ -67,6 +67,10 @@ static bool is_refusal(const Pass *pass, const MrTree *wait) {
                 return false;
         if (!item->any->kind->about_kind)
                 return has_reason(wait, REFUSED_CHANGES);
+        /* The edit has not made this flaw, and may be unable to end it. */
+        if (mr_tree_element(mr_tree_get(item->baseline, "waits"), "message",
+                            mr_tree_get_string(wait, "message")))
+                return false;
         /* A resource may be older than a rule of its team, and then keeps what it has. */
         if (has_reason(wait, MR_REASON_TEAM_RULE))
                 return item_is_edited(item) &&

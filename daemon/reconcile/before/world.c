@@ -91,6 +91,7 @@ static void drop_flawed(World *world, const BeforeInput *input) {
 World before_world_make(const OfflineArgs *args, const BeforeInput *input) {
         const size_t n_old = input->n_old, n = n_old + args->n_documents;
         World world = {.args = args,
+                       .read = input->read,
                        .flawed = mr_tree_new_map(),
                        .partial = mr_tree_new_map(),
                        .arena = mr_arena_new(),

@@ -394,7 +394,7 @@ static void what_went_meanwhile_is_deleted(void **state) {
 
 static void a_missing_plugin_deletes_and_releases_nothing(void **state) {
         Fixture *fixture = *state;
-        _cleanup_(registry_freep) Registry *whole = fixture->registry;
+        _cleanup_(registry_freep) Registry *whole _unused_ = fixture->registry;
         _cleanup_resource_ StoreResource stored = {};
 
         see(fixture, "u-1", 1, "red", "");

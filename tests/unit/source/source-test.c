@@ -260,7 +260,7 @@ static void leave_beside_a_broken_file(const World *w) {
 
 static void a_missing_plugin_takes_nothing_down(void **state) {
         World *w = *state;
-        _cleanup_(registry_freep) Registry *whole = w->registry;
+        _cleanup_(registry_freep) Registry *whole _unused_ = w->registry;
 
         put(w, "f", FISH("a", "{}"));
         put(w, "g", FISH("b", "{}") "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}");

@@ -14,6 +14,7 @@
 #include "drains.h"
 #include "internal/certificates.h"
 #include "internal/reach.h"
+#include "internal/remedies.h"
 #include "internal/sharing.h"
 #include "internal/tenant-notes.h"
 #include "issuer.h"
@@ -47,6 +48,7 @@ struct MrParts {
         MrTree *trees;    /* a list; NULL: none */
         MrTree *backlogs; /* a map by node; NULL: none */
         MrTree *to_reach; /* among the trees; NULL: none */
+        MrTree *watch;    /* the same */
         Note *notes;
         size_t n_notes, allocated_notes;
         MrAddress *addresses;
@@ -149,6 +151,10 @@ const MrTree *mr_parts_backlog_of(const MrParts *parts, const char *node) {
 
 MrTree *mr_parts_to_reach(MrParts *parts) {
         return parts->to_reach = parts->to_reach ?: mr_parts_own(parts, mr_tree_new_map());
+}
+
+MrTree *mr_parts_watch(MrParts *parts) {
+        return parts->watch = parts->watch ?: mr_parts_own(parts, mr_tree_new_map());
 }
 
 MrTree *mr_parts_findings(const MrParts *parts) {

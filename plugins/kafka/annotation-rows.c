@@ -41,6 +41,8 @@ const MrAnnotation kafka_annotations[] = {
         {"millrace.io/safe-drain", .value = "false", .kinds = "Kafka",
          .doc = "a drain of pods does not "
                 "[wait for the replicas](troubleshooting.md#a-drain-waits)"},
+        {"millrace.io/disabled-remedies", .kinds = "Kafka",
+         .doc = "turns these [remedies](remedies.md) off: `slow-producers,free-reserve`"},
         {"millrace.io/scale-down", .kinds = "Kafka",
          .doc = "`manual` leaves the emptying of [brokers](scaling.md) and "
                 "[volumes](scaling.md#disks) to "

@@ -17,6 +17,7 @@
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "plugins/kafka/relocation/relocation.h"
 #include "plugins/kafka/team/usage.h"
+#include "plugins/kafka/remedies/remedies.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
 #include "sdk/java.h"
@@ -64,6 +65,8 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 r = dynamic_admit(resource, err);
         if (r >= 0)
                 r = relocation_admit(resource, err);
+        if (r >= 0)
+                r = remedies_admit(resource, err);
         if (r < 0 || resource->kind == &pool_kind || resource->kind == &kafka_access_kind)
                 return r;
         if (resource->kind == &kafka_kind)

@@ -1,6 +1,7 @@
 /* Decides how often to probe the running system. */
 
 #include "base/clock.h"
+#include "internal/remedies.h"
 #include "model/annotations.h"
 #include "model/drains.h"
 #include "private.h"
@@ -88,6 +89,12 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
         return at_least_for_size(growing_interval(tracked->probing), desire, facts);
 }
 
+static uint64_t at_most_for_watch(uint64_t interval, const Desire *desire) {
+        const int64_t sec = mr_tree_get_int(mr_parts_watch(desire->parts), MR_WATCH_PROBE_KEY, 0);
+
+        return sec > 0 && (uint64_t) sec * SEC < interval ? (uint64_t) sec * SEC : interval;
+}
+
 static bool has_pending_node(const Desire *desire) {
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
                 if (mr_manifests_node_at(desire->wanted, i)->pending)
@@ -103,6 +110,7 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
 
         if (is_at_rest && drains_are_gated(desire->wanted))
                 interval = LOOK_GUARDED_USEC;
+        interval = at_most_for_watch(interval, desire);
         if (desire->probes.n == 0)
                 return;
         if (!desire_has_running_node(desire, facts)) {

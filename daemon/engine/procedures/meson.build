@@ -2,4 +2,5 @@ core_sources += files(
   'cancel.c',
   'compute.c',
   'procedures.c',
+  'remedies.c',
 )

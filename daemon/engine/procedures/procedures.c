@@ -11,6 +11,7 @@
 #include "reconcile/order/gates.h"
 #include "reconcile/readiness.h"
 #include "reconcile/work.h"
+#include "remedies.h"
 #include "sdk/request.h"
 #include "sdk/unreadable.h"
 
@@ -28,6 +29,7 @@ typedef struct ProcedureState {
         MrTree *described; /* all long work, as of the last pass; may be NULL */
         MrTree *requests;  /* key of a tenant → {request, until}; may be NULL */
         Computing computing;
+        RemedyState remedies;
         /* A cancel lasts until then, because tenants may not have repeated their requests since
          * the daemon started. 0: no pass has set it. */
         uint64_t cancel_usec;
@@ -37,6 +39,7 @@ void procedures_forget(Tracked *tracked) {
         if (!tracked->procedure)
                 return;
         computing_done(&tracked->procedure->computing);
+        remedies_done(&tracked->procedure->remedies);
         mr_tree_free(tracked->procedure->record);
         mr_tree_free(tracked->procedure->described);
         mr_tree_free(tracked->procedure->requests);
@@ -108,6 +111,9 @@ static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrErro
         facts_store(facts, MR_SPECIFIED_KEY, mr_tree_get(status, MR_SPECIFIED_KEY));
         facts_store(facts, cluster->key, status);
         add_requests(state, facts);
+        remedies_save(&state->remedies, procedures->observer, procedures->args->store, cluster,
+                      status);
+        remedies_add_facts(&state->remedies, cluster, facts);
         if (!record)
                 computing_done(&state->computing);
         if (state->computing.result)
@@ -283,6 +289,7 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
                 mr_tree_free(state->described);
                 state->described = work_describe(desire);
                 end_finish(procedures->used_finishes, tracked, desire);
+                remedies_follow(&state->remedies, tracked, desire);
         }
         if (input->is_deleted)
                 return;

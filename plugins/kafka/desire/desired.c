@@ -56,6 +56,7 @@
 #include "plugins/kafka/quorum/undo.h"
 #include "plugins/kafka/rebalance/factor.h"
 #include "plugins/kafka/team/usage.h"
+#include "plugins/kafka/remedies/remedies.h"
 #include "sdk/drain.h"
 #include "sdk/properties.h"
 #include "sdk/spelling.h"
@@ -433,6 +434,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
                 kafka_findings(&cluster, ret->parts);
         twins_report(&cluster, ret);
         kafka_work_desire(&cluster, ret);
+        remedies_desire(&cluster, ret);
         removed_controllers_warn(&cluster, ret);
         kafka_log_end_watch(&cluster, ret);
         kafka_status(&cluster, ret->status);

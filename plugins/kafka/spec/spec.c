@@ -369,6 +369,9 @@ static const MrField kafka_status_fields[] = {
         MR_TREE("brokerStarts", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "Whether each broker has caught up and got its leaders back since it "
                        "started."),
+        MR_TREE("remedies", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "What millrace does by itself against a fault: for each remedy, its tries, "
+                       "and the last request."),
         MR_STRING("stopPhase", MrUnread, text,
                   .doc = "Stopping, Stopped, Starting or StartedByHand, after a request to stop "
                          "the whole cluster."),

@@ -2,7 +2,7 @@ test_support_sources += kafka_view_sources + rebalance_planner_sources + files(
   'operand-fixture.c',
   'operand-world.c',
 )
-test_support_sources += effect_sources + listener_effect_sources
+test_support_sources += effect_sources + listener_effect_sources + remedy_sources
 
 unit_tests += [
   'plugins/adopted-tenants',
@@ -51,5 +51,6 @@ unit_tests += [
   'plugins/rebalance/balance',
   'plugins/rebalance/disk-planner',
   'plugins/rebalance/planner',
+  'plugins/remedies',
   'plugins/view',
 ]

@@ -29,6 +29,10 @@
 #define FROZEN_FULL_PATH "the volume of "
 #define FROZEN_FULL_FREE " is full: "
 #define FROZEN_FULL_SIZE " of "
+#define FROZEN_FULL_RESERVE ", and its reserve has "
+/* In a pod's launch description, before "VOLUME=BYTES". It is a value of the key "environment",
+ * because the launcher of an older pod would fail on a new key. launch/reserve.c */
+#define FROZEN_KEEP_RESERVE "keep-reserve:"
 
 /* Begin the output of the launcher's probes. kubernetes/observe/state-down.c */
 #define FROZEN_PROBE_PORT "waiting for port "

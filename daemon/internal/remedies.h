@@ -40,3 +40,11 @@ static inline MrWatch mr_watch(const MrFacts *facts) {
 MrTree *mr_parts_watch(MrParts *parts);
 /* A key of that map: the longest time between two probes, in seconds. */
 #define MR_WATCH_PROBE_KEY "probeSeconds"
+/* Another one, for the metrics: {labels, seconds} of the volume that slows the clients. */
+#define MR_WATCH_FILLING_KEY "filling"
+
+/* The request of this remedy maps a claim to the bytes that its reserve is to keep. The platform
+ * frees the rest, while the volume is nearly full. */
+#define MR_RESERVE_REMEDY "free-reserve"
+/* Names the nodes whose whole reserve a user frees, where no command reaches their disks. */
+#define MR_FREE_RESERVE_ANNOTATION "millrace.io/free-reserve"

@@ -1,4 +1,5 @@
 #include "content.h"
+#include "sdk/space.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -22,7 +23,7 @@ enum {
 /* The names that have no records, at each depth. A folder that Kafka is deleting ends with a random
  * id and "-delete". The folder of a live partition ends with its number, so it never matches. */
 static const char *const harmless[_DEPTH_MAX][8] = {
-        [IN_VOLUME] = {"lost+found"},
+        [IN_VOLUME] = {"lost+found", MR_RESERVE_FILE},
         [IN_LOG_DIRECTORY] = {METADATA_LOG, "*-[0-9]*.*-delete", "remote-log-index-cache",
                               "meta.properties", "*[-.]checkpoint", "*[-.]checkpoint.tmp",
                               ".kafka_cleanshutdown"},

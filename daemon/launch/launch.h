@@ -125,6 +125,13 @@ bool storage_is_prepared(const Launch *launch);
  * platforms/kubernetes/observe/state-down.c. The caller frees it. */
 char *storage_describe_full(const Launch *launch);
 
+/* reserve.c: space that is held back on the volumes of a pod. */
+void reserves_tend(const Launch *launch);
+/* The size that a reserve should have. `keep` is what the daemon asks for, or -1. Pure. */
+int64_t reserve_size(int64_t size, int64_t available, int64_t present, int64_t keep);
+/* What is held back on the volume of one of the node's directories. */
+int64_t reserve_bytes(const char *directory);
+
 /* fill.c: copies files to the run directory and expands "@{variable:NAME}". */
 int files_fill(const char *node_directory, const char *run_directory, const Launch *launch,
                Failure *failure) _must_check_;

@@ -59,6 +59,8 @@ static int launch_prepare(const char *node_directory, const char *run_directory,
                 return -1;
         if (ports_check_free(launch, failure) < 0)
                 return -1;
+        if (launch_is_in_image(launch))
+                reserves_tend(launch);
         if (storage_make(launch, failure) < 0)
                 return -1;
         options_check_temporary(launch);

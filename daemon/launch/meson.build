@@ -20,6 +20,7 @@ launch_sources += files(
   'notify.c',
   'port-table.c',
   'ports.c',
+  'reserve.c',
   'retry.c',
   'runtime.c',
   'self.c',

@@ -233,11 +233,12 @@ char *storage_describe_full(const Launch *launch) {
                 int64_t size = (int64_t) (fs.f_blocks * fs.f_frsize),
                         available = (int64_t) (fs.f_bavail * fs.f_frsize);
                 if (mr_fill(size, available) == MR_FILL_FULL)
-                        return text_format(FROZEN_FULL_PATH "%s" FROZEN_FULL_FREE
-                                                            "%lld" FROZEN_FULL_SIZE
-                                                            "%lld bytes are free",
+                        return text_format(FROZEN_FULL_PATH
+                                           "%s" FROZEN_FULL_FREE "%lld" FROZEN_FULL_SIZE
+                                           "%lld bytes are free" FROZEN_FULL_RESERVE "%lld",
                                            launch->directories.items[i], (long long) available,
-                                           (long long) size);
+                                           (long long) size,
+                                           (long long) reserve_bytes(launch->directories.items[i]));
         }
         return NULL;
 }

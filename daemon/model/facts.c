@@ -191,7 +191,9 @@ bool facts_is_made(const MrFacts *facts, const char *secret) {
 
 static void note_asked(const MrFacts *facts, const char *kind, const char *name) {
         const bool is_secret = mr_streq(kind, "Secret");
-        MrPairs *list = is_secret || mr_streq(kind, "ConfigMap") ? facts->lookups : facts->read;
+        const bool is_data =
+                is_secret || mr_streq(kind, "ConfigMap") || mr_streq(kind, "StorageClass");
+        MrPairs *list = is_data ? facts->lookups : facts->read;
 
         if (!(is_secret && has_any(&facts->secrets, name)) && !find_pair(list, kind, name))
                 mr_pairs_set(facts->arena, list, mr_arena_strf(facts->arena, "%s/%s", kind, name),

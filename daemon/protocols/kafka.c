@@ -120,9 +120,9 @@ static void change(void *link, const MrTree *changes, MrProtocolDone done, void 
                 kafka_entities_change(session->client, session->worker, changes, on_done, session);
 }
 
-static const char *const written_keys[] = {"configs",  "loggers", "quotas",
-                                           "features", "voters",  "registrations",
-                                           "replicas", "leaders", NULL};
+static const char *const written_keys[] = {
+        "configs",       "loggers",  "quotas",  "features",  "voters",
+        "registrations", "replicas", "leaders", "producers", NULL};
 
 const MrProtocol protocol_kafka = {
         .name = "kafka",

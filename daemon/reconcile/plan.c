@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "interim.h"
 #include "str.h"
 
 struct Plan {
@@ -119,6 +120,11 @@ void plan_hold(Plan *plan, const Wait *wait) {
 
 void plan_hold_step(Plan *plan, size_t i, const Wait *wait) {
         add_wait(plan, &plan->steps[i], wait);
+}
+
+bool step_ends_remedy(const Step *step) {
+        return step->manifest &&
+               mr_tree_get_bool(step->manifest->body, MR_ENTITY_ENDS_REMEDY, false);
 }
 
 const Wait *step_wait(const Step *step, const char *reason) {

@@ -80,6 +80,7 @@ void plan_know_asked(Plan *plan, const Asked *asked);
 /* Adds a wait to every step, or to step `i`. Earlier waits stay. */
 void plan_hold(Plan *plan, const Wait *wait);
 void plan_hold_step(Plan *plan, size_t i, const Wait *wait);
+bool step_ends_remedy(const Step *step); /* see MR_ENTITY_ENDS_REMEDY */
 /* The step's wait with this reason, or NULL. */
 const Wait *step_wait(const Step *step, const char *reason);
 size_t plan_size(const Plan *plan);

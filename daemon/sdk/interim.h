@@ -13,3 +13,6 @@
  * invalid. Until a later write succeeds, the view has refused: {KIND: {NAME: {body, error}}}. The
  * operand must then drop the change or this key. */
 #define MR_ENTITY_OPTIONAL "optional"
+/* Another such key: the change is a remedy's, which may go back and forth. With the value true it
+ * takes the remedy back, and neither a pause nor a review holds it. */
+#define MR_ENTITY_ENDS_REMEDY "endsRemedy"

@@ -39,3 +39,5 @@ static inline MrFill mr_space_fill(MrSpace space) {
 
 /* The kind of a manifest that is named like a claim. Removing it frees that claim's reserve. */
 #define MR_RESERVE_KIND "Reserve"
+/* The file that holds a reserve. */
+#define MR_RESERVE_FILE ".millrace-reserve"

@@ -342,5 +342,6 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                                               .max_unavailable = 1},
                             });
         ensemble_add_objects(&ensemble, parts);
+        storage_keep_sizes(resource, facts, "zookeeper", ret);
         return 0;
 }

@@ -235,6 +235,12 @@
   minutes: 5
   labels: '@,claim="data"'
   summary: The disk of data of Kafka ns/c is full within ten minutes
+- alert: MillraceProducersSlowed
+  series:
+  - millrace_producers_slowed_seconds_left{@,claim="data",topics="logs"} _ 90
+  minutes: 2
+  labels: '@,claim="data",topics="logs"'
+  summary: 'Producers of Kafka ns/c are slowed: data has 1m 30s left, and these topics grow most: logs'
 - alert: MillraceStandbyStale
   series:
   - millrace_standby_current{host="h2"} 1 0

@@ -12,7 +12,8 @@ unit=kafka@$node.service
 
 topic() { resource KafkaTopic logs "partitions: 2, replicas: 1, config: {$1}"; } # OPTIONS
 cluster() { pool dual 1 "controller, broker" "$1" && kafka_resource && topic ""; } # VOLUMES
-starts() { apply cluster "$1" && settled 400 && ctl wait kafkatopic logs --timeout 120s; } # VOLUMES
+# scenarios/filling-disk.sh has the remedies, which would come before the user here.
+starts() { apply cluster "$1" && ctl annotate kafka my-cluster millrace.io/disabled-remedies=slow-producers,free-reserve && settled 400 && ctl wait kafkatopic logs --timeout 120s; } # VOLUMES
 on_small() { h1 find "$small" -name 'logs-?' | sed 's/.*-//' | head -n 1; }
 # On a busy machine a producer may time out before the disk is full, so it tries again.
 overfill() { # LINES

@@ -174,8 +174,8 @@ static void check_life(const Sim *whole) {
                 if (!happens(whole, mr_verb_name(verb), strlen(mr_verb_name(verb))))
                         fail_msg("nothing is there to %s in the life", mr_verb_name(verb));
         /* Only workers of Connect have artifacts and private ports, and the simulation has none.
-         * Restores, purges and freed reserves are commands. Crashes of the first two are in
-         * aside-test.c, and those of an adoption in adoption-test.c. */
+         * Crashes of restores and purges are in aside-test.c, those of a freed reserve in
+         * filling-test.c, and those of an adoption in adoption-test.c. */
         for (HostOp op = 0; op < _HOST_OP_MAX; op++)
                 if (op != HOST_ARTIFACTS_ENSURE && op != HOST_CLAIM_RESTORE &&
                     op != HOST_CLAIM_PURGE && op != HOST_RESERVE_FREE &&

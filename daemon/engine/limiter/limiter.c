@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "reconcile/entities.h"
+#include "sdk/interim.h"
 
 /* The same content is written BURST times at once, and then once in DELAY_USEC. */
 #define DELAY_USEC (30 * SEC)
@@ -104,6 +105,9 @@ static void add_step(History *history, const Step *step, uint64_t now) {
 void limiter_note(Tracked *tracked, const Step *step) {
         /* A procedure undoes its own steps on purpose. */
         if (step->verb == MR_VERB_RESTART || (step->manifest && step->manifest->is_of_procedure))
+                return;
+        /* So does a remedy, and a delay could cost a node. */
+        if (step->manifest && mr_tree_get(step->manifest->body, MR_ENTITY_ENDS_REMEDY))
                 return;
         /* A repeated reload reverts nothing, and has its own delay. */
         if (step->manifest && mr_tree_get(step->manifest->body, ENTITY_RELOADS))

@@ -144,6 +144,15 @@ static void put_node(Samples *samples, const char *labels, const Tracked *tracke
                             mr_tree_int(mr_tree_at(ports, i), -1));
 }
 
+static void put_filling(Samples *samples, const char *labels, const MrTree *note) {
+        const MrTree *own = mr_tree_get(note, "labels");
+
+        for (size_t i = 0; i < mr_tree_size(own); i++)
+                labels = samples_label(samples, labels, mr_tree_key(own, i),
+                                       mr_tree_string(mr_tree_at(own, i)));
+        samples_put(samples, FAMILY_SLOWED, labels, mr_tree_get_int(note, "seconds", -1));
+}
+
 static void put_cluster(Samples *samples, const char *labels, const Tracked *tracked) {
         const MrTree *nodes = mr_tree_get(tracked->snapshot, "nodes"),
                      *partitions = partitions_of(tracked);
@@ -225,6 +234,7 @@ static void put_resource(const Meter *meter, Samples *samples, const Tracked *tr
                 put_status(samples, labels, status);
         if (tracked->metrics->pass)
                 put_cluster(samples, labels, tracked);
+        put_filling(samples, labels, mr_tree_get(tracked->metrics->pass, "filling"));
         put_issuer(samples, labels, mr_tree_get(tracked->metrics->pass, "issuer"));
         for (size_t i = 0; i < mr_tree_size(authorities); i++)
                 put_authority(samples, labels, tracked, mr_tree_key(authorities, i));

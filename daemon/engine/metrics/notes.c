@@ -8,6 +8,7 @@
 #include "claim-fact.h"
 #include "crypto/certificate-expiry.h"
 #include "engine/monitor/progress.h"
+#include "internal/remedies.h"
 #include "model/core-work.h"
 #include "private.h"
 #include "reconcile/references.h"
@@ -207,6 +208,9 @@ void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts
         const MrStrings *needs = &work_of_parts(desire->parts)->needs;
         for (size_t i = 0; i < needs->n; i++)
                 mr_tree_set(mr_tree_need_map(notes, "needs"), needs->items[i], NULL);
+        MrTree *filling = mr_tree_get(mr_parts_watch(desire->parts), MR_WATCH_FILLING_KEY);
+        if (filling)
+                mr_tree_set(notes, "filling", mr_tree_share(filling));
         note_inherited(notes, desire, facts);
         note_issuer(notes, desire);
         mr_tree_set(notes, "targets", meter_targets_of(&tracked->document->resource, desire));

@@ -63,6 +63,7 @@ typedef enum Family {
         FAMILY_USED,
         FAMILY_CAPACITY,
         FAMILY_AVAILABLE,
+        FAMILY_SLOWED,
         FAMILY_HOST,
         FAMILY_STANDBY,
         FAMILY_BACKUP,

@@ -58,6 +58,8 @@ static const struct {
         [FAMILY_CAPACITY] = {"millrace_claim_capacity_bytes", "Size of the claim's disk."},
         [FAMILY_AVAILABLE] = {"millrace_claim_available_bytes",
                               "Free space of the claim's disk. At 0, it is full."},
+        [FAMILY_SLOWED] = {"millrace_producers_slowed_seconds_left",
+                           "Time until the volume for which producers are slowed is full."},
         [FAMILY_HOST] = {"millrace_host_state", "1 for the current state of the host."},
         [FAMILY_STANDBY] = {"millrace_standby_current", "1 if the standby has the current state."},
         [FAMILY_BACKUP] = {"millrace_last_backup_timestamp_seconds",

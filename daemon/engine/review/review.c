@@ -185,6 +185,8 @@ void review_allow_pruning(Review *review, const Tracked *cluster) {
 static bool changes_anything(const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
+                if (step_ends_remedy(step))
+                        continue;
                 if (step->manifest ? step->manifest->carrier != MR_CARRIER_RESOURCE || step->waits
                                    : !!step->node)
                         return true;
@@ -316,6 +318,13 @@ static void end_review(Review *review, const Tracked *tracked) {
                  is_deleted_tenant(review, tracked) ? MAY_GO : NULL);
 }
 
+static void hold_steps(Plan *plan, const Wait *waits) {
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (!step_ends_remedy(plan_at(plan, i)))
+                        plan_hold_step(plan, i, waits);
+        plan_set_recheck(plan, 0);
+}
+
 void review_guard(Review *review, Tracked *tracked, const Desire *desire, const MrFacts *facts,
                   Plan *plan) {
         const MrTree *mark = mark_of(review, PLAN_PREFIX, tracked->key);
@@ -354,7 +363,7 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
                 return;
         }
         if (waits)
-                plan_hold(plan, waits);
+                hold_steps(plan, waits);
         MrTree *progress = mr_tree_find(desire->status, MR_PROCEDURE_KEY ".progress", false);
         if (differs && mr_tree_get(progress, "message"))
                 mr_tree_set_string(progress, "message",

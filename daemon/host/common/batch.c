@@ -88,7 +88,13 @@ static const MrField aside_fields[] = {
         {},
 };
 
-static const MrField reserve_fields[] = {CLAIM_FIELD, STORAGE_FIELD(MR_REQUIRED), {}};
+static const MrField reserve_fields[] = {
+        CLAIM_FIELD,
+        STORAGE_FIELD(MR_REQUIRED),
+        MR_INT("keep", HostStep, size, .fallback = "0", .max = INT64_MAX,
+               .doc = "Bytes of the reserve that stay."),
+        {},
+};
 
 static const MrField file_write_fields[] = {
         INSTANCE_FIELD,

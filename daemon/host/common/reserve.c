@@ -129,7 +129,14 @@ int host_reserve_free(const char *root, const HostStep *step, MrError *err) {
                 return mr_fail(err, MR_INVALID, "claim",
                                "storage class %s has no such claim; name one that Observe lists",
                                step->storage_class);
-        r = host_file_remove(host_claim_is_mounted(&base, &claim) ? &claim : &base,
-                             HOST_RESERVE_NAME, err);
+        const HostDir *dir = host_claim_is_mounted(&base, &claim) ? &claim : &base;
+        struct stat st;
+        if (step->size <= 0)
+                r = host_file_remove(dir, HOST_RESERVE_NAME, err);
+        else if (fstatat(dir->fd, HOST_RESERVE_NAME, &st, AT_SYMLINK_NOFOLLOW) == 0 &&
+                 S_ISREG(st.st_mode) && st.st_size > step->size &&
+                 resize(dir, st.st_size, step->size) > step->size)
+                r = mr_fail(err, MR_TRANSIENT, "claim",
+                            "its reserve does not shrink; check the disk");
         return r < 0 ? r : 0;
 }

@@ -6,8 +6,9 @@
 
 #include "batch.h"
 #include "files.h"
+#include "sdk/space.h"
 
-#define HOST_RESERVE_NAME ".millrace-reserve"
+#define HOST_RESERVE_NAME MR_RESERVE_FILE
 
 typedef struct HostReserveInput {
         int64_t size, free; /* of the file system */

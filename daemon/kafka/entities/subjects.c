@@ -98,18 +98,48 @@ static void keep_quotas(const MrTree *response, const char *user, MrTree *view) 
         mr_tree_set(mr_tree_need_map(view, "quotas"), user, kafka_view_quotas(response));
 }
 
+/* Without a text, it removes the quota. */
+static void add_quota_change(MrTree *entry, const char *key, const char *text) {
+        const double number = text ? strtod(text, NULL) : 0;
+        MrTree *change = tree_add_named(entry, "ops", "key", key);
+
+        mr_tree_set(change, "value", mr_tree_new_real(isnan(number) ? 0 : number));
+        mr_tree_set_bool(change, "remove", !text);
+}
+
 static KafkaRequest alter_quotas(const char *user, const MrTree *changes) {
         MrTree *body = mr_tree_new_map(), *entry = tree_add(body, "entries");
 
         mr_tree_set(tree_add_named(entry, "entity", "entity_type", "user"), "entity_name",
                     *user ? mr_tree_new_string(user) : NULL);
+        TREE_EACH (value, changes)
+                add_quota_change(entry, mr_tree_key(changes, value_at), mr_tree_string(value));
+        return (KafkaRequest){KAFKA_ALTER_CLIENT_QUOTAS, KAFKA_CONTROLLER, body,
+                              .check = check_all};
+}
+
+/* --- the rates of all producers. A key is an entity, as in the view. */
+
+static KafkaRequest describe_producers(const char *broker _unused_) {
+        return (KafkaRequest){KAFKA_DESCRIBE_CLIENT_QUOTAS, KAFKA_ANY};
+}
+
+static void keep_producers(const MrTree *response, const char *broker _unused_, MrTree *view) {
+        mr_tree_set(view, "producers", kafka_view_producers(response));
+}
+
+static KafkaRequest alter_producers(const char *broker _unused_, const MrTree *changes) {
+        MrTree *body = mr_tree_new_map();
+
         TREE_EACH (value, changes) {
-                const char *text = mr_tree_string(value);
-                double number = text ? strtod(text, NULL) : 0;
-                MrTree *change =
-                        tree_add_named(entry, "ops", "key", mr_tree_key(changes, value_at));
-                mr_tree_set(change, "value", mr_tree_new_real(isnan(number) ? 0 : number));
-                mr_tree_set_bool(change, "remove", !text);
+                _cleanup_(mr_tree_freep) MrTree *entity =
+                        mr_json_parse(mr_tree_key(changes, value_at));
+                MrTree *entry = tree_add(body, "entries");
+                TREE_EACH (name, entity)
+                        mr_tree_set(tree_add_named(entry, "entity", "entity_type",
+                                                   mr_tree_key(entity, name_at)),
+                                    "entity_name", mr_tree_copy(name));
+                add_quota_change(entry, "producer_byte_rate", mr_tree_string(value));
         }
         return (KafkaRequest){KAFKA_ALTER_CLIENT_QUOTAS, KAFKA_CONTROLLER, body,
                               .check = check_all};
@@ -393,6 +423,8 @@ static const KafkaSubjectRow rows[] = {
         {"logger", "loggers", KAFKA_ASK_LOGGERS, true, describe_loggers, keep_loggers,
          alter_loggers},
         {"quota", "quotas", KAFKA_ASK_QUOTAS, false, describe_quotas, keep_quotas, alter_quotas},
+        {"producers", "producers", KAFKA_ASK_PRODUCERS, false, describe_producers, keep_producers,
+         alter_producers},
         {"feature", "features", KAFKA_ASK_FEATURES, false, describe_features, keep_features,
          alter_features},
         {"voter", NULL, 0, false, describe_voters, keep_voters, .create = add_voter,
@@ -401,6 +433,8 @@ static const KafkaSubjectRow rows[] = {
          keep_registrations, .remove = unregister},
         {NULL, "log_dirs", KAFKA_ASK_LOG_DIRS, true, describe_log_dirs, keep_log_dirs},
         {NULL, "space", KAFKA_ASK_SPACE, true, describe_space, kafka_view_space},
+        {NULL, "topic_bytes", KAFKA_ASK_TOPIC_BYTES, true, describe_log_dirs,
+         kafka_view_topic_bytes},
         {NULL, "replicas", KAFKA_ASK_REPLICAS, true, describe_log_dirs, kafka_view_sizes},
         {"reassignment", "replicas", KAFKA_ASK_REPLICAS, false, describe_reassignments,
          kafka_view_reassignments, alter_reassignments},

@@ -1,5 +1,6 @@
-/* The quotas of one user, or the default ones. */
+/* The quotas of one user, and those of all producers. */
 
+#include "kafka/trees.h"
 #include "kafka/view/view.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -27,4 +28,27 @@ MrTree *kafka_view_quotas(const MrTree *describe_client_quotas) {
         for (size_t i = 0; i < mr_tree_size(entries); i++)
                 keep(kept, mr_tree_get(mr_tree_at(entries, i), "values"));
         return kept;
+}
+
+MrTree *kafka_view_producers(const MrTree *describe_client_quotas) {
+        MrTree *all = mr_tree_new_map();
+
+        TREE_EACH_IN (entry, describe_client_quotas, "entries") {
+                const MrTree *rate = mr_tree_get(
+                        mr_tree_element(mr_tree_get(entry, "values"), "key", "producer_byte_rate"),
+                        "value");
+                _cleanup_(mr_tree_freep) MrTree *entity = mr_tree_new_map();
+                _cleanup_buf_ MrBuf key = {};
+                TREE_EACH_IN (part, entry, "entity")
+                        mr_tree_set(entity, mr_tree_get_string(part, "entity_type") ?: "",
+                                    mr_tree_new_string(mr_tree_get_string(part, "entity_name")));
+                mr_json_write(entity, 0, &key);
+                if (!rate)
+                        continue;
+                /* A status keeps a whole number exactly. */
+                const int64_t whole = mr_tree_int(rate, -1);
+                mr_tree_set(all, mr_buf_text(&key),
+                            whole < 0 ? mr_tree_copy(rate) : mr_tree_new_int(whole));
+        }
+        return all;
 }

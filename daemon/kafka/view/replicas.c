@@ -74,6 +74,18 @@ void kafka_view_space(const MrTree *describe_log_dirs, const char *broker, MrTre
         }
 }
 
+void kafka_view_topic_bytes(const MrTree *describe_log_dirs, const char *broker, MrTree *view) {
+        MrTree *paths = mr_tree_need_map(mr_tree_need_map(view, "topic_bytes"), broker);
+
+        TREE_EACH_IN (dir, describe_log_dirs, "results") {
+                MrTree *sizes = mr_tree_need_map(paths, mr_tree_get_string(dir, "log_dir") ?: "");
+                TREE_EACH_IN (topic, dir, "topics")
+                        TREE_EACH_IN (partition, topic, "partitions")
+                                tree_increase(sizes, mr_tree_get_string(topic, "name") ?: "",
+                                              mr_tree_get_int(partition, "partition_size", 0));
+        }
+}
+
 void kafka_view_reassignments(const MrTree *response, const char *broker _unused_, MrTree *view) {
         MrTree *all = mr_tree_need_map(view, "reassignments");
 

@@ -42,6 +42,9 @@
  *      loggers: {ID: {LOGGER: LEVEL}} a logger without a level reports its parent's, in older
  *                                     releases that of "root"
  *      quotas: {USER: {KEY: VALUE}}   "" is the default user; null: not set
+ *      producers: {ENTITY: n}         each producer_byte_rate. ENTITY is JSON, with "user" and
+ *                                     "client-id" if it has them; null is the default
+ *      topic_bytes: {ID: {PATH: {TOPIC: n}}}
  *      log_dirs: {ID: {PATH: n}}      replicas in each directory; -1: offline
  *                                     A view without topics always has it.
  *      space: {ID: {PATH: {size, free}}}        bytes of its file system, from Kafka 3.3 on
@@ -89,6 +92,8 @@ typedef enum KafkaAsk {
         KAFKA_ASK_STRANDED = 1U << 7,
         KAFKA_ASK_LEADERS = 1U << 8,
         KAFKA_ASK_WRITES = 1U << 9,
+        KAFKA_ASK_PRODUCERS = 1U << 10,
+        KAFKA_ASK_TOPIC_BYTES = 1U << 11,
         /* This flag alone means that the client talks to controllers. */
         KAFKA_ASK_CONTROLLERS = KAFKA_ASK_REGISTRATIONS,
 } KafkaAsk;
@@ -113,6 +118,7 @@ MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
 MrTree *kafka_view_leaders(const MrTree *metadata);
 MrTree *kafka_view_quorum(const MrTree *describe_quorum);
 MrTree *kafka_view_quotas(const MrTree *describe_client_quotas);
+MrTree *kafka_view_producers(const MrTree *describe_client_quotas);
 /* These add a DescribeConfigs result to a view: of a broker, of the cluster (id ""), and of
  * loggers. */
 void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view);
@@ -120,6 +126,7 @@ void kafka_view_defaults(const MrTree *configs, const char *broker, MrTree *view
 void kafka_view_loggers(const MrTree *configs, const char *broker, MrTree *view);
 /* Adds `space` and `offline_dirs` to a view. */
 void kafka_view_space(const MrTree *describe_log_dirs, const char *broker, MrTree *view);
+void kafka_view_topic_bytes(const MrTree *describe_log_dirs, const char *broker, MrTree *view);
 MrTree *kafka_view_log_dirs(const MrTree *describe_log_dirs);
 /* Adds voters and observers to a view. */
 void kafka_view_members(const MrTree *describe_quorum, MrTree *view);

@@ -38,6 +38,7 @@ void gates_keep_paused(const PlanInput *input, Plan *plan) {
                 return;
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (!protects_data(input, plan_at(plan, i)) && !plan_at(plan, i)->is_of_drain &&
+                    !step_ends_remedy(plan_at(plan, i)) &&
                     !(!input->is_deleted &&
                       left_is_record(input->parts, plan_at(plan, i)->manifest)) &&
                     !(input->parts && !input->is_deleted &&

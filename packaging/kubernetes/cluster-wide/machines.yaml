@@ -26,6 +26,10 @@ rules:
   resources: [clusterroles]
   resourceNames: [millrace-machine-reader]
   verbs: [bind]
+# Optional. The daemon warns if the volumes of a pool are to grow, and their class does not allow it.
+- apiGroups: [storage.k8s.io]
+  resources: [storageclasses]
+  verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

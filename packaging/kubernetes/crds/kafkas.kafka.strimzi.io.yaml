@@ -6609,6 +6609,10 @@ spec:
                 description: 'A move to or from another daemon: its phase, and what each side tells the other.'
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              remedies:
+                description: 'What millrace does by itself against a fault: for each remedy, its tries, and the last request.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               requests:
                 description: Pending requests and held nodes.
                 items:
@@ -6637,6 +6641,10 @@ spec:
                 type: array
               specifiedRetention:
                 description: For each option of retention, the values from the spec that brokers may still have. Another override that keeps more changes only after an approval.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              specifiedSizes:
+                description: The bytes that the spec last had for each claim in pods. A claim may be larger, but the spec must not fall below this.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               specifiedVolumes:
@@ -13277,6 +13285,10 @@ spec:
                 description: 'A move to or from another daemon: its phase, and what each side tells the other.'
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              remedies:
+                description: 'What millrace does by itself against a fault: for each remedy, its tries, and the last request.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               requests:
                 description: Pending requests and held nodes.
                 items:
@@ -13305,6 +13317,10 @@ spec:
                 type: array
               specifiedRetention:
                 description: For each option of retention, the values from the spec that brokers may still have. Another override that keeps more changes only after an approval.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              specifiedSizes:
+                description: The bytes that the spec last had for each claim in pods. A claim may be larger, but the spec must not fall below this.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               specifiedVolumes:

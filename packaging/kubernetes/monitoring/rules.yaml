@@ -249,6 +249,13 @@ spec:
       annotations:
         summary: "The disk of {{ $labels.claim }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is full within ten minutes"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-disk-is-nearly-full
+    - alert: MillraceProducersSlowed
+      # Fires while millrace slows the producers, because a disk would be full otherwise.
+      expr: min without (instance, pod) (millrace_producers_slowed_seconds_left)
+      labels: {severity: critical}
+      annotations:
+        summary: "Producers of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} are slowed: {{ $labels.claim }} has {{ $value | humanizeDuration }} left, and these topics grow most: {{ $labels.topics }}"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-disk-is-nearly-full
     - alert: MillraceDiskLow
       # Fires when less than 15% of a disk is free.
       # Replaces Strimzi's `KafkaRunningOutOfSpace`.

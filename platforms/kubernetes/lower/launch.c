@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "claim.h"
+#include "internal/frozen-text.h"
+#include "internal/remedies.h"
+#include "java-properties.h"
 #include "lower.h"
 
 static int add_line(Lowering *lowering, const MrWorkload *workload, const char *key,
@@ -77,6 +80,24 @@ static void add_unprepared(const Lowering *lowering, const MrWorkload *workload,
                         mr_buf_printf(out, "prepared-too %s/%s\n",
                                       lower_volume_path(lowering, &part->volume),
                                       part->volume.marker);
+}
+
+/* The launcher frees a reserve at the node's next start, if the volume is full then. */
+static void add_reserves(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
+        const MrResource *cluster = workload->tags.whole ?: workload->tags.owner;
+        const MrTree *halves = mr_remedy_request(lowering->facts, MR_RESERVE_REMEDY);
+        _cleanup_(mr_tree_freep) MrTree *freed = mr_properties_split(
+                cluster ? mr_pairs_get(&cluster->annotations, MR_FREE_RESERVE_ANNOTATION) : NULL,
+                ',');
+
+        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
+                const int64_t keep = mr_tree_has_string(freed, workload->node)
+                                             ? 0
+                                             : mr_tree_get_int(halves, part->volume.claim, -1);
+                if (keep >= 0 && mr_streq(part->volume.node, workload->node))
+                        mr_buf_printf(out, "environment " FROZEN_KEEP_RESERVE "%s=%" PRId64 "\n",
+                                      lower_volume_path(lowering, &part->volume), keep);
+        }
 }
 
 static void add_ports(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
@@ -169,6 +190,7 @@ int lower_launch(Lowering *lowering, const MrWorkload *workload, const char **re
         /* These lines do not affect a running process, so they stay out of the digest. */
         add_expected(lowering, workload, &out);
         add_unprepared(lowering, workload, &out);
+        add_reserves(lowering, workload, &out);
         place_add_lines(lowering, workload, &out);
         mr_digest(mr_buf_text(&running), running.size, ret_digest);
         *ret = mr_arena_strdup(lowering->arena, mr_buf_text(&out));

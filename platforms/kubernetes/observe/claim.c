@@ -56,12 +56,11 @@ bool pod_mounts(const Object *pod, const char *claim) {
 }
 
 /* Only a node that keeps exiting tells the free space, and only of a full volume. */
-static MrSpace space_of(const Object *pod, const char *directory) {
+static const MrTree *full_volume_of(const Object *pod, const char *directory) {
         const MrTree *full = pod && directory ? mr_tree_get(pod->state, "full") : NULL;
         const char *path = mr_tree_get_string(full, "path");
 
-        return mr_space_read(
-                path && (mr_streq(path, directory) || mr_below(path, directory)) ? full : NULL);
+        return path && (mr_streq(path, directory) || mr_below(path, directory)) ? full : NULL;
 }
 
 /* Records which node uses the claim and whether it holds data. All claims of a ready pod do. */
@@ -76,7 +75,8 @@ static void add_use(const Seen *seen, const char *ns, const char *name, bool is_
 
         claim->node = set;
         claim->directory = directory;
-        claim->space = space_of(pod, directory);
+        claim->space = mr_space_read(full_volume_of(pod, directory));
+        claim->reserve = mr_tree_get_number(full_volume_of(pod, directory), "reserve");
         if (held_data || has_files(seen, ns, set))
                 claim->held_data = mr_truth(held_data);
         claim->lost_data = mr_truth(

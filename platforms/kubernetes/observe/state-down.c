@@ -94,6 +94,10 @@ static void note_full_volume(MrTree *state, const char *message) {
         mr_tree_set(full, "path", mr_tree_new_string_n(path, (size_t) (middle - path)));
         mr_tree_set_int(full, "free", available);
         mr_tree_set_int(full, "size", strtoll(end + strlen(FROZEN_FULL_SIZE), NULL, 10));
+        const char *reserve = strstr(end, FROZEN_FULL_RESERVE);
+        if (reserve)
+                mr_tree_set_int(full, "reserve",
+                                strtoll(reserve + strlen(FROZEN_FULL_RESERVE), NULL, 10));
 }
 
 /* Other containers matter only while they keep ours from starting. */

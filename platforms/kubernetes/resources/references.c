@@ -52,7 +52,11 @@ static int state_for(Follow *follow, const char *referrer, MrError *err) {
         int all = 1;
 
         for (size_t i = 0; i < mr_tree_size(keys); i++) {
-                int r = reference_state(known_at(follow, keys, i), err);
+                const Reference *reference = known_at(follow, keys, i);
+                /* A StorageClass only gives a warning, and the daemon may lack the right to it. */
+                if (reference->group->kind->is_global)
+                        continue;
+                int r = reference_state(reference, err);
                 if (r < 0)
                         return r;
                 all = all && r;

@@ -92,9 +92,12 @@ static void add_reserve(Batch *batch, const MrManifest *manifest) {
         MrTree *step = add_step(batch, "reserve.free");
 
         mr_tree_set_string(step, "claim",
-                           instance_name(batch->arena, manifest->ns, manifest->name));
+                           instance_name(batch->arena, manifest->ns,
+                                         mr_tree_get_string(manifest->body, "claim")));
         mr_tree_set_string(step, "storage_class",
                            mr_tree_get_string(manifest->body, "storage_class"));
+        if (mr_tree_get(manifest->body, "keep"))
+                mr_tree_set_int(step, "keep", mr_tree_get_int(manifest->body, "keep", 0));
 }
 
 static void add_file(Batch *batch, MrVerb verb, const MrManifest *manifest) {

@@ -8,6 +8,7 @@
 #include "claim.h"
 #include "fact-keys.h"
 #include "internal/assumed.h"
+#include "internal/remedies.h"
 #include "lower.h"
 #include "owner.h"
 #include "quantity.h"
@@ -96,6 +97,27 @@ static MrTree *body_of(const Lowering *lowering, const MrVolume *volume, MrClaim
         return body;
 }
 
+/* The step belongs to no node, because it must not wait for that node's turn. */
+static void shrink_reserve(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        const int64_t keep = mr_tree_get_int(mr_remedy_request(lowering->facts, MR_RESERVE_REMEDY),
+                                             volume->claim, INT64_MAX);
+
+        if (mr_number_or(found.reserve, 0) <= keep || mr_space_fill(found.space) < MR_FILL_TIGHT)
+                return;
+        MrTree *body = mr_tree_new_map();
+        mr_tree_set_string(body, "claim", volume->claim);
+        mr_tree_set_string(body, "storage_class", found.storage_class);
+        mr_tree_set_int(body, "keep", keep);
+        mr_manifests_add(
+                lowering->out,
+                (MrManifest){.kind = MR_RESERVE_KIND,
+                             .ns = lowering->ns,
+                             .name = mr_arena_strf(lowering->arena, "%s/half-freed", volume->claim),
+                             .machine = lower_home(lowering, volume->node).machine,
+                             .rank = RANK_VOLUME,
+                             .body = body});
+}
+
 void lower_volume(Lowering *lowering, const MrVolume *volume) {
         const MrPart *owner = mr_parts_find_workload(lowering->parts, volume->node);
         MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
@@ -107,6 +129,7 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
                                 (MrClaimFact){.directory = lower_claim_directory(lowering, volume),
                                               .storage_class = storage_class_of(volume),
                                               .may_shrink = true});
+        shrink_reserve(lowering, volume, found);
         add_making(lowering, volume, owner ? owner->workload.role : volume->role, &payload);
         lower_add(lowering, (MrManifest){
                                     .kind = "Volume",

@@ -9,6 +9,7 @@ operand_common_sources += files(
   'node-ids.c',
   'pools.c',
   'rack.c',
+  'sizes.c',
   'storage.c',
   'work.c',
 )

@@ -3,6 +3,7 @@
 /* spec.storage of brokers, pools and ZooKeeper: rows, rules, and the volumes of one node. */
 
 #include "facts.h"
+#include "operand.h"
 #include "part.h"
 
 typedef enum StorageType {
@@ -58,3 +59,19 @@ bool storage_keep_persistent(Storage *volume, const MrResource *cluster, const M
 MrPairs storage_claims(MrArena *arena, const MrFacts *facts, const char *prefix);
 /* Those whose NODE has the name of the cluster. */
 MrPairs storage_cluster_claims(MrArena *arena, const MrFacts *facts, const char *cluster);
+
+/* On a pool: the size up to which its volumes may be enlarged. */
+#define MAX_SIZE_ANNOTATION "millrace.io/max-volume-size"
+/* In the status, where claims cannot shrink: the size that the spec last had for each claim. */
+#define SPECIFIED_SIZES_KEY "specifiedSizes"
+
+/* The bytes of that annotation, or 0. `pool` may be NULL. */
+int64_t storage_size_limit(const MrResource *pool);
+int storage_admit_limit(const MrResource *resource, MrError *err);
+/* Whether a claim is above the spec's `size` because it has grown, and not because the spec has
+ * shrunk. `pool` may be NULL. */
+bool storage_is_enlarged(const MrResource *cluster, const MrResource *pool, const MrFacts *facts,
+                         const char *claim, uint64_t size);
+/* Gives the volume parts of a role the sizes of their enlarged claims, and records the spec's. */
+void storage_keep_sizes(const MrResource *cluster, const MrFacts *facts, const char *role,
+                        MrDesired *out);

@@ -155,6 +155,8 @@ const MrFactField view_fields[] = {
         MR_FACT_INDEX("disks", ClusterView, disks, disks_fields),
         MR_FACT_INDEX("stranded", ClusterView, stranded, topic_fields),
         MR_FACT_INDEX("reassignments", ClusterView, reassignments, topic_fields),
+        MR_FACT_INDEX("topic_bytes", ClusterView, topic_bytes, tree_fields),
+        MR_FACT("producers", ClusterView, producers),
         MR_FACT("replicas", ClusterView, replicas),
         MR_FACT("minimums", ClusterView, minimums),
         MR_FACT("topic_options", ClusterView, topic_options),

@@ -152,7 +152,8 @@ typedef struct ClusterView {
                 loggers;
         SeenTrees quotas, features, votes, registrations, controllers;
         SeenGroups log_dirs;
-        SeenTrees offline_dirs;
+        SeenTrees offline_dirs, topic_bytes;
+        const MrTree *producers;
         MR_LIST_OF(SeenSpaces) space;
         MR_LIST_OF(SeenDisks) disks;
         MR_LIST_OF(SeenTopic) stranded, reassignments;

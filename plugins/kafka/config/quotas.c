@@ -8,6 +8,7 @@
 #include "plugins/kafka/certificates/issuers.h"
 #include "plugins/kafka/cluster/entity.h"
 #include "plugins/kafka/options/options.h"
+#include "slowed.h"
 
 #define PLUGIN_JAR "kafka-quotas-plugin"
 #define MUTATION_RATE "controller_mutation_rate"
@@ -215,6 +216,16 @@ static void add_own_settings(const KafkaCluster *cluster, MrParts *parts) {
         }
 }
 
+/* The spec's value comes back after the remedy, unless it is even lower. */
+static bool is_slowed(const KafkaCluster *cluster, Limit limit) {
+        const char *text = mr_tree_get_string(view_tree(cluster->raw_view->quotas, ""), limit.key);
+        const double seen = text ? strtod(text, NULL) : 0;
+
+        return mr_streq(limit.key, SLOW_QUOTA) && !(limit.value < seen) &&
+               slowed_own(cluster->arena, mr_facts_status(cluster->facts, cluster->resource), NULL,
+                          seen);
+}
+
 void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
         static const Quotas none = {
                 .producer_byte_rate = MR_INT_UNSET,
@@ -231,7 +242,7 @@ void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < LIMITS; i++) {
                 const char *key = limits[i].key, *value = number_text(arena, limits[i].value);
                 /* An earlier millrace accepted this value, but Kafka refuses it. */
-                if (limits[i].value <= 0 && cluster->is_kraft)
+                if ((limits[i].value <= 0 && cluster->is_kraft) || is_slowed(cluster, limits[i]))
                         continue;
                 if (value)
                         value = option_as_reported(arena, key, value,

@@ -60,6 +60,11 @@ static void settle_size(Settling *s, Storage *volume, MrClaimFact claim, const c
 
         if (volume->type != STORAGE_PERSISTENT || volume->size >= had || claim.may_shrink)
                 return;
+        const MrFacts *facts = s->cluster->facts;
+        const MrResource *pool =
+                s->node->pool ? mr_facts_resource(facts, "KafkaNodePool", s->node->pool) : NULL;
+        if (storage_is_enlarged(s->cluster->resource, pool, facts, name, volume->size))
+                return;
         kafka_wait(s->cluster, MR_ENDS_WITH_CAUSE, REASON,
                    "storage %s keeps its size of %s: a claim cannot shrink; put "
                    "that size back, or add a node pool with smaller claims and scale this one to 0",

@@ -4,6 +4,7 @@
 
 #include "claim-fact.h"
 #include "environment.h"
+#include "internal/remedies.h"
 #include "plugins/kafka/cluster/look.h"
 #include "plugins/kafka/cluster/volumes.h"
 #include "probe.h"
@@ -174,10 +175,18 @@ static bool has_room_again(Volume volume, const MrTree *noted) {
 }
 
 static const char *ways_out(const KafkaCluster *cluster, const KafkaNode *node, Volume volume) {
-        if (!volume.facts.space.size.is_known || mr_environment(cluster->facts)->has_services)
-                return "raise the size of its storage";
-        if (mr_number_or(volume.facts.reserve, 0) == 0)
-                return "enlarge its disk, or free space on it";
+        const bool is_pod = mr_environment(cluster->facts)->has_services;
+
+        if (!volume.facts.space.size.is_known || mr_number_or(volume.facts.reserve, 0) == 0)
+                return is_pod || !volume.facts.space.size.is_known
+                               ? "raise the size of its storage"
+                               : "enlarge its disk, or free space on it";
+        if (is_pod)
+                return mr_arena_strf(
+                        cluster->arena,
+                        "raise the size of its storage, or lower the retention of topics and "
+                        "annotate the Kafka with " MR_FREE_RESERVE_ANNOTATION "=%s",
+                        node->name);
         return mr_arena_strf(cluster->arena,
                              "enlarge its disk, or lower the retention of topics and run 'millctl "
                              "free-reserve %s'",

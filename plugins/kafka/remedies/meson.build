@@ -2,5 +2,10 @@
 remedy_sources = files('remedies.c')
 
 kafka_sources += remedy_sources + files(
+  'fills.c',
+  'grow.c',
+  'rates.c',
+  'reserve.c',
+  'slow.c',
   'table.c',
 )

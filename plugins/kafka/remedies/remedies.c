@@ -37,7 +37,7 @@ static bool is_held(const KafkaCluster *cluster) {
 
 static void give_up(const Remedy *row, const RemedyRun *run, const char *fault) {
         const char *message = mr_arena_strf(
-                run->cluster->arena, "%s; the remedy %s has given up after %" PRId64 " %s: %s",
+                run->cluster->arena, "%s; the remedy %s has stopped after %" PRId64 " %s: %s",
                 fault, row->name, run->tries, run->tries == 1 ? "try" : "tries, the last",
                 run->action ?: "");
 

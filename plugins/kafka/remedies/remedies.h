@@ -71,6 +71,10 @@ int64_t remedy_lasted_sec(const RemedyRun *run, const char *key, bool is_true);
 /* Runs the rows. The table ends with NULL. */
 void remedies_run(const Remedy *const *table, const KafkaCluster *cluster, MrDesired *out);
 
+extern const Remedy slow_remedy, reserve_remedy, grow_remedy;
+/* What the annotation for growth means before any volume is low: for new claims, and warnings. */
+void grow_prepare(const KafkaCluster *cluster);
+
 /* The table. It runs when all other parts, the probes and the health are made. */
 void remedies_desire(const KafkaCluster *cluster, MrDesired *out);
 int remedies_admit(const MrResource *resource, MrError *err);

@@ -2,14 +2,21 @@
 
 #include "remedies.h"
 
+#include "fills.h"
 #include "sdk/java-properties.h"
 
 /* A row sees the parts of the rows above it. */
 static const Remedy *const table[] = {
+        &slow_remedy,
+        &reserve_remedy,
+        &grow_remedy,
         NULL,
 };
 
 void remedies_desire(const KafkaCluster *cluster, MrDesired *out) {
+        fills_watch(cluster, out);
+        storage_keep_sizes(cluster->resource, cluster->facts, "kafka", out);
+        grow_prepare(cluster);
         remedies_run(table, cluster, out);
 }
 
@@ -33,5 +40,5 @@ int remedies_admit(const MrResource *resource, MrError *err) {
                                        "separated by commas: %s",
                                        name, mr_buf_text(&names));
         }
-        return 0;
+        return storage_admit_limit(resource, err);
 }

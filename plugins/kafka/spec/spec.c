@@ -360,6 +360,9 @@ static const MrField kafka_status_fields[] = {
         MR_MAP("specifiedVolumes", MrUnread, pairs,
                .doc = "JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or "
                       "Retain for their claims. Only these are emptied."),
+        MR_TREE("specifiedSizes", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "The bytes that the spec last had for each claim in pods. A claim may be "
+                       "larger, but the spec must not fall below this."),
         MR_TREE("approvedLosses", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "The partitions that an approval to empty a broker covers, while their "
                        "best replicas are elected."),

@@ -5,10 +5,26 @@
 
 #include <math.h>
 
+#include "plugins/kafka/config/slowed.h"
 #include "plugins/kafka/policy/team.h"
 
+/* The user's rate before producers were slowed, or NULL. */
+static const MrTree *unslowed_rate(const User *user, const MrTree *found) {
+        return slowed_own(user->arena,
+                          user->policy.kafka ? mr_tree_get(user->policy.kafka->tree, "status")
+                                             : NULL,
+                          user->name, mr_tree_real(mr_tree_get(found, SLOW_QUOTA), 0));
+}
+
 static const MrTree *found_of(const User *user) {
-        return mr_facts_entity(user->facts, QUOTA_ENTITY, user->name).found;
+        const MrTree *found = mr_facts_entity(user->facts, QUOTA_ENTITY, user->name).found,
+                     *rate = unslowed_rate(user, found);
+
+        if (!rate)
+                return found;
+        MrTree *own = mr_parts_own(user->out->parts, mr_tree_copy(found));
+        mr_tree_set(own, SLOW_QUOTA, mr_tree_copy(rate));
+        return own;
 }
 
 /* 0: the spec has none. A value that Kafka does not take means no limit. */
@@ -90,6 +106,11 @@ void user_want_quotas(const User *user, MrEntity *entity) {
                                       "the owner of the Kafka can lower it",
                                       team->ns, quota_names[i].key, most);
         }
+        /* A new rate is written, and the remedy then notes and lowers that one. */
+        const MrTree *rate = unslowed_rate(user, entity->found);
+        if (rate && mr_tree_real(rate, 0) == mr_tree_real(mr_tree_get(wanted, SLOW_QUOTA), -1))
+                mr_tree_set(wanted, SLOW_QUOTA,
+                            mr_tree_copy(mr_tree_get(entity->found, SLOW_QUOTA)));
         entity->wanted = mr_tree_size(wanted) > 0 ? wanted : NULL;
 }
 

@@ -410,6 +410,12 @@ static void set_boot(Sim *sim, const MrTree *step) {
         sim_happened(sim, "update", "Boot");
 }
 
+/* filling-test.c has a crash after it. */
+static void free_reserve(Sim *sim, const MrTree *step) {
+        mr_tree_set_int(mr_tree_get(sim->claims, text(step, "claim")), "reserve",
+                        mr_tree_get_int(step, "keep", 0));
+}
+
 static void (*const operations[_HOST_OP_MAX])(Sim *sim, const MrTree *step) = {
         [HOST_CLAIM_CREATE] = create_claim,
         [HOST_CLAIM_REMOVE] = remove_claim,
@@ -422,6 +428,7 @@ static void (*const operations[_HOST_OP_MAX])(Sim *sim, const MrTree *step) = {
         [HOST_RESTART] = restart_node,
         [HOST_DISTRIBUTION_ENSURE] = ensure_distribution,
         [HOST_PERMISSIONS_REPAIR] = repair_permissions,
+        [HOST_RESERVE_FREE] = free_reserve,
         [HOST_UNIT_ENABLE] = set_boot,
         [HOST_UNIT_DISABLE] = set_boot,
 };

@@ -6,6 +6,7 @@
 
 #include "messages/kafka.h"
 #include "migration.h"
+#include "producers.h"
 #include "protocols/access.h"
 #include "protocols/table.h"
 #include "reconcile/entities.h"
@@ -131,6 +132,10 @@ int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wa
         if (mr_streq(probe->protocol, "kafka")) {
                 sim_see_replicas(sim, probe, look->tree);
                 see_lapsed(sim, look->tree);
+                if (mr_strings_has(&probe->also, "producers"))
+                        mr_tree_set(look->tree, "producers", sim_producers(sim));
+                if (sim->on_look)
+                        sim->on_look(sim, probe, look->tree);
         }
         if (sim_chance(sim, sim->look_fails)) {
                 mr_tree_free(look->tree);
@@ -177,6 +182,8 @@ static bool alter(Sim *sim, const Setting *setting) {
                 return false;
         if (mr_streq(setting->scope, "feature/") && mr_streq(setting->key, "kraft.version"))
                 sim->is_static = false;
+        if (mr_streq(setting->scope, "producers/"))
+                sim_producers_alter(sim, setting->key, setting->value);
         if (mr_below(setting->scope, "quota"))
                 mr_tree_set_string(mr_tree_need_map(sim->quotas, mr_below(setting->scope, "quota")),
                                    setting->key, setting->value);

@@ -18,6 +18,7 @@ sim_sources += files(
   'node.c',
   'observation.c',
   'ports.c',
+  'producers.c',
   'quorum.c',
   'racks.c',
   'reach.c',

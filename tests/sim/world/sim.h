@@ -138,6 +138,7 @@ struct Sim {
         const char *cluster_id; /* NULL: "first" */
         size_t n_topics, n_entity_changes, n_link_requests, n_named_entities;
         void (*on_entity_change)(Sim *sim, const char *name); /* when it is sent; may be NULL */
+        void (*on_look)(Sim *sim, const MrProbe *probe, MrTree *view); /* of Kafka; may be NULL */
         /* With several machines: */
         SimMachine **machines;
         size_t n_machines, allocated_machines;

@@ -197,7 +197,9 @@ void sim_step(Sim *sim, SimMachine *machine, const MrTree *step) {
         else if (sim_home_of(sim, name) != machine) {
                 if (!mr_ends_with(text(step, "op"), ".remove"))
                         sim_violated(sim, "%s is not on %s", name, machine->name);
-        } else if (is_op(step, "claim.remove"))
+        } else if (is_op(step, "reserve.free"))
+                sim_host_carry_out(sim, step);
+        else if (is_op(step, "claim.remove"))
                 remove_claim(sim, node_of(sim, name), name);
         else
                 change_node(sim, sim_node(sim, name), step);

@@ -11,6 +11,7 @@ unit_tests += [
   'launch/liveness',
   'launch/notify',
   'launch/ports',
+  'launch/reserve',
   'launch/retry',
   'launch/self',
   'launch/storage',

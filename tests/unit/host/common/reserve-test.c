@@ -49,6 +49,11 @@ static void claims_share_a_reserve_that_is_freed_and_goes_with_the_last(void **s
         f->config->reserve_mib = 1;
         host_reserves_tend(f->root, f->config, claims);
         assert_true(mr_tree_get_int(mr_tree_at(claims, 0), "reserve", 0) > 0);
+        for (step.size = 4096; step.size <= 8192; step.size *= 2) {
+                assert_int_equal(host_reserve_free(f->root, &step, NULL), 0);
+                shell(f, "test $(stat -c %%s data/" HOST_RESERVE_NAME ") = 4096");
+        }
+        step.size = 0;
         assert_int_equal(host_reserve_free(f->root, &step, NULL), 0);
         shell(f, "test \"$(ls -A data)\" = data-a-0 && echo x >data/" HOST_RESERVE_NAME);
         host_reserves_tend(f->root, f->config, none);

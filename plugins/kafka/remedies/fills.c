@@ -1,0 +1,246 @@
+#include "fills.h"
+
+#include <inttypes.h>
+#include <sys/param.h>
+
+#include "environment.h"
+#include "plugins/kafka/cluster/volumes.h"
+#include "plugins/kafka/config/slowed.h"
+#include "plugins/kafka/health/probe.h"
+
+#define VOLUMES "volumes"
+#define TOPICS_NAMED 3
+/* A volume that would be full this soon is probed closely, with the sizes of its topics. */
+#define CLOSE_SEC 600
+#define CLOSE_PROBE_SEC 2
+/* Other volumes are probed often enough that writes of this speed cannot fill them unseen. */
+#define FAST_WRITES (INT64_C(200) << 20)
+#define PROBE_SEC_MIN 5
+/* Twice the usual log.retention.check.interval.ms. */
+#define RETENTION_MS (INT64_C(600) * 1000)
+
+static const char *const window_keys[] = {"seconds", "minute", "tenMinutes", "hour"};
+
+static bool are_slowed(const KafkaCluster *cluster) {
+        return mr_remedy_request(cluster->facts, SLOW_REMEDY);
+}
+
+/* Slowed producers write in bursts, because Kafka averages a quota over ten seconds. */
+static int64_t window_ms(const KafkaCluster *cluster, FillWindow window) {
+        const int64_t lengths[] = {are_slowed(cluster) ? 9500 : 1500, 60000, 600000, 3600000};
+
+        return lengths[window];
+}
+
+/* --- samples: {size, WINDOW: {at, free, growth}, low: {at, free, growth}, sizes, written, topics}
+ */
+
+static void set_point(MrTree *point, int64_t at_ms, int64_t free_bytes, int64_t growth) {
+        mr_tree_set_int(point, "at", at_ms);
+        mr_tree_set_int(point, "free", free_bytes);
+        mr_tree_set_int(point, "growth", growth);
+}
+
+/* Returns the length of the window if it has ended, and otherwise 0. */
+static int64_t advance(const KafkaCluster *cluster, const Fill *fill, FillWindow window,
+                       MrTree *samples) {
+        MrTree *point = mr_tree_need_map(samples, window_keys[window]);
+        const int64_t now = mr_watch(cluster->facts).view_ms,
+                      elapsed = now - mr_tree_get_int(point, "at", now),
+                      before = mr_tree_get_int(point, "free", fill->free);
+
+        if (mr_tree_size(point) == 0)
+                set_point(point, now, fill->free, 0);
+        if (elapsed < window_ms(cluster, window))
+                return 0;
+        if (window == FILL_SECONDS && fill->free > before &&
+            mr_tree_get_int(point, "growth", 0) > 0)
+                set_point(mr_tree_need_map(samples, "low"), now, before,
+                          mr_tree_get_int(point, "growth", 0));
+        set_point(point, now, fill->free,
+                  (int64_t) ((double) (before - fill->free) * 1000 / (double) elapsed));
+        return elapsed;
+}
+
+static const char *fastest_text(MrArena *arena, MrTree *growths) {
+        const char *text = NULL;
+
+        for (int n = 0; n < TOPICS_NAMED && mr_tree_size(growths) > 0; n++) {
+                size_t best = 0;
+                for (size_t i = 1; i < mr_tree_size(growths); i++)
+                        if (mr_tree_int(mr_tree_at(growths, i), 0) >
+                            mr_tree_int(mr_tree_at(growths, best), 0))
+                                best = i;
+                text = mr_arena_strf(arena, "%s%s%s", text ?: "", text ? ", " : "",
+                                     mr_tree_key(growths, best));
+                mr_tree_remove_at(growths, best);
+        }
+        return text;
+}
+
+/* `sizes` maps a topic to its bytes on the volume, and is NULL if the probe did not ask. */
+static void compare_topics(MrArena *arena, const MrTree *sizes, int64_t elapsed_ms,
+                           MrTree *samples) {
+        _cleanup_(mr_tree_freep) MrTree *growths = mr_tree_new_map();
+        const MrTree *before = mr_tree_get(samples, "sizes");
+        double sum = 0;
+
+        for (size_t i = 0; before && i < mr_tree_size(sizes); i++) {
+                const int64_t bytes = mr_tree_int(mr_tree_at(sizes, i), 0) -
+                                      mr_tree_get_int(before, mr_tree_key(sizes, i), 0);
+                if (bytes <= 0)
+                        continue;
+                mr_tree_set_int(growths, mr_tree_key(sizes, i), bytes);
+                sum += (double) bytes;
+        }
+        mr_tree_set_int(samples, "written", (int64_t) (sum * 1000 / (double) elapsed_ms));
+        mr_tree_set_string(samples, "topics", fastest_text(arena, growths));
+        mr_tree_remove(samples, "sizes");
+        if (sizes)
+                mr_tree_set(samples, "sizes", mr_tree_copy(sizes));
+}
+
+static void take_sample(const KafkaCluster *cluster, const Fill *fill, const char *path,
+                        MrTree *samples) {
+        const MrTree *sizes = view_tree(cluster->raw_view->topic_bytes, ID_KEY(fill->node->id));
+
+        mr_tree_set_int(samples, "size", fill->size);
+        for (FillWindow window = 0; window < _FILL_WINDOW_MAX; window++) {
+                const int64_t elapsed_ms = advance(cluster, fill, window, samples);
+                if (window == FILL_SECONDS && elapsed_ms > 0)
+                        compare_topics(cluster->arena, mr_tree_get(sizes, path), elapsed_ms,
+                                       samples);
+        }
+}
+
+/* A low point says nothing about much faster writes, as after producers have got their speed back.
+ */
+static void read_samples(const KafkaCluster *cluster, const MrTree *samples, Fill *fill) {
+        const MrTree *low = mr_tree_get(samples, "low");
+
+        for (FillWindow window = 0; window < _FILL_WINDOW_MAX; window++)
+                fill->growth[window] =
+                        mr_tree_get_int(mr_tree_get(samples, window_keys[window]), "growth", 0);
+        fill->written = mr_tree_get_int(samples, "written", 0);
+        fill->topics = mr_arena_strdup(cluster->arena, mr_tree_get_string(samples, "topics"));
+        fill->is_steady =
+                low &&
+                mr_watch(cluster->facts).now_ms - mr_tree_get_int(low, "at", 0) < RETENTION_MS &&
+                fill->free > mr_tree_get_int(low, "free", 0) / 2 &&
+                fill->growth[FILL_SECONDS] / 3 < mr_tree_get_int(low, "growth", 0);
+}
+
+static const SeenSpace *space_of(const KafkaCluster *cluster, const KafkaNode *node, size_t i) {
+        const SeenSpaces all = MR_GET(cluster->raw_view->space, ID_KEY(node->id));
+
+        MR_EACH (space, all.paths)
+                if (space->free.is_known &&
+                    (node->storage->type != STORAGE_JBOD ||
+                     volume_of_path(node, space->key) == storage_volume_at(node->storage, i)->id))
+                        return space;
+        return NULL;
+}
+
+static Fill fill_at(const KafkaCluster *cluster, const KafkaNode *node, size_t i) {
+        const MrWatch watch = mr_watch(cluster->facts);
+        const SeenSpace *space = space_of(cluster, node, i);
+        Fill fill = {node, kafka_claim(cluster, node, i)};
+
+        fill.fact = mr_claim_fact(cluster->facts, fill.claim);
+        if (!space)
+                return fill;
+        fill.is_seen = true;
+        fill.size = mr_number_or(space->size, 0);
+        fill.free = space->free.value;
+        MrTree *all = mr_tree_need_map(mr_parts_watch(cluster->parts), VOLUMES),
+               *samples = mr_tree_get(all, fill.claim);
+        if (!samples) {
+                const MrTree *last = mr_tree_get(mr_tree_get(watch.last, VOLUMES), fill.claim);
+                /* An enlarged volume begins anew. On ZFS, the size changes a little all the time.
+                 */
+                if (mr_tree_get_int(last, "size", 0) < fill.size - fill.size / 10)
+                        last = NULL;
+                samples =
+                        mr_tree_set(all, fill.claim, last ? mr_tree_copy(last) : mr_tree_new_map());
+                if (watch.view_ms > 0)
+                        take_sample(cluster, &fill, space->key, samples);
+        }
+        read_samples(cluster, samples, &fill);
+        return fill;
+}
+
+Fills fills_of(const KafkaCluster *cluster) {
+        Fills fills = {};
+        size_t n = 0;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                n += storage_volumes(cluster->nodes[i].storage);
+        Fill *items = mr_arena_new_array(cluster->arena, Fill, n);
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++)
+                for (size_t i = 0; node->is_broker && i < storage_volumes(node->storage); i++)
+                        items[fills.n++] = fill_at(cluster, node, i);
+        fills.items = items;
+        return fills;
+}
+
+int64_t fill_left_sec(const Fill *fill, FillWindow window) {
+        return fill->growth[window] > 0 ? fill->free / fill->growth[window] : INT64_MAX;
+}
+
+bool fill_is_low(const Fill *fill) {
+        return fill->free < fill->size / 4;
+}
+
+bool fill_is_lost(const Fill *fill) {
+        return !fill->is_seen && mr_space_fill(fill->fact.space) >= MR_FILL_TIGHT;
+}
+
+/* --- warnings */
+
+/* A burst that has ended must not keep a warning for a whole long window. */
+static const char *time_left_text(const Fill *fill) {
+        if (fill_left_sec(fill, FILL_MINUTE) < 600 && !fill->is_steady)
+                return "ten minutes";
+        if (fill_left_sec(fill, FILL_TEN_MINUTES) < 7200)
+                return "two hours";
+        return fill_left_sec(fill, FILL_HOUR) < 86400 &&
+                               fill_left_sec(fill, FILL_TEN_MINUTES) / 4 < 86400
+                       ? "a day"
+                       : NULL;
+}
+
+static void warn(const KafkaCluster *cluster, const Fill *fill) {
+        if (mr_fill(fill->size, fill->free) >= MR_FILL_NEARLY_FULL)
+                mr_parts_warn(cluster->parts, "DiskFull",
+                              "the disk of %s is nearly full, and a node exits when it cannot "
+                              "write: raise the size of its storage, or lower the retention of "
+                              "topics",
+                              fill->claim);
+        else if (time_left_text(fill))
+                mr_parts_warn(cluster->parts, "DiskFilling",
+                              "the disk of %s is full within %s at the current rate, and a node "
+                              "exits when it cannot write: raise the size of its storage, or lower "
+                              "the retention of topics",
+                              fill->claim, time_left_text(fill));
+}
+
+void fills_watch(const KafkaCluster *cluster, MrDesired *out) {
+        const Fills fills = fills_of(cluster);
+        int64_t probe_sec = are_slowed(cluster) ? PROBE_SEC_MIN : INT32_MAX;
+        bool is_close = false;
+
+        MR_EACH (fill, fills) {
+                if (!fill->is_seen)
+                        continue;
+                is_close |= fill_left_sec(fill, FILL_SECONDS) < CLOSE_SEC && !fill->is_steady;
+                probe_sec = MIN(probe_sec, MAX(fill->free / FAST_WRITES, PROBE_SEC_MIN));
+                /* A host watches its disks itself, also those of other nodes. */
+                if (mr_environment(cluster->facts)->has_services)
+                        warn(cluster, fill);
+        }
+        if (is_close || are_slowed(cluster))
+                mr_strings_add(cluster->arena, &kafka_probe(out)->also, "topic_bytes");
+        mr_tree_set_int(mr_parts_watch(cluster->parts), MR_WATCH_PROBE_KEY,
+                        is_close && !are_slowed(cluster) ? CLOSE_PROBE_SEC : probe_sec);
+}

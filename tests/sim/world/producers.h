@@ -1,0 +1,11 @@
+#pragma once
+
+/* Each producer_byte_rate, in a world without messages. A user's own rate is in its entity "Quota",
+ * that of the default user in `quotas`, and those with a client id are entities "ClientQuota". */
+
+#include "sim.h"
+
+/* As the view `producers`. The caller frees it. */
+MrTree *sim_producers(Sim *sim);
+/* `key` is as in that view. A NULL value removes the rate. */
+void sim_producers_alter(Sim *sim, const char *key, const char *value);

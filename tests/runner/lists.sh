@@ -23,6 +23,8 @@ release=(
         journeys/{all-state,denials-and-loops}
         # Mirrors that move to a new listener
         journeys/mirror-moves-{on-a-host,in-pods}
+        # A producer that fills small disks
+        journeys/filling-{on-hosts,in-pods}
         # Removed thread counts and cordoned volumes
         journeys/dynamic-options
         # A late Secret, a wrong clock, a refused spec, Flux, and revocations

@@ -28,11 +28,13 @@ sim_tests += [
   'existing',
   'factors',
   'files',
+  'filling',
   'filters',
   'finalizers',
   'fleet',
   'full-disks',
   'going-on',
+  'growing-claims',
   'guards',
   'host-add',
   'ids',
@@ -131,7 +133,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
 sim_long = ['acls', 'adoption', 'authorities', 'cluster_stop', 'known_slips', 'migration', 'moves',
   'before', 'inputs', 'limits', 'option_effects', 'relocation_status', 'rolls', 'slips', 'stops',
   'clones', 'drains', 'guards', 'commits', 'known_commits']
-sim_longest = ['empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers',
+sim_longest = ['empty', 'ensemble', 'factors', 'filling', 'fleet', 'full_disks', 'going_on', 'growing_claims', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',
   'stalls', 'volumes', 'votes', 'room', 'year']

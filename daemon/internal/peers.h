@@ -11,6 +11,8 @@
 
 /* A step on a file of this name changes who may connect. */
 #define MR_PEERS_FILE "peers"
+/* A node's file of this name shuts out replaced machines. It does not wait for a restart. */
+#define MR_FENCE_FILE "fence"
 
 /* The platform tells users whom it admits: the name of a listener or port → "any address". */
 void mr_manifests_admit(MrManifests *manifests, const char *port, const char *who);

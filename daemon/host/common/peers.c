@@ -207,8 +207,20 @@ static void write_private(const char *root, const Peers *ports, MrBuf *out) {
         mr_buf_puts(out, "\t}\n");
 }
 
+/* Every packet is judged, so connections that were open before end too. */
+static void write_fence(const Peers *fence, const char *hook, const char *side, MrBuf *out) {
+        mr_buf_printf(out, "\tchain fence-%s {\n\t\ttype filter hook %s priority filter\n", hook,
+                      hook);
+        for (const Peer *peer = fence->items; peer < fence->items + fence->n; peer++)
+                if (peer->network.family != 0)
+                        mr_buf_printf(out, "\t\t%s %s %s tcp dport %" PRId64 " " REJECT "\n",
+                                      peer->network.family == AF_INET ? "ip" : "ip6", side,
+                                      peer->network.text, peer->port);
+        mr_buf_puts(out, "\t}\n");
+}
+
 int peers_rules(const char *root, MrBuf *out, MrError *err) {
-        _cleanup_(peers_done) Peers peers = {}, private_ports = {};
+        _cleanup_(peers_done) Peers peers = {}, private_ports = {}, fence = {};
 
         int r = read_all(root, HOST_NODES_DIRECTORY, "/" PEERS_NAME, &peers, err);
         if (r >= 0)
@@ -216,19 +228,25 @@ int peers_rules(const char *root, MrBuf *out, MrError *err) {
                              err);
         if (r >= 0)
                 r = read_all(root, PEERS_PRIVATE_DIRECTORY, "", &private_ports, err);
+        if (r >= 0)
+                r = read_all(root, HOST_NODES_DIRECTORY, "/" PEERS_FENCE_NAME, &fence, err);
         if (r < 0)
                 return r;
         if (peers.n > 0)
                 qsort(peers.items, peers.n, sizeof(*peers.items), compare);
         /* One transaction replaces the table, so no port is ever left open. */
         mr_buf_puts(out, "table inet " PEERS_TABLE "\ndelete table inet " PEERS_TABLE "\n");
-        if (peers.n + private_ports.n == 0)
+        if (peers.n + private_ports.n + fence.n == 0)
                 return 0;
         mr_buf_puts(out, "table inet " PEERS_TABLE " {\n");
         write_sets(&peers, out);
         r = write_rules(&peers, out);
         if (private_ports.n > 0)
                 write_private(root, &private_ports, out);
+        if (fence.n > 0) {
+                write_fence(&fence, "input", "saddr", out);
+                write_fence(&fence, "output", "daddr", out);
+        }
         mr_buf_puts(out, "}\n");
-        return r + (int) private_ports.n;
+        return r + (int) (private_ports.n + fence.n);
 }

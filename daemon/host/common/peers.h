@@ -6,13 +6,17 @@
  *
  * A file "private-ports" has lines "PORT ADDRESS", or "PORT" for a port of this host. From this
  * host, only root, the daemon and the account of workers may connect to them. With "PORT root",
- * only root may. */
+ * only root may.
+ *
+ * A file "fence" has lines "PORT ADDRESS". That address and this host cannot reach each other on
+ * that port, whatever the other files allow. */
 
 #include "sdk/error.h"
 #include "sdk/str.h"
 
 #define PEERS_NAME "peers"
 #define PEERS_PRIVATE_NAME "private-ports"
+#define PEERS_FENCE_NAME "fence"
 /* More such files; see private-ports.h. */
 #define PEERS_PRIVATE_DIRECTORY "/var/lib/millrace-host/private-ports"
 /* It exists while the rules could not be loaded. */

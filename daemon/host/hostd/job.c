@@ -311,7 +311,8 @@ static int run_file(HostJob *job, const HostStep *step, MrError *err) {
 
         /* Set even if the file was already removed with its node. */
         job->has_new_peers = job->has_new_peers || mr_streq(step->name, PEERS_NAME) ||
-                             mr_streq(step->name, PEERS_PRIVATE_NAME);
+                             mr_streq(step->name, PEERS_PRIVATE_NAME) ||
+                             mr_streq(step->name, PEERS_FENCE_NAME);
         job->has_new_ports = job->has_new_ports || mr_streq(step->name, "ports");
         return r < 0 ? r : 0;
 }

@@ -9,9 +9,9 @@
  *    An operand may ask for batches, pauses and windows; see pace.c.
  * 5. A node with a refused certificate restarts first, because others may depend on it. It waits
  *    for them only as long as a start takes.
- * 6. A node's objects change with its restart, except its claims. Its ways (services, routes) are
- *    created before and removed after. Shared ways and policies serve old and new nodes during the
- *    whole roll. A node whose new files are incomplete keeps all that; see incomplete.h.
+ * 6. A node's objects change with its restart, except its claims and its fence. Its ways (services,
+ *    routes) are created before and removed after. Shared ways and policies serve old and new nodes
+ *    during the whole roll. A node whose new files are incomplete keeps all that; see incomplete.h.
  * 7. A discard, a move or a rest comes before the roll; see leave.c.
  * 8. Removals come last. Data is removed only if the spec says so.
  * 9. A node on a machine that cannot be observed gets no step. See also outdated.h.
@@ -28,6 +28,7 @@
 #include "gates.h"
 #include "incomplete.h"
 #include "internal/effects.h"
+#include "internal/peers.h"
 #include "model/drains.h"
 #include "naming.h"
 #include "outdated.h"
@@ -136,16 +137,17 @@ void order_add_change(Order *order, const Change *change, const Wait *waits, boo
                  });
 }
 
-static bool updates_claim(const Order *order, const Change *change) {
-        return change->verb == MR_VERB_UPDATE &&
-               mr_claim_fact(order->input->facts, change->wanted->name).is_seen;
+static bool goes_ahead(const Order *order, const Change *change) {
+        return (change->wanted && mr_ends_with(change->wanted->name, "/" MR_FENCE_FILE)) ||
+               (change->verb == MR_VERB_UPDATE &&
+                mr_claim_fact(order->input->facts, change->wanted->name).is_seen);
 }
 
-/* A roll can wait for long. If the cluster is deleted meanwhile, its claims decide what stays. */
-static void add_claim_updates(Order *order, const char *node) {
+/* A roll can wait for long. Meanwhile the cluster may be deleted, or a replaced machine return. */
+static void add_changes_ahead(Order *order, const char *node) {
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
-                if (mr_streq(change->node, node) && updates_claim(order, change))
+                if (mr_streq(change->node, node) && goes_ahead(order, change))
                         order_add_change(order, change, NULL, false);
         }
 }
@@ -157,7 +159,7 @@ static void add_changes(Order *order, const char *node, const Wait *turn, const 
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
                 if (!mr_streq(change->node, node) || change->verb == MR_VERB_REMOVE ||
-                    order_is_new_way(change) || (is_in_roll && updates_claim(order, change)))
+                    order_is_new_way(change) || (is_in_roll && goes_ahead(order, change)))
                         continue;
                 const Wait *own = change->wanted->is_way ? turn : waits;
                 if (!own && !is_in_roll)
@@ -341,7 +343,7 @@ static void plan_nodes(Order *order) {
                         add_changes(order, wanted->node, NULL,
                                     gates_empty_start(order->input, order->plan, wanted), false);
                 else if (!is_left_alone(order, wanted))
-                        add_claim_updates(order, wanted->node);
+                        add_changes_ahead(order, wanted->node);
                 if (wanted->restart_sec > 0)
                         plan_set_recheck(order->plan, wanted->restart_sec);
         }
@@ -465,7 +467,7 @@ static void plan_stopped(Order *order) {
                 const Change *change = diff_at(order->diff, i);
                 if (change->pending || (change->node && gates_unseen(order->input, change->node)))
                         continue;
-                if ((updates_claim(order, change) && change->wanted->keep != change->found->keep) ||
+                if ((goes_ahead(order, change) && change->wanted->keep != change->found->keep) ||
                     (change->verb != MR_VERB_REMOVE &&
                      drains_wait_at(order->input->wanted, change->wanted)) ||
                     left_is_record(order->input->parts, change->wanted) ||

@@ -156,6 +156,49 @@ int lower_filter(Lowering *lowering, const char *node, MrError *err) {
         return r < 0 ? r : add_file(lowering, node, "private-ports", &private_ports, err);
 }
 
+/* A replaced host that returns in time keeps its nodes until they have moved. Its address may also
+ * be that of its successor, or one that every host has, as on a bridge for containers. */
+static MrStrings fenced_addresses(MrArena *arena, const MrTree *machines, bool *ret_has_successor) {
+        MrStrings replaced = {}, in_use = {}, fenced = {};
+
+        for (size_t i = 0; i < mr_tree_size(machines); i++) {
+                MrMachine machine = mr_machine_read(mr_tree_at(machines, i));
+                *ret_has_successor |= machine.replaces != NULL;
+                add_addresses(arena, &machine,
+                              machine.replaced_by && mr_tree_size(machine.nodes) == 0 ? &replaced
+                                                                                      : &in_use);
+        }
+        for (size_t i = 0; i < replaced.n; i++)
+                if (!mr_strings_has(&in_use, replaced.items[i]))
+                        mr_strings_add(arena, &fenced, replaced.items[i]);
+        return fenced;
+}
+
+/* The nodes of a replaced host start when it boots, with valid certificates. They would take the id
+ * of a new node that restarts, or vote beside it. The file stays when it has no address, because
+ * its removal would wait for a roll. */
+int lower_fence(Lowering *lowering, const MrWorkload *workload, MrError *err) {
+        _cleanup_buf_ MrBuf lines = {};
+        bool has_successor = false;
+        MrStrings ports = {}, fenced = fenced_addresses(lowering->arena,
+                                                        mr_environment(lowering->facts)->machines,
+                                                        &has_successor);
+
+        if (!has_successor || (!workload->votes && workload->duties.n == 0))
+                return 0;
+        mr_buf_puts(&lines, "# replaced hosts\n");
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                const MrEndpoint *endpoint = &part->endpoint;
+                const char *port = port_of(lowering, endpoint);
+                if (!port || endpoint->listener || endpoint->is_aside ||
+                    mr_strings_has(&ports, port))
+                        continue;
+                mr_strings_add(lowering->arena, &ports, port);
+                add_lines(port, &fenced, &lines);
+        }
+        return add_file(lowering, workload->node, MR_FENCE_FILE, &lines, err);
+}
+
 /* The name of the control host, if it can take the object now. */
 static const char *control_host(const Lowering *lowering) {
         const MrTree *machines = mr_environment(lowering->facts)->machines;

@@ -65,6 +65,7 @@ MrDistribution lower_distribution(const Lowering *lowering, const MrWorkload *wo
 MrStrings lower_networks(MrArena *arena, const MrStrings *peers);
 /* Adds a node's files for the packet filter. */
 int lower_filter(Lowering *lowering, const char *node, MrError *err) _must_check_;
+int lower_fence(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;
 /* Keeps the other accounts of the control host from the private ports of all nodes. */
 void lower_filter_control_host(Lowering *lowering);
 /* What a new node waits for, because its host would admit everyone. NULL: nothing. */

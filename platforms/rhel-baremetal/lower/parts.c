@@ -175,6 +175,8 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                         continue;
                 r = lower_filter(&lowering, part->workload.node, err);
                 if (r >= 0)
+                        r = lower_fence(&lowering, &part->workload, err);
+                if (r >= 0)
                         r = lower_firewall(&lowering, part->workload.node, err);
                 if (r >= 0)
                         r = lower_liveness(&lowering, &part->workload, err);

@@ -92,6 +92,23 @@ static void a_port_for_root_rejects_before_any_account_is_accepted(void **state)
                        "\t\tmeta skuid 0 accept\n"));
 }
 
+static void a_fence_closes_a_port_in_both_directions(void **state) {
+        const HostFixture *f = *state;
+        _cleanup_buf_ MrBuf out = {};
+
+        shell(f, "mkdir -p etc/millrace/nodes/a-0 && echo '# none' >etc/millrace/nodes/a-0/fence");
+        assert_rules(f, 0, EMPTY);
+        shell(f, "printf '9090 10.0.0.3\\n9091 fd00::3\\n' >>etc/millrace/nodes/a-0/fence");
+        assert_int_equal(peers_rules(f->root, &out, NULL), 2);
+        assert_non_null(strstr(mr_buf_text(&out),
+                               "hook input priority filter\n"
+                               "\t\tip saddr 10.0.0.3/32 tcp dport 9090 reject with tcp reset\n"
+                               "\t\tip6 saddr fd00::3/128 tcp dport 9091 reject with tcp reset\n"));
+        assert_non_null(strstr(mr_buf_text(&out),
+                               "hook output priority filter\n"
+                               "\t\tip daddr 10.0.0.3/32 tcp dport 9090 reject with tcp reset\n"));
+}
+
 static void what_is_no_peer_is_no_rule(void **state) {
         static const struct {
                 const char *line, *message;
@@ -178,6 +195,7 @@ int main(void) {
                 TEST(nodes_share_a_table),
                 TEST(private_ports_reject_other_accounts),
                 TEST(a_port_for_root_rejects_before_any_account_is_accepted),
+                TEST(a_fence_closes_a_port_in_both_directions),
                 TEST(what_is_no_peer_is_no_rule),
                 cmocka_unit_test(what_others_do_to_the_table_is_seen),
         };

@@ -153,6 +153,31 @@ static void all_hosts_are_admitted_beside_the_networks(void **state _unused_) {
                             "only loopback, the control host, every Host, 172.16.0.0/12");
 }
 
+/* b has the address of the reinstalled c. The host e has returned before its nodes have left. */
+static void only_the_own_addresses_of_a_replaced_host_are_fenced(void **state _unused_) {
+        _cleanup_world_ w = world();
+
+        mr_parts_add(w.parts, (MrPart){.kind = MR_PART_WORKLOAD,
+                                       .workload = {.node = "v",
+                                                    .role = "fish",
+                                                    .group = "c-fish",
+                                                    .software = "fish",
+                                                    .version = "1",
+                                                    .main_class = "a.Main",
+                                                    .votes = true}});
+        set_host(&w,
+                 "{\"machines\": {\"a\": {\"addresses\": [\"172.17.0.1\"], \"replaces\": \"d\"},"
+                 "\"b\": {\"addresses\": [\"10.0.0.3\"], \"replaces\": \"c\"},"
+                 "\"c\": {\"addresses\": [\"10.0.0.3\"], \"replaced_by\": \"b\"},"
+                 "\"d\": {\"addresses\": [\"10.0.0.4\", \"172.17.0.1\"], \"replaced_by\": \"a\"},"
+                 "\"e\": {\"addresses\": [\"10.0.0.5\"], \"replaced_by\": \"a\", \"nodes\": "
+                 "{\"x/y\": {}}}}}");
+        add(&w, "clients", 2000, NULL);
+        (void) peers(&w);
+        assert_string_equal(payload(&w, "File", "v/fence"), "# replaced hosts\n1000 10.0.0.4\n");
+        assert_string_equal(payload(&w, "File", "n/fence"), "");
+}
+
 static void a_new_node_waits_for_a_packet_filter(void **state _unused_) {
         static const struct {
                 const char *peers;
@@ -300,6 +325,7 @@ int main(void) {
                 cmocka_unit_test(each_listener_has_its_own),
                 cmocka_unit_test(a_selector_admits_nobody),
                 cmocka_unit_test(all_hosts_are_admitted_beside_the_networks),
+                cmocka_unit_test(only_the_own_addresses_of_a_replaced_host_are_fenced),
                 cmocka_unit_test(a_new_node_waits_for_a_packet_filter),
                 cmocka_unit_test(an_existing_node_without_a_packet_filter_gets_a_warning),
                 cmocka_unit_test(a_port_without_a_listener_is_for_nodes_daemon_and_root),

@@ -45,6 +45,8 @@ const Option ctl_options[] = {
         {"after-boot", NULL, "end the control host's turn; millrace-patch.service does this", 0,
          AT(after_boot)},
         {"zones", "A,B,…", "the zone of each new host, in their order", 0, AT(zones)},
+        {"spare-after", "TIME", "make it a spare for a host that is dead so long: 15m", 0,
+         AT(spare_after)},
         {"package", "FILE", "install this package, and not a copy of this host's", 0, AT(package)},
         {"user", "USER", "log in as this user, who needs sudo (default: root)", 0, AT(user)},
         {"standby", NULL, "invite, join or leave as a standby", 0, AT(standby)},

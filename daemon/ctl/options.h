@@ -33,7 +33,7 @@ typedef struct Options {
         const char *heap; /* of `check` */
         const char *passphrase_file, *keep;
         bool host_key;
-        const char *zones, *package, *user; /* of `host` */
+        const char *zones, *spare_after, *package, *user; /* of `host` */
         bool standby, with_nodes;
         const char *run; /* of `host patch` */
         bool resume, after_boot;

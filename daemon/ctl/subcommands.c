@@ -52,7 +52,7 @@ const Verb relocate_subcommands[] = {
 
 /* host/verb.c refuses the options that a row does not name. */
 const Verb host_subcommands[] = {
-        {"add", "zones package timeout with-nodes", "[NAME=]USER@HOST…",
+        {"add", "zones spare-after package timeout with-nodes", "[NAME=]USER@HOST…",
          "install millrace there with your own ssh login, and manage it",
          "The user is root, or may run sudo without a password. Add the control host too, if it\n"
          "should run nodes. For a known host, it renews the address and the host key.\n",

@@ -182,8 +182,8 @@ static const Verb setup[] = {
         {"check", "heap", "", "check whether this host can run Kafka, and say what to change", NULL,
          verb_check, .examples = "check --heap 6Gi", .where = WHERE_THAT_HOST},
         {"host",
-         "wait zones package user standby with-nodes lose-data run resume after-boot timeout "
-         "dry-run",
+         "wait zones spare-after package user standby with-nodes lose-data run resume after-boot "
+         "timeout dry-run",
          "COMMAND", "add, patch, drain, replace, remove and upgrade hosts", NULL, verb_host,
          .examples = "host add root@h1 root@h2 root@h3 --zones a,b,c\n"
                      "host maintain h2 --wait",

@@ -2,6 +2,9 @@
  * reaches it. */
 
 #include "core-kinds.h"
+#include "internal/names.h"
+#include "internal/spares.h"
+#include "sdk/facts.h"
 
 #define ADDRESS_PATTERN "^[A-Za-z0-9:][A-Za-z0-9.:_-]{0,254}$"
 
@@ -49,6 +52,10 @@ static const MrField host_fields[] = {
                   .form = "the name of a Host",
                   .doc = "A host that is permanently lost. While that host is offline, its nodes "
                          "start here with empty disks."),
+        MR_STRING("spareAfter", MrUnread, text, .pattern = "^([1-9][0-9]{0,5}[smhd]){1,4}$",
+                  .form = "a time with its unit, such as 15m or 1h30m",
+                  .doc = "Makes it a spare, which gets no nodes of its own. It replaces another "
+                         "host that has been dead for this long."),
         {},
 };
 
@@ -106,3 +113,27 @@ const MrKind host_kind = {
         .is_global = true,
         .is_machine = true,
 };
+
+/* The spare's own labels and taints win, because they say where it really stands. */
+MrTree *mr_replacement_patch(const MrTree *spare, const MrTree *lost, const char *zone) {
+        const MrTree *inherited = mr_tree_find(lost, "metadata.labels", false),
+                     *own = mr_tree_find(spare, "metadata.labels", false),
+                     *taints = mr_tree_find(lost, "spec.taints", false);
+        MrTree *patch = mr_tree_new_map(), *spec = mr_tree_need_map(patch, "spec"),
+               *labels = mr_tree_need_map(mr_tree_need_map(patch, "metadata"), "labels");
+
+        for (size_t i = 0; i < mr_tree_size(inherited); i++) {
+                const char *key = mr_tree_key(inherited, i);
+                if (!mr_tree_get(own, key) && !mr_streq(key, MR_HOSTNAME_LABEL) &&
+                    !mr_streq(key, MR_ADDING_LABEL))
+                        mr_tree_set(labels, key, mr_tree_copy(mr_tree_at(inherited, i)));
+        }
+        mr_tree_set_string(labels, MR_ZONE_LABEL, zone);
+        if (taints && !mr_tree_find(spare, "spec.taints", false))
+                mr_tree_set(spec, "taints", mr_tree_copy(taints));
+        mr_tree_set_string(spec, "replaces",
+                           mr_tree_string(mr_tree_find(lost, "metadata.name", false)));
+        if (mr_tree_find(spare, "spec.spareAfter", false))
+                mr_tree_set(spec, "spareAfter", mr_tree_new_null());
+        return patch;
+}

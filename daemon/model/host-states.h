@@ -5,6 +5,7 @@
 #include "sdk/str.h"
 
 #define HOST_ONLINE "Online"
+#define HOST_SPARE "Spare"
 #define HOST_DRAINING "Draining"
 #define HOST_DRAINED "Drained"
 #define HOST_MAINTENANCE "Maintenance"
@@ -20,9 +21,13 @@
 #define STANDBY_STALE "Stale"
 #define STANDBY_CONTROL "Control"
 
+static inline bool host_state_is_ready(const char *reason) {
+        return mr_streq(reason, HOST_ONLINE) || mr_streq(reason, HOST_SPARE);
+}
+
 /* Whether the reason shows that the daemon reaches the host. It may be NULL. */
 static inline bool host_state_answers(const char *reason) {
-        return mr_streq(reason, HOST_ONLINE) || mr_streq(reason, HOST_DRAINING) ||
+        return host_state_is_ready(reason) || mr_streq(reason, HOST_DRAINING) ||
                mr_streq(reason, HOST_DRAINED) || mr_streq(reason, HOST_MISCONFIGURED) ||
                mr_streq(reason, HOST_MAINTENANCE) || mr_streq(reason, HOST_OUTDATED);
 }

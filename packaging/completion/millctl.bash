@@ -34,7 +34,7 @@ _millctl() {
                         global=("${COMP_WORDS[i]}" "${COMP_WORDS[++i]}")
                         ;;
                 -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector | \
-                        --zones | --package | --user | --host | --from | --sha512 | --name | --cluster-id | --before | --accept)
+                        --zones | --spare-after | --package | --user | --host | --from | --sha512 | --name | --cluster-id | --before | --accept)
                         ((i++))
                         ;;
                 -*) ;;
@@ -76,7 +76,7 @@ _millctl() {
                 mapfile -t COMPREPLY < <(compgen -W "condition=Ready complete delete" -- "$cur")
                 return
                 ;;
-        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id | --accept | --keep | --run)
+        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --spare-after | --user | --sha512 | --name | --cluster-id | --accept | --keep | --run)
                 return
                 ;;
         esac

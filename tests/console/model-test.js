@@ -106,7 +106,8 @@ test("a new cluster fits the hosts that take nodes, and the releases that all of
   const host = (name, spec, status = "True") =>
     ({ metadata: { name }, spec, status: { conditions: [{ type: "Ready", status }] } });
   const has = (version, names, state = "ready") => [...names].map(name => ({ host: name, software: "kafka", version, state }));
-  const out = [host("d", { drain: true }), host("e", {}, "False"), host("f", { taints: [{ effect: "NoSchedule" }] })];
+  const out = [host("d", { drain: true }), host("e", {}, "False"), host("g", { spareAfter: "15m" }),
+    host("f", { taints: [{ effect: "NoSchedule" }] })];
   const offered = [...has("4.9.0", "abc"), ...has("4.10.0", "abc"), ...has("4.11.0", "abd"), ...has("4.12.0", "abc", "failed")];
   assert.deepEqual(whatFits([host("a"), host("b"), host("c"), ...out], offered),
     { names: ["a", "b", "c"], releases: ["4.10.0", "4.9.0"], sizes: [3, 1] });

@@ -100,6 +100,8 @@ static void see_disks(Sim *sim _unused_, const MrProbe *probe, MrTree *view) {
 
 /* A broker exits on a full disk, and does not start there. */
 static void review_disk(int broker) {
+        if (!claim_of(broker))
+                return;
         MrTree *space = mr_tree_need_map(claim_of(broker), "space");
         SimNode *node = node_of(broker);
         const bool is_full = free_on(broker) == 0;
@@ -444,11 +446,29 @@ static void a_flapping_host_changes_nothing(void **state _unused_) {
         story(flap);
 }
 
+static void a_spare_replaces_a_host_while_the_producers_are_slowed(void **state _unused_) {
+        Sim *sim = world.sim;
+        SimMachine *dead = sim->machines[1], *spare = sim_machine_add(sim);
+
+        sim_machine_enrol(sim, spare);
+        sim_patch(sim, "Host", spare->name, "spec: {spareAfter: 1m}");
+        flood_until_slowed();
+        sim_machine_power(sim, dead, false);
+        dead->is_replaced = sim->has_cause_to_restart = true;
+        RUN_UNTIL(200, sim_machine_count(sim, spare) == 1);
+        assert_false(has_own_rates());
+        RUN_UNTIL(200, mr_streq(status_at("status.conditions[Ready].status"), "True"));
+        make_room();
+        assert_rates_return();
+        assert_well(sim);
+}
+
 #define FILLING(f) cmocka_unit_test_setup_teardown(f, begin, end)
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 FILLING(producers_that_never_stop_fill_no_disk_and_get_their_speed_back),
+                FILLING(a_spare_replaces_a_host_while_the_producers_are_slowed),
                 FILLING(a_low_but_steady_volume_slows_no_producer),
                 FILLING(another_program_that_fills_a_disk_slows_no_producer),
                 FILLING(the_quotas_end_when_the_producers_have_stopped),

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "engine/plan/guards.h"
 #include "model/file-grace.h"
+#include "several-hosts.h"
 #include "sim/world/replicas.h"
 #include "store/recovery.h"
 
@@ -203,6 +204,28 @@ static bool has_the_topic(Sim *sim) {
         return sim_entity(sim, "Topic", "t");
 }
 
+static void lose_a_held_host(Sim *sim) {
+        sim_stop(sim);
+        start_hosts(sim, 3, false);
+        apply_spec(sim, &(Spec){ZOOKEEPER, 3, 3});
+        must_settle(sim, 300);
+        sim_machine_enrol(sim, sim_machine_add(sim));
+        sim_patch(sim, "Host", "h4",
+                  "{spec: {spareAfter: 1s}, metadata: {labels: {topology.kubernetes.io/zone: b}}}");
+        sim_hold(sim, "c-kafka-1", "its disk is checked");
+        sim->machines[1]->is_replaced = true;
+        sim_machine_power(sim, sim->machines[1], false);
+        run(sim);
+}
+
+static void release_the_node(Sim *sim) {
+        sim_release(sim, "c-kafka-1");
+}
+
+static bool has_replaced(Sim *sim) {
+        return *stored(sim, "Host", "h4", "spec.replaces");
+}
+
 typedef void (*Action)(Sim *sim);
 
 typedef struct Held {
@@ -221,6 +244,7 @@ static const Held cases[] = {
          "deletion"},
         {"review", CLUSTER, restore_an_old_spec, runs_the_edit, accept_reviews},
         {"procedure", CLUSTER, scale_down_unsaved, has_moved_data, save_statuses},
+        {"spare", CLUSTER, lose_a_held_host, has_replaced, release_the_node, .is_new = true},
         {"way back", CLUSTER, upgrade_while_reversible, is_upgraded_and_reversible},
         {"repeats", CLUSTER, break_a_broker, starts_all_the_time},
         {"tenants first", CLUSTER, turn_acls_on, refuses_the_user, .is_new = true},

@@ -95,6 +95,7 @@ sim_tests += [
   'silent',
   'silent-disks',
   'slips',
+  'spares',
   'stalls',
   'standalone',
   'stops',
@@ -136,4 +137,4 @@ sim_long = ['acls', 'adoption', 'authorities', 'cluster_stop', 'known_slips', 'm
 sim_longest = ['empty', 'ensemble', 'factors', 'filling', 'fleet', 'full_disks', 'going_on', 'growing_claims', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',
-  'stalls', 'volumes', 'votes', 'room', 'year']
+  'stalls', 'volumes', 'votes', 'room', 'year', 'spares']

@@ -91,6 +91,8 @@ static MrTree *newcomer_document(const Adding *adding, size_t i) {
                 replacement_fill(adding, host);
         if (zone)
                 mr_tree_set_string(labels_of(host), MR_ZONE_LABEL, zone);
+        mr_tree_set_string(mr_tree_get(host, "spec"), "spareAfter",
+                           adding->ctl->options.spare_after);
         if (adding->n > 1)
                 mr_tree_set_string(labels_of(host), MR_ADDING_LABEL, "true");
         return host;

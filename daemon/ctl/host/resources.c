@@ -104,7 +104,7 @@ static char *host_lacks(const MrTree *host, const MrTree *installed) {
 static int state_print(Ctl *ctl, const char *name, const MrTree *host) {
         const char *version = host_text(host, "status.version"),
                    *message = host_text(host, "status.conditions[Ready].message");
-        bool is_ready = mr_streq(host_state(host), HOST_ONLINE) || !message;
+        bool is_ready = host_state_is_ready(host_state(host)) || !message;
 
         fprintf(ctl->out, "%s: %s with %s%s%s\n", name, is_ready ? "ready" : "connected",
                 version ? version : "millrace", is_ready ? "" : "; ", is_ready ? "" : message);

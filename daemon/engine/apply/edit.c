@@ -1,6 +1,8 @@
 /* The carrier of resources: writes a change of the running system back to where the tenant is
  * kept, in the store or on the platform. It also writes the results of requests. */
 
+#include "engine/hosts/hosts.h"
+#include "internal/spares.h"
 #include "model/annotations.h"
 #include "model/overrides.h"
 #include "private.h"
@@ -51,6 +53,14 @@ static int set_config_keys(Batch *batch, const Step *step, MrError *err) {
         return r;
 }
 
+static int replace_host(Batch *batch, const Step *step, MrError *err) {
+        int r = hosts_replace(batch->applier->args->store, step->manifest, err);
+
+        if (r >= 0)
+                batch_step_done(batch, step);
+        return r < 0 ? r : 0;
+}
+
 int batch_begin_edit(Batch *batch, MrError *err) {
         Applier *applier = batch->applier;
         const Step *step = batch->steps[0];
@@ -59,6 +69,8 @@ int batch_begin_edit(Batch *batch, MrError *err) {
 
         if (mr_streq(manifest->kind, "ConfigMap"))
                 return set_config_keys(batch, step, err);
+        if (mr_streq(manifest->kind, MR_REPLACEMENT_KIND))
+                return replace_host(batch, step, err);
         int r = store_get(applier->args->store, manifest->kind, manifest->ns, manifest->name,
                           &stored, err);
         if (r < 0)

@@ -5,6 +5,7 @@
 
 #include "base/message-ids.h"
 #include "internal/observed.h"
+#include "internal/spares.h"
 #include "model/host-states.h"
 #include "private.h"
 #include "reconcile/order/gates.h"
@@ -205,7 +206,10 @@ static State state_of(const Hosts *hosts, const MrResource *host, MrMachine mach
                 return (State){HOST_OUTDATED, outdated};
         if (problem)
                 return (State){HOST_MISCONFIGURED, mr_problem_read(problem).message};
-        return (State){HOST_ONLINE, NULL};
+        const MrTree *machines = observer_machines(hosts->observer);
+        return (State){mr_spare_after(machines, mr_tree_place(machines, host->name)) > 0
+                               ? HOST_SPARE
+                               : HOST_ONLINE};
 }
 
 static void report_outage(Hosts *hosts, Tracked *tracked, const State *state) {

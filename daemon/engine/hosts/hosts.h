@@ -42,6 +42,12 @@ void hosts_add_stop_waits(const Hosts *hosts, const char *machine, MrTree *waits
 int hosts_ok_to_stop(Hosts *hosts, const char *kind, const char *ns, const char *name,
                      uint64_t since, MrTree **ret, MrError *err);
 
+/* Holds the step that gives a dead host's place to a spare, until each cluster with nodes there
+ * plans it too, and none of those nodes is held. See internal/spares.h. */
+void hosts_guard_replacement(const Hosts *hosts, const Tracked *tracked, Plan *plan);
+/* Carries that step out. */
+int hosts_replace(Store *store, const MrManifest *wanted, MrError *err) _must_check_;
+
 Standbys *standbys_new(const EngineArgs *args, ResourceCache *cache, Observer *observer,
                        WorkQueue *queue, const Review *review, const Serial *serial);
 /* Reads that file and the Hosts again, if the daemon has a state file. */

@@ -3,5 +3,6 @@ core_sources += files(
   'hosts.c',
   'issuers.c',
   'shutdown.c',
+  'spare.c',
   'standby.c',
 )

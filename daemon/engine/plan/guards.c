@@ -56,6 +56,10 @@ static void await_procedure_record(Planner *planner, Guarded *g) {
         procedures_guard(planner->procedures, g->tracked, g->input, g->desire, g->plan);
 }
 
+static void await_other_clusters(Planner *planner, Guarded *g) {
+        hosts_guard_replacement(planner->hosts, g->tracked, g->plan);
+}
+
 static void end_way_back(Planner *planner _unused_, Guarded *g) {
         take_over_guard(&g->tracked->document->resource, g->facts, g->desire, g->plan);
 }
@@ -109,6 +113,7 @@ const Guard guards[] = {
         {"change", explain, IN_PASS | IN_PREVIEW | OF_ANY | IF_LIVE, .only_notes = true},
         {"review", await_review, IN_PASS | IN_PREVIEW | OF_ANY | IF_ANY},
         {"procedure", await_procedure_record, IN_PASS | IN_PREVIEW | OF_ANY | IF_ANY},
+        {"spare", await_other_clusters, IN_PASS | IN_PREVIEW | OF_CLUSTER | IF_LIVE},
         {"way back", end_way_back, IN_PASS | IN_PREVIEW | OF_ANY | IF_LIVE},
         {"late renewals", warn_of_renewals, IN_PASS | IN_PREVIEW | OF_ANY | IF_ANY,
          .only_notes = true},

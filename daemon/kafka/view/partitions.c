@@ -207,6 +207,17 @@ MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
         return partitions;
 }
 
+/* The leader reports the present as its own fetch time, so no other clock takes part. */
+static bool is_silent(const MrTree *voters, const MrTree *replica) {
+        TREE_EACH (voter, voters) {
+                int64_t now = mr_tree_get_int(voter, "last_fetch_timestamp", -1);
+                if (now > 0 &&
+                    now - SILENT_MSEC > mr_tree_get_int(replica, "last_fetch_timestamp", -1))
+                        return true;
+        }
+        return false;
+}
+
 MrTree *kafka_view_quorum(const MrTree *describe_quorum) {
         const MrTree *topic = mr_tree_at(mr_tree_get(describe_quorum, "topics"), 0);
         const MrTree *partition = mr_tree_at(mr_tree_get(topic, "partitions"), 0);
@@ -229,6 +240,8 @@ MrTree *kafka_view_quorum(const MrTree *describe_quorum) {
                 mr_tree_set_int(entry, "lag", offset < 0 ? -1 : offset < end ? end - offset : 0);
                 mr_tree_set_int(entry, "last_caught_up_ms",
                                 mr_tree_get_int(voter, "last_caught_up_timestamp", -1));
+                if (is_silent(list, voter))
+                        mr_tree_set_bool(entry, "silent", true);
         }
         return quorum;
 }
@@ -288,17 +301,6 @@ static bool is_former(const MrTree *replicas, const MrTree *replica) {
                 const MrTree *other = mr_tree_at(replicas, i);
                 if (mr_tree_get_int(other, "replica_id", -1) == id &&
                     mr_tree_get_int(other, "last_fetch_timestamp", -1) > asked)
-                        return true;
-        }
-        return false;
-}
-
-/* The leader reports the present as its own fetch time, so no other clock takes part. */
-static bool is_silent(const MrTree *voters, const MrTree *observer) {
-        TREE_EACH (voter, voters) {
-                int64_t now = mr_tree_get_int(voter, "last_fetch_timestamp", -1);
-                if (now > 0 &&
-                    now - SILENT_MSEC > mr_tree_get_int(observer, "last_fetch_timestamp", -1))
                         return true;
         }
         return false;

@@ -4,7 +4,8 @@
  *
  *      cluster_id, controller         with KRaft the controller is arbitrary; see quorum
  *      brokers: {ID: {host, port, rack}}
- *      quorum: {leader, leader_epoch, voters: {ID: {lag, last_caught_up_ms}}}, with KRaft only
+ *      quorum: {leader, leader_epoch, voters: {ID: {lag, last_caught_up_ms, silent}}}
+ *                                     with KRaft only; a silent voter does not fetch
  *      partitions: {total, under_replicated, offline, below_minimum,
  *                   unwell: {one of those three: {TOPIC: n}}, each under its worst trouble
  *                   offline_alone, offline_shared, if any: those with one replica or with several

@@ -22,6 +22,7 @@ const proposal = (kind, name, namespace, cluster, spec) => ({
 
 /** @type {(host: Resource) => boolean} */
 const takesNodes = ({ spec, status }) => condition(status, "Ready")?.status === "True" && !spec?.drain && !spec?.maintenance &&
+  !(spec?.spareAfter && !spec.replaces) &&
   (spec?.taints ?? []).every((/** @type {{ effect: string }} */ taint) => taint.effect === "PreferNoSchedule");
 
 /**

@@ -10,8 +10,10 @@
 #include "environment.h"
 #include "internal/frozen-text.h"
 #include "internal/observed.h"
+#include "internal/spares.h"
 #include "node-fact.h"
 #include "node-version.h"
+#include "quantity.h"
 #include "relocation.h"
 #include "retained.h"
 #include "rhel-baremetal/lower/private-ports.h"
@@ -91,6 +93,18 @@ static MrMachine described(const Machine *machine, const char *successor) {
         };
 }
 
+static void add_spare_facts(const Machine *machine, MrTree *facts) {
+        const char *after = mr_tree_get_string(spec_of(machine), "spareAfter");
+        int64_t sec;
+
+        mr_tree_remove(facts, MR_SPARE_AFTER_KEY);
+        mr_tree_remove(facts, MR_REFUSED_KEY);
+        if (after && mr_parse_duration(after, MR_DAY_SEC, &sec) >= 0)
+                mr_tree_set_int(facts, MR_SPARE_AFTER_KEY, sec);
+        if (machine->offline && machine->is_refused)
+                mr_tree_set_bool(facts, MR_REFUSED_KEY, true);
+}
+
 static MrTree *facts_of(const Merge *merge, const char *successor) {
         const Machine *machine = merge->machine;
         MrTree *facts = merge->part.host ? mr_tree_copy(merge->part.host) : mr_tree_new_map();
@@ -108,6 +122,7 @@ static MrTree *facts_of(const Merge *merge, const char *successor) {
                                 machine->name, machine->name));
         /* Also if false, so that no machine can say it of itself. */
         mr_tree_set_bool(facts, MR_MACHINE_KEY(is_local), machine->is_local);
+        add_spare_facts(machine, facts);
         return mr_fact_write(mr_machine_fields, &ours, facts);
 }
 
@@ -374,6 +389,7 @@ static void add_machine(MrArena *arena, Machine machine, const char *successor,
         if (machine.answer && answer_objects(machine.answer, &merge.part, &err) < 0) {
                 machine.answer = NULL;
                 machine.offline = err.message;
+                machine.is_refused = true;
         }
         merge.facts = mr_tree_set(mr_tree_get(out->host, MR_ENVIRONMENT_KEY(machines)),
                                   machine.name, facts_of(&merge, successor));

@@ -12,8 +12,9 @@ typedef struct Machine {
         int64_t offline_since;  /* seconds since the epoch */
         int64_t clock_sec;      /* how far its clock is ahead */
         bool is_local;
-        bool is_late;   /* it is not offline yet, but `answer` is from an earlier observation */
-        bool is_cached; /* it has reported no change since `answer`, and was not asked again */
+        bool is_refused; /* it is offline for another cause than silence */
+        bool is_late;    /* it is not offline yet, but `answer` is from an earlier observation */
+        bool is_cached;  /* it has reported no change since `answer`, and was not asked again */
 } Machine;
 
 /* The nodes of an offline machine are in the state "unknown". They come from its last answer, or

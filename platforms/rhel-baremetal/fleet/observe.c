@@ -69,6 +69,7 @@ static void note_answer(Member *member, MrTree *take_answer) {
         member->latency_usec = fleet_now_usec() - member->asked_usec;
         member->answered_usec = fleet_now_usec();
         member->failures = 0;
+        member->is_refused = false;
         member->is_changed = member->is_applying;
         free(TAKE(member->offline));
         free(TAKE(member->outranked));
@@ -82,6 +83,7 @@ static bool note_failure(Member *member, int r, const MrError *err) {
             (r == LINK_NOT_HELD || !member->fleet->has_seen_others))
                 sec = RETRY_SOON_SEC;
         member->failures++;
+        member->is_refused = err->kind != MR_TRANSIENT;
         member->retry_usec = fleet_now_usec() + sec * SEC;
         return member_set_offline(member, err->message);
 }
@@ -173,6 +175,7 @@ static void finish(Fleet *fleet) {
                         .offline_since = member->offline_since,
                         .clock_sec = member->clock_sec,
                         .is_local = member->is_local,
+                        .is_refused = member->is_refused || !member->link,
                         .is_cached = member->is_cached,
                         .is_late = member->is_late && !member->offline,
                 };

@@ -20,6 +20,7 @@ typedef struct Member {
         char *outranked;  /* its refusal, if it last followed a newer term; may be NULL */
         MrTree *other;    /* the answer to Hold, if that ended its last call; may be empty */
         bool is_reached;  /* its hostd answered that call */
+        bool is_refused;  /* its last failure does not end by itself, as with a wrong key */
         bool is_asked;    /* a call is under way */
         bool is_awaited;  /* the current observation waits for that call */
         bool is_applying; /* a batch is under way, even one that the fleet has given up */

@@ -7,6 +7,7 @@
 #include "homes-private.h"
 #include "internal/names.h"
 #include "internal/observed.h"
+#include "internal/spares.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 #include "verdict.h"
@@ -56,6 +57,8 @@ static const char *why_unavailable(const Housing *housing, const MrMachine *mach
                 return left;
         if (homes_is_maintained(machine))
                 return "is in maintenance";
+        if (mr_spare_after(housing->machines, (size_t) (machine - housing->decoded)) > 0)
+                return "is a spare";
         if (machine->is_unlisted)
                 return "is not a Host";
         if (machine->is_deleted)

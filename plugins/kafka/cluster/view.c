@@ -17,6 +17,7 @@ static const MrFactField group_fields[] = {MR_FACT_INDEX("", SeenGroup, numbers,
 static const MrFactField voter_fields[] = {
         MR_FACT("lag", SeenMember, lag),
         MR_FACT("last_caught_up_ms", SeenMember, last_caught_up_ms),
+        MR_FACT("silent", SeenMember, is_silent),
         {},
 };
 

@@ -46,6 +46,7 @@ typedef struct SeenMember {
         const char *key;
         MrNumber lag, last_caught_up_ms, last_fetch_ms;
         const char *directory;
+        bool is_silent; /* of a voter: it does not fetch */
 } SeenMember;
 typedef MR_LIST_OF(SeenMember) SeenMembers;
 

@@ -129,6 +129,12 @@ static const char *name_partitions(const Gate *gate) {
                              text.size > 0 && n > NAMED_MAX ? " and others" : "");
 }
 
+const char *kafka_loss_without(const KafkaCluster *cluster, const KafkaNode *node) {
+        const Gate gate = {cluster, node};
+
+        return why_unknown(&gate) ?: name_partitions(&gate) ?: sessions_lapse(cluster, node);
+}
+
 /* --- the ways out */
 
 static const char *ask_user(const Gate *gate, const char *identity, const char *loss) {

@@ -89,6 +89,20 @@ bool sessions_is_alive(const KafkaCluster *cluster, const KafkaNode *node) {
                !has_lapsed(cluster, znodes, node);
 }
 
+/* A broker that recovers its logs is fenced, but it fetches the metadata. */
+bool sessions_is_gone(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *znodes = cluster->is_kraft ? NULL : znodes_of(cluster);
+        const SeenMember *voter = MR_FIND(cluster->quorum->voters, ID_KEY(node->id)),
+                         *observer = MR_FIND(cluster->view->observers, ID_KEY(node->id));
+
+        if (cluster->migration.is_active || view_lists_broker(cluster->view, node->id))
+                return false;
+        if (!cluster->is_kraft)
+                return znodes && !mr_tree_get(znodes, path_of_broker(cluster, node));
+        return view_leader(cluster->quorum) >= 0 && (!voter || voter->is_silent) &&
+               (!observer || mr_number_or(observer->lag, 0) < 0);
+}
+
 /* A new leader lists only the observers that have fetched from it, such as this broker. */
 static bool is_unheard(const KafkaCluster *cluster, const KafkaNode *other, const KafkaNode *node) {
         const SeenMembers observers = cluster->view->observers;

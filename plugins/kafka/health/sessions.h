@@ -17,3 +17,5 @@ const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node);
 const char *sessions_unknown_to_view(const KafkaCluster *cluster);
 /* Whether ZooKeeper or the active controller confirms that some process has the broker's id. */
 bool sessions_is_alive(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether one of them confirms that no process has the node's id. */
+bool sessions_is_gone(const KafkaCluster *cluster, const KafkaNode *node);

@@ -5,6 +5,7 @@ kafka_sources += remedy_sources + files(
   'fills.c',
   'grow.c',
   'rates.c',
+  'replace-host.c',
   'reserve.c',
   'slow.c',
   'table.c',

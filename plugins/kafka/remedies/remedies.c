@@ -19,8 +19,7 @@ int64_t remedy_lasted_sec(const RemedyRun *run, const char *key, bool is_true) {
         return (now - since) / 1000;
 }
 
-/* Also asks for a pass at the time when it will have lasted. */
-static bool has_lasted(const RemedyRun *run, const char *key, bool is_true, int64_t sec) {
+bool remedy_has_lasted(const RemedyRun *run, const char *key, bool is_true, int64_t sec) {
         const int64_t lasted = remedy_lasted_sec(run, key, is_true), left = sec - lasted;
         int64_t *recheck = &run->out->recheck_sec;
 
@@ -47,9 +46,10 @@ static void give_up(const Remedy *row, const RemedyRun *run, const char *fault) 
 
 /* The next try waits for the saved record of the last one, so that none is skipped. */
 static void try_if_due(const Remedy *row, RemedyRun *run, RemedyFinding *found) {
-        const bool is_due = has_lasted(run, "needed", found->need == REMEDY_NEEDED && !run->is_held,
-                                       row->lasts_sec),
-                   has_rested = has_lasted(run, "tried", run->saved, row->rest_sec);
+        const bool is_due = remedy_has_lasted(run, "needed",
+                                              found->need == REMEDY_NEEDED && !run->is_held,
+                                              row->lasts_sec),
+                   has_rested = remedy_has_lasted(run, "tried", run->saved, row->rest_sec);
 
         if (!is_due) {
                 found->obstacle = NULL;
@@ -113,8 +113,9 @@ static void run_row(const Remedy *row, const KafkaCluster *cluster, bool is_off,
         const bool was_ending = run.request && mr_tree_get(record, "ending");
         RemedyFinding found = is_off || was_ending ? (RemedyFinding){REMEDY_GONE} : row->find(&run);
 
-        if (run.request && (is_off || was_ending ||
-                            has_lasted(&run, "gone", found.need == REMEDY_GONE, row->gone_sec))) {
+        if (run.request &&
+            (is_off || was_ending ||
+             remedy_has_lasted(&run, "gone", found.need == REMEDY_GONE, row->gone_sec))) {
                 if (row->end && !(mr_tree_get(saved, "ending") && row->end(&run)))
                         write_record(row, &run, true);
                 return;

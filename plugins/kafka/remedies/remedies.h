@@ -68,10 +68,13 @@ typedef struct Remedy {
 /* The seconds for which `is_true` has held in each pass, or -1 if it is false. `key` names the
  * condition in the row's memory. */
 int64_t remedy_lasted_sec(const RemedyRun *run, const char *key, bool is_true);
+/* Whether that is at least `sec`. It also asks for a pass at that time. */
+bool remedy_has_lasted(const RemedyRun *run, const char *key, bool is_true, int64_t sec);
 /* Runs the rows. The table ends with NULL. */
 void remedies_run(const Remedy *const *table, const KafkaCluster *cluster, MrDesired *out);
 
-extern const Remedy slow_remedy, reserve_remedy, grow_remedy;
+extern const Remedy slow_remedy, reserve_remedy, grow_remedy, replace_host_remedy,
+        level_brokers_remedy;
 /* What the annotation for growth means before any volume is low: for new claims, and warnings. */
 void grow_prepare(const KafkaCluster *cluster);
 

@@ -7,10 +7,8 @@
 
 /* A row sees the parts of the rows above it. */
 static const Remedy *const table[] = {
-        &slow_remedy,
-        &reserve_remedy,
-        &grow_remedy,
-        NULL,
+        &slow_remedy,         &reserve_remedy,       &grow_remedy,
+        &replace_host_remedy, NULL,
 };
 
 void remedies_desire(const KafkaCluster *cluster, MrDesired *out) {

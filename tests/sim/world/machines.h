@@ -12,8 +12,9 @@ struct SimMachine {
         size_t index;
         bool is_enrolled; /* it has a Host */
         bool is_off;
-        bool is_cut;      /* from the daemon only */
-        bool is_isolated; /* from all others */
+        bool is_cut;        /* from the daemon only */
+        bool is_isolated;   /* from all others */
+        bool has_other_key; /* while it is off, something else answers at its address */
         bool is_drained, is_replaced, is_readdressed;
         uint64_t undrained_usec; /* when the last drain ended */
         uint64_t step_usec;      /* how much longer each step of a batch takes */

@@ -167,6 +167,8 @@ static void see_voter(const SimNode *node, MrTree *voter) {
         mr_tree_set_int(voter, "lag", node->has_caught_up ? 0 : 100000);
         mr_tree_set_int(voter, "last_caught_up_ms",
                         node->has_caught_up ? 1000 * now_realtime_sec() : 1000000);
+        if (!sim_node_answers(node))
+                mr_tree_set_bool(voter, "silent", true);
 }
 
 static void see_votes(const Sim *sim, MrTree *view) {

@@ -74,7 +74,8 @@ static bool is_current(const Sim *sim, const Message *message) {
 
 static void disconnect(Wire *wire, const char *why) {
         _cleanup_error_ MrError err = {};
-        const int r = mr_fail(&err, MR_TRANSIENT, NULL, "%s", why);
+        const int r = mr_fail(&err, wire->machine->has_other_key ? MR_DENIED : MR_TRANSIENT, NULL,
+                              "%s", why);
         const bool was_up = wire->is_up, was_applying = wire->applied;
 
         wire->is_up = false;

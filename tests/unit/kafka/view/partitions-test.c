@@ -177,6 +177,20 @@ static void a_quorum_knows_how_far_its_voters_are(void **state) {
                             "caught_up_ms\":-1}}}");
 }
 
+static void a_voter_that_fetches_is_not_silent_however_far_it_lags(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *response = json(
+                "{\"topics\":[{\"partitions\":[{\"leader_id\":0,\"current_voters\":["
+                "{\"replica_id\":0,\"log_end_offset\":900,\"last_fetch_timestamp\":60000},"
+                "{\"replica_id\":1,\"log_end_offset\":1,\"last_fetch_timestamp\":59000},"
+                "{\"replica_id\":2,\"log_end_offset\":900,\"last_fetch_timestamp\":50000}]}]}]}");
+        _cleanup_(mr_tree_freep) MrTree *quorum = kafka_view_quorum(response);
+
+        for (size_t i = 0; i < 3; i++)
+                assert_int_equal(mr_tree_get_bool(mr_tree_at(mr_tree_get(quorum, "voters"), i),
+                                                  "silent", false),
+                                 i == 2);
+}
+
 static void fenced_brokers_are_registered_still(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *answer =
                 json("{\"brokers\":[{\"broker_id\":0},{\"broker_id\":7,\"is_fenced\":true}]}");
@@ -229,6 +243,7 @@ int main(void) {
                 cmocka_unit_test(a_replica_out_of_sync_is_not_counted_under_its_leader),
                 cmocka_unit_test(only_ten_partitions_are_named),
                 cmocka_unit_test(a_quorum_knows_how_far_its_voters_are),
+                cmocka_unit_test(a_voter_that_fetches_is_not_silent_however_far_it_lags),
                 cmocka_unit_test(fenced_brokers_are_registered_still),
         };
 

@@ -19,6 +19,8 @@ release=(
         cluster/{restore,kept-cas,leaks,beside-strimzi,crds,manifests,openshift,outward,replicas,late-watches,stored-version}
         # Losses of data, of a node and of the control host
         journeys/{losing-a-disk,own-topics,every-verb,storage-slips,needed-nodes,tiers-on-a-host} hosts/{slips-long,files,crash,standby,old-backup,replaced-host}
+        # A spare for a dead host, and uneven brokers
+        hosts/spare journeys/imbalance-{on-a-host,in-pods}
         # Offsets, transactions, share groups and tiered segments; addresses in ACLs, and mirrors that loop
         journeys/{all-state,denials-and-loops}
         # Mirrors that move to a new listener

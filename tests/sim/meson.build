@@ -38,6 +38,7 @@ sim_tests += [
   'guards',
   'host-add',
   'ids',
+  'imbalance',
   'inputs',
   'issuers',
   'known-commits',
@@ -137,4 +138,4 @@ sim_long = ['acls', 'adoption', 'authorities', 'cluster_stop', 'known_slips', 'm
 sim_longest = ['empty', 'ensemble', 'factors', 'filling', 'fleet', 'full_disks', 'going_on', 'growing_claims', 'ids', 'issuers',
   'lag', 'machines', 'majority', 'outages', 'pairs', 'patience', 'rebalance', 'reboots',
   'relocation', 'relocation_slips', 'renewals', 'rotation', 'scale_down', 'second_checks', 'shapes',
-  'stalls', 'volumes', 'votes', 'room', 'year', 'spares']
+  'stalls', 'volumes', 'votes', 'room', 'year', 'imbalance', 'spares']

@@ -254,10 +254,11 @@ spec:
                     items:
                       properties:
                         mode:
-                          description: 'When partitions are rebalanced automatically. add-brokers: After brokers were added. remove-brokers: Before brokers are removed.'
+                          description: 'When partitions are rebalanced automatically. add-brokers: After brokers were added. remove-brokers: Before brokers are removed. imbalance: When a broker has been more than 20% off its share for a while.'
                           enum:
                           - add-brokers
                           - remove-brokers
+                          - imbalance
                           type: string
                         template:
                           description: The options of these moves.
@@ -269,7 +270,7 @@ spec:
                       required:
                       - mode
                       type: object
-                    maxItems: 2
+                    maxItems: 3
                     minItems: 1
                     type: array
                   brokerCapacity:
@@ -327,7 +328,7 @@ spec:
                         type: array
                     type: object
                   config:
-                    description: Options of Cruise Control. Only default.replication.throttle and topics.excluded.from.partition.movement apply.
+                    description: Options of Cruise Control. Only anomaly.detection.interval.ms, default.replication.throttle and topics.excluded.from.partition.movement apply.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   image:
@@ -6409,7 +6410,7 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               autoRebalance:
-                description: How partitions move when brokers come or go.
+                description: How partitions move when brokers come, go or are uneven.
                 properties:
                   lastTransitionTime:
                     description: Since when, in UTC.
@@ -6425,10 +6426,18 @@ spec:
                             type: integer
                           type: array
                         mode:
-                          description: Whether brokers were added or are removed.
+                          description: Whether brokers were added, are removed, or are uneven.
                           type: string
                       type: object
                     type: array
+                  moved:
+                    description: Where partitions were before the mode imbalance moved them. It does not move them back there.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  movedAt:
+                    description: When it last moved any, in seconds since 1970. The list ends a week later.
+                    format: int64
+                    type: integer
                   state:
                     description: What is under way.
                     type: string
@@ -6930,10 +6939,11 @@ spec:
                     items:
                       properties:
                         mode:
-                          description: 'When partitions are rebalanced automatically. add-brokers: After brokers were added. remove-brokers: Before brokers are removed.'
+                          description: 'When partitions are rebalanced automatically. add-brokers: After brokers were added. remove-brokers: Before brokers are removed. imbalance: When a broker has been more than 20% off its share for a while.'
                           enum:
                           - add-brokers
                           - remove-brokers
+                          - imbalance
                           type: string
                         template:
                           description: The options of these moves.
@@ -6945,7 +6955,7 @@ spec:
                       required:
                       - mode
                       type: object
-                    maxItems: 2
+                    maxItems: 3
                     minItems: 1
                     type: array
                   brokerCapacity:
@@ -7003,7 +7013,7 @@ spec:
                         type: array
                     type: object
                   config:
-                    description: Options of Cruise Control. Only default.replication.throttle and topics.excluded.from.partition.movement apply.
+                    description: Options of Cruise Control. Only anomaly.detection.interval.ms, default.replication.throttle and topics.excluded.from.partition.movement apply.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   image:
@@ -13085,7 +13095,7 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               autoRebalance:
-                description: How partitions move when brokers come or go.
+                description: How partitions move when brokers come, go or are uneven.
                 properties:
                   lastTransitionTime:
                     description: Since when, in UTC.
@@ -13101,10 +13111,18 @@ spec:
                             type: integer
                           type: array
                         mode:
-                          description: Whether brokers were added or are removed.
+                          description: Whether brokers were added, are removed, or are uneven.
                           type: string
                       type: object
                     type: array
+                  moved:
+                    description: Where partitions were before the mode imbalance moved them. It does not move them back there.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  movedAt:
+                    description: When it last moved any, in seconds since 1970. The list ends a week later.
+                    format: int64
+                    type: integer
                   state:
                     description: What is under way.
                     type: string

@@ -9,6 +9,8 @@
 
 #define CONFIG "spec.cruiseControl.config"
 #define EXCLUDED "topics.excluded.from.partition.movement"
+#define INTERVAL "anomaly.detection.interval.ms"
+#define DEFAULT_IMBALANCE_SEC 900
 /* A lower rate was probably meant in megabytes. */
 #define PLAUSIBLE_RATE 10240
 /* A throttled copy advances in bursts, about ten seconds apart. */
@@ -24,6 +26,19 @@ const char *limits_excluded_topics(const KafkaCluster *cluster) {
         return mr_is_empty(pattern) ? NULL : pattern;
 }
 
+/* 0 if it is absent or no number of milliseconds. */
+static int64_t interval_sec(const KafkaCluster *cluster) {
+        _cleanup_buf_ MrBuf text = {};
+        int64_t ms;
+
+        (void) mr_tree_text(mr_tree_get(config_of(cluster), INTERVAL), &text);
+        return mr_parse_int(mr_buf_text(&text), &ms) >= 0 && ms > 0 ? ms / 1000 : 0;
+}
+
+int64_t limits_imbalance_sec(const KafkaCluster *cluster) {
+        return interval_sec(cluster) ?: DEFAULT_IMBALANCE_SEC;
+}
+
 /* These are warnings, because earlier versions have accepted any value. */
 static void warn_of_config(const KafkaCluster *cluster, MrParts *parts) {
         const char *pattern = limits_excluded_topics(cluster);
@@ -33,19 +48,24 @@ static void warn_of_config(const KafkaCluster *cluster, MrParts *parts) {
 
         for (size_t i = 0; i < mr_tree_size(config); i++) {
                 const char *key = mr_tree_key(config, i);
-                if (!mr_streq(key, EXCLUDED) && !mr_streq(key, POLICY_THROTTLE_OPTION))
+                if (!mr_streq(key, EXCLUDED) && !mr_streq(key, POLICY_THROTTLE_OPTION) &&
+                    !mr_streq(key, INTERVAL))
                         mr_buf_printf(&others, "%s%s", others.size > 0 ? ", " : "", key);
         }
         if (others.size > 0)
                 mr_parts_warn(parts, "CruiseControl",
                               CONFIG ": no effect of %s; millrace plans moves itself, and reads "
-                                     "only " POLICY_THROTTLE_OPTION " and " EXCLUDED,
+                                     "only " INTERVAL ", " POLICY_THROTTLE_OPTION " and " EXCLUDED,
                               mr_buf_text(&others));
         if (mr_tree_get(config, POLICY_THROTTLE_OPTION) &&
             policy_default_throttle(cluster->resource) == 0)
                 mr_parts_warn(parts, "CruiseControl",
                               CONFIG ": " POLICY_THROTTLE_OPTION
                                      " has no effect; give a positive number of bytes a second");
+        if (mr_tree_get(config, INTERVAL) && interval_sec(cluster) == 0)
+                mr_parts_warn(parts, "CruiseControl",
+                              CONFIG ": " INTERVAL
+                                     " has no effect; give 1000 or more milliseconds");
         if (pattern && mr_pattern_match(pattern, "", &err) < 0)
                 mr_parts_warn(parts, "CruiseControl",
                               CONFIG ": " EXCLUDED

@@ -8,6 +8,8 @@
 
 /* topics.excluded.from.partition.movement of spec.cruiseControl.config, or NULL. */
 const char *limits_excluded_topics(const KafkaCluster *cluster);
+/* How long brokers must be uneven before they are levelled, by the same options. */
+int64_t limits_imbalance_sec(const KafkaCluster *cluster);
 /* Why the throttle of a Kafka or a KafkaRebalance is probably a mistake, or NULL. */
 const char *limits_doubt(const MrResource *resource, MrArena *arena);
 /* Warns about limits in the Kafka and its rebalances that have no effect, or cannot be meant. */

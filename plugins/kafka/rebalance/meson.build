@@ -8,6 +8,7 @@ rebalance_planner_sources = files(
   'packing.c',
   'planner.c',
   'shares.c',
+  'skew.c',
   'spread.c',
 )
 
@@ -19,6 +20,7 @@ kafka_sources += rebalance_planner_sources + files(
   'disks.c',
   'elections.c',
   'factor.c',
+  'imbalance.c',
   'layout.c',
   'limits.c',
   'lowered.c',

@@ -5,6 +5,7 @@
 #include "disks.h"
 #include "elections.h"
 #include "factor.h"
+#include "imbalance.h"
 #include "limits.h"
 #include "lowered.h"
 #include "plugins/kafka/cluster/relocation.h"
@@ -19,7 +20,7 @@
 /* The most urgent comes first. */
 static const Purpose *const purposes[] = {
         &relocation_purpose,   &demotion_purpose, &factor_purpose,  &scale_down_purpose,
-        &disk_removal_purpose, &scale_up_purpose, &request_purpose,
+        &disk_removal_purpose, &scale_up_purpose, &request_purpose, &imbalance_purpose,
 };
 
 #define N_PURPOSES MR_ELEMENTS(purposes)
@@ -360,6 +361,7 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < N_PURPOSES; i++)
                 if (purposes[i]->report)
                         purposes[i]->report(&jobs[i]);
+        auto_report_state(cluster, out);
         if (procedure->kind == &moves_work.kind)
                 procedure->data = mr_parts_own(out->parts, moves_record_tree(&record));
 }

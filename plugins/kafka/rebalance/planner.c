@@ -64,7 +64,8 @@ static bool is_less_even(const Packing *packing, Replicas a, Replicas b) {
 
 static bool may_take(const Packing *packing, const RebalancePartition *partition, const Bin *bin) {
         return bin->is_open && !bin->broker.only_gives &&
-               !replicas_have(partition->target, bin - packing->bins);
+               !replicas_have(partition->target, bin - packing->bins) &&
+               !replicas_have(partition->shuns, bin->broker.id);
 }
 
 static bool has_room(const Bin *bin, int64_t bytes) {

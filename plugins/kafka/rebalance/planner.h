@@ -62,6 +62,7 @@ typedef struct RebalancePartition {
         size_t factor;  /* the wanted number of replicas; 0: as now */
         bool is_pinned; /* only a leaving broker or its factor moves it */
         int64_t writes; /* bytes a second; 0 if unknown */
+        Replicas shuns; /* brokers that must not get a replica of it */
 
         /* The result. */
         Replicas target;

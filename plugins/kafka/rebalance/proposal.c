@@ -10,6 +10,7 @@
 #include "limits.h"
 #include "move-text.h"
 #include "plugins/kafka/health/probe.h"
+#include "skew.h"
 #include "user-pattern.h"
 
 /* An API server stores objects of up to 1.5 MiB. */
@@ -28,6 +29,7 @@ typedef struct Draft {
         BrokerDisks *disks; /* for each broker; NULL: replicas move between brokers */
         int64_t *leaders;   /* for each partition, as now */
         const char *excluded;
+        bool needs_gain;
         MrTree *made;
         MrBuf text;  /* the moves of the current topic */
         size_t size; /* of the earlier topics */
@@ -267,6 +269,9 @@ static void *copy_draft(const void *input, MrArena *arena) {
                                       : mr_arena_strdup(arena, from[i].topic);
                 to[i].replicas.ids = duplicate(from[i].replicas.ids,
                                                from[i].replicas.n * sizeof(int32_t), arena);
+                if (from[i].shuns.n > 0)
+                        to[i].shuns.ids = duplicate(from[i].shuns.ids,
+                                                    from[i].shuns.n * sizeof(int32_t), arena);
         }
         if (draft->disks)
                 draft->disks = copy_disks(draft, to, arena);
@@ -278,8 +283,21 @@ static void *copy_draft(const void *input, MrArena *arena) {
         return draft;
 }
 
+/* If the moves are not worth it, other leaders alone may be. */
+static const char *plan_for_gain(Rebalance *input, MrArena *arena) {
+        for (;; input->only_leaders = true) {
+                cordon_plan(input, arena);
+                if (skew_is_worth_it(input))
+                        return moves_lack(input, arena);
+                if (input->only_leaders)
+                        return "no plan gains enough for the data that it moves";
+        }
+}
+
 /* Returns the obstacle, or NULL. */
-static const char *plan(const Draft *draft, MrArena *arena) {
+static const char *plan(Draft *draft, MrArena *arena) {
+        if (draft->needs_gain)
+                return plan_for_gain(&draft->input, arena);
         if (!draft->disks) {
                 cordon_plan(&draft->input, arena);
                 return moves_lack(&draft->input, arena);
@@ -383,6 +401,7 @@ const MrTree *proposal_make(Job *job, const char *key, const RebalanceSpec *spec
         Draft *draft = mr_arena_new_array(cluster->arena, Draft, 1);
         *draft = (Draft){input_of(job, spec),
                          .excluded = spec->excluded_topics ?: limits_excluded_topics(cluster),
+                         .needs_gain = spec->needs_gain,
                          .made = mr_parts_own(job->out->parts, mr_tree_new_map())};
         if (mr_tree_set_string(draft->made, "obstacle",
                                is_of_disks ? add_disks(job, spec, draft)

@@ -31,6 +31,7 @@ typedef struct RebalanceSpec {
         int64_t throttle, moves_per_broker;
         MrStrings goals;
         MrUnread unread;
+        bool needs_gain; /* no field: a plan that gains little for what it moves is an obstacle */
 } RebalanceSpec;
 
 extern const MrKind rebalance_kind;

@@ -10,7 +10,6 @@
 
 #define ADD "add-brokers"
 #define REMOVE "remove-brokers"
-#define STATUS_KEY "autoRebalance"
 
 typedef struct ScaleUp {
         const MrTree *old; /* the stored status of the Kafka */
@@ -19,6 +18,10 @@ typedef struct ScaleUp {
 
 static const MrTree *modes_of(const KafkaCluster *cluster) {
         return mr_tree_find(cluster->resource->tree, "spec.cruiseControl.autoRebalance", false);
+}
+
+bool auto_has_mode(const KafkaCluster *cluster, const char *mode) {
+        return mr_tree_element(modes_of(cluster), "mode", mode);
 }
 
 static const char *template_name(const KafkaCluster *cluster, const char *mode) {
@@ -34,6 +37,17 @@ const RebalanceSpec *auto_template(const KafkaCluster *cluster, const char *mode
         return found && request_has(found, TEMPLATE_ANNOTATION) ? found->spec : NULL;
 }
 
+const char *auto_template_lack(const KafkaCluster *cluster, const char *mode) {
+        const char *name = template_name(cluster, mode);
+
+        if (!name || auto_template(cluster, mode))
+                return NULL;
+        return mr_arena_strf(cluster->arena,
+                             "the template of %s is missing; create the KafkaRebalance %s with the "
+                             "annotation " TEMPLATE_ANNOTATION "=true",
+                             mode, name);
+}
+
 /* --- which brokers are new */
 
 /* A node keeps its id when it moves into a pool. Without the list, as after an upgrade, no node is
@@ -45,7 +59,7 @@ static bool is_new(const ScaleUp *s, const KafkaCluster *cluster, int64_t id) {
 }
 
 static bool was_added(const ScaleUp *s, int64_t id) {
-        const MrTree *mode = mr_tree_element(mr_tree_find(s->old, STATUS_KEY ".modes", false),
+        const MrTree *mode = mr_tree_element(mr_tree_find(s->old, AUTO_STATUS_KEY ".modes", false),
                                              "mode", ADD),
                      *ids = mr_tree_get(mode, "brokers");
 
@@ -62,8 +76,7 @@ static bool wants(Job *job) {
         if (!modes_of(cluster))
                 return false;
         s->old = mr_facts_status(cluster->facts, cluster->resource);
-        if (!mr_tree_element(modes_of(cluster), "mode", ADD) ||
-            job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+        if (!auto_has_mode(cluster, ADD) || job->mover->procedure->request == MR_PROCEDURE_CANCEL)
                 return false;
         s->added.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1);
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -78,12 +91,14 @@ static bool wants(Job *job) {
 
 /* --- moving */
 
-static const char *key_of(const Job *job) {
-        const RebalanceSpec *template = auto_template(job->cluster, ADD);
+const char *auto_plan_key(const Job *job, const char *mode) {
+        const RebalanceSpec *template = auto_template(job->cluster, mode);
 
-        return mr_arena_strf(
-                job->cluster->arena, "%" PRId64 " %s", job->notes ? mr_number_or(job->notes->planned, 0) : 0,
-                template && template->excluded_topics ? template->excluded_topics : limits_excluded_topics(job->cluster) ?: "");
+        return mr_arena_strf(job->cluster->arena, "%s %" PRId64 " %s", mode,
+                             job->notes ? mr_number_or(job->notes->planned, 0) : 0,
+                             template && template->excluded_topics
+                                     ? template->excluded_topics
+                                     : limits_excluded_topics(job->cluster) ?: "");
 }
 
 static const char *plan(Job *job) {
@@ -103,7 +118,7 @@ static const char *plan(Job *job) {
                 (MrInts){mr_arena_new_array(cluster->arena, int64_t, s->added.n), s->added.n};
         for (size_t i = 0; i < s->added.n; i++)
                 spec.brokers.items[i] = s->added.ids[i];
-        const MrTree *made = proposal_make(job, key_of(job), &spec);
+        const MrTree *made = proposal_make(job, auto_plan_key(job, ADD), &spec);
         if (!made)
                 return NULL;
         Replay replay = proposal_replay(job, mr_tree_get(made, "proposal"), false);
@@ -121,49 +136,54 @@ static bool keeps(const Job *job, Move move) {
 
 static int64_t bytes_left(const Job *job) {
         return proposal_bytes_left(
-                job, mr_tree_get(mr_computed(job->cluster->facts, key_of(job)), "proposal"));
+                job,
+                mr_tree_get(mr_computed(job->cluster->facts, auto_plan_key(job, ADD)), "proposal"));
 }
 
 /* --- the status */
 
-void auto_report(const Job *job, const char *mode, Replicas brokers) {
-        const char *name = template_name(job->cluster, mode);
-
-        if (brokers.n == 0 || !mr_tree_element(modes_of(job->cluster), "mode", mode))
-                return;
+MrTree *auto_report_mode(const Job *job, const char *mode) {
         MrTree *entry = mr_tree_append(
-                mr_tree_need_list(mr_tree_need_map(job->out->status, STATUS_KEY), "modes"),
+                mr_tree_need_list(mr_tree_need_map(job->out->status, AUTO_STATUS_KEY), "modes"),
                 mr_tree_new_map());
+
         mr_tree_set_string(entry, "mode", mode);
-        for (size_t i = 0; i < brokers.n; i++)
-                mr_tree_append(mr_tree_need_list(entry, "brokers"),
-                               mr_tree_new_int(brokers.ids[i]));
-        if (name && !auto_template(job->cluster, mode))
-                mr_waitf(job->out->parts, (MrWait){MR_GATE_SPEC, .reason = "RebalanceTemplate"},
-                         "the template of %s is missing; create the KafkaRebalance %s with "
-                         "the annotation " TEMPLATE_ANNOTATION "=true",
-                         mode, name);
+        return entry;
 }
 
-/* The scale-down has reported by now. */
-static void report(const Job *job) {
-        const ScaleUp *s = job->own;
+void auto_report(const Job *job, const char *mode, Replicas brokers) {
+        const char *lack = auto_template_lack(job->cluster, mode);
 
-        if (!modes_of(job->cluster))
+        if (brokers.n == 0 || !auto_has_mode(job->cluster, mode))
                 return;
-        auto_report(job, ADD, s->added);
-        MrTree *status = mr_tree_need_map(job->out->status, STATUS_KEY);
-        const MrTree *old = mr_tree_get(s->old, STATUS_KEY);
-        const char *state = mr_tree_element(mr_tree_get(status, "modes"), "mode", REMOVE)
-                                    ? "RebalanceOnScaleDown"
-                            : s->added.n > 0 ? "RebalanceOnScaleUp"
-                                             : "Idle";
+        MrTree *ids = mr_tree_need_list(auto_report_mode(job, mode), "brokers");
+        for (size_t i = 0; i < brokers.n; i++)
+                mr_tree_append(ids, mr_tree_new_int(brokers.ids[i]));
+        if (lack)
+                mr_waitf(job->out->parts, (MrWait){MR_GATE_SPEC, .reason = "RebalanceTemplate"},
+                         "%s", lack);
+}
+
+static void report(const Job *job) {
+        auto_report(job, ADD, ((const ScaleUp *) job->own)->added);
+}
+
+void auto_report_state(const KafkaCluster *cluster, MrDesired *out) {
+        if (!modes_of(cluster))
+                return;
+        MrTree *status = mr_tree_need_map(out->status, AUTO_STATUS_KEY);
+        const MrTree *modes = mr_tree_get(status, "modes"),
+                     *old = mr_tree_get(mr_facts_status(cluster->facts, cluster->resource),
+                                        AUTO_STATUS_KEY);
+        const char *state = mr_tree_element(modes, "mode", REMOVE) ? "RebalanceOnScaleDown"
+                            : mr_tree_element(modes, "mode", ADD)  ? "RebalanceOnScaleUp"
+                            : modes                                ? "RebalanceOnImbalance"
+                                                                   : "Idle";
         mr_tree_set_string(status, "state", state);
         mr_tree_set_string(status, "lastTransitionTime",
                            mr_streq(mr_tree_get_string(old, "state"), state)
                                    ? mr_tree_get_string(old, "lastTransitionTime")
-                                   : mr_time_text(job->cluster->arena,
-                                                  mr_facts_now(job->cluster->facts),
+                                   : mr_time_text(cluster->arena, mr_facts_now(cluster->facts),
                                                   MR_TIME_RFC3339));
 }
 

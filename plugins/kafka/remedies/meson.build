@@ -4,6 +4,7 @@ remedy_sources = files('remedies.c')
 kafka_sources += remedy_sources + files(
   'fills.c',
   'grow.c',
+  'level-brokers.c',
   'rates.c',
   'replace-host.c',
   'reserve.c',

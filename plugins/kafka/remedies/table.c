@@ -8,7 +8,7 @@
 /* A row sees the parts of the rows above it. */
 static const Remedy *const table[] = {
         &slow_remedy,         &reserve_remedy,       &grow_remedy,
-        &replace_host_remedy, NULL,
+        &replace_host_remedy, &level_brokers_remedy, NULL,
 };
 
 void remedies_desire(const KafkaCluster *cluster, MrDesired *out) {

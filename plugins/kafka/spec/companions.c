@@ -186,6 +186,7 @@ static const MrField api_user_rows[] = {
 static const MrEnum rebalance_modes[] = {
         {"add-brokers", 0, "After brokers were added."},
         {"remove-brokers", 1, "Before brokers are removed."},
+        {"imbalance", 2, "When a broker has been more than 20% off its share for a while."},
         {},
 };
 
@@ -219,11 +220,12 @@ static const MrField cruise_control_template_rows[] = {
 const MrField cruise_control_fields[] = {
         IMAGE(MR_COMPANION, "Container image of Cruise Control."),
         MR_MAP("config", MrUnread, pairs,
-               .doc = "Options of Cruise Control. Only default.replication.throttle and "
-                      "topics.excluded.from.partition.movement apply."),
+               .doc = "Options of Cruise Control. Only anomaly.detection.interval.ms, "
+                      "default.replication.throttle and topics.excluded.from.partition.movement "
+                      "apply."),
         DETAIL("brokerCapacity", capacity_rows, MR_COMPANION, "The capacity of the brokers."),
         DETAIL("apiUsers", api_user_rows, MR_COMPANION, "Further users of its interface."),
-        MR_LIST("autoRebalance", MrUnread, list, MrUnread, rebalance_rows, .min = 1, .max = 2,
+        MR_LIST("autoRebalance", MrUnread, list, MrUnread, rebalance_rows, .min = 1, .max = 3,
                 .doc = "When partitions are rebalanced automatically."),
         RESOURCES(MR_COMPANION),
         JAVA(MR_COMPANION),

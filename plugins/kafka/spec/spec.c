@@ -261,7 +261,8 @@ static const MrField pool_name_fields[] = {
 };
 
 static const MrField rebalance_mode_fields[] = {
-        MR_STRING("mode", MrUnread, text, .doc = "Whether brokers were added or are removed."),
+        MR_STRING("mode", MrUnread, text,
+                  .doc = "Whether brokers were added, are removed, or are uneven."),
         MR_INTS("brokers", MrUnread, integers, .doc = "Ids of these brokers."),
         {},
 };
@@ -271,6 +272,12 @@ static const MrField rebalance_status_fields[] = {
         MR_STRING("lastTransitionTime", MrUnread, text, .doc = "Since when, in UTC."),
         MR_LIST("modes", MrUnread, list, MrUnread, rebalance_mode_fields,
                 .doc = "For which brokers it is done."),
+        MR_TREE("moved", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "Where partitions were before the mode imbalance moved them. It does not "
+                       "move "
+                       "them back there."),
+        MR_INT("movedAt", MrUnread, integer,
+               .doc = "When it last moved any, in seconds since 1970. The list ends a week later."),
         {},
 };
 
@@ -397,7 +404,7 @@ static const MrField kafka_status_fields[] = {
         MR_BOOL("mayMigrate", MrUnread, word,
                 .doc = "No request to migrate is left from an earlier version of millrace."),
         MR_OBJECT("autoRebalance", MrUnread, object, MrUnread, rebalance_status_fields,
-                  .doc = "How partitions move when brokers come or go."),
+                  .doc = "How partitions move when brokers come, go or are uneven."),
         MR_TREE("clusterSecurity", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "How traffic between the nodes is secured."),
         {},

@@ -51,6 +51,7 @@ unit_tests += [
   'plugins/rebalance/balance',
   'plugins/rebalance/disk-planner',
   'plugins/rebalance/planner',
+  'plugins/rebalance/skew',
   'plugins/remedies',
   'plugins/view',
 ]

@@ -180,9 +180,8 @@ static void add_ways(Order *order, const char *node, const Wait *turn) {
 
 #define NOT_IN_ROLL INT64_MAX
 
-/* Lower restarts first: expired certificates, then unready nodes. Of those, one that waits for the
- * others comes later, or they would wait for it. Then overdue certificates. Ties go by workload
- * order, then by the operand's order. */
+/* Lower restarts first: expired certificates, unready nodes, unready nodes that wait for the
+ * others, and then overdue certificates. Ties go by workload order, then by the operand's order. */
 static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
         bool runs = gates_state(order->input, wanted->node) == MR_NODE_RUNNING,
@@ -467,7 +466,8 @@ static void plan_stopped(Order *order) {
                 const Change *change = diff_at(order->diff, i);
                 if (change->pending || (change->node && gates_unseen(order->input, change->node)))
                         continue;
-                if ((goes_ahead(order, change) && change->wanted->keep != change->found->keep) ||
+                if ((goes_ahead(order, change) &&
+                     (!change->found || change->wanted->keep != change->found->keep)) ||
                     (change->verb != MR_VERB_REMOVE &&
                      drains_wait_at(order->input->wanted, change->wanted)) ||
                     left_is_record(order->input->parts, change->wanted) ||

@@ -165,8 +165,10 @@ static MrStrings fenced_addresses(MrArena *arena, const MrTree *machines, bool *
                 MrMachine machine = mr_machine_read(mr_tree_at(machines, i));
                 *ret_has_successor |= machine.replaces != NULL;
                 add_addresses(arena, &machine,
-                              machine.replaced_by && mr_tree_size(machine.nodes) == 0 ? &replaced
-                                                                                      : &in_use);
+                              machine.replaced_by && !machine.is_local &&
+                                              mr_tree_size(machine.nodes) == 0
+                                      ? &replaced
+                                      : &in_use);
         }
         for (size_t i = 0; i < replaced.n; i++)
                 if (!mr_strings_has(&in_use, replaced.items[i]))

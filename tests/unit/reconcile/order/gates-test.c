@@ -2,6 +2,7 @@
 
 #include "world.h"
 
+#include "internal/peers.h"
 #include "model/drains.h"
 #include "reconcile/order/drain.h"
 #include "reconcile/order/machine-stop.h"
@@ -9,6 +10,7 @@
 #include "reconcile/status/judge.h"
 #include "records.h"
 #include "sdk/empty.h"
+#include "sdk/work.h"
 
 #define PASSING "the disks are being checked"
 #define LASTING "a user must replace the disk"
@@ -254,12 +256,26 @@ static void a_deletion_that_lacks_something_waits_for_an_outdated_launcher(void 
                             "upgrade it; " LASTING);
 }
 
+static void a_stopped_cluster_gets_its_first_fence(void **state _unused_) {
+        static const MrStage stages[] = {{"Down", .flags = MR_EFFECT_OUTAGE | MR_EFFECT_NODES_DOWN},
+                                         {}};
+        static const MrWork stop = {MR_WORK("Stop", 0, "the stop", stages)};
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_world_ *w = world_new();
+
+        (void) mr_work_declare(parts, &(MrResource){.kind = &(MrKind){}}, &stop, 0);
+        want(w, "File", "a/" MR_FENCE_FILE, "a", "new", 2);
+        make_with(w, parts);
+        assert_null(step_of(w, MR_VERB_CREATE, "file a/" MR_FENCE_FILE)->waits);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_gate_holds_its_step_and_shows_all_its_waits),
                 cmocka_unit_test(the_plan_a_drain_and_ok_to_stop_all_need_the_grant),
                 cmocka_unit_test(no_data_is_discarded_without_a_grant),
                 cmocka_unit_test(waits_end_at_a_time_only_if_each_does),
+                cmocka_unit_test(a_stopped_cluster_gets_its_first_fence),
                 cmocka_unit_test(a_node_keeps_its_files_while_an_outdated_host_holds_the_roll),
                 cmocka_unit_test(a_deletion_that_lacks_something_waits_for_an_outdated_launcher),
         };

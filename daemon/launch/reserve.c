@@ -44,7 +44,8 @@ int64_t reserve_size(int64_t size, int64_t available, int64_t present, int64_t k
 
         if (mr_fill(size, available) >= MR_FILL_NEARLY_FULL)
                 return keep >= 0 && keep < present ? keep : present;
-        return whole > present && available - (whole - present) >= 2 * whole ? whole : present;
+        /* A volume that is low may need that space at its next peak. */
+        return whole > present && available - (whole - present) >= 5 * whole ? whole : present;
 }
 
 static char *path_of(const char *directory) {

@@ -281,6 +281,16 @@ static void another_program_that_fills_a_disk_slows_no_producer(void **state _un
         assert_false(is_told(world.sim, "ProducersSlowed", ""));
 }
 
+static void a_broker_that_catches_up_slows_no_producer(void **state _unused_) {
+        world.other[1] = world.other[2] = -100 * world.size;
+        node_of(0)->has_caught_up = false;
+        run(70);
+        for (; free_on(0) > world.size / 3; world.topic += world.size / 150)
+                run(1);
+        run(70);
+        assert_false(is_told(world.sim, "ProducersSlowed", ""));
+}
+
 static void the_quotas_end_when_the_producers_have_stopped(void **state _unused_) {
         flood_until_slowed();
         flood(0);
@@ -471,6 +481,7 @@ int main(void) {
                 FILLING(a_spare_replaces_a_host_while_the_producers_are_slowed),
                 FILLING(a_low_but_steady_volume_slows_no_producer),
                 FILLING(another_program_that_fills_a_disk_slows_no_producer),
+                FILLING(a_broker_that_catches_up_slows_no_producer),
                 FILLING(the_quotas_end_when_the_producers_have_stopped),
                 FILLING(no_added_quota_hides_a_lower_one),
                 FILLING(a_quota_that_changes_meanwhile_keeps_its_new_value),

@@ -67,11 +67,19 @@ static int64_t room_of(const Fill *fill) {
 
 /* --- slower */
 
+/* A broker that catches up writes fast, but only until it has all data. */
+static bool is_refilled(const KafkaCluster *cluster, const Fill *fill) {
+        return !fill_is_low(fill) &&
+               mr_number_or(view_count(cluster->view->partitions.not_in_sync, fill->node->id), 0) >
+                       0;
+}
+
 /* Quotas do not help against another program that fills the disk. */
 static bool fills_up(const RemedyRun *run, const Fill *fill) {
         const int64_t growth = fill->growth[FILL_SECONDS], rate = rate_of(run->request);
 
-        if (growth <= 0 || fill->is_steady || fill->written < growth / 8 || !fill->topics)
+        if (growth <= 0 || fill->is_steady || fill->written < growth / 8 || !fill->topics ||
+            is_refilled(run->cluster, fill))
                 return false;
         if (rate == 0)
                 return fill_left_sec(fill, FILL_SECONDS) <

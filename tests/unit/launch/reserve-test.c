@@ -18,7 +18,7 @@ static void a_reserve_needs_room_and_shrinks_only_on_request(void **state _unuse
         } rows[] = {
                 {2000 * MIB, 1900 * MIB, 0, -1, 100 * MIB},
                 {1000 * GIB, 900 * GIB, 0, -1, GIB},
-                {2000 * MIB, 250 * MIB, 0, -1, 0},
+                {2000 * MIB, 450 * MIB, 0, -1, 0},
                 {2000 * MIB, 0, 100 * MIB, -1, 100 * MIB},
                 {2000 * MIB, 0, 100 * MIB, 50 * MIB, 50 * MIB},
                 {2000 * MIB, 0, 0, 50 * MIB, 0},

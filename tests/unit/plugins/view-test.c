@@ -44,7 +44,8 @@ static const char *const answers[] = {
                 "synonyms: [{name: log.roll.hours, value: '1', source: 4}]}]}]}",
         [KAFKA_DESCRIBE_QUORUM] =
                 ("{topics: [{partitions: [{leader_id: 0, high_watermark: 5, "
-                 "current_voters: [{replica_id: 0}], observers: [{replica_id: 1, "
+                 "current_voters: [{replica_id: 0, last_fetch_timestamp: 9000}, {replica_id: 2}], "
+                 "observers: [{replica_id: 1, "
                  "replica_directory_id: AAAAAAAAAAAAAAAAAAAAAQ, last_fetch_timestamp: 7}]}]}]}"),
         [KAFKA_DESCRIBE_LOG_DIRS] =
                 ("{results: [{log_dir: /a, total_bytes: 9, usable_bytes: 5, "

@@ -47,7 +47,8 @@ function close(created) {
 function choose(hosts, distributions, pools) {
   const { names, releases, sizes } = whatFits(hosts, distributions);
   if (sizes.length === 0) {
-    return card("No host takes new nodes", note("Each is offline, drained, in maintenance, tainted or a spare. This command says why:"),
+    return card("No host takes new nodes",
+      note("Each is offline, drained, in maintenance, tainted or a spare. This command says why:"),
       h("pre", {}, "millctl get hosts -o wide"));
   }
   if (releases.length === 0) {

@@ -57,8 +57,8 @@ typedef struct MrClaimFact {
         MrNumber reserve;        /* of that space, held back until a user frees it */
 
         /* Its removal; see aside.h. */
-        MrTruth kept;              /* it stays when it is no longer wanted */
-        bool sets_aside;           /* its removal can be undone for a while */
+        MrTruth kept;    /* it stays when it is no longer wanted */
+        bool sets_aside; /* its removal can be undone for a while */
         MrContent content;
         const char *content_message; /* what was found, or why it cannot be read */
         MrNumber content_since;      /* when the reading began */

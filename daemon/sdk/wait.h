@@ -4,6 +4,7 @@
  * Waits are appended in each pass. Nothing overwrites or removes one, so checks need not know each
  * other. A wait ends with the first pass that no longer adds it. */
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "macros.h"

@@ -69,7 +69,7 @@ allows() { echo "jvmOptions: {javaSystemProperties: [{name: org.apache.kafka.sas
 with_keys() { kafka "tls: false, authentication: {type: custom, sasl: true, listenerConfig: $(map_of "$@")}"; } # OPTION...
 warns - "the URL of the keys is not listed" < <(with_keys "${of_kafka[@]}")
 verdict "a broker may read the keys that its listener names" \
-        "$(with_keys "${of_kafka[@]}" | plan -o manifests | grep -qF -- "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=$server/keys" || echo "the property is missing")"
+        "$(with_keys "${of_kafka[@]}" | plan -o manifests | grep -F -- "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=$server/keys" >/dev/null || echo "the property is missing")"
 listener fails allowed.urls "${of_kafka[@]/%keys/keys?key=a}"
 fields=$(allows "$server/other") listener fails allowed.urls "${of_kafka[@]}"
 fields=$(allows "$server/other,$server/keys") listener starts - "${of_kafka[@]}"

@@ -211,7 +211,7 @@ for file in .sourceignore apps/.sourceignore apps/shop/{.argocd-source.yaml,Char
         add "a new $file is unknown" $file 'a: b' 1 "^unknown +the edit of $file"
 done
 add "so is a kustomization under its third name" apps/shop/Kustomization 'resources: [kafka.yaml]' 1 'no longer includes KafkaTopic'
-for file in README.md apps/shop/{notes.md,flow.png,.gitignore,secret.env.example,smoke.sh} apps/web/{values.yaml,.sourceignore} .github/workflows/lint.yml; do
+for file in README.md apps/shop/{NOTES.md,flow.png,.gitignore,secret.env.example,smoke.sh} apps/web/{values.yaml,.sourceignore} .github/workflows/lint.yml; do
         add "a new $file passes" $file 'a: b' 0 '^Nothing to do'
 done
 add "another program's broken values pass" apps/web/values.yaml 'a: [' 0

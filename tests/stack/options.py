@@ -57,7 +57,7 @@ def distributions():
 
 def forbidden():
     """Tells options that are left out of what a user writes."""
-    with open(os.path.join(plugin, "config/options.c"), encoding="utf-8") as file:
+    with open(os.path.join(plugin, "options/options.c"), encoding="utf-8") as file:
         source = file.read()
     listed = {name: re.findall(r'"([^"]+)"', re.search(name + r"\[\] = \{(.*?)\};", source, re.S).group(1))
               for name in ("forbidden_prefixes", "allowed", "allowed_per_listener")}

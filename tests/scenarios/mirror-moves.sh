@@ -49,7 +49,7 @@ check "the mirrors keep copying before the listener arrives" goes_on_copying
 first=$(processes_of kafka-0)
 must "one broker restarts with the listener" eval 'apply with_listener && wait_for 120 "the pause" says "the roll pauses" millctl plan kafka/my-cluster &&
         millctl restart my-cluster-kafka-0 && wait_for 180 "the broker" has_restarted "$first"'
-check "the mirrors name the broker that they wait for" both unready "my-cluster-kafka-1 of the Kafka my-cluster first restarts"
+check "the mirrors name the broker that they wait for" both status_says "my-cluster-kafka-1 of the Kafka my-cluster first restarts"
 check "the mirrors keep copying while one broker has the listener" eval 'partitions_get orders ".[0].isrs | length" 2 180 && goes_on_copying'
 check "no worker has restarted yet" still_run "$before"
 

@@ -3,6 +3,7 @@
 
 #include "internal/observed.h"
 #include "private.h"
+#include "reconcile/order/empty.h"
 
 typedef struct Judge {
         const JudgeInput *input;
@@ -166,6 +167,18 @@ static bool is_at_work(const Judge *judge) {
         return plan_ready(judge->input->plan) > 0 || desire_progress(judge->input->desire);
 }
 
+/* A node that was stopped for its removal is removed or started within a moment. */
+static bool is_any_down_for_good(const Judge *judge) {
+        size_t n = mr_tree_size(judge->down);
+
+        for (size_t i = 0; i < plan_size(judge->input->plan); i++) {
+                const Step *step = plan_at(judge->input->plan, i);
+                n -= step->verb == MR_VERB_START && step_wait(step, WAIT_SECOND_CHECK) &&
+                     mr_tree_get(judge->down, step->node);
+        }
+        return n > 0;
+}
+
 static void judge_waits(Judge *judge) {
         const MrProcedure *procedure = &judge->input->desire->procedure;
         const Condition *pause = conditions_find(judge->conditions, CONDITION_PAUSED);
@@ -177,8 +190,8 @@ static void judge_waits(Judge *judge) {
                 is_at_work(judge) ? NULL : blocking_warning(judge),
                 judge->input->held_up,
                 held_step(judge),
-                mr_tree_size(judge->down) > 0 || judge->input->pace.is_stalled ? missing_of(judge)
-                                                                               : NULL,
+                is_any_down_for_good(judge) || judge->input->pace.is_stalled ? missing_of(judge)
+                                                                             : NULL,
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(waits); i++)

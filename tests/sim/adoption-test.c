@@ -200,7 +200,8 @@ static void run_with_crashes(Sim *sim, const char *request, const char *phases) 
         sim->cut_batch = true;
         for (int i = 0; i < 3000 && !sim->violation; i++) {
                 sim->crash_after = sim->n_actions + 1;
-                sim_run(sim, 40 * SIM_MSEC);
+                /* The first phase may have nothing to do. */
+                sim_run(sim, (i < 40 ? 1 : 40) * SIM_MSEC);
                 _cleanup_free_ char *phase = status_text(sim, "procedure.phase");
                 if (mr_streq(phase, last))
                         continue;

@@ -283,7 +283,7 @@ static void another_program_that_fills_a_disk_slows_no_producer(void **state _un
 
 static void a_broker_that_catches_up_slows_no_producer(void **state _unused_) {
         world.other[1] = world.other[2] = -100 * world.size;
-        node_of(0)->has_caught_up = false;
+        node_of(0)->unwell_since = world.sim->now;
         run(70);
         for (; free_on(0) > world.size / 3; world.topic += world.size / 150)
                 run(1);

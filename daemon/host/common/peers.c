@@ -211,7 +211,7 @@ static void write_private(const char *root, const Peers *ports, MrBuf *out) {
 static void write_fence(const Peers *fence, const char *hook, const char *side, MrBuf *out) {
         mr_buf_printf(out, "\tchain fence-%s {\n\t\ttype filter hook %s priority filter\n", hook,
                       hook);
-        for (const Peer *peer = fence->items; peer < fence->items + fence->n; peer++)
+        for (const Peer *peer = fence->items; peer && peer < fence->items + fence->n; peer++)
                 if (peer->network.family != 0)
                         mr_buf_printf(out, "\t\t%s %s %s tcp dport %" PRId64 " " REJECT "\n",
                                       peer->network.family == AF_INET ? "ip" : "ip6", side,

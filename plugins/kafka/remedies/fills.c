@@ -176,8 +176,8 @@ Fills fills_of(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 n += storage_volumes(cluster->nodes[i].storage);
         Fill *items = mr_arena_new_array(cluster->arena, Fill, n);
-        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
-             node++)
+        for (const KafkaNode *node = cluster->nodes;
+             node && node < cluster->nodes + cluster->n_nodes; node++)
                 for (size_t i = 0; node->is_broker && i < storage_volumes(node->storage); i++)
                         items[fills.n++] = fill_at(cluster, node, i);
         fills.items = items;

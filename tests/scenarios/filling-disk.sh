@@ -54,7 +54,8 @@ flood_start() {
 }
 flood_stop() { kill -KILL "$(cat "$scratch/flood.pid")" && rm "$scratch/flood.pid"; }
 # A busy machine may not reach the full speed.
-flood_is_fast() { ! remedy slow-producers tries | grep -v null && tail -n 1 "$scratch/flood.log" | awk '{print; exit !(/records sent/ && $4 > 40)}'; }
+flood_is_fast() { remedy slow-producers tries | awk '!/null/ {print; is_slowed = 1} END {exit is_slowed}' &&
+        tail -n 1 "$scratch/flood.log" | awk '{print; exit !(/records sent/ && $4 > 40)}'; }
 reader_start() {
         client sh -c 'echo $$ >"$0" && exec "$@"' "$scratch/reader.pid" kcat -b "$bootstrap" -q -u -G reader counted >"$scratch/followed" 2>&1 &
         at_exit 'kill -KILL "$(cat "$scratch/reader.pid")"'

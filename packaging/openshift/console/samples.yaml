@@ -31,13 +31,7 @@ spec:
           tls: true
           authentication:
             type: tls
-        # Each message is on three brokers, and acknowledged once two of them have it: one broker may be down.
         config:
-          default.replication.factor: 3
-          min.insync.replicas: 2
-          offsets.topic.replication.factor: 3
-          transaction.state.log.replication.factor: 3
-          transaction.state.log.min.isr: 2
           inter.broker.protocol.version: "3.9"
         storage:
           type: persistent-claim
@@ -85,15 +79,6 @@ spec:
           port: 9093
           type: internal
           tls: true
-        # There is only one broker to keep a copy of anything.
-        config:
-          default.replication.factor: 1
-          min.insync.replicas: 1
-          offsets.topic.replication.factor: 1
-          transaction.state.log.replication.factor: 1
-          transaction.state.log.min.isr: 1
-          share.coordinator.state.topic.replication.factor: 1
-          share.coordinator.state.topic.min.isr: 1
 ---
 apiVersion: console.openshift.io/v1
 kind: ConsoleYAMLSample

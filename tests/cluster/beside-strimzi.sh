@@ -168,7 +168,8 @@ has_nodes() { same "$1" "$(kubectl get sts -l strimzi.io/cluster=my-cluster -o j
 reads_all() { reads 0 0 "$(data static)" && reads 2 0 "$(data static)" && reads 5 0 "$(data static)"; }
 takes_again() { kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped && reads_all && wait_for 30 "the nodes" has_nodes 3; }
 
-check "the cluster and a user have millrace's finalizers" wait_for 30 "the finalizers" prints "millrace.io/cluster-scoped millrace.io/user" finalizers
+check "the cluster and both users have millrace's finalizers" wait_for 30 "the finalizers" \
+        prints "millrace.io/cluster-scoped millrace.io/user millrace.io/user" finalizers
 check "a request to hand back stops no node without an approval" eval 'request kafka/my-cluster =undo &&
         gets_event my-cluster TakeOverWaits "all nodes stop" && has_nodes 3 && is_managed kafkauser ann'
 check "an approved hand-back begins by stopping the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&

@@ -10,8 +10,10 @@
 
 # Broker 2 replaces broker 1, so it gets all its state by moves, and once more after the loss of its disk.
 new=my-cluster-more-2
+# Without these factors, the third broker would change their defaults, and so restart the others.
 the_kafka() { # [FIELDS-OF-KAFKA]
-        kafka_resource "$(printf '%s, ' "${state_options[@]}") min.insync.replicas: 1, offsets.topic.replication.factor: 2,
+        kafka_resource "$(printf '%s, ' "${state_options[@]}") min.insync.replicas: 1,
+                default.replication.factor: 2, offsets.topic.replication.factor: 2,
                 transaction.state.log.replication.factor: 2, transaction.state.log.min.isr: 1,
                 share.coordinator.state.topic.replication.factor: 2, share.coordinator.state.topic.min.isr: 1,
                 share.coordinator.state.topic.num.partitions: 2, group.share.heartbeat.interval.ms: 1000,

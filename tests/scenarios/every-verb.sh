@@ -66,7 +66,7 @@ check "acls remove is logged" logs 'acls remove "User:ann" "--all"' acls remove 
 check "users delete is logged" logs 'users delete "ann"' users delete ann --yes
 check "many names take several entries" logs 'acls add "User:51" "--on-cluster" "--operation=Describe"' acls add User:{1..51} --operation Describe --on-cluster
 check "topics delete names its loss, and is logged" says "with all its messages" logs 'topics delete "raw"' topics delete raw --yes
-must "a relay hides the route for reports, which an older daemon lacks" h1 systemd-run --unit older --socket-property ListenStream=/run/older.sock python3 -c '
+must "a relay hides the route for reports" h1 systemd-run --unit older --socket-property ListenStream=/run/older.sock python3 -c '
 import select, socket
 server = socket.socket(fileno=3)
 server.setblocking(True)
@@ -75,7 +75,7 @@ while True:
         daemon.connect("/run/millrace/api.sock")
         while data := (source := select.select([client, daemon], [], [])[0][0]).recv(65536):
             (daemon if source is client else client).sendall(data.replace(b"/commands ", b"/unknown "))'
-check "a write goes on with a warning if the daemon cannot log it" says "it is too old" ctl --socket /run/older.sock kafka topics delete orders --yes
+check "a write goes on with a warning if the daemon cannot log it" says "the daemon has not logged this command" ctl --socket /run/older.sock kafka topics delete orders --yes
 check "that write reaches Kafka" wait_for 10 "the deletion" refuses "not found" kafka topics list orders
 check "the log has no value" lacks -e CANARY -e 987654321 -- daemon_log
 

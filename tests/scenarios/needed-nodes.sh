@@ -6,7 +6,7 @@
 
 spare=my-cluster-spare-1
 
-cluster_spare() { pool brokers 1 broker && pool spare 1 broker && pool voters 3 controller && kafka_resource ""; }
+cluster_spare() { pool brokers 1 broker && pool spare 1 broker && pool voters 3 controller && kafka_resource "$single_factors"; }
 voter_on() { running_units "$1" | sed -n 's/^kafka@\(my-cluster-voters-[0-9]*\).*/\1/p'; } # HOST
 stop_waits() { refuses "$2" ctl host ok-to-stop "$1"; } # HOST TEXT
 takes_messages() { partitions_get orders 'map(.isrs | length)' "[1,1,1]" && fill orders 100 && holds orders 300; }

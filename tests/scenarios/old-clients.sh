@@ -66,7 +66,7 @@ lose_log() {
         fi
 }
 # A resource from a file takes only a few annotations.
-change_to() { cluster_watched "$@" >"$(root_of h1)/etc/millrace/resources.d/kafka.yaml"; }
+change_to() { cluster_watched "$@" | admit_clients >"$(root_of h1)/etc/millrace/resources.d/kafka.yaml"; }
 
 cluster_up watched
 ! on_hosts || change_to

@@ -9,7 +9,7 @@ discard=strimzi.io/delete-pod-and-pvc
 
 cluster_growing() { # BROKERS-OF-THE-SECOND-POOL
         pool dual 1 "controller, broker" && pool more "$1" broker
-        kafka_resource "min.insync.replicas: 1"
+        kafka_resource "min.insync.replicas: 1, $single_factors"
 }
 verdict_says() { wait_for 40 "the verdict" eval "status verdict | contains ${1@Q}"; } # TEXT
 restore() { "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" prints 0 count_of "$added" nodes; }

@@ -9,7 +9,7 @@
 
 bootstrap=h1:9092
 # The owner's tools and the standalone cluster use a listener without authentication.
-open="s/^    listeners:/&\n    - {name: plain, port: 9092, type: internal, tls: false}/; s/^      type: simple/&\n      superUsers: [ANONYMOUS]/"
+open="s|^    listeners:|&\n    - $(admit_clients <<<"$plain_listener")|; s/^      type: simple/&\n      superUsers: [ANONYMOUS]/"
 rules() { cluster "$open; s/^        maxUsers: 10/&\n        ${1:-}/; s/^    version:.*/&\n    quotas: {type: kafka, ${quotas:-}}/"; } # [FIELD-OF-SHOP]
 labeled() { resource "${@:3}" | sed "s|{strimzi.io/cluster: my-cluster}|{$2}|" | as "$1" apply -f -; } # NAMESPACE LABELS KIND NAME SPEC
 configs() { kafka_tool kafka.admin.ConfigCommand "$@"; }

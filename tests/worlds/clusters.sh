@@ -5,6 +5,8 @@ claim='type: persistent-claim, size: 1Gi, deleteClaim: true'
 plain_listener='{name: plain, port: 9092, type: internal, tls: false}'
 # Kafka's defaults cost memory and seconds that no scenario needs.
 small_options='offsets.topic.num.partitions: 3, group.initial.rebalance.delay.ms: 0, log.cleaner.dedupe.buffer.size: 4194304'
+# For a cluster that goes between one and two brokers. The default factors would follow, and restart its nodes.
+single_factors=$(printf '%s.replication.factor: 1, ' default offsets.topic transaction.state.log)'share.coordinator.state.topic.replication.factor: 1'
 
 pool() { resource KafkaNodePool "$1" "replicas: $2, roles: [$3], $jvm, storage: {${4:-$claim}}"; } # NAME REPLICAS ROLES [STORAGE]
 

@@ -3,6 +3,7 @@
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include <errno.h>
 #include <pcre2.h>
+#include <stdatomic.h>
 #include <string.h>
 
 #include "sdk/alloc.h"
@@ -14,6 +15,7 @@
 #define STEPS_MAX 1000000U    /* some milliseconds */
 #define STEPS_OF_NAME 100000U /* a pass may match thousands of names */
 #define STEPS_A_BYTE 100U
+#define SLOTS 1021U /* a prime */
 
 /* A line break is a character like any other. */
 #define ANY (PCRE2_DOTALL | PCRE2_DOLLAR_ENDONLY)
@@ -62,14 +64,52 @@ static int match(const pcre2_code *code, const char *text, size_t steps) {
         return r >= 0 ? 1 : r == PCRE2_ERROR_NOMATCH ? 0 : -E2BIG;
 }
 
+typedef struct Kept {
+        pcre2_code *code;
+        char text[];
+} Kept;
+
+/* Compiling takes far longer than matching, so each pattern is kept in the slot of its hash. A
+ * thread takes it out of there while it matches, so no lock is needed. */
+static _Atomic(Kept *) slots[SLOTS];
+
+static _Atomic(Kept *) *slot_of(const char *pattern) {
+        size_t hash = 0;
+
+        for (const char *c = pattern; *c; c++)
+                hash = hash * 31 + (unsigned char) *c;
+        return &slots[hash % SLOTS];
+}
+
+static Kept *kept_new(const char *pattern) {
+        const size_t size = strlen(pattern) + 1;
+        Kept *kept = mr_malloc(sizeof(Kept) + size);
+
+        memcpy(kept->text, pattern, size);
+        if (compile(pattern, ANY | WHOLE, &kept->code, NULL) < 0)
+                abort();
+        return kept;
+}
+
+static void kept_free(Kept *kept) {
+        if (kept)
+                pcre2_code_free(kept->code);
+        free(kept);
+}
+
 /* Our own patterns take a few steps for each byte, so only a text that was made for it reaches the
  * limit. */
 bool mr_matches(const char *s, const char *pattern) {
-        _cleanup_(pcre2_code_freep) pcre2_code *code = NULL;
+        _Atomic(Kept *) *slot = slot_of(pattern);
+        Kept *kept = atomic_exchange(slot, NULL);
 
-        if (compile(pattern, ANY | WHOLE, &code, NULL) < 0)
-                abort();
-        return match(code, s, STEPS_MAX + STEPS_A_BYTE * strlen(s)) > 0;
+        if (!kept || !mr_streq(kept->text, pattern)) {
+                kept_free(kept);
+                kept = kept_new(pattern);
+        }
+        const bool matches = match(kept->code, s, STEPS_MAX + STEPS_A_BYTE * strlen(s)) > 0;
+        kept_free(atomic_exchange(slot, kept));
+        return matches;
 }
 
 /* Java and Go take the hyphen of [\w-.] for itself. PCRE2 refuses it, and has no option for it. */

@@ -9,7 +9,9 @@
 
 #include <cmocka.h>
 
+#include "alloc.h"
 #include "base/pattern.h"
+#include "str.h"
 #include "user-pattern.h"
 
 static void patterns_match_as_in_go_and_java(void **state _unused_) {
@@ -90,11 +92,21 @@ static void a_match_ends_at_the_limit(void **state _unused_) {
         assert_non_null(strstr(err.message, "too many steps"));
 }
 
+static void more_patterns_than_are_kept_match_their_own_texts(void **state _unused_) {
+        for (int i = 0; i < 6000; i++) {
+                _cleanup_free_ char *pattern = mr_strf("a+%d", i % 3000),
+                                    *own = mr_strf("aa%d", i % 3000), *other = mr_strf("b%d", i);
+                assert_true(mr_matches(own, pattern));
+                assert_false(mr_matches(other, pattern));
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(patterns_match_as_in_go_and_java),
                 cmocka_unit_test(bad_patterns_are_refused),
                 cmocka_unit_test(a_pattern_of_java_matches_a_whole_name),
+                cmocka_unit_test(more_patterns_than_are_kept_match_their_own_texts),
                 cmocka_unit_test(a_match_ends_at_the_limit),
         };
 

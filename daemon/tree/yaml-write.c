@@ -21,25 +21,31 @@ static void emit(yaml_emitter_t *emitter, int is_made, yaml_event_t *take_event)
                 abort();
 }
 
-/* Emits at most `limit` characters, and returns whether that is all. The emitter takes a safer
- * style if the text needs one. */
-static bool emit_text(yaml_emitter_t *emitter, const char *text, size_t limit,
-                      yaml_scalar_style_t style) {
-        _cleanup_(mr_buf_wipe) MrBuf valid = {};
-        yaml_event_t event;
-
-        mr_buf_puts(&valid, "");
+/* Appends at most `limit` characters, with U+FFFD for each byte that is not UTF-8. Returns whether
+ * that is all. */
+static bool append_valid(const char *text, size_t limit, MrBuf *out) {
         for (const char *end = text + strlen(text); text < end && limit > 0; limit--) {
                 uint32_t c;
                 const size_t n = mr_utf8_decode(text, (size_t) (end - text), &c);
-                mr_buf_append(&valid, n > 0 ? text : "\uFFFD", n > 0 ? n : strlen("\uFFFD"));
+                mr_buf_append(out, n > 0 ? text : "\uFFFD", n > 0 ? n : strlen("\uFFFD"));
                 text += n > 0 ? n : 1;
         }
-        emit(emitter,
-             yaml_scalar_event_initialize(&event, NULL, NULL, (yaml_char_t *) valid.data,
-                                          (int) valid.size, true, true, style),
-             &event);
         return !*text;
+}
+
+/* The emitter takes a safer style if the text needs one. */
+static void emit_text(yaml_emitter_t *emitter, const char *text, yaml_scalar_style_t style) {
+        _cleanup_(mr_buf_wipe) MrBuf valid = {};
+        yaml_event_t event;
+
+        if (!mr_utf8_is_valid(text, strlen(text))) {
+                (void) append_valid(text, SIZE_MAX, &valid);
+                text = mr_buf_text(&valid);
+        }
+        emit(emitter,
+             yaml_scalar_event_initialize(&event, NULL, NULL, (const yaml_char_t *) text, -1, true,
+                                          true, style),
+             &event);
 }
 
 /* The emitter knows no types, so it would leave "on" or "1e3" plain. It would also leave Unicode's
@@ -48,10 +54,10 @@ static void emit_string(yaml_emitter_t *emitter, const char *text) {
         const bool needs_quotes =
                 scalar_is_ambiguous(text) || strstr(text, "\u2028") || strstr(text, "\u2029");
 
-        (void) emit_text(emitter, text, SIZE_MAX,
-                         needs_quotes         ? YAML_DOUBLE_QUOTED_SCALAR_STYLE
-                         : strchr(text, '\n') ? YAML_LITERAL_SCALAR_STYLE
-                                              : YAML_PLAIN_SCALAR_STYLE);
+        emit_text(emitter, text,
+                  needs_quotes         ? YAML_DOUBLE_QUOTED_SCALAR_STYLE
+                  : strchr(text, '\n') ? YAML_LITERAL_SCALAR_STYLE
+                                       : YAML_PLAIN_SCALAR_STYLE);
 }
 
 static void emit_tree(yaml_emitter_t *emitter, const MrTree *tree) {
@@ -62,8 +68,8 @@ static void emit_tree(yaml_emitter_t *emitter, const MrTree *tree) {
         if (mr_tree_string(tree))
                 return emit_string(emitter, mr_tree_string(tree));
         if (!is_map && mr_tree_type(tree) != MR_TREE_LIST) {
-                (void) emit_text(emitter, mr_tree_text(tree, &text) ? text.data : "null", SIZE_MAX,
-                                 YAML_PLAIN_SCALAR_STYLE);
+                emit_text(emitter, mr_tree_text(tree, &text) ? text.data : "null",
+                          YAML_PLAIN_SCALAR_STYLE);
                 return;
         }
         emit(emitter,
@@ -113,10 +119,12 @@ void mr_yaml_write(const MrTree *tree, MrBuf *out) {
 
 void mr_text_quote(const char *text, MrBuf *out) {
         _cleanup_buf_ MrBuf line = {};
+        _cleanup_(mr_buf_wipe) MrBuf start = {};
+        const bool is_all = append_valid(text, QUOTED_MAX, &start);
         yaml_emitter_t emitter;
 
         document_begin(&emitter, &line);
-        const bool is_all = emit_text(&emitter, text, QUOTED_MAX, YAML_DOUBLE_QUOTED_SCALAR_STYLE);
+        emit_text(&emitter, mr_buf_text(&start), YAML_DOUBLE_QUOTED_SCALAR_STYLE);
         document_end(&emitter);
         mr_buf_append(out, line.data, strcspn(mr_buf_text(&line), "\n"));
         mr_buf_puts(out, is_all ? "" : "…");

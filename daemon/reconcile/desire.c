@@ -129,12 +129,23 @@ static const MrManifest *secret_of_copy(const Desire *desire, const MrManifest *
                        : NULL;
 }
 
+/* Most objects are as they are wanted, and packing a body takes far less time than unpacking it. */
+static MrTree *body_of(const Desire *desire, const MrManifest *observed) {
+        if (mr_tree_type(observed->body) == MR_TREE_MAP)
+                return mr_tree_share(observed->body);
+        const MrManifest *wanted =
+                mr_manifests_find(desire->wanted, observed->kind, observed->ns, observed->name);
+        _cleanup_(mr_tree_freep) MrTree *packed =
+                wanted ? mr_body_pack(mr_tree_share(wanted->body)) : NULL;
+        return mr_body_unpack(wanted && mr_tree_equal(packed, observed->body) ? wanted->body
+                                                                              : observed->body);
+}
+
 static void add_found(Desire *desire, const MrManifest *observed) {
         const MrManifest *secret = secret_of_copy(desire, observed);
         MrManifest copy = *observed;
         copy.is_retired = secret && secret->is_retired;
-        copy.body = mr_tree_type(observed->body) == MR_TREE_MAP ? mr_tree_share(observed->body)
-                                                                : mr_body_unpack(observed->body);
+        copy.body = body_of(desire, observed);
         mr_manifests_add(desire->found, copy);
 }
 

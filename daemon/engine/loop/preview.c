@@ -237,6 +237,7 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
                          .key = trial_key,
                          .document = document,
                          .instead = instead,
+                         .certificates = known ? known->certificates : NULL,
                          .probing = known ? known->probing : NULL};
 
         mr_tree_set_string(preview, "resource", key);

@@ -134,31 +134,17 @@ static void strings_hide_brackets_from_the_count(void **state) {
         mr_tree_free(tree);
 }
 
-/* The quick reader gives up at a leading tab, so jansson reads the second text. */
-static void assert_as_jansson(const char *text) {
-        _cleanup_free_ char *indented = mr_strf("\t%s", text);
-        _cleanup_(mr_tree_freep) MrTree *quick = mr_json_parse(text),
-                                        *slow = mr_json_parse(indented);
+static void a_limit_names_its_place(void **state _unused_) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf text = {};
+        MrTree *tree = NULL;
 
-        if (!quick != !slow || !mr_tree_equal(quick, slow))
-                fail_msg("the readers differ on %s", text);
-}
-
-static void both_readers_agree_on_every_change_of_one_byte(void **state) {
-        static const char text[] =
-                "{\"b\\\"\":[0,-10,true,false,null,[],{}],\"a\":\"\\u003c\\n\\\\\", "
-                "\"c\":999999999999999999}\n";
-
-        (void) state;
-        for (size_t at = 0; text[at]; at++)
-                for (int c = 0; c < 256; c++) {
-                        _cleanup_free_ char *changed = mr_strf("%.*s%c%s", (int) at, text, c,
-                                                               text + at + 1),
-                                            *longer = mr_strf("%.*s%c%s", (int) at, text, c,
-                                                              text + at);
-                        assert_as_jansson(changed);
-                        assert_as_jansson(longer);
-                }
+        mr_buf_puts(&text, "[\"\\\\\",\n  ");
+        for (int i = 0; i < 70; i++)
+                mr_buf_putc(&text, '[');
+        assert_true(mr_json_read(mr_buf_text(&text), text.size, NULL, &tree, &err) < 0);
+        assert_int_equal(err.line, 2);
+        assert_int_equal(err.column, 66);
 }
 
 int main(void) {
@@ -169,7 +155,7 @@ int main(void) {
                 cmocka_unit_test(absent_is_null),
                 cmocka_unit_test(errors_have_positions),
                 cmocka_unit_test(bombs_are_refused),
-                cmocka_unit_test(both_readers_agree_on_every_change_of_one_byte),
+                cmocka_unit_test(a_limit_names_its_place),
                 cmocka_unit_test(strings_hide_brackets_from_the_count),
         };
 

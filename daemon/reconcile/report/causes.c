@@ -12,9 +12,19 @@
 #include "str.h"
 #include "words.h"
 
-/* Each try computes the whole cluster, and the daemon does nothing else meanwhile. */
+/* Each try computes the whole cluster, and the daemon does nothing else meanwhile. So all searches
+ * together compute only so many nodes, at about a millisecond each. */
 #define TRIES_MAX 100
-#define NODE_TRIES_MAX 2000
+#define NODES_MAX 500
+/* With more restarts, too few tries are left to find a cause. */
+#define RESTARTS_MAX (NODES_MAX / 4)
+
+/* What the searches share. A search tries a field after its parent, which often gives the same
+ * specs. */
+typedef struct Tries {
+        size_t left;
+        MrTree *specs, *effects; /* of the last one */
+} Tries;
 
 typedef struct Search {
         const DesireInput *input;
@@ -22,6 +32,7 @@ typedef struct Search {
         Plan *plan;
         Revert revert;
         MrTree *effects; /* of the new specs */
+        Tries *tries;
         MrTree *nodes;   /* the set of those whose restart is explained; NULL: all objects count */
         Outcome outcome; /* unless it is OUTCOME_NONE, only the objects of these steps count */
 } Search;
@@ -130,9 +141,27 @@ static bool has_same_objects(const Search *search, const MrTree *effects) {
         return effects;
 }
 
+static void tries_done(Tries *tries) {
+        mr_tree_free(tries->specs);
+        mr_tree_free(tries->effects);
+}
+
+/* NULL if these specs have no plan, or no try is left. */
+static const MrTree *try_specs(const Search *search, const MrTree *specs) {
+        Tries *tries = search->tries;
+
+        if (tries->specs && mr_tree_equal(tries->specs, specs))
+                return tries->effects;
+        if (tries->left == 0)
+                return NULL;
+        tries_done(tries);
+        *tries = (Tries){tries->left - 1, mr_tree_copy(specs), effects_of(search->input, specs)};
+        return tries->effects;
+}
+
 static bool has_same_effects(const MrTree *specs, void *userdata) {
         const Search *search = userdata;
-        _cleanup_(mr_tree_freep) MrTree *effects = effects_of(search->input, specs);
+        const MrTree *effects = try_specs(search, specs);
 
         if (search->outcome != OUTCOME_NONE)
                 return has_same_objects(search, effects);
@@ -217,29 +246,34 @@ static void narrow_in_place(Search search, const MrTree *specs, const char *chan
 void causes_narrow(const DesireInput *input, const MrTree *old, const char *change, Plan *plan) {
         _cleanup_(mr_tree_freep) MrTree *pools = change ? restarts_of(plan, change) : NULL;
 
-        if (mr_tree_size(pools) == 0 && !is_mixed(plan, change, OUTCOME_ALTER))
+        size_t n_restarts = 0;
+
+        for (size_t i = 0; i < mr_tree_size(pools); i++)
+                n_restarts += mr_tree_size(mr_tree_at(pools, i));
+        if (n_restarts > RESTARTS_MAX ||
+            (n_restarts == 0 && !is_mixed(plan, change, OUTCOME_ALTER)))
                 return;
         _cleanup_(mr_tree_freep)
                 MrTree *specs = specs_of(input->registry, &input->document->resource, input->facts),
                        *effects = effects_of(input, specs);
-        Search search = {input, old, plan, {has_same_effects, &search}, effects};
-        const size_t most = NODE_TRIES_MAX / (1 + mr_tree_size(mr_tree_get(effects, "nodes"))),
-                     tries = most < TRIES_MAX ? most : TRIES_MAX;
+        _cleanup_(tries_done)
+                Tries tries = {NODES_MAX / (1 + mr_tree_size(mr_tree_get(effects, "nodes")))};
+        Search search = {input, old, plan, {has_same_effects, &search}, effects, &tries};
         bool is_known = mr_tree_size(pools) > 0;
-        search.revert.tries = tries;
+        search.revert.tries = TRIES_MAX;
         narrow_in_place(search, specs, change, OUTCOME_ALTER);
         narrow_in_place(search, specs, change, OUTCOME_RELOAD);
         for (size_t i = 0; i < mr_tree_size(pools); i++) {
                 _cleanup_(mr_tree_freep) MrTree *causes = mr_tree_copy(specs);
                 search.nodes = mr_tree_at(pools, i);
-                search.revert.tries = tries;
+                search.revert.tries = TRIES_MAX;
                 if (has_fingerprints(&search))
                         rename_steps(&search, change, narrow(&search, causes));
                 else
                         is_known = false;
         }
         search.nodes = NULL;
-        search.revert.tries = tries;
+        search.revert.tries = TRIES_MAX;
         if (is_known)
                 rename_steps(&search, change, narrow(&search, specs));
 }

@@ -32,16 +32,18 @@ typedef struct Answer {
 } Answer;
 
 /* New entries evict the oldest ones: after a text changes, its old version is not needed. */
-#define TEXTS_MAX 64
-#define ANSWERS_MAX 64
+#define ROOM_MIN 64
+/* A pass of a cluster asks about each node. With less room, it would evict all before its reuse. */
+#define ROOM_A_CERTIFICATE 4
 
 struct CertificateMemo {
         int64_t day;   /* of its last check */
         PemCache read; /* until certificate_memo_rest() */
         Entry *items;  /* sorted by name */
         size_t n, allocated;
-        Text texts[TEXTS_MAX];
-        size_t n_texts, next_text;
+        size_t more_room; /* for texts, and for answers */
+        Text *texts;
+        size_t n_texts, next_text, allocated_texts;
         Answer *answers;
         size_t n_answers, next_answer, allocated_answers;
 };
@@ -64,6 +66,7 @@ CertificateMemo *certificate_memo_free(CertificateMemo *memo) {
         memo_empty(memo);
         pem_cache_done(&memo->read);
         free(memo->items);
+        free(memo->texts);
         free(memo->answers);
         free(memo);
         return NULL;
@@ -126,8 +129,10 @@ static Entry *entry_need(CertificateMemo *memo, const char *name) {
 }
 
 void certificate_memo_rest(CertificateMemo *memo) {
-        if (memo)
-                pem_cache_done(&memo->read);
+        if (!memo)
+                return;
+        pem_cache_done(&memo->read);
+        memo->more_room = ROOM_A_CERTIFICATE * memo->n;
 }
 
 CertificateVerdict certificate_memo_check(CertificateMemo *memo,
@@ -225,18 +230,21 @@ static CertificateBriefs briefs_read(PemCache *read, const char *pem, MrArena *a
 
 static void remember_text(CertificateMemo *memo, const char *digest,
                           const CertificateBriefs *briefs, bool plain) {
-        Text *text = &memo->texts[memo->next_text];
+        Text *text;
 
-        free(text->items);
+        if (memo->n_texts < ROOM_MIN + memo->more_room) {
+                MR_GROW(memo->texts, memo->n_texts, memo->allocated_texts);
+                text = &memo->texts[memo->n_texts++];
+        } else {
+                text = &memo->texts[memo->next_text++ % memo->n_texts];
+                free(text->items);
+        }
         memcpy(text->digest, digest, MR_DIGEST_MAX);
         text->n = briefs->n;
         text->is_plain = plain;
         text->items = mr_new(CertificateBrief, briefs->n);
         if (briefs->n > 0)
                 memcpy(text->items, briefs->items, briefs->n * sizeof(CertificateBrief));
-        memo->next_text = (memo->next_text + 1) % TEXTS_MAX;
-        if (memo->n_texts < TEXTS_MAX)
-                memo->n_texts++;
 }
 
 static const Text *find_text(const CertificateMemo *memo, const char *digest) {
@@ -294,11 +302,11 @@ static const int *find_answer(const CertificateMemo *memo, const char *digest) {
 static int remember_answer(CertificateMemo *memo, const char *digest, int answer) {
         if (!memo)
                 return answer;
-        if (memo->n_answers < ANSWERS_MAX) {
+        if (memo->n_answers < ROOM_MIN + memo->more_room) {
                 MR_GROW(memo->answers, memo->n_answers, memo->allocated_answers);
                 memo->next_answer = memo->n_answers++;
         } else
-                memo->next_answer = (memo->next_answer + 1) % ANSWERS_MAX;
+                memo->next_answer = (memo->next_answer + 1) % memo->n_answers;
         Answer *entry = &memo->answers[memo->next_answer];
         memcpy(entry->digest, digest, MR_DIGEST_MAX);
         entry->answer = answer;

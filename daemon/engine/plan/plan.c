@@ -46,7 +46,7 @@ static int make_desire(Planner *planner, Tracked *tracked, MrFacts *facts, Desir
         } while (more > 0 && known > 0);
         planner_keep_running(tracked, &processes);
         /* The next tenant has the same authority. */
-        if (!tracked->tenant)
+        if (!tracked->document->resource.kind->about_kind)
                 certificate_memo_rest(tracked->certificates);
         if (known <= 0 || r >= 0)
                 return known;

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "ctl-api.h"
+#include "previews.h"
 #include "sdk/alloc.h"
 #include "sdk/loss.h"
 #include "sdk/str.h"
@@ -15,8 +16,6 @@
 #define PAUSE_USEC 50000
 /* With more documents, one list is cheaper than a request for each. */
 #define READ_SINGLY_MAX 100
-/* The daemon does nothing else while it previews a batch. */
-#define BATCH_MAX 250
 
 typedef struct Losses {
         Ctl *ctl;
@@ -216,7 +215,7 @@ static void preview_all(Losses *losses, const Documents *documents, const Change
         for (size_t i = 0; i < documents->n;) {
                 _cleanup_(mr_tree_freep) MrTree *batch = mr_tree_copy(clusters);
                 const size_t first = i, n_missed = losses->n_missed;
-                for (size_t n = 0; i < documents->n && n < n_clusters + BATCH_MAX; i++)
+                for (size_t n = 0; i < documents->n && n < n_clusters + PREVIEW_BATCH; i++)
                         if (documents->items[i]->resource.kind->about_kind && changes[i] == change)
                                 n = add(batch, documents->items[i]);
                 preview(losses, batch);
@@ -277,10 +276,11 @@ void losses_warn_of_deletions(Ctl *ctl, const MrTree *clusters, const MrTree *te
         _cleanup_(losses_end) Losses losses = losses_begin(ctl, "delete");
         _cleanup_(mr_tree_freep) MrTree *batch = mr_tree_new_map();
 
-        for (size_t first = 0; first == 0 || first < mr_tree_size(tenants); first += BATCH_MAX) {
+        for (size_t first = 0; first == 0 || first < mr_tree_size(tenants);
+             first += PREVIEW_BATCH) {
                 MrTree *items = mr_tree_set(batch, "items", mr_tree_copy(clusters));
                 size_t n_missed = losses.n_missed;
-                for (size_t i = first; i < first + BATCH_MAX && i < mr_tree_size(tenants); i++)
+                for (size_t i = first; i < first + PREVIEW_BATCH && i < mr_tree_size(tenants); i++)
                         mr_tree_append(items, mr_tree_copy(mr_tree_at(tenants, i)));
                 preview(&losses, batch);
                 if (first > 0 && losses.n_missed > n_missed)

@@ -8,6 +8,7 @@ ctl_sources += files(
   'fresh.c',
   'hints.c',
   'losses.c',
+  'previews.c',
   'names.c',
   'node-files.c',
   'node-preview.c',

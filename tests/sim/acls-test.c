@@ -4,6 +4,9 @@
 #include "approvals.h"
 #include "teams.h"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include "commits/commits.h"
 #include "io/documents.h"
 #include "reconcile/before/before.h"
@@ -127,6 +130,32 @@ static void the_plan_names_both_rolls_and_the_users_without_rules(void **state) 
                 assert_has(*plan, "have all rights: User:ann\"");
         }
         assert_null(strstr(files, "\"unknown\""));
+}
+
+/* millctl sends so many resources in several requests, and the user is not in the last batch. */
+static void the_plan_of_a_large_file_counts_every_user(void **state) {
+        Sim *sim = *state;
+        const int fd = memfd_create("edit", MFD_CLOEXEC);
+        _cleanup_free_ char *line = mr_strf("plan -o json -f /proc/self/fd/%d", fd);
+        _cleanup_buf_ MrBuf out = {};
+
+        sim_apply(sim, WITH_ACLS("") A_USER("ann", SCRAM));
+        pass_time(sim);
+        dprintf(fd, "%s", WITH_ACLS(SIMPLE) A_USER("ann", SCRAM MAY("t")));
+        for (int i = 0; i < 600; i++) {
+                _cleanup_free_ char *name = mr_strf("t%d", i),
+                                    *topic = tenant_yaml(TOPIC, name, "");
+                dprintf(fd, "---\n%s", topic);
+        }
+        assert_int_equal(sim_millctl(sim, NULL, line, &out), 0);
+        (void) close(fd);
+        const char *rest = mr_buf_text(&out);
+        assert_has(rest, "have all rights: User:ann\"");
+        for (int i = 0; i < 600; i++) {
+                _cleanup_free_ char *key = mr_strf("\"KafkaTopic/default/t%d\"", i);
+                assert_non_null(rest = strstr(rest, key));
+                assert_null(strstr(rest + 1, key));
+        }
 }
 
 static void wait_returns_after_the_second_roll(void **state) {
@@ -528,6 +557,7 @@ static void applications_notice_no_change_of_acls(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(the_plan_names_both_rolls_and_the_users_without_rules),
+                TEST(the_plan_of_a_large_file_counts_every_user),
                 TEST(wait_returns_after_the_second_roll),
                 TEST(a_new_broker_of_the_same_commit_gets_the_whole_list),
                 TEST(users_whose_deletion_waits_get_their_rules),

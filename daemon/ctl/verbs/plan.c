@@ -9,6 +9,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/fresh.h"
 #include "ctl/names.h"
+#include "ctl/previews.h"
 #include "environment.h"
 #include "reconcile/offline.h"
 #include "reconcile/report/summary.h"
@@ -175,20 +176,16 @@ static int fail_if_any(Ctl *ctl, const MrTree *plans, const char *key) {
 }
 
 static int preview(Ctl *ctl, OfflineFormat format) {
-        _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *items = NULL;
         _cleanup_documents_ Documents documents = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
-        _cleanup_reply_ ApiReply reply = {};
         const Registry *registry;
 
         int r = ctl_documents(ctl, &registry, &documents, &err);
         if (r >= 0)
                 ctl_warn_of_documents(ctl, &documents);
-        for (size_t i = 0; r >= 0 && i < documents.n; i++)
-                mr_tree_append(mr_tree_need_list(body, "items"),
-                               mr_tree_copy(documents.items[i]->tree));
         if (r >= 0)
-                r = api_preview(ctl, body, &reply, &err);
+                r = previews_of(ctl, &documents, &items, &err);
         if (r == -ECONNREFUSED) {
                 (void) ctl_fail(ctl, &err);
                 return ctl_fail_text(ctl, "to plan without a daemon, add --platform NAME, such as "
@@ -196,7 +193,7 @@ static int preview(Ctl *ctl, OfflineFormat format) {
         }
         if (r < 0)
                 return ctl_fail(ctl, &err);
-        const MrTree *items = mr_tree_get(reply.body, "items");
+
         if (format == OFFLINE_JSON)
                 print_json(ctl, items);
         else

@@ -1,5 +1,6 @@
 #include "arrival.h"
 
+#include "engine/cache/proposed.h"
 #include "internal/tenant-notes.h"
 #include "model/annotations.h"
 #include "model/facts-stored.h"
@@ -77,9 +78,10 @@ static int64_t add_cluster(Tenants *tenants, const Tracked *tracked, MrFacts *fa
 
 /* Whether a preview also edits a running cluster. */
 static bool proposes_other(const Tracked *tracked) {
-        for (size_t i = 0; tracked->instead && i < tracked->instead->n; i++) {
-                const MrResource *other = &tracked->instead->items[i]->resource;
-                if (other->kind->about_kind || other == &tracked->document->resource)
+        const MrResource *other;
+
+        for (size_t i = 0; (other = proposed_next_shared(tracked->instead, &i));) {
+                if (other == &tracked->document->resource)
                         continue;
                 const Tracked *known =
                         cache_get(tracked->cache, other->kind->name, other->ns, other->name);

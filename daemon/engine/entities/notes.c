@@ -1,5 +1,6 @@
 /* Carries notes from tenants to their cluster, and its notice back; see internal/tenant-notes.h. */
 
+#include "notes.h"
 #include "internal/tenant-notes.h"
 #include "model/annotations.h"
 #include "model/facts-stored.h"
@@ -19,6 +20,10 @@ MrTree *note_of(const MrResource *tenant, MrParts *parts) {
                      : NULL;
 
         return text ? mr_tree_new_string(text) : NULL;
+}
+
+bool tenant_has_note(const Tracked *tracked) {
+        return tracked && tracked->tenant && tracked->tenant->note;
 }
 
 void tenant_set_note(Tenant *tenant, MrTree *take_note) {

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "engine/entities/leaving.h"
+#include "engine/entities/notes.h"
 #include "internal/effects.h"
 #include "internal/peers.h"
 #include "internal/tenant-notes.h"
@@ -195,6 +196,10 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *notes, MrTree *pre
                 return r;
         keep_note(&trial->document->resource, desire, notes);
         Tracked *known = find_known(engine, &trial->document->resource);
+        /* A client that previews in batches sends such tenants again with their cluster. */
+        if (trial->document->resource.kind->about_kind &&
+            (mr_parts_notes(desire->parts)->note || tenant_has_note(known)))
+                mr_tree_set_bool(preview, "concernsCluster", true);
         if (desire->procedure.lacks_view && !look_again(engine, known, &desire->probes))
                 return 0;
         mr_tree_set(preview, "steps", plan_to_tree(plan));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "engine/cache/proposed.h"
 #include "engine/entities/arrival.h"
 #include "internal/certificates.h"
 #include "internal/clocks.h"
@@ -226,9 +227,14 @@ static const MrResource *resource_for(const Tracked *whose, const Tracked *other
 
 static const MrResource *find_secret(const void *finder, const char *name) {
         const Tracked *whose = finder;
+        const char *ns = whose->document->resource.ns;
+        const Document *proposed = documents_find(
+                whose->instead,
+                &(MrResource){.kind = &(MrKind){.name = "Secret"}, .ns = ns, .name = name});
 
-        return resource_for(whose,
-                            cache_get(whose->cache, "Secret", whose->document->resource.ns, name));
+        if (proposed)
+                return is_visible(whose, &proposed->resource) ? &proposed->resource : NULL;
+        return resource_for(whose, cache_get(whose->cache, "Secret", ns, name));
 }
 
 /* Workers may share their topics with those of another namespace, or mirror its clusters. */
@@ -259,13 +265,13 @@ void planner_add_written_secrets(const Tracked *whose, MrFacts *facts) {
 
 static void add_resources(const Tracked *whose, MrFacts *facts) {
         const TrackedList *all = cache_resources(whose->cache);
+        const MrResource *proposed;
 
         add_range(whose, 0, tracked_list_place(all, SECRETS_BEGIN), facts);
         add_range(whose, tracked_list_place(all, SECRETS_END), all->n, facts);
         facts_set_secret_finder(facts, find_secret, whose);
-        for (size_t i = 0; whose->instead && i < whose->instead->n; i++) {
-                const MrResource *proposed = &whose->instead->items[i]->resource;
-                if (!proposed->kind->about_kind && is_visible(whose, proposed))
+        for (size_t i = 0; (proposed = proposed_next_shared(whose->instead, &i));) {
+                if (is_visible(whose, proposed))
                         facts_add_resource(facts, proposed);
                 else
                         add_stranger(whose, proposed, facts);

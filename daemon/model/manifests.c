@@ -32,6 +32,7 @@ struct MrManifests {
         size_t n_nodes, allocated_nodes;
         MrAddress *addresses;
         size_t n_addresses, allocated_addresses;
+        MrTree *address_places; /* address_key() → the first such address; NULL: none */
         MrLogin *logins;
         size_t n_logins, allocated_logins;
         MrPairs remembered;
@@ -61,6 +62,7 @@ MrManifests *mr_manifests_free(MrManifests *manifests) {
         free(manifests->owned);
         free(manifests->nodes);
         free(manifests->addresses);
+        mr_tree_free(manifests->address_places);
         free(manifests->logins);
         free(manifests->notes);
         mr_arena_free(manifests->arena);
@@ -287,23 +289,37 @@ const MrLogin *manifests_find_login(const MrManifests *manifests, const char *pr
         return NULL;
 }
 
+/* Without an endpoint, it is the key of any address of the node. */
+static char *address_key(const char *node, const char *endpoint, bool is_reserved) {
+        return mr_strf("%s %d%s%s", node ?: "", is_reserved, endpoint ? " " : "", endpoint ?: "");
+}
+
+static void index_address(MrManifests *manifests, const MrAddress *address, const char *endpoint) {
+        _cleanup_free_ char *key =
+                address_key(address->node, endpoint, address->port == MR_RESERVED_PORT);
+
+        manifests->address_places = manifests->address_places ?: mr_tree_new_map();
+        if (!mr_tree_get(manifests->address_places, key))
+                mr_tree_set_int(manifests->address_places, key, (int64_t) manifests->n_addresses);
+}
+
 void mr_manifests_add_address(MrManifests *manifests, MrAddress address) {
         MR_GROW(manifests->addresses, manifests->n_addresses, manifests->allocated_addresses);
         address.node = mr_arena_strdup(manifests->arena, address.node);
         address.endpoint = mr_arena_strdup(manifests->arena, address.endpoint);
         address.host = mr_arena_strdup(manifests->arena, address.host);
         address.at = mr_arena_strdup(manifests->arena, address.at);
+        index_address(manifests, &address, address.endpoint);
+        index_address(manifests, &address, NULL);
         manifests->addresses[manifests->n_addresses++] = address;
 }
 
 static const MrAddress *find_address(const MrManifests *manifests, const char *node,
                                      const char *endpoint, bool is_reserved) {
-        for (size_t i = 0; i < manifests->n_addresses; i++)
-                if (mr_streq(manifests->addresses[i].node, node) &&
-                    (manifests->addresses[i].port == MR_RESERVED_PORT) == is_reserved &&
-                    (!endpoint || mr_streq(manifests->addresses[i].endpoint, endpoint)))
-                        return &manifests->addresses[i];
-        return NULL;
+        _cleanup_free_ char *key = address_key(node, endpoint, is_reserved);
+        const int64_t at = mr_tree_get_int(manifests->address_places, key, -1);
+
+        return at < 0 ? NULL : &manifests->addresses[at];
 }
 
 const MrAddress *mr_manifests_find_address(const MrManifests *manifests, const char *node,

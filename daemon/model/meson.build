@@ -38,6 +38,7 @@ library_sources += files(
   'owner.c',
   'packed.c',
   'pairs.c',
+  'part-list.c',
   'part.c',
   'parts.c',
   'platform.c',

@@ -13,6 +13,8 @@
 #include "defaults-mark.h"
 #include "drains.h"
 #include "internal/certificates.h"
+#include "internal/node-parts.h"
+#include "internal/parts-memo.h"
 #include "internal/reach.h"
 #include "internal/remedies.h"
 #include "internal/sharing.h"
@@ -21,6 +23,7 @@
 #include "logins.h"
 #include "loss.h"
 #include "owner.h"
+#include "part-list.h"
 #include "retained.h"
 #include "sdk/empty.h"
 #include "sdk/relocation.h"
@@ -43,12 +46,11 @@ typedef struct Drain {
 
 struct MrParts {
         MrArena *arena;
-        MrPart **items; /* pointers, so that a returned part stays valid */
-        size_t n, allocated;
-        MrTree *trees;    /* a list; NULL: none */
-        MrTree *backlogs; /* a map by node; NULL: none */
-        MrTree *to_reach; /* among the trees; NULL: none */
-        MrTree *watch;    /* the same */
+        PartList *list;       /* the parts are in the arena, so that a returned one stays valid */
+        MrTree *trees;        /* a list; NULL: none */
+        MrTree *backlogs;     /* a map by node; NULL: none */
+        MrTree *to_reach;     /* among the trees; NULL: none */
+        MrTree *watch, *memo; /* the same */
         Note *notes;
         size_t n_notes, allocated_notes;
         MrAddress *addresses;
@@ -81,6 +83,8 @@ MrParts *mr_parts_new(void) {
         MrParts *parts = mr_new(MrParts, 1);
 
         parts->arena = mr_arena_new();
+        parts->list = mr_arena_new_array(parts->arena, PartList, 1);
+        parts->list->arena = parts->arena;
         parts->adoption = mr_new(MrAdoption, 1);
         parts->adoption->parts = parts;
         parts->relocation = mr_arena_new_array(parts->arena, MrRelocation, 1);
@@ -106,8 +110,8 @@ MrParts *mr_parts_free(MrParts *parts) {
         if (!parts)
                 return NULL;
         free(parts->waits->subjects);
+        part_list_done(parts->list);
         mr_arena_free(parts->arena);
-        free(parts->items);
         free(parts->notes);
         free(parts->empty_starts);
         free(parts->origins);
@@ -155,6 +159,10 @@ MrTree *mr_parts_to_reach(MrParts *parts) {
 
 MrTree *mr_parts_watch(MrParts *parts) {
         return parts->watch = parts->watch ?: mr_parts_own(parts, mr_tree_new_map());
+}
+
+MrTree *mr_parts_memo(MrParts *parts) {
+        return parts->memo = parts->memo ?: mr_parts_own(parts, mr_tree_new_map());
 }
 
 MrTree *mr_parts_findings(const MrParts *parts) {
@@ -312,8 +320,8 @@ static void mark_defaults(const MrParts *parts, MrPart *part) {
 
 void mr_parts_mark_defaults(MrParts *parts) {
         parts->has_defaults_mark = true;
-        for (size_t i = 0; i < parts->n; i++)
-                mark_defaults(parts, parts->items[i]);
+        for (size_t i = 0; i < parts->list->n; i++)
+                mark_defaults(parts, parts->list->items[i].part);
 }
 
 bool mr_parts_have_defaults_mark(const MrParts *parts) {
@@ -376,49 +384,43 @@ MrArena *mr_parts_arena(MrParts *parts) {
 }
 
 MrPart *mr_parts_add(MrParts *parts, MrPart part) {
-        MR_GROW(parts->items, parts->n, parts->allocated);
         MrPart *stored = mr_arena_alloc(parts->arena, sizeof(MrPart));
         *stored = part;
         mark_defaults(parts, stored);
-        parts->items[parts->n++] = stored;
+        part_list_add(parts->list, stored);
         return stored;
 }
 
 size_t mr_parts_size(const MrParts *parts) {
-        return parts->n;
+        return parts->list->n;
 }
 
 const MrPart *mr_parts_at(const MrParts *parts, size_t i) {
-        return i < parts->n ? parts->items[i] : NULL;
+        return i < parts->list->n ? parts->list->items[i].part : NULL;
 }
 
 MrPart *mr_parts_edit(MrParts *parts, size_t i) {
-        return i < parts->n ? parts->items[i] : NULL;
+        return i < parts->list->n ? part_list_edit(parts->list, i) : NULL;
 }
 
 const MrPart *mr_parts_next(const MrParts *parts, MrPartKind kind, size_t *cursor) {
-        while (*cursor < parts->n) {
-                const MrPart *part = parts->items[(*cursor)++];
-                if (part->kind == kind)
-                        return part;
-        }
-        return NULL;
+        return part_list_next(parts->list, kind, cursor);
+}
+
+const MrPart *mr_parts_next_of(const MrParts *parts, MrPartKind kind, const char *node,
+                               size_t *cursor) {
+        return part_list_next_of(parts->list, kind, node, cursor);
 }
 
 const MrVolume *mr_parts_find_volume(const MrParts *parts, const char *node, const char *name) {
-        PART_EACH (part, parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, node) && mr_streq(part->volume.name, name))
+        NODE_PART_EACH (part, parts, MR_PART_VOLUME, node)
+                if (mr_streq(part->volume.name, name))
                         return &part->volume;
         return NULL;
 }
 
 const MrPart *mr_parts_find_workload(const MrParts *parts, const char *node) {
-        for (size_t i = 0; i < parts->n; i++) {
-                const MrPart *part = parts->items[i];
-                if (part->kind == MR_PART_WORKLOAD && mr_streq(part->workload.node, node))
-                        return part;
-        }
-        return NULL;
+        return mr_parts_next_of(parts, MR_PART_WORKLOAD, node, &(size_t){0});
 }
 
 static void add_note(MrParts *parts, Note note) {

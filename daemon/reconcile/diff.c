@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "model/limits.h"
 #include "node-notes.h"
@@ -211,9 +212,8 @@ static const char *with_version(MrArena *arena, const Diff *diff, const MrNodeFa
                                 const char *reason) {
         if (!diff->parts || !fact->version)
                 return reason;
-        PART_EACH (part, diff->parts, MR_PART_WORKLOAD)
-                if (mr_streq(part->workload.node, fact->node) && part->workload.version &&
-                    !mr_streq(part->workload.version, fact->version))
+        NODE_PART_EACH (part, diff->parts, MR_PART_WORKLOAD, fact->node)
+                if (part->workload.version && !mr_streq(part->workload.version, fact->version))
                         return mr_arena_strf(arena, "version %s → %s, %s", fact->version,
                                              part->workload.version, reason);
         return reason;

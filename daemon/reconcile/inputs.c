@@ -4,6 +4,7 @@
 
 #include "environment.h"
 #include "internal/certificates.h"
+#include "internal/node-parts.h"
 #include "model/manifests.h"
 #include "renewal.h"
 #include "sdk/adoption.h"
@@ -195,10 +196,9 @@ static const char *first_missing(const Loading *loading, const MrNodeWanted *nod
         Search search = {loading, &own->workload};
         /* The platform has resolved the files, and knows whether all are complete. */
         if (node->pending)
-                PART_EACH (part, parts, MR_PART_FILE) {
+                NODE_PART_EACH (part, parts, MR_PART_FILE, node->node) {
                         _cleanup_buf_ MrBuf text = {};
-                        if (mr_streq(part->file.node, node->node) &&
-                            mr_expand(part->file.content, need_reference, &search, &text, NULL) < 0)
+                        if (mr_expand(part->file.content, need_reference, &search, &text, NULL) < 0)
                                 break;
                 }
         need_container(&search, node, own->workload.container);

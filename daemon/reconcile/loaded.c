@@ -7,6 +7,7 @@
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
 #include "internal/clocks.h"
+#include "internal/node-parts.h"
 #include "model/facts.h"
 #include "references.h"
 #include "renewal.h"
@@ -102,9 +103,8 @@ static bool is_yet_to_open(const Loading *loading, const MrFile *file, const cha
         if (!listeners || !node || !loading->parts ||
             mr_streq(node->fingerprint, fact->fingerprint))
                 return false;
-        PART_EACH (part, loading->parts, MR_PART_ENDPOINT)
-                if (mr_streq(part->endpoint.node, file->node) &&
-                    mr_streq(part->endpoint.name, name) && part->endpoint.listener)
+        NODE_PART_EACH (part, loading->parts, MR_PART_ENDPOINT, file->node)
+                if (mr_streq(part->endpoint.name, name) && part->endpoint.listener)
                         return !strcasestr(listeners, mr_arena_strf(loading->arena, "%s-",
                                                                     part->endpoint.listener));
         return false;
@@ -317,9 +317,9 @@ bool loaded_outlives(const Loading *loading, const char *node) {
         PART_EACH (part, loading->parts, MR_PART_TRUST)
                 if (node_trusts_flawed_ca(loading->arena, loading->facts, part->trust.name, node))
                         return true;
-        PART_EACH (part, loading->parts, MR_PART_FILE)
-                if (mr_streq(part->file.node, node) && part->file.shows == MR_SHOWS_CERTIFICATE &&
-                    shows_worse(loading, &part->file) && is_valid_now(loading, &part->file))
+        NODE_PART_EACH (part, loading->parts, MR_PART_FILE, node)
+                if (part->file.shows == MR_SHOWS_CERTIFICATE && shows_worse(loading, &part->file) &&
+                    is_valid_now(loading, &part->file))
                         return true;
         return false;
 }

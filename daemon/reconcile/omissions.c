@@ -1,6 +1,7 @@
 #include "omissions.h"
 
 #include "claim.h"
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "model/platform-name.h"
 
@@ -48,9 +49,8 @@ static const char *of_node(const char *name, const MrParts *parts, const MrFacts
         omissions_add(mr_node_fields, &node->released, arena, &keys);
         omissions_add(facts_node_fields, node, arena, &keys);
         const char *text = text_of(keys, "node", name, arena);
-        PART_EACH (part, parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, name) && part->volume.marker &&
-                    !part->volume.is_ephemeral)
+        NODE_PART_EACH (part, parts, MR_PART_VOLUME, name)
+                if (part->volume.marker && !part->volume.is_ephemeral)
                         text = text ?: of_claim(&part->volume, facts, arena);
         return text;
 }

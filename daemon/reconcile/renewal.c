@@ -8,6 +8,7 @@
 #include "crypto/host-names.h"
 #include "internal/assumed.h"
 #include "internal/clocks.h"
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "model/core-work.h"
 #include "model/facts.h"
@@ -83,10 +84,8 @@ static Entry entry_wanted(const Loading *loading, const MrFile *file) {
         return entry;
 }
 
-static Entry entry_at_start(const Loading *loading, const MrFile *file, const char *node) {
-        return file->effect == MR_EFFECT_RESTART && mr_streq(file->node, node)
-                       ? entry_wanted(loading, file)
-                       : (Entry){};
+static Entry entry_at_start(const Loading *loading, const MrFile *file) {
+        return file->effect == MR_EFFECT_RESTART ? entry_wanted(loading, file) : (Entry){};
 }
 
 static Entry entry_noted(MrArena *arena, const char *note, const char *source) {
@@ -112,8 +111,8 @@ static const char *note_of(const Loading *loading, const char *node) {
         _cleanup_buf_ MrBuf note = {};
         size_t n = 0;
 
-        PART_EACH (part, loading->parts, MR_PART_FILE) {
-                Entry entry = entry_at_start(loading, &part->file, node);
+        NODE_PART_EACH (part, loading->parts, MR_PART_FILE, node) {
+                Entry entry = entry_at_start(loading, &part->file);
                 if (entry.source && n++ < FILES_MAX)
                         entry_print(&entry, &note);
         }
@@ -138,7 +137,7 @@ const char *renewal_mark(const Loading *loading, const MrTrust *trust) {
         PART_EACH (part, loading->parts, MR_PART_FILE) {
                 if (!loaded_refers_to(&part->file, trust->name, trust->key))
                         continue;
-                const Entry entry = entry_at_start(loading, &part->file, part->file.node);
+                const Entry entry = entry_at_start(loading, &part->file);
                 if (entry.source)
                         return mr_arena_strf(loading->arena, "%s/%s/", entry.source, entry.content);
         }
@@ -268,8 +267,8 @@ Renewal renewal_of(const Loading *loading, const char *node) {
                 return first;
         const char *note = note_of_process(fact);
         mr_buf_puts(&next, OVERDUE);
-        PART_EACH (part, loading->parts, MR_PART_FILE) {
-                Entry wanted = entry_at_start(loading, &part->file, node),
+        NODE_PART_EACH (part, loading->parts, MR_PART_FILE, node) {
+                Entry wanted = entry_at_start(loading, &part->file),
                       loaded = entry_noted(loading->arena, note, wanted.source);
                 /* A file from another source belongs to the new configuration. */
                 if (!wanted.source || (note && !loaded.source))
@@ -293,11 +292,11 @@ bool renewal_takes(const Loading *loading, const MrFile *file) {
         if (file->effect != MR_EFFECT_RESTART || !mr_starts_with(file->content, REFERENCE))
                 return false;
         const bool has_certificate = text_of(loading, file);
-        PART_EACH (part, loading->parts, MR_PART_FILE) {
+        NODE_PART_EACH (part, loading->parts, MR_PART_FILE, file->node) {
                 if (has_certificate ? &part->file != file
                                     : strncmp(part->file.content, file->content, n) != 0)
                         continue;
-                const char *source = entry_at_start(loading, &part->file, file->node).source;
+                const char *source = entry_at_start(loading, &part->file).source;
                 if (source && (!note || entry_noted(loading->arena, note, source).source))
                         return true;
         }
@@ -360,7 +359,9 @@ const char *renewal_loses_name(const Loading *loading, const MrFile *file) {
 }
 
 bool renewal_needs_reload(const Loading *loading, const char *name) {
-        PART_EACH (part, loading->parts, MR_PART_FILE)
+        _cleanup_free_ char *node = mr_strndup(name, strcspn(name, "/"));
+
+        NODE_PART_EACH (part, loading->parts, MR_PART_FILE, node)
                 if (mr_streq(mr_below(name, part->file.node), part->file.name))
                         return loaded_shows_other(loading, &part->file) &&
                                !renewal_loses_name(loading, &part->file);
@@ -378,8 +379,8 @@ bool renewal_reloads(const Loading *loading, const MrFile *file) {
 }
 
 static const MrFile *own_file(const Loading *loading, const char *node) {
-        PART_EACH (part, loading->parts, MR_PART_FILE)
-                if (mr_streq(part->file.node, node) && loaded_refers_to(&part->file, node, NULL))
+        NODE_PART_EACH (part, loading->parts, MR_PART_FILE, node)
+                if (loaded_refers_to(&part->file, node, NULL))
                         return &part->file;
         return NULL;
 }

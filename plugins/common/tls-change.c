@@ -207,6 +207,13 @@ static const MrTree *find_obstacle(MrArena *arena, const TlsLink *link, const Tl
         return NULL;
 }
 
+bool tls_stays(const TlsLink *link, const TlsNodes *nodes, const MrPairs *options) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+
+        return nodes->own &&
+               is_same(offer_of(arena, link, options), offer_in(arena, link, nodes->own));
+}
+
 void tls_guard(const TlsLink *link, const TlsNodes *nodes, MrPairs *options, MrParts *parts) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         TlsOffer wanted = offer_of(arena, link, options), own = offer_in(arena, link, nodes->own);

@@ -37,3 +37,5 @@ const char *tls_certificate(MrArena *arena, const MrFacts *facts, const char *no
 /* Puts the present TLS options back into `options` if the new ones would cut the node off, and says
  * what to do. So the node needs no restart, and any other restart is safe. */
 void tls_guard(const TlsLink *link, const TlsNodes *nodes, MrPairs *options, MrParts *parts);
+/* Whether the node keeps what it offers. tls_guard() then needs no peers. */
+bool tls_stays(const TlsLink *link, const TlsNodes *nodes, const MrPairs *options);

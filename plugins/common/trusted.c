@@ -6,6 +6,7 @@
 #include "adoption.h"
 #include "approval.h"
 #include "chain.h"
+#include "internal/node-parts.h"
 #include "node-notes.h"
 #include "secret-keys.h"
 #include "str.h"
@@ -107,10 +108,8 @@ static MrStrings values_in(MrArena *arena, const MrPart *part) {
 
 /* A controller is written even while the value is missing, so its note says nothing about it. */
 static bool does_without(const Narrowing *narrowing, const char *node, const char *value) {
-        PART_EACH (part, narrowing->parts, MR_PART_FILE) {
-                MrStrings values = mr_streq(part->file.node, node)
-                                           ? values_in(narrowing->arena, part)
-                                           : (MrStrings){};
+        NODE_PART_EACH (part, narrowing->parts, MR_PART_FILE, node) {
+                MrStrings values = values_in(narrowing->arena, part);
                 if (mr_strings_has(&values, value))
                         return false;
         }

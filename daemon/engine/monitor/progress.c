@@ -3,6 +3,7 @@
 #include "base/deadline.h"
 #include "internal/clocks.h"
 #include "internal/effects.h"
+#include "internal/node-parts.h"
 #include "model/annotations.h"
 #include "model/facts-unready.h"
 #include "private.h"
@@ -116,8 +117,8 @@ static void count_exits(NodeProgress *node, const MrNodeFact *fact) {
 }
 
 static uint64_t stop_usec(const Desire *desire, const char *node) {
-        PART_EACH (part, desire->parts, MR_PART_WORKLOAD)
-                if (mr_streq(part->workload.node, node) && part->workload.stop_timeout_sec > 0)
+        NODE_PART_EACH (part, desire->parts, MR_PART_WORKLOAD, node)
+                if (part->workload.stop_timeout_sec > 0)
                         return (uint64_t) part->workload.stop_timeout_sec * SEC;
         return OTHER_STOP_USEC;
 }
@@ -134,8 +135,8 @@ static void note_state(const Pass *pass, NodeProgress *node) {
 }
 
 static bool may_recover(const Pass *pass, const MrNodeFact *fact) {
-        PART_EACH (part, pass->desire->parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, fact->node) && !part->volume.is_ephemeral)
+        NODE_PART_EACH (part, pass->desire->parts, MR_PART_VOLUME, fact->node)
+                if (!part->volume.is_ephemeral)
                         return pass->was_ready && mr_environment(pass->facts)->has_services &&
                                fact->address;
         return false;

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "environment.h"
 #include "internal/effects.h"
+#include "internal/node-parts.h"
 #include "internal/peers.h"
 #include "internal/sharing.h"
 #include "model/facts-unready.h"
@@ -12,10 +13,7 @@
 #include "sdk/adoption.h"
 
 static void add_ports(MrTree *node, const Desire *desire, const char *name) {
-        for (size_t i = 0; i < mr_parts_size(desire->parts); i++) {
-                const MrPart *part = mr_parts_at(desire->parts, i);
-                if (part->kind != MR_PART_ENDPOINT || !mr_streq(part->endpoint.node, name))
-                        continue;
+        NODE_PART_EACH (part, desire->parts, MR_PART_ENDPOINT, name) {
                 const MrAddress *address =
                         mr_manifests_find_address(desire->wanted, name, part->endpoint.name);
                 if (address)
@@ -25,10 +23,7 @@ static void add_ports(MrTree *node, const Desire *desire, const char *name) {
 }
 
 static void add_storage(MrTree *node, const Desire *desire, const char *name) {
-        for (size_t i = 0; i < mr_parts_size(desire->parts); i++) {
-                const MrPart *part = mr_parts_at(desire->parts, i);
-                if (part->kind != MR_PART_VOLUME || !mr_streq(part->volume.node, name))
-                        continue;
+        NODE_PART_EACH (part, desire->parts, MR_PART_VOLUME, name) {
                 MrTree *entry =
                         mr_tree_append(mr_tree_need_list(node, "storage"), mr_tree_new_map());
                 mr_tree_set_string(entry, "claim", part->volume.claim);

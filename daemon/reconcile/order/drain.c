@@ -9,6 +9,7 @@
 #include "internal/certificates.h"
 #include "internal/effects.h"
 #include "internal/guards.h"
+#include "internal/node-parts.h"
 #include "model/drains.h"
 #include "sdk/restart.h"
 #include "str.h"
@@ -70,8 +71,8 @@ static MrWait wait_of(const PlanInput *input, MrStrings members, MrArena *arena)
 }
 
 static bool has_ephemeral_volume(const MrParts *parts, const char *node) {
-        PART_EACH (part, parts, MR_PART_VOLUME)
-                if (part->volume.is_ephemeral && mr_streq(part->volume.node, node))
+        NODE_PART_EACH (part, parts, MR_PART_VOLUME, node)
+                if (part->volume.is_ephemeral)
                         return true;
         return false;
 }

@@ -9,6 +9,7 @@
 #include "authority-private.h"
 #include "crypto/certificate.h"
 #include "environment.h"
+#include "internal/node-parts.h"
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "sdk/reserved.h"
@@ -52,9 +53,8 @@ MrStrings names_to_request(const Lowering *lowering, const MrCertificate *certif
 
 /* An adopted node may use only certificates of its own. */
 static bool is_shown(const Lowering *lowering, const MrCertificate *certificate) {
-        PART_EACH (part, lowering->loading.parts, MR_PART_FILE)
-                if (mr_streq(part->file.node, certificate->name) &&
-                    loaded_refers_to(&part->file, certificate->name, NULL))
+        NODE_PART_EACH (part, lowering->loading.parts, MR_PART_FILE, certificate->name)
+                if (loaded_refers_to(&part->file, certificate->name, NULL))
                         return true;
         return false;
 }

@@ -6,6 +6,7 @@
 
 #include "artifacts.h"
 #include "environment.h"
+#include "internal/node-parts.h"
 #include "model/ca-key-rule.h"
 #include "model/facts.h"
 #include "secret-notes.h"
@@ -202,9 +203,8 @@ void withhold_ca_keys(MrParts *parts, const MrFacts *facts) {
 bool withhold_waits_for_restart(const MrParts *parts, const MrManifest *manifest) {
         if (!manifest->is_file || !manifest->node)
                 return false;
-        PART_EACH (part, parts, MR_PART_FILE)
-                if (mr_streq(part->file.node, manifest->node) &&
-                    mr_streq(part->file.name, mr_below(manifest->name, manifest->node)))
+        NODE_PART_EACH (part, parts, MR_PART_FILE, manifest->node)
+                if (mr_streq(part->file.name, mr_below(manifest->name, manifest->node)))
                         return mr_matches(part->file.content,
                                           "@[{]secret:[^/]+/" WITHHELD_OTHER "[}]");
         return false;

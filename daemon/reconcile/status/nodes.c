@@ -1,5 +1,6 @@
 #include "nodes.h"
 
+#include "internal/node-parts.h"
 #include "model/facts-unready.h"
 #include "reconcile/readiness.h"
 #include "sdk/str.h"
@@ -46,10 +47,9 @@ NodeStates *node_states_new(const Desire *desire, const MrFacts *facts) {
         MR_EACH (health, desire->health)
                 if (mr_facts_node(facts, health->node) && !node_states_find(nodes, health->node))
                         add(nodes, desire, facts, health->node, NULL);
-        PART_EACH (part, desire->parts, MR_PART_WORKLOAD)
-                MR_EACH (node, *nodes)
-                        node->votes |=
-                                part->workload.votes && mr_streq(part->workload.node, node->name);
+        MR_EACH (node, *nodes)
+                NODE_PART_EACH (part, desire->parts, MR_PART_WORKLOAD, node->name)
+                        node->votes |= part->workload.votes;
         return nodes;
 }
 

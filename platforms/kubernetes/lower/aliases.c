@@ -5,6 +5,7 @@
 
 #include "claim-fact.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 #include "kubernetes/observe/reader.h"
 #include "reserved.h"
 #include "sdk/adoption.h"
@@ -124,8 +125,8 @@ static MrTree *body_of(const Lowering *lowering, const MrWorkload *workload,
 
 /* By number, because a foreign pod may give its ports other names. */
 static void add_ports(const Lowering *lowering, const char *node, MrTree *spec) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                if (!mr_streq(part->endpoint.node, node) || part->endpoint.loopback_only)
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node) {
+                if (part->endpoint.loopback_only)
                         continue;
                 int64_t number = inner_port(&part->endpoint);
                 MrTree *port = mr_tree_append(mr_tree_need_list(spec, "ports"), mr_tree_new_map());
@@ -242,9 +243,9 @@ static void reserve_pod_names(Lowering *lowering, const MrWorkload *workload) {
         const char *pod = lower_pod_address(lowering, workload);
 
         mr_manifests_reserve_host(lowering->out, workload->node, MR_WHOLE_NODE, pod);
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, workload->node) {
                 Reached reached;
-                if (part->endpoint.with_domain && mr_streq(part->endpoint.node, workload->node) &&
+                if (part->endpoint.with_domain &&
                     lower_reach(lowering, workload->node, part->endpoint.name, &reached) &&
                     mr_starts_with(reached.host, lower_node_address(lowering, workload)))
                         mr_manifests_reserve_host(lowering->out, workload->node,

@@ -5,6 +5,7 @@
 
 #include "adoption.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 
 /* A busy machine may take long to run a probe. That must not count as a failure. */
 #define PROBE_SLACK_SEC 60
@@ -157,8 +158,8 @@ static void copy_amounts(const MrWorkload *workload, MrTree *container) {
 }
 
 static void set_ports(const Lowering *lowering, const MrWorkload *workload, MrTree *container) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                if (part->endpoint.loopback_only || !mr_streq(part->endpoint.node, workload->node))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, workload->node) {
+                if (part->endpoint.loopback_only)
                         continue;
                 MrTree *entry =
                         mr_tree_append(mr_tree_need_list(container, "ports"), mr_tree_new_map());
@@ -201,8 +202,8 @@ static const char *launcher_image(const Lowering *lowering) {
 }
 
 static int64_t first_ready_port(const Lowering *lowering, const MrWorkload *workload) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (part->endpoint.is_ready_check && mr_streq(part->endpoint.node, workload->node))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, workload->node)
+                if (part->endpoint.is_ready_check)
                         return inner_port(&part->endpoint);
         return 0;
 }
@@ -232,10 +233,9 @@ void container_add_liveness(const Lowering *lowering, const MrWorkload *workload
 }
 
 static void set_mounts(const Lowering *lowering, const MrWorkload *workload, MrTree *container) {
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, workload->node))
-                        container_add_mount(container, part->volume.name,
-                                            lower_volume_path(lowering, &part->volume), false);
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, workload->node)
+                container_add_mount(container, part->volume.name,
+                                    lower_volume_path(lowering, &part->volume), false);
         container_add_mount(container, NODE_VOLUME, NODE_DIRECTORY, true);
         container_add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
         container_add_mount(container, SCRATCH_VOLUME, "/tmp", false);

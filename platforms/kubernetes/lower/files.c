@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "claim.h"
+#include "internal/node-parts.h"
 #include "kubernetes/observe/reader.h"
 
 #define REFERENCE "@{secret:"
@@ -186,11 +187,10 @@ static void add_known(Writer *writer) {
         Lowering *lowering = writer->lowering;
         _cleanup_buf_ MrBuf text = {};
 
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, writer->workload->node) {
                 const MrVolume *volume = &part->volume;
-                if (part->kind != MR_PART_VOLUME || volume->is_ephemeral || !volume->marker ||
-                    !mr_streq(volume->node, writer->workload->node) ||
+                if (volume->is_ephemeral || !volume->marker ||
+
                     !mr_claim_is_known(lowering->facts, lowering->ns, volume) ||
                     (mr_claim_is_lost(lowering->facts, lowering->ns, volume) &&
                      mr_claim_may_begin_anew(lowering->facts, lowering->ns, volume)))
@@ -208,9 +208,7 @@ static int collect(Writer *writer, MrError *err) {
 
         writer->files->items =
                 mr_arena_new_array(writer->lowering->arena, NodeFile, mr_parts_size(parts) + 1);
-        PART_EACH (part, parts, MR_PART_FILE) {
-                if (!mr_streq(part->file.node, writer->workload->node))
-                        continue;
+        NODE_PART_EACH (part, parts, MR_PART_FILE, writer->workload->node) {
                 int r = add_file(writer, &part->file, err);
                 if (r < 0)
                         return r;

@@ -5,6 +5,7 @@
 
 #include "claim.h"
 #include "internal/frozen-text.h"
+#include "internal/node-parts.h"
 #include "internal/remedies.h"
 #include "java-properties.h"
 #include "lower.h"
@@ -57,11 +58,9 @@ static int add_preparation(Lowering *lowering, const MrWorkload *workload, MrBuf
 
 /* A new claim may be bound to an old volume, whose data it then does not describe. */
 static void add_expected(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
-        for (size_t i = 0; lower_is_live(lowering) && i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, workload->node) {
                 const MrVolume *volume = &part->volume;
-                if (part->kind != MR_PART_VOLUME || volume->is_ephemeral ||
-                    !mr_streq(volume->node, workload->node) ||
+                if (!lower_is_live(lowering) || volume->is_ephemeral ||
                     mr_claim_is_known(lowering->facts, lowering->ns, volume))
                         continue;
                 for (size_t k = 0; k < volume->marker_lines.n; k++)
@@ -75,8 +74,8 @@ static void add_expected(const Lowering *lowering, const MrWorkload *workload, M
 static void add_unprepared(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
         if (!workload->prepare_class || workload->directories.n < 2 || !lower_is_live(lowering))
                 return;
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
-                if (part->volume.marker && mr_streq(part->volume.node, workload->node))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, workload->node)
+                if (part->volume.marker)
                         mr_buf_printf(out, "prepared-too %s/%s\n",
                                       lower_volume_path(lowering, &part->volume),
                                       part->volume.marker);
@@ -90,19 +89,19 @@ static void add_reserves(const Lowering *lowering, const MrWorkload *workload, M
                 cluster ? mr_pairs_get(&cluster->annotations, MR_FREE_RESERVE_ANNOTATION) : NULL,
                 ',');
 
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, workload->node) {
                 const int64_t keep = mr_tree_has_string(freed, workload->node)
                                              ? 0
                                              : mr_tree_get_int(halves, part->volume.claim, -1);
-                if (keep >= 0 && mr_streq(part->volume.node, workload->node))
+                if (keep >= 0)
                         mr_buf_printf(out, "environment " FROZEN_KEEP_RESERVE "%s=%" PRId64 "\n",
                                       lower_volume_path(lowering, &part->volume), keep);
         }
 }
 
 static void add_ports(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (part->endpoint.is_ready_check && mr_streq(part->endpoint.node, workload->node))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, workload->node)
+                if (part->endpoint.is_ready_check)
                         mr_buf_printf(out, "ready %" PRId64 "\n", inner_port(&part->endpoint));
 }
 

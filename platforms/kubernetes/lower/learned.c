@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "internal/node-parts.h"
 #include "lower.h"
 
 #define POD_LABELS "metadata.labels["
@@ -165,9 +166,8 @@ static const Place *find_out(Lowering *lowering, const char *node) {
         Place *place = mr_arena_new_array(lowering->arena, Place, 1);
 
         *place = (Place){.node = node, .next = lowering->places};
-        PART_EACH (part, lowering->parts, MR_PART_FILE)
-                if (mr_streq(part->file.node, node) &&
-                    add_text(lowering, place, part->file.content))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_FILE, node)
+                if (add_text(lowering, place, part->file.content))
                         mr_strings_add(lowering->arena, &place->files, part->file.name);
         add_options(lowering, place);
         lowering->places = place;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "aliases.h"
+#include "internal/node-parts.h"
 
 /* Keys of a user's template that go into the pod as they are. */
 static const char *const passed[] = {
@@ -165,9 +166,8 @@ static void add_volumes(Lowering *lowering, const MrWorkload *workload, const No
                         MrTree *spec) {
         MrTree *volumes = mr_tree_need_list(spec, "volumes");
 
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, workload->node))
-                        add_storage(lowering, &part->volume, volumes);
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, workload->node)
+                add_storage(lowering, &part->volume, volumes);
         add_files(workload, files, volumes);
         add_scratch(workload, volumes);
 }

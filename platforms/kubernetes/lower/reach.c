@@ -4,6 +4,7 @@
 #include "aliases.h"
 #include "internal/assumed.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 #include "routing.h"
 
 #define TLS_PORT 443 /* of routers that use SNI */
@@ -27,17 +28,16 @@ const char *lower_node_address(const Lowering *lowering, const MrWorkload *workl
 
 static const MrEndpoint *find_endpoint(const Lowering *lowering, const char *node,
                                        const char *name) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (mr_streq(part->endpoint.node, node) && mr_streq(part->endpoint.name, name))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node)
+                if (mr_streq(part->endpoint.name, name))
                         return &part->endpoint;
         return NULL;
 }
 
 static const MrService *find_service(const Lowering *lowering, const char *node,
                                      const char *endpoint) {
-        PART_EACH (part, lowering->parts, MR_PART_SERVICE)
-                if (mr_streq(part->service.node, node) &&
-                    mr_streq(part->service.ports[0].name, endpoint))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_SERVICE, node)
+                if (mr_streq(part->service.ports[0].name, endpoint))
                         return &part->service;
         return NULL;
 }

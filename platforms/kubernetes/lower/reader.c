@@ -5,6 +5,7 @@
 #include "aliases.h"
 #include "aside.h"
 #include "claim-fact.h"
+#include "internal/node-parts.h"
 
 #define VOLUME_DIRECTORY "/volume"
 
@@ -19,12 +20,10 @@ const MrTree *reader_of(const Lowering *lowering, const MrVolume *volume) {
 
 /* The next volume of a node. A NULL `node` means all nodes. */
 static const MrVolume *next_volume(const Lowering *lowering, const char *node, size_t *cursor) {
-        while (*cursor < mr_parts_size(lowering->parts)) {
-                const MrPart *part = mr_parts_at(lowering->parts, (*cursor)++);
-                if (part->kind == MR_PART_VOLUME && (!node || mr_streq(part->volume.node, node)))
-                        return &part->volume;
-        }
-        return NULL;
+        const MrPart *part = node ? mr_parts_next_of(lowering->parts, MR_PART_VOLUME, node, cursor)
+                                  : mr_parts_next(lowering->parts, MR_PART_VOLUME, cursor);
+
+        return part ? &part->volume : NULL;
 }
 
 /* With fsGroup the kubelet would change the group of files that may not be ours. Other operators

@@ -5,6 +5,7 @@
 #include "build.h"
 #include "claim-fact.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "lower.h"
 
@@ -14,9 +15,7 @@
 
 /* A claim of the node with a pending file system resize, and when that began. */
 static const char *growing_claim(const Lowering *lowering, const char *node, int64_t *ret_since) {
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
-                if (!mr_streq(part->volume.node, node))
-                        continue;
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node) {
                 MrClaimFact claim = mr_claim_fact(lowering->facts, part->volume.claim);
                 *ret_since = mr_number_or(claim.growing_since, 0);
                 if (*ret_since > 0)

@@ -44,8 +44,10 @@ void spread_group(Lowering *lowering, const MrWorkload *workload, MrTree *spec) 
 /* The rack of any node says where the zones of the whole resource are. NULL if none has a rack. */
 static const char *rack_key_of(Lowering *lowering) {
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
+                if (!part->workload.rack_key)
+                        continue;
                 const MrStrings labels = place_labels(lowering, &part->workload);
-                if (part->workload.rack_key && mr_strings_has(&labels, part->workload.rack_key))
+                if (mr_strings_has(&labels, part->workload.rack_key))
                         return part->workload.rack_key;
         }
         return NULL;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "artifacts.h"
+#include "internal/node-parts.h"
 #include "lower.h"
 
 typedef struct Scope {
@@ -87,9 +88,8 @@ static int resolve_port(Scope *scope, const char *argument, MrBuf *out, MrError 
 
 /* A pod has its own network namespace, so ports never need an offset. */
 static int resolve_bind(Scope *scope, const char *name, MrBuf *out, MrError *err) {
-        PART_EACH (part, scope->lowering->parts, MR_PART_ENDPOINT) {
-                if (!mr_streq(part->endpoint.name, name) ||
-                    !mr_streq(part->endpoint.node, scope->node))
+        NODE_PART_EACH (part, scope->lowering->parts, MR_PART_ENDPOINT, scope->node) {
+                if (!mr_streq(part->endpoint.name, name))
                         continue;
                 mr_buf_printf(out, "%" PRId64, inner_port(&part->endpoint));
                 return 0;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "internal/node-parts.h"
 #include "kubernetes/observe/reader.h"
 
 /* Admission puts it on each pod. */
@@ -34,8 +35,8 @@ bool user_meets_scc(const Lowering *lowering, const char *node) {
 }
 
 bool user_has_data(const Lowering *lowering, const char *node) {
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, node) && !part->volume.is_ephemeral &&
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node)
+                if (!part->volume.is_ephemeral &&
                     mr_claim_fact(lowering->facts, part->volume.claim).held_data.yes)
                         return true;
         return false;

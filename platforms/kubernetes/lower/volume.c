@@ -8,6 +8,7 @@
 #include "claim.h"
 #include "internal/assumed.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "kubernetes/observe/reader.h"
 #include "relocation.h"
@@ -61,9 +62,7 @@ static int64_t warning_delay(const Lowering *lowering, const MrVolume *volume) {
 int64_t lower_disk_warning_delay(const Lowering *lowering, const char *node) {
         int64_t first = 0;
 
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
-                if (!mr_streq(part->volume.node, node))
-                        continue;
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node) {
                 int64_t left = warning_delay(lowering, &part->volume);
                 if (left > 0 && (first == 0 || left < first))
                         first = left;
@@ -263,11 +262,10 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
 const char *lower_held_back(const Lowering *lowering, const char *node) {
         if (mr_node_exists(mr_facts_node(lowering->facts, node)))
                 return NULL;
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node) {
                 const char *claim = part->volume.claim;
                 const MrWait *wait = mr_waiting(lowering->parts, MR_GATE_CLAIM, claim);
-                if (wait && mr_streq(part->volume.node, node) &&
-                    !mr_claim_may_have_data(mr_claim_fact(lowering->facts, claim)))
+                if (wait && !mr_claim_may_have_data(mr_claim_fact(lowering->facts, claim)))
                         return wait->message;
         }
         return NULL;

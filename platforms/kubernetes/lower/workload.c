@@ -9,6 +9,7 @@
 #include "internal/assumed.h"
 #include "internal/certificates.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 #include "reserved.h"
 #include "security.h"
 #include "tracking.h"
@@ -205,19 +206,17 @@ static bool add_address(Lowering *lowering, const MrWorkload *workload,
 static bool add_addresses(Lowering *lowering, const MrWorkload *workload) {
         bool all = true;
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (mr_streq(part->endpoint.node, workload->node))
-                        all = add_address(lowering, workload, &part->endpoint) && all;
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, workload->node)
+                all = add_address(lowering, workload, &part->endpoint) && all;
         return all;
 }
 
 /* A route that is created again gets its host only then. So it needs the node's turn, and the
  * restart waits for a later pass. */
 static void note_move(Lowering *lowering, MrNodeWanted *node) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node->node) {
                 Reached reached;
-                if (!mr_streq(part->endpoint.node, node->node) ||
-                    !lower_reach(lowering, node->node, part->endpoint.name, &reached) ||
+                if (!lower_reach(lowering, node->node, part->endpoint.name, &reached) ||
                     !reached.is_moving)
                         continue;
                 node->is_moving = true;
@@ -231,10 +230,8 @@ static void warn_of_missing_alias(const Lowering *lowering, const MrWorkload *wo
                 return;
         const char *name =
                 mr_arena_strf(lowering->arena, "//%s.%s.", workload->node, workload->service);
-        PART_EACH (part, lowering->parts, MR_PART_FILE) {
-                const char *found = mr_streq(part->file.node, workload->node)
-                                            ? strstr(part->file.content, name)
-                                            : NULL;
+        NODE_PART_EACH (part, lowering->parts, MR_PART_FILE, workload->node) {
+                const char *found = strstr(part->file.content, name);
                 if (found)
                         return mr_manifests_warn(
                                 lowering->out, "AdvertisedAddress",

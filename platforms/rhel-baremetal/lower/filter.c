@@ -5,6 +5,7 @@
 #include <arpa/inet.h>
 #include <inttypes.h>
 
+#include "internal/node-parts.h"
 #include "internal/peers.h"
 #include "lower.h"
 #include "owner.h"
@@ -114,8 +115,49 @@ static void add_lines(const char *port, const MrStrings *networks, MrBuf *out) {
                 mr_buf_printf(out, "%s %s\n", port, networks->items[i]);
 }
 
+typedef struct PrivatePort {
+        const char *machine;
+        const char *here, *elsewhere; /* its lines on its own machine, and on others */
+} PrivatePort;
+
+/* What the files of all nodes have in common. */
+typedef struct Filters {
+        MrStrings hosts[2][2]; /* by admits_all_hosts() and admits_own_hosts() */
+        PrivatePort *ports;
+        size_t n_ports;
+} Filters;
+
+static PrivatePort private_port(Lowering *lowering, const MrEndpoint *endpoint) {
+        const Home home = lower_home(lowering, endpoint->node);
+        const char *port = port_of(lowering, endpoint);
+        _cleanup_buf_ MrBuf lines = {};
+        MrStrings addresses = {};
+
+        add_addresses(lowering->arena, home.facts, &addresses);
+        add_lines(port, &addresses, &lines);
+        return (PrivatePort){home.machine, mr_arena_strf(lowering->arena, "%s\n", port),
+                             mr_arena_strdup(lowering->arena, mr_buf_text(&lines))};
+}
+
+static Filters *filters_of(Lowering *lowering) {
+        if (lowering->filters)
+                return lowering->filters;
+        Filters *filters = mr_arena_new_array(lowering->arena, Filters, 1);
+
+        filters->ports =
+                mr_arena_new_array(lowering->arena, PrivatePort, mr_parts_size(lowering->parts));
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+                if (is_private(&part->endpoint))
+                        filters->ports[filters->n_ports++] =
+                                private_port(lowering, &part->endpoint);
+        return lowering->filters = filters;
+}
+
 static void add_peers(Lowering *lowering, const MrEndpoint *endpoint, MrBuf *out) {
-        MrStrings hosts = hosts_of(lowering, endpoint), networks = networks_of(lowering, endpoint);
+        MrStrings *known = &filters_of(lowering)
+                                    ->hosts[admits_all_hosts(endpoint)][admits_own_hosts(endpoint)];
+        const MrStrings hosts = *known = known->n > 0 ? *known : hosts_of(lowering, endpoint),
+                        networks = networks_of(lowering, endpoint);
         const char *port = port_of(lowering, endpoint);
 
         if (hosts.n + networks.n == 0)
@@ -126,25 +168,18 @@ static void add_peers(Lowering *lowering, const MrEndpoint *endpoint, MrBuf *out
 
 /* A port sees only the address of a caller, so the caller's host must check the account. */
 static void add_private_ports(Lowering *lowering, const char *machine, MrBuf *out) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                if (!is_private(&part->endpoint))
-                        continue;
-                Home home = lower_home(lowering, part->endpoint.node);
-                const char *port = port_of(lowering, &part->endpoint);
-                MrStrings addresses = {};
-                if (mr_streq(home.machine, machine))
-                        mr_buf_printf(out, "%s\n", port);
-                else
-                        add_addresses(lowering->arena, home.facts, &addresses);
-                add_lines(port, &addresses, out);
-        }
+        const Filters *filters = filters_of(lowering);
+
+        for (const PrivatePort *port = filters->ports; port < filters->ports + filters->n_ports;
+             port++)
+                mr_buf_puts(out, mr_streq(port->machine, machine) ? port->here : port->elsewhere);
 }
 
 int lower_filter(Lowering *lowering, const char *node, MrError *err) {
         _cleanup_buf_ MrBuf peers = {}, private_ports = {};
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                if (!is_guarded(&part->endpoint) || !mr_streq(part->endpoint.node, node))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node) {
+                if (!is_guarded(&part->endpoint))
                         continue;
                 add_peers(lowering, &part->endpoint, &peers);
                 if (is_for_root(&part->endpoint))
@@ -251,8 +286,8 @@ int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
 
         if (!lower_home(lowering, node).machine)
                 return 0;
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (mr_streq(part->endpoint.node, node) && !part->endpoint.loopback_only &&
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node)
+                if (!part->endpoint.loopback_only &&
                     (part->endpoint.listener || !lacks_filter(lowering, &part->endpoint)))
                         mr_buf_printf(&lines, "%s\n", port_of(lowering, &part->endpoint));
         return add_file(lowering, node, "ports", &lines, err);
@@ -288,9 +323,8 @@ static const char *filter_advice(const Lowering *lowering, const char *node) {
 const char *lower_filter_pending(const Lowering *lowering, const char *node) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (!(fact && fact->applied) && mr_streq(part->endpoint.node, node) &&
-                    lacks_filter(lowering, &part->endpoint))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node)
+                if (!(fact && fact->applied) && lacks_filter(lowering, &part->endpoint))
                         return mr_arena_strf(lowering->arena, "a packet filter for %s: %s",
                                              name_of(lowering, &part->endpoint),
                                              filter_advice(lowering, node));

@@ -31,9 +31,10 @@ typedef struct Lowering {
         MrManifests *out;
         MrArena *arena; /* of out */
         Homes homes;
-        MrPairs ports;     /* "NODE/ENDPOINT" → port */
-        MrPairs given;     /* set: "MACHINE PORT" */
-        bool is_unadopted; /* see lower_is_unadopted() */
+        MrPairs ports;           /* "NODE/ENDPOINT" → port */
+        MrPairs given;           /* set: "MACHINE PORT" */
+        bool is_unadopted;       /* see lower_is_unadopted() */
+        struct Filters *filters; /* see filter.c; NULL until a node needs it */
 } Lowering;
 
 int rhel_lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts, const MrFacts *facts,

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "claim.h"
+#include "internal/node-parts.h"
 #include "lower.h"
 #include "owner.h"
 #include "rhel-baremetal/names.h"
@@ -159,9 +160,9 @@ static MrTree *request_of(const Lowering *lowering, const MrWorkload *workload,
         mr_tree_set_string(body, "service", origin->service);
         mr_tree_set_string(body, "version", origin->version ?: workload->version);
         set_strings(body, "files", origin->files);
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, origin->node) {
                 const MrVolume *volume = &part->volume;
-                if (!mr_streq(volume->node, origin->node) || !wanted_directory(lowering, volume))
+                if (!wanted_directory(lowering, volume))
                         continue;
                 mr_tree_set_string(body, "owner", mr_owner_read(lowering->arena, volume->cluster));
                 mr_tree_set_string(body, "cluster_id", volume->cluster_id);
@@ -177,9 +178,9 @@ static MrTree *request_of(const Lowering *lowering, const MrWorkload *workload,
 }
 
 static void add_claims(const Lowering *lowering, const char *node) {
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node) {
                 const MrVolume *volume = &part->volume;
-                if (!mr_streq(volume->node, node) || !recorded_directory(lowering, volume) ||
+                if (!recorded_directory(lowering, volume) ||
                     mr_truth_is_known(mr_claim_fact(lowering->facts, volume->claim).held_data))
                         continue;
                 MrManifest claim =

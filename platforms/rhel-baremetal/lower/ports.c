@@ -9,6 +9,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "internal/node-parts.h"
 #include "lower.h"
 #include "records.h"
 #include "str.h"
@@ -19,10 +20,6 @@
 
 static const char *name_of(Lowering *lowering, const MrEndpoint *endpoint) {
         return mr_arena_strf(lowering->arena, "%s/%s", endpoint->node, endpoint->name);
-}
-
-static bool is_of_node(const MrPart *part, const char *node) {
-        return part->kind == MR_PART_ENDPOINT && mr_streq(part->endpoint.node, node);
 }
 
 static bool is_internal(const MrEndpoint *endpoint) {
@@ -37,10 +34,9 @@ static int64_t diverted_offset(const Lowering *lowering, const char *node) {
 
         if (port < DIVERTED || port > PORT_MAX)
                 return 0;
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node) {
                 int64_t offset = port - part->endpoint.port;
-                if (is_of_node(part, node) && is_internal(&part->endpoint) && offset >= DIVERTED &&
-                    offset % STEP == 0)
+                if (is_internal(&part->endpoint) && offset >= DIVERTED && offset % STEP == 0)
                         return offset;
         }
         return 0;
@@ -77,12 +73,12 @@ static bool is_taken_here(const Lowering *lowering, const char *node, int64_t po
 }
 
 static bool is_of_parts(const Lowering *lowering, const char *owner) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                _cleanup_free_ char *node = mr_strf("%s/%s/", lowering->ns, part->endpoint.node);
-                if (mr_starts_with(owner, node))
-                        return true;
-        }
-        return false;
+        const char *rest = mr_below(owner, lowering->ns);
+
+        if (!rest || !strchr(rest, '/'))
+                return false;
+        _cleanup_free_ char *node = mr_strndup(rest, strcspn(rest, "/"));
+        return mr_parts_next_of(lowering->parts, MR_PART_ENDPOINT, node, &(size_t){0});
 }
 
 /* Our own nodes' earlier ports are reusable, because their endpoints may be gone. */
@@ -139,19 +135,17 @@ typedef struct Together {
         const char *node;
         bool is_aside;
         bool is_only_internal;
-        size_t first; /* no part before this one is among them */
 } Together;
 
 static bool is_to_give(const Lowering *lowering, const MrPart *part, const Together *together) {
-        return is_of_node(part, together->node) && part->endpoint.is_aside == together->is_aside &&
+        return part->endpoint.is_aside == together->is_aside &&
                (!together->is_only_internal || is_internal(&part->endpoint)) &&
                !is_given(lowering, &part->endpoint);
 }
 
 /* Whether all of the node's endpoints that have no port yet could move by `offset`. */
 static bool fits(const Lowering *lowering, const Together *together, int64_t offset) {
-        for (size_t i = together->first; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, together->node) {
                 if (!is_to_give(lowering, part, together))
                         continue;
                 int64_t port = part->endpoint.port + offset;
@@ -163,10 +157,9 @@ static bool fits(const Lowering *lowering, const Together *together, int64_t off
 
 /* A new endpoint prefers the offset of the node's other endpoints. */
 static int64_t first_offset(const Lowering *lowering, const char *node) {
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (!is_of_node(part, node) || !is_given(lowering, &part->endpoint) ||
-                    part->endpoint.is_fixed || part->endpoint.is_aside)
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node) {
+                if (!is_given(lowering, &part->endpoint) || part->endpoint.is_fixed ||
+                    part->endpoint.is_aside)
                         continue;
                 _cleanup_free_ char *key = mr_strf("%s/%s", node, part->endpoint.name);
                 int64_t port;
@@ -178,7 +171,7 @@ static int64_t first_offset(const Lowering *lowering, const char *node) {
 }
 
 static void give_at(Lowering *lowering, const Together *together, int64_t offset) {
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, together->node)
                 if (is_to_give(lowering, part, together))
                         give(lowering, &part->endpoint, part->endpoint.port + offset);
 }
@@ -187,7 +180,7 @@ static void give_at(Lowering *lowering, const Together *together, int64_t offset
 static bool has_listener(const Lowering *lowering, const Together *together, int64_t offset) {
         const MrTree *listening = lower_host(lowering, together->node)->listening;
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, together->node) {
                 if (!is_to_give(lowering, part, together))
                         continue;
                 _cleanup_free_ char *port =
@@ -206,8 +199,8 @@ static bool lacks_internal(Lowering *lowering, const char *node) {
                 lowering->arena, "%lld",
                 (long long) mr_tree_get_int(lower_host(lowering, node)->first_ports, key, 0));
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
-                if (is_of_node(part, node) && !is_internal(&part->endpoint) &&
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node)
+                if (!is_internal(&part->endpoint) &&
                     mr_streq(mr_pairs_get(&lowering->ports, name_of(lowering, &part->endpoint)),
                              first))
                         return true;
@@ -250,12 +243,10 @@ static int give_together(Lowering *lowering, const Together *together, MrError *
 }
 
 static int give_rest(Lowering *lowering, bool is_aside, MrError *err) {
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (part->kind != MR_PART_ENDPOINT || part->endpoint.is_aside != is_aside ||
-                    is_given(lowering, &part->endpoint))
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                if (part->endpoint.is_aside != is_aside || is_given(lowering, &part->endpoint))
                         continue;
-                Together together = {.node = part->endpoint.node, .is_aside = is_aside, .first = i};
+                Together together = {.node = part->endpoint.node, .is_aside = is_aside};
                 int r = give_together(lowering, &together, err);
                 if (r < 0)
                         return r;
@@ -334,12 +325,9 @@ const char *lower_port_problem(Lowering *lowering, const char *node, const MrTre
         if (!fact || fact->state != MR_NODE_RUNNING ||
             mr_streq(fact->fingerprint, mr_tree_get_string(properties, "fingerprint")))
                 return NULL;
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node) {
                 const MrEndpoint *endpoint = &part->endpoint;
-                const char *port =
-                        is_of_node(part, node)
-                                ? mr_pairs_get(&lowering->ports, name_of(lowering, endpoint))
-                                : NULL;
+                const char *port = mr_pairs_get(&lowering->ports, name_of(lowering, endpoint));
                 /* The observation has a name for a socket that the JVM of a node has opened. */
                 const MrTree *holder =
                         port ? mr_tree_get(lower_host(lowering, node)->listening, port) : NULL;

@@ -7,6 +7,7 @@
 #include "claim.h"
 #include "internal/certificates.h"
 #include "internal/frozen-text.h"
+#include "internal/node-parts.h"
 #include "lower.h"
 #include "node-notes.h"
 #include "node-version.h"
@@ -49,8 +50,8 @@ static int set_pairs(Lowering *lowering, const char *node, MrTree *properties, c
 static void set_markers(Lowering *lowering, const char *node, MrTree *properties) {
         MrTree *list = mr_tree_need_list(properties, "markers");
 
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
-                if (!mr_streq(part->volume.node, node) || !part->volume.marker)
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node) {
+                if (!part->volume.marker)
                         continue;
                 MrTree *entry = mr_tree_append(list, mr_tree_new_map());
                 mr_tree_set_string(entry, "volume", part->volume.name);
@@ -65,11 +66,8 @@ static void set_markers(Lowering *lowering, const char *node, MrTree *properties
 static const char *volumes_problem(Lowering *lowering, const char *node) {
         const char *problem = NULL;
 
-        for (size_t i = 0; i < mr_parts_size(lowering->parts) && !problem; i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (part->kind == MR_PART_VOLUME && mr_streq(part->volume.node, node))
-                        problem = lower_volume_problem(lowering, &part->volume);
-        }
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node)
+                problem = problem ?: lower_volume_problem(lowering, &part->volume);
         return problem;
 }
 
@@ -92,9 +90,7 @@ static int set_prepare(Lowering *lowering, const MrWorkload *workload, MrTree *p
 static void set_volumes(Lowering *lowering, const char *node, MrTree *properties) {
         MrTree *list = mr_tree_need_list(properties, "volumes");
 
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
-                if (!mr_streq(part->volume.node, node))
-                        continue;
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node) {
                 const MrVolume *volume = &part->volume;
                 MrTree *entry = mr_tree_append(list, mr_tree_new_map());
                 mr_tree_set_string(entry, "name", volume->name);
@@ -108,8 +104,8 @@ static void set_volumes(Lowering *lowering, const char *node, MrTree *properties
 static void set_ready_ports(Lowering *lowering, const char *node, MrTree *properties) {
         MrTree *list = mr_tree_need_list(properties, "ready_ports");
 
-        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
-                if (!part->endpoint.is_ready_check || !mr_streq(part->endpoint.node, node))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_ENDPOINT, node) {
+                if (!part->endpoint.is_ready_check)
                         continue;
                 _cleanup_free_ char *key = mr_strf("%s/%s", node, part->endpoint.name);
                 int64_t port;
@@ -235,10 +231,9 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
 }
 
 static bool has_storage(const Lowering *lowering, const char *node) {
-        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
-                if (mr_streq(part->volume.node, node) &&
-                    (mr_claim_fact(lowering->facts, part->volume.claim).is_seen ||
-                     mr_claim_is_known(lowering->facts, lowering->ns, &part->volume)))
+        NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, node)
+                if (mr_claim_fact(lowering->facts, part->volume.claim).is_seen ||
+                    mr_claim_is_known(lowering->facts, lowering->ns, &part->volume))
                         return true;
         return false;
 }

@@ -6,6 +6,7 @@
 #include "adoption.h"
 #include "homes-private.h"
 #include "internal/names.h"
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "internal/spares.h"
 #include "rhel-baremetal/names.h"
@@ -102,27 +103,21 @@ static uint64_t size_of(const Housing *housing, const MrVolume *volume) {
 
 /* Adds the disks and fixed ports of the node. */
 static void add_needs(const Housing *housing, PlaceNode *node) {
-        size_t n = mr_parts_size(housing->parts), n_needs = 0;
+        size_t n_needs = 0;
 
-        for (size_t i = 0; i < n; i++) {
-                const MrPart *part = mr_parts_at(housing->parts, i);
-                n_needs +=
-                        (part->kind == MR_PART_VOLUME && mr_streq(part->volume.node, node->name)) ||
-                        (part->kind == MR_PART_ENDPOINT &&
-                         mr_streq(part->endpoint.node, node->name));
-        }
+        NODE_PART_EACH (part, housing->parts, MR_PART_VOLUME, node->name)
+                n_needs++;
+        NODE_PART_EACH (part, housing->parts, MR_PART_ENDPOINT, node->name)
+                n_needs++;
         PlaceDisk *disks = mr_arena_new_array(housing->arena, PlaceDisk, n_needs);
         int64_t *ports = mr_arena_new_array(housing->arena, int64_t, n_needs);
-        for (size_t i = 0; i < n; i++) {
-                const MrPart *part = mr_parts_at(housing->parts, i);
-                if (part->kind == MR_PART_VOLUME && mr_streq(part->volume.node, node->name))
-                        disks[node->n_disks++] =
-                                (PlaceDisk){.storage_class = storage_class_of(&part->volume),
-                                            .size = size_of(housing, &part->volume)};
-                else if (part->kind == MR_PART_ENDPOINT && part->endpoint.is_fixed &&
-                         mr_streq(part->endpoint.node, node->name))
+        NODE_PART_EACH (part, housing->parts, MR_PART_VOLUME, node->name)
+                disks[node->n_disks++] =
+                        (PlaceDisk){.storage_class = storage_class_of(&part->volume),
+                                    .size = size_of(housing, &part->volume)};
+        NODE_PART_EACH (part, housing->parts, MR_PART_ENDPOINT, node->name)
+                if (part->endpoint.is_fixed)
                         ports[node->n_fixed_ports++] = part->endpoint.port;
-        }
         node->disks = disks;
         node->fixed_ports = ports;
 }

@@ -7,6 +7,7 @@
 #include "aside.h"
 #include "claim.h"
 #include "homes-private.h"
+#include "internal/node-parts.h"
 #include "internal/observed.h"
 #include "records.h"
 #include "reserved.h"
@@ -70,13 +71,10 @@ const char *homes_elsewhere(const MrParts *parts, const char *node) {
 
 /* Iterates over the volumes of a node. Start with *cursor 0. */
 static const MrVolume *next_volume(const Housing *housing, const Home *home, size_t *cursor) {
-        while (*cursor < mr_parts_size(housing->parts)) {
-                const MrPart *part = mr_parts_at(housing->parts, (*cursor)++);
-                if (part->kind == MR_PART_VOLUME &&
-                    mr_streq(part->volume.node, home->workload->node))
-                        return &part->volume;
-        }
-        return NULL;
+        const MrPart *part =
+                mr_parts_next_of(housing->parts, MR_PART_VOLUME, home->workload->node, cursor);
+
+        return part ? &part->volume : NULL;
 }
 
 /* The machine with the node's unit, files or claims, or NULL. */

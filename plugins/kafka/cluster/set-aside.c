@@ -10,6 +10,7 @@
 #include "environment.h"
 #include "internal/assumed.h"
 #include "internal/observed.h"
+#include "internal/parts-memo.h"
 #include "sdk/aside.h"
 #include "sdk/owner.h"
 #include "sdk/records.h"
@@ -97,16 +98,29 @@ static bool needs_new_voter(const KafkaCluster *cluster) {
         return n_old <= n / 2;
 }
 
+/* Each node of a new cluster asks this. The key names what the answer depends on beside the facts.
+ */
+static bool has_old_broker(const KafkaCluster *cluster) {
+        _cleanup_free_ char *key =
+                mr_strf("old broker of %zu in %s", cluster->n_nodes, cluster->id ?: "");
+        MrTree *memo = mr_parts_memo(cluster->parts);
+        bool has = false;
+
+        if (mr_tree_get(memo, key))
+                return mr_tree_get_bool(memo, key, true);
+        for (size_t i = 0; !has && i < cluster->n_nodes; i++)
+                has = cluster->nodes[i].is_broker && has_had_data(cluster, &cluster->nodes[i]);
+        mr_tree_set_bool(memo, key, has);
+        return has;
+}
+
 /* Whether a broker with data may yet show the partitions. That includes one that has failed: it
  * would cut its log to that of an empty leader, and a new broker repairs nothing without it. */
 static bool is_view_near(const KafkaCluster *cluster, const KafkaNode *node) {
         if (cluster->view->is_asked && node->is_controller && !node->joins &&
             needs_new_voter(cluster))
                 return false;
-        for (size_t i = 0; !mr_assumed(cluster->facts) && i < cluster->n_nodes; i++)
-                if (cluster->nodes[i].is_broker && has_had_data(cluster, &cluster->nodes[i]))
-                        return true;
-        return false;
+        return !mr_assumed(cluster->facts) && has_old_broker(cluster);
 }
 
 bool set_aside_is_missed(const KafkaCluster *cluster, const KafkaNode *node) {

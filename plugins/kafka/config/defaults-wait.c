@@ -69,10 +69,11 @@ static Hold hold_of(const KafkaCluster *cluster, const Retention *option) {
                    is_early = is_retention && arrival.seconds > 0;
         const char *topic = mr_tree_get_string(arrival.unwritten, is_retention ? DEFAULTS_RETENTION
                                                                                : option->topic_key);
-        const char *value =
-                is_early || topic || arrival.unplanned ? value_ending(cluster, option) : NULL;
+        const bool may_wait = (is_early || topic || arrival.unplanned) &&
+                              (!is_retention || is_shortening(cluster));
+        const char *value = may_wait ? value_ending(cluster, option) : NULL;
 
-        if (!value || (is_retention && !is_shortening(cluster)))
+        if (!value)
                 return (Hold){};
         if (is_early)
                 return (Hold){DEFAULTS_EARLY_TEXT, value, true};
@@ -122,14 +123,18 @@ static void keep_time(const KafkaCluster *cluster, const KafkaNode *node, MrPair
 
 /* A running broker gets the file of a restart only in its turn, which a brief wait holds back. */
 void defaults_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file) {
+        const MrTree *unwritten = mr_arrival(cluster->facts).unwritten;
         MrArena *arena = cluster->arena;
         Retention option;
 
         for (size_t i = 0; node->is_broker && default_at(i, cluster->version, &option); i++) {
+                /* Such a wait is brief. This spares each broker a look at all others. */
+                if (!retention_of_broker(option.key) &&
+                    !mr_tree_get_string(unwritten, option.topic_key))
+                        continue;
                 const Hold hold = hold_of(cluster, &option);
                 if (!hold.waits || mr_streq(retention_in(arena, &option, file), hold.value) ||
-                    (hold.is_brief &&
-                     (!retention_of_broker(option.key) || restarts_for_time(cluster, node))))
+                    (hold.is_brief && restarts_for_time(cluster, node)))
                         continue;
                 if (mr_streq(option.key, RETENTION_TIME))
                         keep_time(cluster, node, file);

@@ -15,6 +15,15 @@ static bool has_tls(MrArena *arena, const char *protocols, const char *listener)
         return mr_ends_with(inherited_protocol(arena, &options, listener), "SSL");
 }
 
+static void add_node(const KafkaCluster *cluster, const MrNodeFact *fact, const char *own,
+                     const char *listener, TlsNodes *nodes) {
+        if (fact && (!cluster->spec->inherited ||
+                     has_tls(cluster->arena,
+                             mr_tree_get_string(fact->settings ?: fact->applied, OPTION_PROTOCOLS),
+                             listener)))
+                tls_nodes_add(cluster->arena, nodes, fact, own);
+}
+
 /* An adopted node may lack the listener, and then has none of its options. */
 static TlsNodes nodes_on(const KafkaCluster *cluster, const KafkaNode *node, const char *listener) {
         TlsNodes nodes = {};
@@ -22,13 +31,8 @@ static TlsNodes nodes_on(const KafkaCluster *cluster, const KafkaNode *node, con
 
         for (size_t i = 0; kafka_member_at(cluster, i, &other); i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, other.name);
-                if (!fact || (i >= cluster->n_nodes && fact->state != MR_NODE_RUNNING))
-                        continue;
-                if (!cluster->spec->inherited ||
-                    has_tls(cluster->arena,
-                            mr_tree_get_string(fact->settings ?: fact->applied, OPTION_PROTOCOLS),
-                            listener))
-                        tls_nodes_add(cluster->arena, &nodes, fact, node->name);
+                if (fact && (i < cluster->n_nodes || fact->state == MR_NODE_RUNNING))
+                        add_node(cluster, fact, node->name, listener, &nodes);
         }
         return nodes;
 }
@@ -53,8 +57,12 @@ void tls_keep_options(const KafkaCluster *cluster, const KafkaNode *node, MrPair
         for (size_t i = 0; i < listeners.n; i++) {
                 if (!has_tls(arena, mr_pairs_get(options, OPTION_PROTOCOLS), listeners.items[i]))
                         continue;
-                TlsNodes nodes = nodes_on(cluster, node, listeners.items[i]);
+                TlsNodes nodes = {};
                 link.prefix = listener_key(arena, listeners.items[i], "");
+                add_node(cluster, mr_facts_node(cluster->facts, node->name), node->name,
+                         listeners.items[i], &nodes);
+                if (!tls_stays(&link, &nodes, options))
+                        nodes = nodes_on(cluster, node, listeners.items[i]);
                 tls_guard(&link, &nodes, options, parts);
         }
 }

@@ -38,7 +38,7 @@ MrList listeners_running(const KafkaCluster *cluster, const InForce *one) {
                            *dash = strrchr(origin, '-');
                 int64_t port;
                 if (dash && mr_parse_int(dash + 1, &port) >= 0 && !mr_strings_has(&inherited, id) &&
-                    !mr_matches(id, LISTENER_REPLICATION "|" LISTENER_CONTROL))
+                    !mr_streq(id, LISTENER_REPLICATION) && !mr_streq(id, LISTENER_CONTROL))
                         all[n++] = (RunningListener){id, colon + 1, name_of(arena, origin), port};
         }
         return (MrList){.items = all, .n = n};

@@ -52,6 +52,16 @@ typedef struct Lag {
         bool loses_authorizer;
 } Lag;
 
+/* The part of the settings that allows_more() reads. */
+static MrTree *authorization_in(const MrPairs *settings) {
+        static const char *const keys[] = {AUTHORIZER_OPTION, SUPER_USERS_OPTION, EVERYONE_OPTION};
+        MrTree *map = mr_tree_new_map();
+
+        for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
+                mr_tree_set_string(map, keys[i], mr_pairs_get(settings, keys[i]));
+        return map;
+}
+
 /* A policy knows a listener by its port, and a Service by its name. NULL asks for any node. */
 static Lag lag_of(const KafkaCluster *cluster, const Listener *listener, const KafkaNode *node,
                   bool by_port) {
@@ -62,7 +72,7 @@ static Lag lag_of(const KafkaCluster *cluster, const Listener *listener, const K
                 if (!part || (node && !mr_streq(node->name, one.node->node)))
                         continue;
                 const MrPairs *wanted = &part->workload.settings;
-                _cleanup_(mr_tree_freep) MrTree *next = mr_pairs_tree(wanted);
+                _cleanup_(mr_tree_freep) MrTree *next = authorization_in(wanted);
                 MrList list = listeners_running(cluster, &one);
                 const RunningListener *running = list.items;
                 for (size_t i = 0; i < list.n; i++) {

@@ -1,5 +1,6 @@
 /* Finds the first step after which the other operator may be unable to run a cluster. */
 
+#include "internal/node-parts.h"
 #include "private.h"
 #include "reconcile/identity.h"
 #include "reconcile/secrets/secrets.h"
@@ -7,8 +8,8 @@
 static bool changes_version(const Desire *desire, const MrFacts *facts, const char *node) {
         const MrNodeFact *fact = node ? mr_facts_node(facts, node) : NULL;
 
-        PART_EACH (part, desire->parts, MR_PART_WORKLOAD)
-                if (fact && fact->version && mr_streq(part->workload.node, node))
+        NODE_PART_EACH (part, desire->parts, MR_PART_WORKLOAD, node)
+                if (fact && fact->version)
                         return !mr_streq(part->workload.version, fact->version);
         return false;
 }

@@ -76,6 +76,8 @@ endforeach
 
 executable('kafka-probe', 'stack/kafka-probe.c', kwargs: test_build)
 executable('bench-plan', 'bench/plan.c', kwargs: test_build)
+executable('bench-growth', 'bench/growth.c', kwargs: sim_build + {'link_args':
+  sim_build.get('link_args', []) + ['-Wl,--wrap=sd_event_run,--wrap=api_handle,--wrap=now_usec']})
 executable('bench-rebalance', 'bench/rebalance.c', kwargs: test_build)
 executable('bench-traffic', 'bench/traffic.c', kwargs: test_build)
 executable('bench-placement', 'bench/placement.c', include_directories: include,

@@ -2,6 +2,7 @@
 """texts.py [SHAPE...]: the work of texts.sh, in its directory.
 
 Each resource goes through a daemon (apply, apply of a change, a viewer's read, a restart) and through an offline plan.
+A large cluster is also planned for Kubernetes, as a new one and as one that runs.
 """
 import json
 import os
@@ -75,7 +76,7 @@ SHAPES = {
     "option": lambda share: kafka(config={"a": text("pw=#,", share)}),
     "properties": lambda share: kafka(jvmOptions={"javaSystemProperties": [{"name": name, "value": "a"} for name in names(share, 3)]}),
     "loggers": lambda share: kafka(logging={"type": "inline", "loggers": dict.fromkeys(names(share), "INFO")}),
-    "brokers": lambda share: cluster(int(200 * share), 1),
+    "brokers": lambda share: cluster(int(400 * share), 1),
     "listeners": lambda share: cluster(30, int(60 * share)),
     "acls": lambda share: user([{"resource": {"type": "topic", "name": name}, "operations": ["Read"]} for name in names(share, 6)]),
     "topic": lambda share: [made("KafkaTopic", spec={"config": dict.fromkeys(names(share), "a")}), *kafka()],
@@ -111,10 +112,22 @@ def store(kind):
             os.remove(name)
 
 
-def plan(_):
-    result = millctl("plan", "--platform", "rhel-baremetal", "-o", "manifests", "-f", "all.yaml")
+def offline(platform, *arguments):
+    result = millctl("plan", "--platform", platform, *arguments, "-f", "all.yaml")
     if result.returncode != 0:
         print("# the plan is refused:", result.stderr.strip()[-150:], file=sys.stderr)
+
+
+def plan(_):
+    offline("rhel-baremetal", "-o", "manifests")
+
+
+def pods(_):
+    offline("kubernetes", "-o", "manifests")
+
+
+def review(_):
+    offline("kubernetes", "--before", "all.yaml")
 
 
 def seconds(work, documents):
@@ -129,7 +142,7 @@ def seconds(work, documents):
 
 
 for shape in sys.argv[1:] or SHAPES:
-    for step in (store, plan):
+    for step in (store, plan, pods, review) if shape in ("brokers", "listeners") else (store, plan):
         reference, whole = 10 * seconds(step, SHAPES[shape](0.1)), seconds(step, SHAPES[shape](1))
         print(f"{f'(e) linear: {step.__name__}, {shape}':<44} {whole:10.2f} s    {reference:10.2f} {whole / reference:6.2f}",
-              "ok" if whole <= 2 * reference else "missed", flush=True)
+              "ok" if whole <= 1.5 * reference else "missed", flush=True)

@@ -13,7 +13,7 @@
 
 #define SIM_MSEC UINT64_C(1000)
 #define SIM_SEC UINT64_C(1000000)
-#define SIM_NODES_MAX 64
+#define SIM_NODES_MAX 512
 
 typedef struct Sim Sim;
 typedef struct SimMachine SimMachine; /* see machines.h */

@@ -71,11 +71,12 @@ static bool is_of_protocol(const char *suite, const char *protocol) {
         return mr_starts_with(suite, "TLS_AES_") || mr_starts_with(suite, "TLS_CHACHA20_");
 }
 
-/* Reading a certificate is slow, so only a spec with cipher suites pays for it. */
-static bool fits_key(const TlsLink *link, const char *suite) {
-        const char *algorithm = mr_certificate_key_algorithm(link->certificate);
-
-        return !algorithm || !strstr(suite, mr_streq(algorithm, "EC") ? "_RSA_" : "_ECDSA_");
+/* Reading a certificate is slow, so it is read once, and only for a suite that names a key type. */
+static bool fits_key(TlsLink *link, const char *suite) {
+        if (link->certificate && is_of_protocol(suite, TLS_1_2))
+                link->algorithm = mr_certificate_key_algorithm(TAKE(link->certificate));
+        return !link->algorithm ||
+               !strstr(suite, mr_streq(link->algorithm, "EC") ? "_RSA_" : "_ECDSA_");
 }
 
 /* Java offers a protocol only together with a suite for it. */
@@ -94,7 +95,7 @@ static bool offers(MrArena *arena, TlsOffer offer, const char *protocol, bool is
 }
 
 /* The server takes the newest common protocol, and does not go back if no suite fits that. */
-static bool connects(MrArena *arena, const TlsLink *link, TlsOffer client, TlsOffer server) {
+static bool connects(MrArena *arena, TlsLink *link, TlsOffer client, TlsOffer server) {
         const char *protocol =
                 offers(arena, client, TLS_1_3, true) && offers(arena, server, TLS_1_3, false)
                         ? TLS_1_3
@@ -112,7 +113,7 @@ static bool connects(MrArena *arena, const TlsLink *link, TlsOffer client, TlsOf
 }
 
 /* A value from a config provider is assumed to fit. */
-static bool fit(MrArena *arena, const TlsLink *link, TlsOffer a, TlsOffer b) {
+static bool fit(MrArena *arena, TlsLink *link, TlsOffer a, TlsOffer b) {
         for (size_t i = 0; i < _TLS_OPTION_MAX; i++)
                 if (strstr(a.values[i] ?: "", "${") || strstr(b.values[i] ?: "", "${"))
                         return true;
@@ -197,7 +198,7 @@ static bool is_same(TlsOffer a, TlsOffer b) {
 
 /* A cluster that is down may start with any options. A peer that cannot work with its own options
  * is no reason to wait. */
-static const MrTree *find_obstacle(MrArena *arena, const TlsLink *link, const TlsNodes *nodes,
+static const MrTree *find_obstacle(MrArena *arena, TlsLink *link, const TlsNodes *nodes,
                                    TlsOffer wanted) {
         for (const TlsPeer *one = nodes->peers; nodes->is_any_working && one; one = one->next) {
                 TlsOffer peer = offer_in(arena, link, one->settings);
@@ -214,7 +215,8 @@ bool tls_stays(const TlsLink *link, const TlsNodes *nodes, const MrPairs *option
                is_same(offer_of(arena, link, options), offer_in(arena, link, nodes->own));
 }
 
-void tls_guard(const TlsLink *link, const TlsNodes *nodes, MrPairs *options, MrParts *parts) {
+void tls_guard(const TlsLink *given, const TlsNodes *nodes, MrPairs *options, MrParts *parts) {
+        TlsLink copy = *given, *link = &copy;
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         TlsOffer wanted = offer_of(arena, link, options), own = offer_in(arena, link, nodes->own);
         bool can_work = fit(arena, link, wanted, wanted),

@@ -15,6 +15,7 @@ typedef struct TlsLink {
         const char *keys[_TLS_OPTION_MAX]; /* the names of the options */
         const char *prefix;                /* an option with this prefix wins; may be NULL */
         const char *certificate;           /* of a node, for the type of its key; may be NULL */
+        const char *algorithm;             /* of that key, once tls_guard() has read it */
 } TlsLink;
 
 typedef struct TlsPeer {
@@ -36,6 +37,6 @@ const char *tls_certificate(MrArena *arena, const MrFacts *facts, const char *no
 
 /* Puts the present TLS options back into `options` if the new ones would cut the node off, and says
  * what to do. So the node needs no restart, and any other restart is safe. */
-void tls_guard(const TlsLink *link, const TlsNodes *nodes, MrPairs *options, MrParts *parts);
+void tls_guard(const TlsLink *given, const TlsNodes *nodes, MrPairs *options, MrParts *parts);
 /* Whether the node keeps what it offers. tls_guard() then needs no peers. */
 bool tls_stays(const TlsLink *link, const TlsNodes *nodes, const MrPairs *options);

@@ -88,7 +88,7 @@ static void write_tell(Store *store, Write *write) {
 
         /* Other objects may come from YAML, with positions that the stored text lacks. */
         if (write->is_status_only)
-                store_note_last(store, mr_buf_text(&write->json), mr_tree_share(write->object));
+                store_note_recent(store, mr_buf_text(&write->json), write->object);
         store_emit(store, event, mr_buf_take(&write->json));
 }
 

@@ -8,6 +8,11 @@
 
 typedef struct FeedItem FeedItem;
 
+typedef struct Recent {
+        char *json;
+        MrTree *tree;
+} Recent;
+
 struct Store {
         sqlite3 *db;
         bool is_in_memory;
@@ -18,10 +23,10 @@ struct Store {
         bool is_rehearsal;
         bool is_lazy; /* store_begin_lazy() opened the current transaction */
 
-        /* The resource that was read or written last. One change reads it several times, and a copy
-         * is cheaper than parsing. */
-        char *last_json;
-        MrTree *last_tree;
+        /* The resources that were read or written last. A pass reads a cluster and its pools
+         * several times, and a copy takes a sixth of the time of parsing. */
+        Recent recent[8];
+        size_t next_recent;
 
         /* The change feed. `pending` holds undelivered events; `history` holds the events that
          * store_replay() can repeat. */
@@ -91,8 +96,9 @@ int store_save_version(Store *store, MrError *err);
 /* Allocates and stores the next resource version. */
 int store_next_version(Store *store, int64_t *ret, MrError *err);
 
-/* Sets `last_json` and `last_tree`. The tree may be NULL. */
-void store_note_last(Store *store, const char *json, MrTree *take_tree);
+/* Keeps a copy of the tree that this stored text gives, in place of the oldest one. */
+void store_note_recent(Store *store, const char *json, const MrTree *tree);
+void store_forget_recent(Store *store);
 
 /* Queues an event, and delivers it unless a delivery is under way. Takes json. */
 void store_emit(Store *store, StoreEvent event, char *take_json);

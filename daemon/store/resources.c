@@ -9,6 +9,9 @@
 #include "store/resources.h"
 #include "tree/json-read.h"
 
+/* Only one resource above this size is among the recent ones, which bounds their memory. */
+#define LARGE_SIZE ((size_t) 128 * 1024)
+
 void store_resource_done(StoreResource *resource) {
         free(resource->kind);
         free(resource->ns);
@@ -26,11 +29,22 @@ void store_resources_done(StoreResources *resources) {
         *resources = (StoreResources){};
 }
 
-void store_note_last(Store *store, const char *json, MrTree *take_tree) {
-        free(store->last_json);
-        mr_tree_free(store->last_tree);
-        store->last_json = mr_strdup(json);
-        store->last_tree = take_tree;
+void store_forget_recent(Store *store) {
+        for (size_t i = 0; i < MR_ELEMENTS(store->recent); i++) {
+                free(store->recent[i].json);
+                mr_tree_free(store->recent[i].tree);
+                store->recent[i] = (Recent){};
+        }
+}
+
+void store_note_recent(Store *store, const char *json, const MrTree *tree) {
+        Recent *oldest = &store->recent[store->next_recent++ % MR_ELEMENTS(store->recent)];
+
+        if (strlen(json) > LARGE_SIZE)
+                store_forget_recent(store);
+        free(oldest->json);
+        mr_tree_free(oldest->tree);
+        *oldest = (Recent){mr_strdup(json), mr_tree_copy(tree)};
 }
 
 #define COLUMNS "SELECT kind, ns, name, uid, source, generation, version, json FROM "
@@ -43,14 +57,14 @@ void store_note_last(Store *store, const char *json, MrTree *take_tree) {
 #define THIS "WHERE kind = ? AND ns = ? AND name = ?"
 #define THESE "WHERE (?1 IS NULL OR kind = ?1) AND (?2 IS NULL OR ns = ?2) ORDER BY kind, ns, name"
 
-/* Most resources are read only once in a row, so a tree is kept from the second time on. */
-static MrTree *tree_of(Store *store, const char *json) {
-        if (!mr_streq(json, store->last_json)) {
-                store_note_last(store, json, NULL);
-                return read_stored_json(json);
-        }
-        store->last_tree = store->last_tree ? store->last_tree : read_stored_json(json);
-        return store->last_tree ? mr_tree_copy(store->last_tree) : NULL;
+static MrTree *recall_or_read(Store *store, const char *json) {
+        for (size_t i = 0; json && i < MR_ELEMENTS(store->recent); i++)
+                if (mr_streq(json, store->recent[i].json))
+                        return mr_tree_copy(store->recent[i].tree);
+        MrTree *tree = read_stored_json(json);
+        if (tree)
+                store_note_recent(store, json, tree);
+        return tree;
 }
 
 static StoreResource names_from_row(sqlite3_stmt *row) {
@@ -65,8 +79,10 @@ static StoreResource names_from_row(sqlite3_stmt *row) {
         };
 }
 
-static int resource_from_row(Store *store, sqlite3_stmt *row, StoreResource *ret, MrError *err) {
-        MrTree *tree = tree_of(store, store_column(row, 7));
+static int resource_from_row(Store *store, sqlite3_stmt *row, bool is_listed, StoreResource *ret,
+                             MrError *err) {
+        const char *json = store_column(row, 7);
+        MrTree *tree = is_listed ? read_stored_json(json) : recall_or_read(store, json);
 
         if (!tree)
                 return store_damaged(store, err, "a resource in it cannot be read");
@@ -90,7 +106,7 @@ int store_get(Store *store, const char *kind, const char *ns, const char *name, 
         if (r == 0)
                 return store_fail(err, ENOENT, MR_INVALID, "there is no %s %s in namespace %s",
                                   kind, name, ns);
-        return resource_from_row(store, statement, ret, err);
+        return resource_from_row(store, statement, false, ret, err);
 }
 
 int store_get_key(Store *store, const char *key, StoreResource *ret, MrError *err) {
@@ -113,7 +129,7 @@ static int list_rows(Store *store, const char *kind, const char *ns, bool with_t
         while (r >= 0 && (r = store_step(store, statement, err)) == 1) {
                 MR_GROW(list.items, list.n, allocated);
                 if (with_trees)
-                        r = resource_from_row(store, statement, &list.items[list.n], err);
+                        r = resource_from_row(store, statement, true, &list.items[list.n], err);
                 else
                         list.items[list.n] = names_from_row(statement);
                 list.n += r >= 0;

@@ -397,8 +397,7 @@ Store *store_free(Store *store) {
         store_backup_done(store);
         store_feed_done(store);
         store_close(store);
-        free(store->last_json);
-        mr_tree_free(store->last_tree);
+        store_forget_recent(store);
         free(store->fault);
         free(store->path);
         free(store);

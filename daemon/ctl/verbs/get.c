@@ -168,7 +168,7 @@ static int fetch(Ctl *ctl, const Query *query, MrTree *items, char **ret_version
         }
         const MrTree *list = mr_tree_get(answer, "items");
         for (size_t i = 0; i < mr_tree_size(list); i++)
-                mr_tree_append(items, without_managed_fields(mr_tree_copy(mr_tree_at(list, i))));
+                mr_tree_append(items, without_managed_fields(mr_tree_share(mr_tree_at(list, i))));
         return 0;
 }
 

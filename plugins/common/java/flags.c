@@ -3,7 +3,6 @@
 
 #include "flags.h"
 
-#include <fnmatch.h>
 #include <string.h>
 
 #include "environment.h"
@@ -15,44 +14,44 @@
 #define LENIENT "IgnoreUnrecognizedVMOptions"
 
 typedef struct Refusal {
-        const char *names;  /* an extended pattern of fnmatch(3) */
+        const char *names;  /* for mr_matches() */
         int since, until;   /* the releases of Java that refuse them; 0: all */
         const char *unlock; /* the flag that they need; NULL: they do not exist */
 } Refusal;
 
 static const Refusal refusals[] = {
-        {"@(*CMS*|*FLS*|Use@(ConcMarkSweep|ParNew|ParallelOld)GC|?(Max)PermSize|"
+        {".*CMS.*|.*FLS.*|Use(ConcMarkSweep|ParNew|ParallelOld)GC|(Max)?PermSize|"
          "AggressiveOpts|AssumeMP|BindGCTaskThreadsToCPUs|CompactFields|DefaultMaxRAMFraction|"
          "ExplicitGCInvokesConcurrentAndUnloadsClasses|FailOverToOldVerifier|ForceNUMA|"
-         "G1@(LogLevel|Print*|Summarize@(ConcMark|RSetStats)|Trace*)|GCLockerInvokesConcurrent|"
+         "G1(LogLevel|Print.*|Summarize(ConcMark|RSetStats)|Trace.*)|GCLockerInvokesConcurrent|"
          "GCLogFileSize|NumberOfGCLogFiles|UnlockCommercialFeatures|UnsyncloadClass|"
-         "Print@(AdaptiveSizePolicy|ClassHistogram*FullGC|ContainerInfo|GCApplication*|GCCause|"
-         "GCID|GC*Stamps|HeapAtGC*|JNI*|?(Old)PLAB|PromotionFailure|ReferenceGC|"
-         "SafepointStatistics*|StringDeduplicationStatistics|TLAB|TenuringDistribution)|"
-         "Trace@(BiasedLocking|Class*|Exceptions|MonitorInflation|SafepointCleanupTime)|"
-         "Use@(AdaptiveGCBoundary|CGroupMemoryLimitForHeap|CompressedStrings|Fast*Methods|"
+         "Print(AdaptiveSizePolicy|ClassHistogram.*FullGC|ContainerInfo|GCApplication.*|GCCause|"
+         "GCID|GC.*Stamps|HeapAtGC.*|JNI.*|(Old)?PLAB|PromotionFailure|ReferenceGC|"
+         "SafepointStatistics.*|StringDeduplicationStatistics|TLAB|TenuringDistribution)|"
+         "Trace(BiasedLocking|Class.*|Exceptions|MonitorInflation|SafepointCleanupTime)|"
+         "Use(AdaptiveGCBoundary|CGroupMemoryLimitForHeap|CompressedStrings|Fast.*Methods|"
          "GCLogFileRotation|GCTaskAffinity|LargePagesInMetaspace|Membar|SplitVerifier|StringCache)|"
-         "ParGC!(ArrayScanChunk)|ParallelGC@(RetainPLAB|Verbose)|?(Resize)OldPLAB?(Weight)|"
+         "ParGC(?!ArrayScanChunk$).*|ParallelGC(RetainPLAB|Verbose)|(Resize)?OldPLAB(Weight)?|"
          "AdjustConcurrency|CheckEndorsedAndExtDirs|CodeCacheMinimumFreeSpace|CollectGen0First|"
-         "CompilationPolicyChoice|Convert@(SleepToYield|YieldToSleep)|EnableTracing|FastTLABRefill|"
+         "CompilationPolicyChoice|Convert(SleepToYield|YieldToSleep)|EnableTracing|FastTLABRefill|"
          "FieldsAllocationStyle|G1RSetScanBlockSize|InitialBootClassLoaderMetaspaceSize|"
-         "Monitor@(Bound|InUseLists)|NmethodSweep@(CheckInterval|Fraction)|"
+         "Monitor(Bound|InUseLists)|NmethodSweep(CheckInterval|Fraction)|"
          "SurvivorAlignmentInBytes|"
-         "Trace@(DynamicGCThreads|Gen?Time|LoaderConstraints|RedefineClasses)|"
-         "Use@(AltSigs|AutoGCSelectPolicy|BoundThreads|CompilerSafepoints|LWPSynchronization)|"
-         "-d@(32|64)|-X@(inc|conc)gc|-Xbootclasspath?(/p):*|-Djava.@(ext|endorsed).dirs)"},
-        {"@(UseBiasedLocking|BiasedLocking*|G1RSet*RegionEntries|UseContainerCpuShares)",
+         "Trace(DynamicGCThreads|Gen.Time|LoaderConstraints|RedefineClasses)|"
+         "Use(AltSigs|AutoGCSelectPolicy|BoundThreads|CompilerSafepoints|LWPSynchronization)|"
+         "-d(32|64)|-X(inc|conc)gc|-Xbootclasspath(/p)?:.*|-Djava\\.(ext|endorsed)\\.dirs"},
+        {"UseBiasedLocking|BiasedLocking.*|G1RSet.*RegionEntries|UseContainerCpuShares",
          .since = 21},
-        {"@(@(Initial|Max|Min)RAMFraction|G1ConcRefinement*Zone|ScavengeBeforeFullGC|UseHugeTLBFS)",
+        {"(Initial|Max|Min)RAMFraction|G1ConcRefinement.*Zone|ScavengeBeforeFullGC|UseHugeTLBFS",
          .since = 25},
         {"ZGenerational", .until = 17},
         {"UseCompactObjectHeaders", .until = 21},
-        {"@(G1?(Max)NewSizePercent|G1@(MixedGCLive|OldCSetRegion)ThresholdPercent|"
-         "TrustFinalNonStaticFields|UseEpsilonGC|UseFastUnorderedTimeStamps)",
+        {"G1(Max)?NewSizePercent|G1(MixedGCLive|OldCSetRegion)ThresholdPercent|"
+         "TrustFinalNonStaticFields|UseEpsilonGC|UseFastUnorderedTimeStamps",
          .unlock = "UnlockExperimentalVMOptions"},
-        {"@(DebugNonSafepoints|G1SummarizeRSetStatsPeriod|GuaranteedSafepointInterval|"
-         "Log@(Compilation|File|VMOutput)|Print@(Assembly|Inlining|NMTStatistics)|"
-         "Use@(AES*|CRC32*|GHASH|SHA*)Intrinsics)",
+        {"DebugNonSafepoints|G1SummarizeRSetStatsPeriod|GuaranteedSafepointInterval|"
+         "Log(Compilation|File|VMOutput)|Print(Assembly|Inlining|NMTStatistics)|"
+         "Use(AES.*|CRC32.*|GHASH|SHA.*)Intrinsics",
          .unlock = "UnlockDiagnosticVMOptions"},
 };
 
@@ -90,7 +89,7 @@ static MrPairs flags_of(MrArena *arena, const MrStrings *options) {
 static void check_flag(MrParts *parts, const MrFacts *facts, const char *group,
                        const MrPairs *flags, const char *name) {
         for (const Refusal *row = refusals; row < refusals + MR_ELEMENTS(refusals); row++) {
-                if (fnmatch(row->names, name, FNM_EXTMATCH) != 0 || !applies(row, facts) ||
+                if (!mr_matches(name, row->names) || !applies(row, facts) ||
                     mr_streq(mr_pairs_get(flags, row->unlock ?: LENIENT), "+"))
                         continue;
                 if (row->unlock)
@@ -123,8 +122,7 @@ void flags_warn(MrParts *parts, const MrFacts *facts, const MrWorkload *workload
                 const char *name = flags.items[i].key;
                 check_flag(parts, facts, group, &flags, name);
                 if (*flags.items[i].value != '+' ||
-                    fnmatch("Use@(Epsilon|G1|Parallel|Serial|Shenandoah|Z)GC", name,
-                            FNM_EXTMATCH) != 0)
+                    !mr_matches(name, "Use(Epsilon|G1|Parallel|Serial|Shenandoah|Z)GC"))
                         continue;
                 if (collector)
                         java_warn(parts, "InvalidOption",

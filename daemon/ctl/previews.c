@@ -15,22 +15,32 @@ static char *key_of(const Document *document) {
         return mr_resource_key(resource->kind->name, resource->ns, resource->name);
 }
 
+static size_t count_shared(const Documents *documents) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < documents->n; i++)
+                n += !documents->items[i]->resource.kind->about_kind;
+        return n;
+}
+
 /* Whether the last request has the document. `plans` maps keys to the plans of tenants. */
-static bool is_in_last(const Document *document, const MrTree *plans) {
+static bool is_in_last(const Document *document, const MrTree *plans, bool has_shared) {
         _cleanup_free_ char *key = key_of(document);
         const MrTree *plan = mr_tree_get(plans, key);
 
-        return !document->resource.kind->about_kind || !plan || mr_tree_get(plan, CONCERNS_CLUSTER);
+        return !document->resource.kind->about_kind || !plan ||
+               (has_shared && mr_tree_get(plan, CONCERNS_CLUSTER));
 }
 
 /* Sends the tenants from `from` up to `to`, or without such a range the last request. */
 static int request(Ctl *ctl, const Documents *documents, size_t from, size_t to,
                    const MrTree *plans, ApiReply *ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
+        const bool has_shared = count_shared(documents) > 0;
 
         for (size_t i = 0; i < documents->n; i++) {
                 const Document *document = documents->items[i];
-                if (from == to ? is_in_last(document, plans)
+                if (from == to ? is_in_last(document, plans, has_shared)
                                : !document->resource.kind->about_kind || (i >= from && i < to))
                         mr_tree_append(mr_tree_need_list(body, "items"),
                                        mr_tree_copy(document->tree));
@@ -46,11 +56,9 @@ static void keep_plans(const ApiReply *reply, MrTree *plans) {
 /* Leaves the last tenants to the last request. Each request repeats the other documents, so a batch
  * is at least as large as they are. */
 static int preview_batches(Ctl *ctl, const Documents *documents, MrTree *plans, MrError *err) {
-        size_t size = PREVIEW_BATCH;
+        const size_t size = PREVIEW_BATCH + count_shared(documents);
         int r = 0;
 
-        for (size_t i = 0; i < documents->n; i++)
-                size += !documents->items[i]->resource.kind->about_kind;
         for (size_t from = 0; r >= 0 && from + size < documents->n; from += size) {
                 _cleanup_reply_ ApiReply reply = {};
                 r = request(ctl, documents, from, from + size, plans, &reply, err);

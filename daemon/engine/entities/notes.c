@@ -22,8 +22,8 @@ MrTree *note_of(const MrResource *tenant, MrParts *parts) {
         return text ? mr_tree_new_string(text) : NULL;
 }
 
-bool tenant_has_note(const Tracked *tracked) {
-        return tracked && tracked->tenant && tracked->tenant->note;
+const MrTree *tenant_last_note(const Tracked *tracked) {
+        return tracked && tracked->tenant ? tracked->tenant->note : NULL;
 }
 
 void tenant_set_note(Tenant *tenant, MrTree *take_note) {

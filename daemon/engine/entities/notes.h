@@ -2,5 +2,5 @@
 
 #include "engine/cache/cache.h"
 
-/* Whether its last pass has left a note for its cluster. Takes NULL. */
-bool tenant_has_note(const Tracked *tracked);
+/* What its last pass has left for its cluster, or NULL. Takes NULL. */
+const MrTree *tenant_last_note(const Tracked *tracked);

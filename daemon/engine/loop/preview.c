@@ -196,9 +196,10 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *notes, MrTree *pre
                 return r;
         keep_note(&trial->document->resource, desire, notes);
         Tracked *known = find_known(engine, &trial->document->resource);
+        _cleanup_(mr_tree_freep) MrTree *note = note_of(&trial->document->resource, desire->parts);
         /* A client that previews in batches sends such tenants again with their cluster. */
         if (trial->document->resource.kind->about_kind &&
-            (mr_parts_notes(desire->parts)->note || tenant_has_note(known)))
+            !mr_streq(mr_tree_string(note), mr_tree_string(tenant_last_note(known))))
                 mr_tree_set_bool(preview, "concernsCluster", true);
         if (desire->procedure.lacks_view && !look_again(engine, known, &desire->probes))
                 return 0;

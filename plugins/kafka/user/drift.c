@@ -204,7 +204,22 @@ bool user_has_set_password(const User *user, const MrTree *found) {
                                       : number == USUAL_ITERATIONS);
 }
 
-const MrTree *user_password_to_delete(const User *user, const char *name, const MrTree *found) {
+/* Kafka's tools choose no number of our range. A deletion that has begun knows the void number. */
+bool user_leaves_password(const User *user, const char *kind, const char *name) {
+        if (!user->resource->is_deleted || !mr_streq(kind, PASSWORD_ENTITY))
+                return false;
+        const MrTree *found = mr_facts_entity(user->facts, kind, name).found;
+        const int64_t number = mr_tree_get_int(found, ITERATIONS_KEY, USUAL_ITERATIONS);
+
+        return found && (number <= USUAL_ITERATIONS || number > PASSWORD_VOID_ITERATIONS) &&
+               recorded(user, KNOWN) && !is_known(user, NONE_KNOWN) &&
+               !is_known(user, number_text(user, number)) &&
+               !is_known(user, number_text(user, PASSWORD_VOID_ITERATIONS)) &&
+               !recorded(user, seen_key(user, user_entities[OF_PASSWORD].key)) &&
+               !mr_tree_get(user->old, "scramRevision");
+}
+
+const MrTree *user_password_to_delete(const User *user, const char *name, MrEntityFact fact) {
         const char *number = number_text(user, PASSWORD_VOID_ITERATIONS);
 
         /* The deletion may stop halfway, and the spec may then ask for the password again. */
@@ -212,8 +227,9 @@ const MrTree *user_password_to_delete(const User *user, const char *name, const 
                 mr_tree_set_string(
                         record_of(user), KNOWN,
                         mr_arena_strf(user->arena, "%s %s", recorded(user, KNOWN), number));
-        if (found || mr_tree_get_bool(password_view(user, name), MR_ENTITY_REMOVED, true))
-                return found;
+        if (fact.found || fact.unknown ||
+            mr_tree_get_bool(password_view(user, name), MR_ENTITY_REMOVED, true))
+                return fact.found;
         return mr_parts_own(user->out->parts, mr_tree_new_map());
 }
 

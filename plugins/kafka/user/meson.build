@@ -10,6 +10,7 @@ kafka_sources += files(
   'revoked.c',
   'secret.c',
   'spec.c',
+  'strays.c',
   'team.c',
   'user.c',
 )

@@ -130,6 +130,10 @@ static const Section sections[] = {
 
 static const Section *const acls = &sections[0], *const former_acls = &sections[1];
 
+static bool is_acls(const Section *section) {
+        return mr_streq(section->kind, ACL_ENTITY);
+}
+
 static bool gives_access(const Section *section) {
         return !mr_streq(section->kind, QUOTA_ENTITY);
 }
@@ -184,7 +188,7 @@ static void add(const User *user, const Section *section, MrEntity entity) {
             !user->resource->is_deleted)
                 mr_remark(user->facts, MR_UNKNOWN,
                           "clients that still rely on the %s of %s are locked out",
-                          mr_streq(section->kind, ACL_ENTITY) ? "ACLs" : "password", entity.name);
+                          is_acls(section) ? "ACLs" : "password", entity.name);
         mr_tree_set_string(mr_tree_get(user->out->status, "manages"), section->key, entity.name);
         if (gives_access(section) && !(user->is_gone && entity.wanted))
                 user_note_seen(user, section->key, entity.found && entity.wanted);
@@ -195,45 +199,20 @@ static void add(const User *user, const Section *section, MrEntity entity) {
         mr_parts_add(user->out->parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
-/* Whether a distinguished name, such as "CN=a\,b,O=c", has this common name. */
-static bool has_common_name(const char *name, const char *common_name) {
-        for (const char *at = name; *at; at += strspn(at, ",+ ")) {
-                _cleanup_buf_ MrBuf part = {};
-                for (; *at && !strchr(",+", *at); at++) {
-                        at += *at == '\\' && at[1];
-                        mr_buf_putc(&part, *at);
-                }
-                if (mr_starts_with(mr_buf_text(&part), "CN=") &&
-                    mr_streq(mr_buf_text(&part) + strlen("CN="), common_name))
-                        return true;
-        }
-        return false;
-}
-
-/* The brokers may map a certificate to its whole subject or to its common name alone. */
-static bool is_login(const char *name, const MrTree *standalone, const char *common_name) {
-        return mr_streq(name, mr_tree_get_string(standalone, "user")) ||
-               (common_name && (mr_streq(name, common_name) || has_common_name(name, common_name)));
-}
-
 /* The daemon must not change its own login. */
 static bool is_the_daemon(const User *user, const char *name) {
         const MrTree *view = mr_facts_view(user->facts, MR_SYSTEM_VIEW);
 
-        return is_login(name, mr_tree_get(view, "standalone"),
-                        mr_tree_get_string(view, "common_name"));
-}
-
-static bool is_acls(const Section *section) {
-        return mr_streq(section->kind, ACL_ENTITY);
+        return user_is_login(name, mr_tree_get(view, "standalone"),
+                             mr_tree_get_string(view, "common_name"));
 }
 
 /* Returns false when nothing is left to remove. */
 static bool withdraw(User *user, const Section *section, const char *name) {
         MrEntityFact fact = mr_facts_entity(user->facts, section->kind, name);
 
-        if (mr_streq(section->kind, PASSWORD_ENTITY) && !fact.unknown)
-                fact.found = user_password_to_delete(user, name, fact.found);
+        if (mr_streq(section->kind, PASSWORD_ENTITY))
+                fact.found = user_password_to_delete(user, name, fact);
         if (is_acls(section) && !fact.owner && mr_streq(name, user_principal(user)) &&
             (fact.found || user_acls_are_off(user, name)) && user_await_opening(user))
                 return true;
@@ -336,7 +315,7 @@ static bool is_current_again(const User *user, const char *former) {
 static void desire_section(User *user, const Section *section) {
         const char *asked = asked_entity(section, user->resource, user->arena),
                    *managed = managed_entity(section, user->resource);
-        bool is_deleted = user->resource->is_deleted;
+        const bool is_deleted = user->resource->is_deleted;
 
         if (section == acls && asked && !is_deleted && user_await_revoked(user))
                 asked = NULL;
@@ -346,6 +325,8 @@ static void desire_section(User *user, const Section *section) {
             move_acls(user, managed, asked))
                 return;
         if (section == former_acls && managed && is_current_again(user, managed))
+                return;
+        if (managed && user_leaves_password(user, section->kind, managed))
                 return;
         if (managed && (is_deleted || !mr_streq(managed, asked))) {
                 if (withdraw(user, section, managed))
@@ -465,36 +446,4 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
         user_revoke_certificate(&user);
         user_tell_cluster(&user, false);
         return 0;
-}
-
-bool user_is_reserved(const char *name) {
-        return mr_streq(name, "*") || mr_streq(name, "ANONYMOUS") || mr_streq(name, "<default>") ||
-               mr_ends_with(name, ",O=" CLUSTER_ORGANIZATION);
-}
-
-static bool is_super_user(const KafkaPolicy *policy, const char *name) {
-        const KafkaSpec *spec = policy->kafka ? policy->kafka->spec : NULL;
-
-        return spec && spec->kafka->authorization &&
-               mr_strings_has(&spec->kafka->authorization->super_users, name);
-}
-
-MrStrayFate user_stray(const MrStray *stray, const KafkaPolicy *policy) {
-        const char *name = stray->name;
-
-        if (mr_streq(stray->kind, ACL_ENTITY)) {
-                if (!mr_starts_with(name, PRINCIPAL_PREFIX))
-                        return MR_STRAY_IGNORE;
-                name += strlen(PRINCIPAL_PREFIX);
-        }
-        /* See quotas_own_scopes(). An issuer may leave out the organization. */
-        if (mr_streq(stray->kind, QUOTA_ENTITY) &&
-            mr_matches(name, "(.*,)?CN=cluster-operator(-[0-9a-f]{8})?(,.*)?"))
-                return MR_STRAY_IGNORE;
-        if (user_is_reserved(name) || is_super_user(policy, name) ||
-            policy_list_has(policy->ignored_users, name) ||
-            (stray->is_ignored && stray->is_ignored(stray->pattern, name)) ||
-            is_login(name, stray->standalone, stray->common_name))
-                return MR_STRAY_IGNORE;
-        return policy->prunes ? MR_STRAY_PRUNE : MR_STRAY_REPORT;
 }

@@ -114,9 +114,6 @@ const char *user_name_of(const MrResource *resource, MrArena *arena);
 const char *user_principal(const User *user);
 void user_owns(const MrResource *resource, MrArena *arena, MrOwned *ret);
 int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);
-MrStrayFate user_stray(const MrStray *stray, const KafkaPolicy *policy);
-/* Whether a name stands for all users, or for a part of the cluster itself. */
-bool user_is_reserved(const char *name);
 /* Whether Kafka may have entries for it that no status lists. Release 0.1, Strimzi or the
  * administrator of an adopted cluster has set those. */
 bool user_is_inherited(const User *user);
@@ -124,6 +121,13 @@ bool user_is_inherited(const User *user);
 bool user_was_ready(const User *user);
 /* secret.c: whether it is deleted, and its last status says that the deletion needs an approval. */
 bool user_awaits_confirmation(const User *user);
+
+/* strays.c */
+MrStrayFate user_stray(const MrStray *stray, const KafkaPolicy *policy);
+/* Whether a name stands for all users, or for a part of the cluster itself. */
+bool user_is_reserved(const char *name);
+/* Whether the daemon logs in to a standalone cluster with this name. */
+bool user_is_login(const char *name, const MrTree *standalone, const char *common_name);
 
 /* drift.c. A `section` is a key of status.manages, which must exist in the new status. */
 typedef struct UserTraces {
@@ -148,9 +152,12 @@ bool user_has_set_password(const User *user, const MrTree *found);
  * replace it. `found` may be NULL. */
 void user_take_password(const User *user, const MrTree *found);
 void user_forget_password(const User *user);
+/* Whether the user is deleted, and an administrator has set this password after the user recorded
+ * its own, and before it wrote it. */
+bool user_leaves_password(const User *user, const char *kind, const char *name);
 /* The body for the removal of a password, or NULL if it is gone. The controller may have a password
  * that no broker shows, and would give it to a broker that starts. */
-const MrTree *user_password_to_delete(const User *user, const char *name, const MrTree *found);
+const MrTree *user_password_to_delete(const User *user, const char *name, MrEntityFact fact);
 /* While a deletion waits for its approval: whether a broker has lost user->password and may get it
  * again. `is_written`: the status has the revision of that password. */
 bool user_repairs_meanwhile(const User *user, const MrTree *found, bool is_written);

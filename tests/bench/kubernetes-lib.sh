@@ -2,10 +2,14 @@
 directory=/run/millrace-kube/$MILLRACE_STACK
 
 # The daemon has a certificate of its own, so the audit log tells its requests from others.
-fresh_server() {
+bare_server() {
         "$kube/kube" up "$MILLRACE_STACK" || die "the API server does not start"
         eval "$("$kube/kube" env "$MILLRACE_STACK")"
         "$kube/kube" certificate "$MILLRACE_STACK" daemon /O=system:masters/CN=daemon
+}
+
+fresh_server() {
+        bare_server
         established "$crds"/*.yaml >/dev/null || die "the kinds are not known"
 }
 

@@ -1,0 +1,110 @@
+#!/bin/bash
+# strimzi.sh [N [scram|tls|rsa|topic...]]: (s) millrace and the topic and user operators of Strimzi 1.x take turns on one real API
+# server and one real broker. Each makes N resources ready (default: 1000 each of scram, tls and topic), under its own CRDs. The
+# reference of each figure is Strimzi's. With tls, each has the kind of CA that it generates by default. With rsa, both have Strimzi's.
+#
+# An operator first makes N/10 resources ready. It is paused while the N are created, and the time runs from the end of that pause
+# until a watch has seen each of them ready. Processor time counts until the operator is idle again, with its child processes.
+#
+#   MILLRACE_STRIMZI=DIR    has Strimzi's jars in lib/, as /opt/strimzi of its operator's image, and the install/ of its release.
+#                           Without it, only millrace is measured
+#   MILLRACE_STRIMZI_JAVA   the program that runs them: Java 21 or later
+set -uo pipefail
+MILLRACE_STACK=${MILLRACE_STACK:-bench}
+# Strimzi's watches would otherwise need a newer etcd.
+export MILLRACE_KUBE_FEATURES=WatchList=false
+. "$(dirname "$0")/../cluster/lib.sh"
+server_prepare
+. "$(dirname "$0")/../cluster/standalone-lib.sh"
+. "$(dirname "$0")/lib.sh"
+. "$bench/kubernetes-lib.sh"
+trap 'daemon_down; broker_down; "$kube/kube" down "$MILLRACE_STACK"; rm -rf "$scratch"' EXIT
+
+load() { "$bench/tenants-load" "$directory" "$@"; }
+spent() { awk -v tick="$(getconf CLK_TCK)" '{sum += $14 + $15 + $16 + $17} END {print sum / tick}' "$@"; } # STAT-FILE...
+spent_by_server() { spent "/proc/$(<"$directory/apiserver.pid")/stat" "/proc/$(<"$directory/etcd.pid")/stat"; }
+spent_by_all() { spent "/proc/$daemon/stat" "/proc/$(<"$directory/apiserver.pid")/stat" "/proc/$(pgrep -P "$broker")/stat"; }
+is_idle() {
+        local before
+        before=$(spent_by_all) && sleep 1.5 && awk -v a="$before" -v b="$(spent_by_all)" 'BEGIN {exit b - a > 0.15}'
+}
+
+in_kafka() { # topics|users|acls: how many
+        "$MILLRACE_BUILD/millctl" kafka "$1" list --bootstrap-server "$plain" -o json | { grep -o '\(topic\|scram\|tls\)-[0-9]\+' || true; } | sort -u | wc -l
+}
+has_in_kafka() { # WHAT N
+        case $1 in
+        topic) [ "$(in_kafka topics)" = "$2" ] ;;
+        scram) [ "$(in_kafka users)" = "$2" ] && [ "$(in_kafka acls)" = "$2" ] ;;
+        *) [ "$(in_kafka acls)" = "$2" ] ;;
+        esac
+}
+
+put_ca() { # ARGUMENT... of openssl's -newkey
+        openssl req -x509 -newkey "$@" -nodes -subj /CN=clients -days 900 -keyout "$scratch/ca.key" -out "$scratch/ca.crt" 2>/dev/null &&
+                kubectl create secret generic clients "--from-file=$scratch/ca.key" &&
+                kubectl create secret generic clients-cert "--from-file=$scratch/ca.crt"
+}
+
+# As in a pod, the daemon has its state in memory, a namespace and a Lease. That Lease outlasts the pause.
+millrace_up() { # WHAT
+        established "$crds"/kafka{topics,users}.*.yaml || return
+        if [ "$1" = rsa ]; then put_ca rsa:4096; else put_ca ec -pkeyopt ec_paramgen_curve:P-256; fi || return
+        daemon_config "$directory/daemon.conf" "lease: {duration_seconds: 600, renew_deadline_seconds: 300}"
+        sed -i "s|^state:.*|state: ':memory:'|" "$scratch/millraced.yaml"
+        echo "standalone: {bootstrap_servers: '$plain', clients_ca: clients}" >>"$scratch/millraced.yaml"
+        STRIMZI_OPERATOR_NAMESPACE=kube-system daemon_up
+}
+
+# The options are those of its image. Its queues hold 1,024 entries by default, and it drops what does not fit.
+strimzi_up() { # WHAT
+        local main=user.Main size=20000
+        [ "$1" != topic ] || main=topic.Main
+        established "$MILLRACE_STRIMZI"/install/{topic,user}-operator/*Crd*.yaml && put_ca rsa:4096 || return
+        env -i PATH="$PATH" MALLOC_ARENA_MAX=2 KUBECONFIG="$directory/daemon.conf" STRIMZI_NAMESPACE=default STRIMZI_KAFKA_BOOTSTRAP_SERVERS="$plain" \
+                STRIMZI_CA_KEY_NAME=clients STRIMZI_CA_CERT_NAME=clients-cert STRIMZI_ACLS_ADMIN_API_SUPPORTED=true \
+                STRIMZI_MAX_QUEUE_SIZE=$size STRIMZI_WORK_QUEUE_SIZE=$size STRIMZI_BATCH_QUEUE_SIZE=$size \
+                "${MILLRACE_STRIMZI_JAVA:-java}" -Xmx512m -XX:+ExitOnOutOfMemoryError -Djava.security.egd=file:/dev/./urandom \
+                -Djava.io.tmpdir="$scratch" -cp "$MILLRACE_STRIMZI/lib/io.strimzi.${main%.*}-operator-$(strimzi_release).jar:$MILLRACE_STRIMZI/lib/*" \
+                "io.strimzi.operator.$main" >>"$scratch/log" 2>&1 &
+        daemon=$!
+}
+strimzi_release() { basename "$MILLRACE_STRIMZI"/lib/io.strimzi.user-operator-*.jar .jar | sed 's/.*operator-//'; }
+
+# Sets the seconds until ready, the processor seconds of the operator and of the API server with etcd, and the operator's MiB.
+measure() { # WHAT FROM TO
+        local operator server took
+        kill -STOP "$daemon" && load make "$1" "$3" "$2" || return
+        operator=$(spent "/proc/$daemon/stat") server=$(spent_by_server)
+        took=$(load resume "$1" "$3" "$daemon") && until_true 300 is_idle && has_in_kafka "$1" "$3" || return
+        measured="$took $(difference "$operator" "$(spent "/proc/$daemon/stat")") $(difference "$server" "$(spent_by_server)") $(resident)"
+}
+
+# Each operator deletes what it has made, so that the next one finds the same broker.
+turn() { # millrace|strimzi WHAT
+        local what=${2/rsa/tls} first=$((n / 10 + 1))
+        "$1_up" "$2" >/dev/null && measure "$what" 0 "$first" && measure "$what" "$first" $((first + n)) ||
+                die "$1 does not make the resources ready: $(tail -n 5 "$scratch/log")"
+        load delete "$what" && until_true 300 has_in_kafka "$what" 0 && until_true 300 is_idle || die "$1 does not delete the resources"
+        daemon_down
+        kubectl delete --raw /api/v1/namespaces/default/secrets >/dev/null
+        kubectl delete crd --all >/dev/null
+}
+
+n=${1:-1000} kinds=${*:2}
+names=("until ready" "CPU of the operator" "CPU of the API server" "memory") units=(s s s MiB) aims=(0.5 0.1 1 1)
+bare_server
+broker_up 4.3.1
+for what in ${kinds:-scram tls topic}; do
+        turn millrace "$what"
+        read -ra ours <<<"$measured"
+        [ -z "${MILLRACE_STRIMZI:-}" ] || turn strimzi "$what"
+        read -ra theirs <<<"$measured"
+        for i in "${!names[@]}"; do
+                if [ -n "${MILLRACE_STRIMZI:-}" ]; then
+                        figure_against "(s) $n $what, ${names[i]}" "${ours[i]}" "${units[i]}" "${theirs[i]}" "${aims[i]}" 0
+                else
+                        told "(s) $n $what, ${names[i]}" "${ours[i]}" "${units[i]}"
+                fi
+        done
+done

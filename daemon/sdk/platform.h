@@ -281,4 +281,9 @@ struct MrPlatformOps {
          * called once, from the loop, and at the latest by `close`. */
         void (*sign)(MrPlatform *platform, const MrSignRequest *request, MrSigned done,
                      void *userdata);
+        /* May be NULL. Records a new tenant, whose document has the status that it is about to get.
+         * Until the tenant has a status and its finalizer, that record stands in for both, also for
+         * later daemons; `release` ends it. Returns 1 once this status is recorded, and 0 if
+         * `changed` is called later. After an error, `hold` and `has_status` apply as usual. */
+        int (*record)(MrPlatform *platform, const MrTree *resource);
 };

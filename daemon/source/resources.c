@@ -40,9 +40,7 @@ static const MrTree *metadata_of(const MrTree *resource) {
 }
 
 static const char *namespace_of(const MrTree *resource) {
-        const char *ns = mr_tree_get_string(metadata_of(resource), "namespace");
-
-        return ns ? ns : "default";
+        return mr_tree_get_string(metadata_of(resource), "namespace") ?: "default";
 }
 
 static const char *name_of(const MrTree *resource) {
@@ -196,6 +194,11 @@ static int delete_stored(Resources *resources, const MrKind *kind, const char *n
         if (r < 0 && r != -ENOENT)
                 log_error(NULL, NULL, "%s %s/%s cannot be marked as deleted: %s", kind->name, ns,
                           name, err.message);
+        /* A release of ours that is still queued would look like a finalizer removed by hand. */
+        _cleanup_free_ char *key = mr_resource_key(kind->name, ns, name);
+        if (r > 0 && kind->finalizer && resources->ops->hold &&
+            !mr_tree_get(resources->waiting, key))
+                resources->ops->hold(resources->platform, kind->name, ns, name);
         return r;
 }
 
@@ -262,9 +265,6 @@ static void take_down(Resources *resources, const MrKind *kind, const MrTree *re
         /* After a gap in the watch, a protection arrives together with the deletion. */
         protect_copy(resources->registry, resources->store, resource);
         int r = delete_stored(resources, kind, ns, name, "is being deleted");
-        /* A release of ours that is still queued would look like a finalizer removed by hand. */
-        if (r > 0 && kind->finalizer && resources->ops->hold)
-                resources->ops->hold(resources->platform, kind->name, ns, name);
         if (r != -ENOENT) {
                 annotate_deleted(resources, kind, ns, name,
                                  mr_tree_get(metadata_of(resource), "annotations"), is_refused);
@@ -354,8 +354,7 @@ static void on_listed(void *userdata, const MrKind *kind, const MrTree *namespac
         mr_tree_remove(resources->seen, kind->name);
 }
 
-static void on_failed(void *userdata, const MrKind *kind, int r, const MrError *err) {
-        (void) userdata;
+static void on_failed(void *userdata _unused_, const MrKind *kind, int r, const MrError *err) {
         if (r < 0 && mr_kind_is_binding(kind))
                 log_warning(NULL, NULL, "Resources of kind %s: %s; other kinds are not affected",
                             kind->name, err->message ? err->message : strerror(-r));

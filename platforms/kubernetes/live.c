@@ -15,6 +15,7 @@
 #include "kubernetes/lower/environment.h"
 #include "kubernetes/observe/keep.h"
 #include "kubernetes/observe/observe.h"
+#include "kubernetes/resources/records.h"
 #include "timer.h"
 #include "unreadable.h"
 
@@ -37,6 +38,8 @@ static int check_watches(const MrPlatform *platform, MrTree *unseen, MrError *er
                         return r;
         }
         int known = follow_state(platform->follow, unseen, err);
+        if (known > 0 && platform->follow)
+                known = records_state(platform->follow->records, err);
         if (known < 0)
                 return known;
         int r = watches_state(platform->watches, platform->n_watches, unseen, err);
@@ -341,6 +344,16 @@ static int open_discovery(MrPlatform *platform, const MrFollowing *following, Mr
         return discovery_new(&args, &platform->discovery, err);
 }
 
+static int open_records(MrPlatform *platform, MrError *err) {
+        const char *ns = mr_tree_get_string(platform->host, KUBE_KEY(daemon_namespace));
+        const LeaseSettings *settings = &platform->lease_settings;
+
+        if (!platform->follow || !platform->lease || !ns)
+                return 0;
+        _cleanup_free_ char *lease = mr_strf("%s/%s", settings->ns, settings->name);
+        return records_new(platform->follow, ns, lease, platform->warned, err);
+}
+
 int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlatform **ret,
                     MrError *err) {
         MrPlatform *platform = mr_new(MrPlatform, 1);
@@ -383,6 +396,8 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
                 platform->follow->stored = discovery_stored(platform->discovery);
                 r = others_open(platform, err);
         }
+        if (r >= 0)
+                r = open_records(platform, err);
         if (r < 0)
                 kubernetes_close(platform);
         else
@@ -444,6 +459,15 @@ void kubernetes_hold(MrPlatform *platform, const char *kind, const char *ns, con
 
         if (watched)
                 watched_hold(watched);
+}
+
+int kubernetes_record(MrPlatform *platform, const MrTree *resource) {
+        const MrTree *metadata = mr_tree_get(resource, "metadata");
+        Watched *watched = follow_find(platform->follow, mr_tree_get_string(resource, "kind"),
+                                       mr_tree_get_string(metadata, "namespace"),
+                                       mr_tree_get_string(metadata, "name"));
+
+        return watched ? watched_record(watched, resource) : -ENOENT;
 }
 
 int kubernetes_edit(MrPlatform *platform, MrVerb verb, const MrTree *resource, MrApplied done,

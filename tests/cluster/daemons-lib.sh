@@ -52,7 +52,7 @@ give() { # WHO
 skew() { ${CC:-cc} -shared -fPIC -O2 -D_GNU_SOURCE -o "$scratch/skew.so" "$MILLRACE_REPOSITORY/tests/stack/skew.c"; }
 
 # By a policy, which says "no RESOURCE in this place" to whoever makes or changes one.
-forbid() { # NAMESPACE GROUP RESOURCE
+forbid() { # NAMESPACE GROUP RESOURCE [OPERATIONS]
         kubectl apply -f - <<-YAML
 		apiVersion: admissionregistration.k8s.io/v1
 		kind: ValidatingAdmissionPolicy
@@ -61,7 +61,7 @@ forbid() { # NAMESPACE GROUP RESOURCE
 		  matchConstraints:
 		    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $1}}
 		    resourceRules:
-		    - {apiGroups: ["$2"], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [$3]}
+		    - {apiGroups: ["$2"], apiVersions: [v1], operations: [${4:-CREATE, UPDATE}], resources: [$3]}
 		  validations: [{expression: "false", message: "no $3 in this place"}]
 		---
 		apiVersion: admissionregistration.k8s.io/v1

@@ -39,6 +39,8 @@ release=(
         journeys/{low-limit-in-pods,high-request,low-request,drain-roles,image-policy,permissions,etcd-restore,going-back-in-pods,late-renewal-on-a-host,lost-password} cluster/next-pod hosts/old-state
         # A lost right, a refused growth, an unmounted disk, a kubelet that restarts, clones, and systemd at boot and shutdown
         cluster/{rights,growth} journeys/{disks-and-clones,kubelet,share-group} hosts/{control-clone,drill,hostd-systemd}
+        # A daemon that is killed while it creates users
+        cluster/new-users
         # The spread over zones, and the verdict of a cluster that cannot be planned
         cluster/zones journeys/no-plan-in-pods
         # A full volume, a crash and a lost machine, with a real kubelet

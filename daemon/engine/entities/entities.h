@@ -56,9 +56,9 @@ int system_submit(const Tracked *tracked, MrTree *take_changes, MrError *err);
 void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts);
 /* Whether this pass must leave its status as it is. */
 bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts);
-/* Asks the platform to add or remove its finalizer. Creations of entities wait until it is there.
- */
-void tenant_set_finalizer(const Tenant *tenant, Plan *plan);
+/* Asks the platform to add or remove its finalizer. Creations of entities wait until it is there,
+ * unless the platform records the tenant with this status. Returns as MrPlatformOps.record. */
+int tenant_set_finalizer(const Tenant *tenant, const MrTree *status, Plan *plan);
 /* Returns whether the tenant now waits for its entities to be read. A new owner always queues once
  * more, so that other owners in the queue are known before its first pass. */
 bool tenant_read_first(Tenant *tenant);

@@ -1,9 +1,12 @@
 /* What a pass needs to know and do about one tenant. */
 
 #include <assert.h>
+#include <errno.h>
 #include <string.h>
 
 #include "internal/tenant-notes.h"
+#include "internal/tenants.h"
+#include "model/annotations.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/take-over.h"
@@ -210,9 +213,27 @@ static bool lacks_finalizer(const Tenant *tenant) {
                                    resource->kind->finalizer);
 }
 
-/* The order is Secret, finalizer, entities. A finalizer without the Secret looks like a restored
- * backup, and an entity without the finalizer could outlast its resource. */
-static void add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, Plan *plan) {
+/* Only creations may rely on the platform's record. An update needs all of the status, and only a
+ * finalizer saves the Secret of a declined deletion from the garbage collector. */
+static int record(const Tenant *tenant, const MrPlatformOps *ops, const MrTree *status,
+                  const Plan *plan) {
+        const MrResource *resource = &tenant->tracked->document->resource;
+
+        if (!ops->record || !lacks_finalizer(tenant) ||
+            mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "false") ||
+            !mr_tree_get(status, STATUS_MANAGES) ||
+            !plan_has_ready(plan, STEP_BIT(MR_VERB_CREATE), STEP_BIT(MR_CARRIER_SYSTEM)) ||
+            plan_has_ready(plan, ~STEP_BIT(MR_VERB_CREATE), STEP_BIT(MR_CARRIER_SYSTEM)))
+                return -EOPNOTSUPP;
+        _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(resource->tree);
+        mr_tree_set(copy, "status", mr_tree_copy(status));
+        return ops->record(observer_platform(tenant->tenants->observer), copy);
+}
+
+/* The order is Secret, finalizer or record, entities. A finalizer without the Secret looks like a
+ * restored backup, and an entity without the finalizer could outlast its resource. */
+static int add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, const MrTree *status,
+                         Plan *plan) {
         const Tracked *tracked = tenant->tracked;
         bool lacks_secret = false;
 
@@ -220,10 +241,11 @@ static void add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, Plan *
                 lacks_secret |= plan_at(plan, i)->verb == MR_VERB_CREATE &&
                                 plan_at(plan, i)->manifest &&
                                 step_carrier(plan_at(plan, i)) != MR_CARRIER_SYSTEM;
+        const int r = lacks_secret ? -EAGAIN : record(tenant, ops, status, plan);
         if (!lacks_secret)
                 ops->hold(observer_platform(tenant->tenants->observer), tracked->kind->name,
                           tracked->ns, tracked->name);
-        for (size_t i = 0; i < plan_size(plan) && lacks_finalizer(tenant); i++) {
+        for (size_t i = 0; r < 0 && i < plan_size(plan) && lacks_finalizer(tenant); i++) {
                 const Step *step = plan_at(plan, i);
                 if (step->waits || step->verb != MR_VERB_CREATE ||
                     step_carrier(step) != MR_CARRIER_SYSTEM)
@@ -238,21 +260,23 @@ static void add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, Plan *
                                           "allow the daemon to patch the resource"));
                 workqueue_retry_after(tracked, UNKNOWN_RETRY_USEC);
         }
+        return r;
 }
 
 /* A finalizer with nothing to remove or record would only block a deletion while the daemon is
  * away. */
-void tenant_set_finalizer(const Tenant *tenant, Plan *plan) {
+int tenant_set_finalizer(const Tenant *tenant, const MrTree *status, Plan *plan) {
         const Tenants *tenants = tenant->tenants;
         const MrPlatformOps *ops = tenants->args->platform->platform;
 
         if (!ops->hold || !tenant->tracked->kind->finalizer || tenant->is_deleted)
-                return;
+                return -EOPNOTSUPP;
         if (tenant->is_passive || has_lost_cluster(tenant) || declines_finalizers(tenant))
                 ops->release(observer_platform(tenants->observer), tenant->tracked->kind->name,
                              tenant->tracked->ns, tenant->tracked->name);
         else if (tenant->n_entries > 0 || tenant->is_certified)
-                add_finalizer(tenant, ops, plan);
+                return add_finalizer(tenant, ops, status, plan);
+        return -EOPNOTSUPP;
 }
 
 bool tenant_read_first(Tenant *tenant) {

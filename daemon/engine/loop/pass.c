@@ -300,7 +300,7 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         bool is_too_early =
                 !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);
 
-        tenant_set_finalizer(tracked->tenant, plan);
+        const int recorded = tenant_set_finalizer(tracked->tenant, pass->desire->status, plan);
         bool is_needed = needs_status(engine, pass);
         if (plan_ready(plan) == 0)
                 engine_clear_failure(tracked);
@@ -317,7 +317,9 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         if (pass->reason || (plan_size(plan) == 0 && !facts_entities_have(pass->facts, "unknown")))
                 workqueue_set_asked(tracked, false);
         bool waits =
-                is_needed && !observer_has_status(engine->observer, &tracked->document->resource);
+                is_needed && !(recorded >= 0 ? recorded
+                                             : observer_has_status(engine->observer,
+                                                                   &tracked->document->resource));
         if (waits)
                 workqueue_retry_after(tracked, STATUS_RETRY_USEC);
         if (mr_tree_get(pass->desire->status, STATUS_MANAGES))

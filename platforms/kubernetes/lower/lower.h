@@ -164,6 +164,7 @@ void kubernetes_write_status(MrPlatform *platform, const char *kind, const char 
                              const char *name, const MrTree *status);
 bool kubernetes_has_status(const MrPlatform *platform, const char *kind, const char *ns,
                            const char *name);
+int kubernetes_record(MrPlatform *platform, const MrTree *resource);
 void kubernetes_hold(MrPlatform *platform, const char *kind, const char *ns, const char *name);
 int kubernetes_edit(MrPlatform *platform, MrVerb verb, const MrTree *resource, MrApplied done,
                     void *userdata, MrError *err);
@@ -201,7 +202,7 @@ int kubernetes_chosen_by(const MrTree *config, MrTree **ret, MrError *err) _must
                 .release = kubernetes_release, .follow = kubernetes_follow,                        \
                 .answer = kubernetes_answer, .waits_for = kubernetes_waits_for,                    \
                 .tell = kubernetes_tell, .count_as = kubernetes_count_as, .hold = kubernetes_hold, \
-                .edit = kubernetes_edit, .sign = kubernetes_sign,                                  \
+                .edit = kubernetes_edit, .sign = kubernetes_sign, .record = kubernetes_record,     \
         }
 
 /* parts.c */

@@ -12,6 +12,7 @@
 #include "kubernetes/foreign/others.h"
 #include "kubernetes/lower/lower.h"
 #include "pruned.h"
+#include "records.h"
 #include "str.h"
 #include "timer.h"
 
@@ -374,6 +375,7 @@ static void followed_done(Followed *kind) {
 Follow *follow_free(Follow *follow) {
         if (!follow)
                 return NULL;
+        records_free(follow->records);
         references_done(follow);
         edits_done(follow);
         namespaces_free(follow->chosen);

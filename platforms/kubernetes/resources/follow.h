@@ -18,6 +18,8 @@ typedef struct Follow Follow;
 typedef struct Followed Followed;
 typedef struct Others Others;
 typedef struct Pruned Pruned;
+typedef struct Record Record;
+typedef struct Records Records;
 
 /* The tracked state of one custom resource. */
 typedef struct Watched {
@@ -47,6 +49,8 @@ typedef struct Watched {
         char *owner_ns;       /* of the parent of a binding; otherwise NULL */
         MrTree *held;         /* the document, while the resource is out of scope */
         uint64_t status;      /* digest of the status on the server */
+        bool has_status;      /* on the server, and it says more than "Creating" */
+        Record *record;       /* see records.h; may be NULL */
         /* The pending status write; see status.c. */
         char *wanted; /* JSON, which is smaller than a tree; NULL: there is nothing to write */
         uint64_t wanted_digest, sent, became; /* 0: none */
@@ -124,6 +128,7 @@ struct Follow {
         size_t n_kinds;
         bool has_new_kind; /* a kind that was missing is installed now; the platform clears it */
         WriteQueue writes;
+        Records *records;        /* NULL: the daemon has no Lease, or no namespace of its own */
         List edits;              /* see edit.c */
         ReferenceGroup **groups; /* see reference.h */
         size_t n_groups, allocated_groups;
@@ -149,9 +154,16 @@ void followed_report(Followed *kind, int r, const MrError *err);
 /* Reports the lists that waited for the scope to be known. */
 void follow_check_lists(Follow *follow);
 
-/* watched.c */
+/* sink.c */
 extern const WatchSink watched_sink; /* its userdata is a Followed */
+void watched_take(Watched *watched, MrTree *resource);
+
+/* watched.c */
+Watched *followed_need(Followed *kind, const char *ns, const char *name);
 void watched_free(Watched *watched);
+void watched_forget_writes(Watched *watched);
+/* Reports that the resource is gone. */
+void watched_drop(Watched *watched);
 /* Reports the resource to the core, if it is in scope. */
 void watched_consider(Watched *watched, const MrTree *resource);
 void followed_list_again(const Followed *kind);

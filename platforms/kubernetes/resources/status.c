@@ -9,6 +9,7 @@
 #include "internal/tenants.h"
 #include "kubernetes/client/pace.h"
 #include "pruned.h"
+#include "records.h"
 #include "str.h"
 
 #define TIMEOUT_SEC 30
@@ -63,6 +64,8 @@ bool watched_has_our_finalizer(const Watched *watched) {
 
 /* The server may normalize a status. Its form of what we sent counts as equal. */
 static bool wants_status(const Watched *watched) {
+        if (watched_is_gone(watched))
+                return false;
         if (watched->adoption.is_active)
                 return watched->wanted && watched->wanted_digest != watched->status;
         if (!watched->wanted || (watched->wanted_digest == watched->status && !watched->pruned))
@@ -71,23 +74,25 @@ static bool wants_status(const Watched *watched) {
                pruned_is_lost(watched);
 }
 
+/* A record that outlasts its resource would tell the next daemon to delete the entities. */
 static bool wants_release(const Watched *watched) {
         return (watched->is_foreign ? watched->is_disowned : watched->is_released) &&
-               watched_has_our_finalizer(watched);
+               watched_has_our_finalizer(watched) && !watched->record;
 }
 
 static bool wants_hold(const Watched *watched) {
         return watched->needs_finalizer && !watched->is_foreign && !watched->is_deleting &&
-               !watched_has_our_finalizer(watched);
+               !watched_has_our_finalizer(watched) && !watched_is_gone(watched) &&
+               (watched->has_status || !watched_is_recorded(watched));
 }
 
 static bool wants_any(const Watched *watched) {
         return wants_status(watched) || wants_release(watched) || wants_hold(watched);
 }
 
-/* A creation waits for the finalizer, and a ready tenant must have it. Any other status goes first,
- * because a finalizer without a status looks like a restored backup. After failures the two take
- * turns, because only one of them may be denied. */
+/* Without a record, a creation waits for the finalizer, and a ready tenant must have it. Any other
+ * status goes first, because a finalizer without a status looks like a restored backup. After
+ * failures the two take turns, because only one of them may be denied. */
 static bool holds_next(const Watched *watched) {
         bool is_first = watched->is_creating || watched->is_ready || watched->sent;
 
@@ -98,11 +103,13 @@ static bool holds_next(const Watched *watched) {
 static WriteRank rank_of(const Watched *watched) {
         if (!is_tenant(watched))
                 return WRITE_AT_ONCE;
-        return holds_next(watched) ? WRITE_FINALIZER : WRITE_STATUS;
+        return holds_next(watched) && !watched_is_recorded(watched) ? WRITE_FINALIZER
+                                                                    : WRITE_STATUS;
 }
 
 /* The core sends the status again with each change of the resource, so it need not be kept. */
 void watched_check(Watched *watched) {
+        record_check(watched);
         if (watched->request)
                 return;
         if (!wants_status(watched))
@@ -209,6 +216,8 @@ void watched_hold(Watched *watched) {
 void watched_release(Watched *watched) {
         watched->needs_finalizer = false;
         watched->is_released = watched_has_our_finalizer(watched);
+        if (watched->record)
+                watched->record->is_released = true;
         /* A status "Creating" may be minutes away. */
         if (watched->is_released && !watched->failures)
                 write_within(watched, UNREADY_USEC);
@@ -323,7 +332,7 @@ static void note_success(Watched *watched, const MrTree *answer) {
         watched->failures = 0;
         /* A new status that waits already keeps its own time. */
         if (!is_tenant(watched) || watched->wanted_digest == watched->sent)
-                watched->not_before_usec = moment(watched) + INTERVAL_USEC;
+                watched->not_before_usec = moment(watched) + record_delay(watched, INTERVAL_USEC);
         if (was_failed)
                 followed_report(watched->of, 0, NULL);
         follow_take(watched, answer);

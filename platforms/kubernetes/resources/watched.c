@@ -9,16 +9,11 @@
 #include <string.h>
 
 #include "binding.h"
-#include "internal/resources.h"
 #include "kubernetes/foreign/others.h"
 #include "pruned.h"
+#include "records.h"
 #include "str.h"
-#include "take-over.h"
 #include "tenant.h"
-
-#define LAST_APPLIED "kubectl.kubernetes.io/last-applied-configuration"
-/* The finalizer of --cascade=orphan. The garbage collector then removes owner references. */
-#define ORPHAN "orphan"
 
 /* --- the index */
 
@@ -46,7 +41,7 @@ static Watched *find(const Followed *kind, const char *ns, const char *name) {
         return is_there ? kind->items[i] : NULL;
 }
 
-static Watched *need(Followed *kind, const char *ns, const char *name) {
+Watched *followed_need(Followed *kind, const char *ns, const char *name) {
         bool is_there;
         size_t i = place_of(kind, ns, name, &is_there);
 
@@ -62,7 +57,7 @@ static Watched *need(Followed *kind, const char *ns, const char *name) {
         return kind->items[i] = watched;
 }
 
-static void forget_writes(Watched *watched) {
+void watched_forget_writes(Watched *watched) {
         client_cancel(watched->of->follow->client, TAKE(watched->request));
         writes_remove(watched);
         pruned_free(watched);
@@ -72,7 +67,7 @@ static void forget_writes(Watched *watched) {
 }
 
 void watched_free(Watched *watched) {
-        forget_writes(watched);
+        watched_forget_writes(watched);
         mr_tree_free(watched->finalizers);
         mr_tree_free(watched->held);
         mr_tree_free(watched->storages);
@@ -322,10 +317,14 @@ void watched_consider(Watched *watched, const MrTree *resource) {
                 watched_each_part(watched, enter_scope);
 }
 
-static void drop_at(Followed *kind, size_t i) {
+void watched_drop(Watched *watched) {
+        Followed *kind = watched->of;
         const MrFollowing *core = kind->follow->core;
-        Watched *watched = kind->items[i];
+        bool is_there;
+        size_t i = place_of(kind, watched->ns, watched->name, &is_there);
 
+        if (watched->record)
+                return record_report_gone(watched, NULL);
         watched_hide(watched);
         if (watched->is_foreign)
                 others_review(kind->follow->others);
@@ -334,155 +333,3 @@ static void drop_at(Followed *kind, size_t i) {
                 core->gone(core->userdata, kind->kind, watched->ns, watched->name);
         watched_free(watched);
 }
-
-/* --- watch callbacks */
-
-static void set_text(char **text, const char *value) {
-        free(*text);
-        *text = mr_strdup(value);
-}
-
-bool watched_has_finalizer(const Watched *watched, const char *name) {
-        return mr_tree_has_string(watched->finalizers, name);
-}
-
-bool watched_is_collected(const Watched *watched) {
-        return watched->is_deleting && watched_has_finalizer(watched, "foregroundDeletion");
-}
-
-static void tell_collection(const Watched *watched) {
-        const Follow *follow = watched->of->follow;
-
-        if (follow->collects && watched->is_reported && !watched->owner &&
-            !watched->orphans_objects)
-                follow->collects(follow->userdata, watched);
-}
-
-static MrTree *share_finalizers(Followed *kind, const MrTree *finalizers) {
-        return mr_tree_size(finalizers) > 0
-                       ? mr_tree_share_equal(&kind->finalizers, mr_tree_copy(finalizers))
-                       : NULL;
-}
-
-static void note_owner(Watched *watched, const MrTree *resource) {
-        const MrKind *kind = watched->of->kind;
-        const char *label = kind->owner_kind ? kind->owner_label : kind->about_label;
-        const MrTree *labels = mr_tree_find(resource, "metadata.labels", false);
-        MrBoundName owner = {.name = label ? mr_tree_get_string(labels, label) : NULL};
-
-        if (mr_kind_is_binding(kind))
-                owner = mr_bound_name(mr_tree_find(resource, label, false), watched->ns);
-        set_text(&watched->owner, owner.name);
-        set_text(&watched->owner_ns, owner.ns);
-}
-
-static void fill(Watched *watched, const MrTree *resource) {
-        const MrTree *metadata = mr_tree_get(resource, "metadata"),
-                     *status = mr_tree_get(resource, "status");
-        const MrKind *kind = watched->of->kind;
-        const MrTree *finalizers = mr_tree_get(metadata, "finalizers");
-        const char *label = kind->owner_kind ? kind->owner_label : kind->about_label;
-        const char *uid = mr_tree_get_string(metadata, "uid");
-
-        if (!mr_streq(watched->uid, uid)) {
-                forget_writes(watched);
-                watched->orphans_objects = false;
-        }
-        set_text(&watched->uid, uid);
-        watched->number = cache_version_of(resource);
-        watched->generation = mr_tree_get_int(metadata, "generation", 0);
-        watched->is_seen = true;
-        watched->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
-        mr_tree_free(watched->finalizers);
-        watched->finalizers = share_finalizers(watched->of, finalizers);
-        if (watched->is_deleting && !label && watched_has_finalizer(watched, ORPHAN))
-                watched->orphans_objects = true;
-        watched->status = status_digest(status);
-        mr_tree_free(watched->storages);
-        watched->storages =
-                kind->about_kind || kind->is_task ? NULL : mr_storages_of(kind, resource);
-}
-
-/* These fields are large and unused. */
-static void strip(MrTree *resource) {
-        MrTree *metadata = mr_tree_get(resource, "metadata");
-
-        mr_tree_remove(metadata, "managedFields");
-        if (!mr_tree_get(metadata, "annotations"))
-                return;
-        mr_tree_remove(mr_tree_get(metadata, "annotations"), LAST_APPLIED);
-        /* A user may have applied what `millctl get` printed. */
-        mr_tree_remove(mr_tree_get(metadata, "annotations"), MR_FOREIGN_ANNOTATION);
-}
-
-static void on_put(void *userdata, MrTree *resource) {
-        Followed *kind = userdata;
-        const MrTree *metadata = mr_tree_get(resource, "metadata");
-        const char *ns = mr_tree_get_string(metadata, "namespace"),
-                   *name = mr_tree_get_string(metadata, "name");
-
-        if (!ns || !name)
-                return;
-        Watched *watched = need(kind, ns, name);
-        uint64_t number = cache_version_of(resource);
-
-        /* A fresh list wins even with a lower version, as after an etcd restore. */
-        if (watched->is_seen && watched->number >= number)
-                return;
-        watched_read_adoption(watched, resource);
-        note_owner(watched, resource);
-        fill(watched, resource);
-        if (watched_is_collected(watched))
-                tell_collection(watched);
-        strip(resource);
-        if (pruned_merge(watched, resource))
-                watched_consider(watched, resource);
-}
-
-void follow_take(Watched *watched, const MrTree *answer) {
-        _cleanup_(mr_tree_freep) MrTree *resource = mr_tree_copy(answer);
-
-        /* Another version would count as a change, and would reach owner references. */
-        mr_tree_set_string(resource, "apiVersion", api_version(&watched->of->api));
-        on_put(watched->of, resource);
-}
-
-static void on_remove(void *userdata, const MrTree *resource) {
-        Followed *kind = userdata;
-        const MrTree *metadata = mr_tree_get(resource, "metadata");
-        const char *ns = mr_tree_get_string(metadata, "namespace"),
-                   *name = mr_tree_get_string(metadata, "name");
-        bool is_there = false;
-        size_t i = ns && name ? place_of(kind, ns, name, &is_there) : 0;
-
-        /* A new resource of this name may exist already. */
-        if (!is_there || kind->items[i]->number > cache_version_of(resource))
-                return;
-        /* Only a watch can tell this. A list may have missed that the objects were orphaned. */
-        tell_collection(kind->items[i]);
-        watched_take_deleted(kind->items[i], resource);
-        drop_at(kind, i);
-}
-
-static void on_begins(void *userdata, const char *ns) {
-        Followed *kind = userdata;
-
-        for (size_t i = 0; i < kind->n; i++)
-                if (!ns || mr_streq(kind->items[i]->ns, ns))
-                        kind->items[i]->is_seen = false;
-}
-
-static void on_ends(void *userdata, const char *ns) {
-        Followed *kind = userdata;
-
-        for (size_t i = kind->n; i-- > 0;)
-                if ((!ns || mr_streq(kind->items[i]->ns, ns)) && !kind->items[i]->is_seen)
-                        drop_at(kind, i);
-}
-
-const WatchSink watched_sink = {
-        .begins = on_begins,
-        .put = on_put,
-        .remove = on_remove,
-        .ends = on_ends,
-};

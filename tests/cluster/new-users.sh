@@ -1,0 +1,104 @@
+#!/bin/bash
+# The record of new users, on a real broker. The daemon is killed after each write of a creation, and users are edited, deleted and
+# replaced while it is down. Kafka then has exactly what the remaining resources ask for, and what an administrator has put there.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/daemons-lib.sh"
+. "$(dirname "$0")/standalone-lib.sh"
+. "$(dirname "$0")/../stack/tenants.sh"
+
+password="authentication: {type: scram-sha-512}"
+confirmed="millrace.io/confirm-deletion: 'true'"
+
+start() { up one "STRIMZI_KAFKA_BOOTSTRAP_SERVERS=$plain" STRIMZI_OPERATOR_NAMESPACE=operators; }
+crash() { kill -KILL "${pid[one]}" && { down one || true; }; }
+kafka() { "$MILLRACE_BUILD/millctl" kafka "$@" --bootstrap-server "$plain"; }
+named() { kafka "$1" list -o json | matching -o "$2-[a-z0-9]*" | sed "s/^$2-//" | sort -u | xargs; } # acls|users PREFIX
+in_kafka() { wait_for 30 "the $1 of $2" prints "$3" named "$1" "$2"; }                                 # acls|users PREFIX NAMES
+logs_in() { # USER PASSWORD
+        echo "$2" | "$MILLRACE_BUILD/millctl" kafka topics list -b "$scram" --ca-file "$scratch/broker/ca.crt" --user "$1" --password-file -
+}
+by_hand() { echo by-hand | kafka users set "$1" --new-password-file -; } # USER
+maps() { kubectl -n operators get configmaps -l app.kubernetes.io/component=new-resources -o json; }
+has_records() { prints "$1" eval "maps | jq '[.items[].data[]] | length'"; } # NUMBER
+all_have() { kubectl get kafkausers -o json | jq -e "all(.items[]; $1)"; }   # JQ-TEST
+are_finished() { wait_for 60 "the finalizers" all_have '.metadata | .deletionTimestamp or (.finalizers | length > 0)' && wait_for 30 "the records" has_records 0; }
+
+# A policy takes a moment to come and to go.
+refuse() { # NAMESPACE GROUP RESOURCE OPERATIONS CMD...: the command makes such a request
+        forbid "${@:1:4}" && trial=("${@:5}" --dry-run=server) && wait_for 30 "the policy" refuses "in this place" "${trial[@]}"
+}
+refuse_no_more() { forbid_no_more && wait_for 30 "the end of the policy" "${trial[@]}"; }
+refuse_finalizers() { refuse default kafka.strimzi.io kafkausers UPDATE kubectl label kafkauser/trial a=b; }
+
+# --- the steps: each stops the daemon from going further, and waits until it is there
+
+names="again edited gone guarded kept stays"
+before_secret() { mode one hold '^PATCH./api/v1/namespaces/default/secrets/'; }
+reach_secret() { wait_for 30 "a Secret" eval 'kubectl get secrets | grep secret-' && in_kafka users secret ""; }
+before_record() { mode one hold '^POST.*/configmaps|"kind":.?"ConfigMap"'; }
+reach_record() { wait_for 30 "the records" has_records 8 && in_kafka users record "" && in_kafka acls record ""; }
+before_kafka() { refuse default kafka.strimzi.io kafkausers/status UPDATE merge kafkauser/trial '{"status": {"secret": "a"}}' --subresource=status; }
+reach_kafka() { in_kafka users kafka "$names" && in_kafka acls kafka "$names" && has kafkauser/kafka-stays '.status == null and .metadata.finalizers == null'; }
+before_status() { refuse_finalizers; }
+reach_status() { for who in $names; do ready "kafkauser/status-$who" || return; done && has kafkauser/status-stays '.metadata.finalizers == null'; }
+before_finalizer() { refuse operators "" configmaps "UPDATE, DELETE" kubectl -n operators delete configmap trial; }
+reach_finalizer() { wait_for 30 "the finalizers" all_have '.metadata.name == "trial" or .metadata.deletionTimestamp or (.metadata.finalizers | contains(["millrace.io/user"]))' && has_records 6; }
+
+create() { # STEP NAME...
+        local who
+        for who in "${@:2}"; do tenant KafkaUser "$1-$who" "$password, $(may Read)" "$confirmed"; done | kubectl create -f -
+}
+# Another finalizer keeps the resource "guarded". The name "again" gets a new resource, unless the old one has its finalizer.
+# Only then does the annotation of "kept" outlast the deletion.
+change() { # STEP
+        kubectl annotate --overwrite "kafkauser/$1-kept" millrace.io/confirm-deletion=false &&
+                kubectl patch "kafkauser/$1-edited" --type=json -p '[{"op": "remove", "path": "/spec/authorization"}]' &&
+                merge "kafkauser/$1-guarded" "$(kubectl get "kafkauser/$1-guarded" -o json | jq -c '{metadata: {finalizers: (.metadata.finalizers + ["example.com/guard"])}}')" &&
+                remove kafkauser "$1"-{again,gone,guarded,kept} || return
+        [ "$1" = finalizer ] || write KafkaUser "$1-again" "$password"
+}
+
+play() { # STEP USERS ACLS [NAME...]: who has a password and ACLs in the end; further resources
+        # shellcheck disable=SC2086
+        must "$1: the daemon gets that far" eval "create $1 $names ${*:4} && before_$1 && start && reach_$1"
+        crash
+        mode one pass
+        [ ${#trial[@]} = 0 ] || { refuse_no_more >/dev/null && trial=(); }
+        [ "$1" != record ] || must "$1: an administrator takes two of the names" eval 'by_hand record-late && by_hand record-lost && remove kafkauser record-lost'
+        must "$1: users change while it is down" eval "change $1 && start"
+        check "$1: the right users have passwords" in_kafka users "$1" "$2"
+        check "$1: the right users have ACLs" in_kafka acls "$1" "$3"
+        check "$1: the user that stays logs in" eval "ready kafkauser/$1-stays && logs_in $1-stays \$(secret $1-stays password)"
+        [ "$1" = finalizer ] || check "$1: the new resource of an old name becomes ready" ready "kafkauser/$1-again"
+        check "$1: the finalizers come, and the records go" eval 'merge kafkauser/trial "{\"metadata\": {\"finalizers\": [\"example.com/guard\"]}}" && are_finished'
+        down one
+}
+
+server_up
+at_exit 'all_down; broker_down'
+broker_up 4.3.1
+trial=()
+must "the CRDs are there" eval 'established "$crds"/kafka{topics,users}.*.yaml && ends_tls=yes prepare one "[default]" "lease: {namespace: operators}" && kubectl create namespace operators &&
+        kubectl -n operators create configmap trial && tenant KafkaUser trial "" | kubectl create -f -'
+
+play secret "again edited stays" "stays"
+play record "again edited late lost stays" "late stays" late lost
+check "a password that was set by hand is neither replaced nor deleted" eval 'logs_in record-late by-hand && logs_in record-lost by-hand && unready kafkauser/record-late approve'
+play kafka "again edited stays" "stays"
+play status "again edited stays" "stays"
+play finalizer "edited kept stays" "kept stays"
+
+# --- while the daemon runs
+
+must "forty users become ready while finalizers are refused" eval 'create many {10..49} && refuse_finalizers && start && in_kafka users many "$(seq 10 49 | xargs)" && ready kafkauser/many-49'
+check "they share a few ConfigMaps" eval 'has_records 40 && maps | jq -e ".items | length <= 10"'
+maps | jq '.items[0] | .metadata |= {name, labels, namespace: "default"} | .data |= (to_entries[:1] | from_entries | map_values(gsub("many-[0-9]+"; "record-lost")))' >"$scratch/forged"
+check "a deleted one leaves Kafka" eval 'kubectl delete kafkauser many-10 && in_kafka users many "$(seq 11 49 | xargs)" && wait_for 30 "its record" has_records 39'
+check "a record in a team's namespace counts for nothing" eval 'kubectl create -f "$scratch/forged" && crash && kubectl delete kafkauser many-11 && start &&
+        in_kafka users many "$(seq 12 49 | xargs)" && logs_in record-lost by-hand'
+check "a declined deletion stays declined" in_kafka users finalizer "edited kept stays"
+check "the others get their finalizers later" eval 'refuse_no_more && are_finished'
+check "a record that a restore has brought back deletes no user" eval 'down one && sed s/record-lost/many-12/g "$scratch/forged" | jq ".metadata.namespace = \"operators\"" |
+        kubectl create -f - && start && are_finished && ready kafkauser/many-12 && logs_in many-12 "$(secret many-12 password)"'
+check "a daemon that may not record writes the finalizer first" eval 'refuse operators "" configmaps CREATE kubectl -n operators create configmap another &&
+        put KafkaUser unrecorded "$password" && has kafkauser/unrecorded ".metadata.finalizers != null" && has_records 0'

@@ -3,6 +3,11 @@
 
 #include "access-cluster.h"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "sim/world/millctl.h"
+
 static void a_password_comes_with_the_address_and_the_ca(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(SHOP);
 
@@ -70,6 +75,25 @@ static void a_copy_exists_only_while_its_user_consents(void **state _unused_) {
         sim_run(sim, 10 * SIM_SEC);
         assert_keys(sim, "a", "");
         assert_status(sim, "conditions[Ready].reason", "MissingKubernetesResource");
+}
+
+/* millctl sends so many resources in several requests. */
+static void the_plan_of_a_large_file_shows_a_revocation(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+        const int fd = memfd_create("edit", MFD_CLOEXEC);
+        _cleanup_free_ char *line = mr_strf("plan -f /proc/self/fd/%d", fd);
+        _cleanup_buf_ MrBuf out = {};
+
+        dprintf(fd, "%s", SCRAM("web"));
+        for (int i = 0; i < 300; i++)
+                dprintf(fd,
+                        "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\n"
+                        "metadata: {name: t%d, labels: {strimzi.io/cluster: c}}\nspec: {}\n",
+                        i);
+        dprintf(fd, "%s", ACCESS(IN_SHOP, OF("") AS("s")));
+        assert_int_equal(sim_millctl(sim, NULL, line, &out), 0);
+        (void) close(fd);
+        assert_non_null(strstr(mr_buf_text(&out), "millrace.io/access-namespaces"));
 }
 
 static void count_write_in_shop(void *userdata, const StoreEvent *event) {
@@ -286,6 +310,7 @@ int main(void) {
                 cmocka_unit_test(the_secret_has_only_the_keys_of_its_user_and_listener),
                 cmocka_unit_test(the_secret_follows_a_new_password_and_new_brokers),
                 cmocka_unit_test(a_copy_exists_only_while_its_user_consents),
+                cmocka_unit_test(the_plan_of_a_large_file_shows_a_revocation),
                 cmocka_unit_test(the_secret_outlasts_a_declined_deletion_of_its_user),
                 cmocka_unit_test(a_wrong_listener_keeps_the_secret_but_delays_no_revocation),
                 cmocka_unit_test(credentials_go_with_their_user_although_nothing_else_changes),

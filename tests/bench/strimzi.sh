@@ -24,20 +24,23 @@ load() { "$bench/tenants-load" "$directory" "$@"; }
 spent() { awk -v tick="$(getconf CLK_TCK)" '{sum += $14 + $15 + $16 + $17} END {print sum / tick}' "$@"; } # STAT-FILE...
 spent_by_server() { spent "/proc/$(<"$directory/apiserver.pid")/stat" "/proc/$(<"$directory/etcd.pid")/stat"; }
 spent_by_all() { spent "/proc/$daemon/stat" "/proc/$(<"$directory/apiserver.pid")/stat" "/proc/$(pgrep -P "$broker")/stat"; }
+# While millrace has records of new users, their finalizers are still to come.
 is_idle() {
         local before
-        before=$(spent_by_all) && sleep 1.5 && awk -v a="$before" -v b="$(spent_by_all)" 'BEGIN {exit b - a > 0.15}'
+        before=$(spent_by_all) && sleep 1.5 && awk -v a="$before" -v b="$(spent_by_all)" 'BEGIN {exit b - a > 0.15}' &&
+                [ -z "$(kubectl -n kube-system get configmaps -l app.kubernetes.io/component=new-resources -o name)" ]
 }
 
-in_kafka() { # topics|users|acls: how many
-        "$MILLRACE_BUILD/millctl" kafka "$1" list --bootstrap-server "$plain" -o json | { grep -o '\(topic\|scram\|tls\)-[0-9]\+' || true; } | sort -u | wc -l
-}
+kafka() { "$MILLRACE_BUILD/millctl" kafka "$@" --bootstrap-server "$plain"; }
+in_kafka() { kafka "$1" list -o json | matching -o '\(User:\(CN=\)\?\)\?\(topic\|scram\|tls\)-[0-9]\+' | sort -u | matching "${2:-}"; } # topics|users|acls [REGEX]
 has_in_kafka() { # WHAT N
-        case $1 in
-        topic) [ "$(in_kafka topics)" = "$2" ] ;;
-        scram) [ "$(in_kafka users)" = "$2" ] && [ "$(in_kafka acls)" = "$2" ] ;;
-        *) [ "$(in_kafka acls)" = "$2" ] ;;
-        esac
+        if [ "$1" = topic ]; then prints "$2" count_of . in_kafka topics; else prints "$2" count_of . in_kafka acls ^User; fi &&
+                { [ "$1" != scram ] || prints "$2" count_of . in_kafka users; }
+}
+# shellcheck disable=SC2046
+empty_kafka() {
+        [ -z "$(in_kafka users)" ] || kafka users delete --yes $(in_kafka users)
+        [ -z "$(in_kafka acls ^User)" ] || kafka acls remove --all $(in_kafka acls ^User)
 }
 
 put_ca() { # ARGUMENT... of openssl's -newkey
@@ -50,7 +53,7 @@ put_ca() { # ARGUMENT... of openssl's -newkey
 millrace_up() { # WHAT
         established "$crds"/kafka{topics,users}.*.yaml || return
         if [ "$1" = rsa ]; then put_ca rsa:4096; else put_ca ec -pkeyopt ec_paramgen_curve:P-256; fi || return
-        daemon_config "$directory/daemon.conf" "lease: {duration_seconds: 600, renew_deadline_seconds: 300}"
+        daemon_config "$directory/daemon.conf" "lease: {namespace: kube-system, duration_seconds: 600, renew_deadline_seconds: 300}"
         sed -i "s|^state:.*|state: ':memory:'|" "$scratch/millraced.yaml"
         echo "standalone: {bootstrap_servers: '$plain', clients_ca: clients}" >>"$scratch/millraced.yaml"
         STRIMZI_OPERATOR_NAMESPACE=kube-system daemon_up
@@ -80,15 +83,17 @@ measure() { # WHAT FROM TO
         measured="$took $(difference "$operator" "$(spent "/proc/$daemon/stat")") $(difference "$server" "$(spent_by_server)") $(resident)"
 }
 
-# Each operator deletes what it has made, so that the next one finds the same broker.
+# The next operator finds the same broker and API server.
 turn() { # millrace|strimzi WHAT
         local what=${2/rsa/tls} first=$((n / 10 + 1))
         "$1_up" "$2" >/dev/null && measure "$what" 0 "$first" && measure "$what" "$first" $((first + n)) ||
                 die "$1 does not make the resources ready: $(tail -n 5 "$scratch/log")"
-        load delete "$what" && until_true 300 has_in_kafka "$what" 0 && until_true 300 is_idle || die "$1 does not delete the resources"
+        # Strimzi's users have no finalizer, and it would wait for a garbage collector to delete their Secrets.
+        [ "$1" = millrace ] || [ "$what" = topic ] || daemon_down
+        load delete "$what" && until_true 300 prints_nothing kubectl get kafkatopics,kafkausers -o name >/dev/null || die "$1 does not delete the resources"
         daemon_down
-        kubectl delete --raw /api/v1/namespaces/default/secrets >/dev/null
-        kubectl delete crd --all >/dev/null
+        empty_kafka >/dev/null && until_true 20 has_in_kafka "$what" 0 || die "Kafka is not empty"
+        { kubectl delete --raw /api/v1/namespaces/default/secrets && kubectl delete crd --all; } >/dev/null
 }
 
 n=${1:-1000} kinds=${*:2}

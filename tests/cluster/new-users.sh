@@ -20,6 +20,7 @@ logs_in() { # USER PASSWORD
 by_hand() { echo by-hand | kafka users set "$1" --new-password-file -; } # USER
 maps() { kubectl -n operators get configmaps -l app.kubernetes.io/component=new-resources -o json; }
 has_records() { prints "$1" eval "maps | jq '[.items[].data[]] | length'"; } # NUMBER
+all_ready() { kubectl wait --for=condition=Ready --timeout=120s kafkauser "$@"; } # NAME...
 all_have() { kubectl get kafkausers -o json | jq -e "all(.items[]; $1)"; }   # JQ-TEST
 are_finished() { wait_for 60 "the finalizers" all_have '.metadata | .deletionTimestamp or (.finalizers | length > 0)' && wait_for 30 "the records" has_records 0; }
 
@@ -40,7 +41,7 @@ reach_record() { wait_for 30 "the records" has_records 8 && in_kafka users recor
 before_kafka() { refuse default kafka.strimzi.io kafkausers/status UPDATE merge kafkauser/trial '{"status": {"secret": "a"}}' --subresource=status; }
 reach_kafka() { in_kafka users kafka "$names" && in_kafka acls kafka "$names" && has kafkauser/kafka-stays '.status == null and .metadata.finalizers == null'; }
 before_status() { refuse_finalizers; }
-reach_status() { for who in $names; do ready "kafkauser/status-$who" || return; done && has kafkauser/status-stays '.metadata.finalizers == null'; }
+reach_status() { all_ready status-{again,edited,gone,guarded,kept,stays} && has kafkauser/status-stays '.metadata.finalizers == null'; }
 before_finalizer() { refuse operators "" configmaps "UPDATE, DELETE" kubectl -n operators delete configmap trial; }
 reach_finalizer() { wait_for 30 "the finalizers" all_have '.metadata.name == "trial" or .metadata.deletionTimestamp or (.metadata.finalizers | contains(["millrace.io/user"]))' && has_records 6; }
 
@@ -96,6 +97,9 @@ maps | jq '.items[0] | .metadata |= {name, labels, namespace: "default"} | .data
 check "a deleted one leaves Kafka" eval 'kubectl delete kafkauser many-10 && in_kafka users many "$(seq 11 49 | xargs)" && wait_for 30 "its record" has_records 39'
 check "a record in a team's namespace counts for nothing" eval 'kubectl create -f "$scratch/forged" && crash && kubectl delete kafkauser many-11 && start &&
         in_kafka users many "$(seq 12 49 | xargs)" && logs_in record-lost by-hand'
+replaced=(twice-{30..49})
+check "many that are deleted and applied again need no approval" eval 'confirmed= create twice {30..49} && all_ready "${replaced[@]}" && kubectl delete kafkauser "${replaced[@]}" &&
+        create twice {30..49} && all_ready "${replaced[@]}" && wait_for 30 "the password" logs_in twice-30 "$(secret twice-30 password)"'
 check "a declined deletion stays declined" in_kafka users finalizer "edited kept stays"
 check "the others get their finalizers later" eval 'refuse_no_more && are_finished'
 check "a record that a restore has brought back deletes no user" eval 'down one && sed s/record-lost/many-12/g "$scratch/forged" | jq ".metadata.namespace = \"operators\"" |

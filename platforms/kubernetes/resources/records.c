@@ -153,7 +153,7 @@ void record_report_gone(Watched *watched, const MrTree *found) {
                 warn_of_successor(watched);
         record->has_successor |= is_successor;
         if (record->is_gone)
-                return;
+                return record_check(watched);
         record->is_gone = true;
         watched_forget_writes(watched);
         watched->needs_finalizer = false;
@@ -169,8 +169,9 @@ void record_report_gone(Watched *watched, const MrTree *found) {
 bool record_has_ended(const Record *record) {
         const Watched *watched = record->watched;
 
-        return record->is_released || (watched && record->is_known && !record->is_gone &&
-                                       watched->has_status && watched_has_our_finalizer(watched));
+        return record->is_released || (record->is_held && record->has_successor) ||
+               (watched && record->is_known && !record->is_gone && watched->has_status &&
+                watched_has_our_finalizer(watched));
 }
 
 void record_check(Watched *watched) {

@@ -6,7 +6,8 @@
  *
  * A record does the work of both until the resource has them. The next leader gives the core the
  * recorded status. If the resource is deleted meanwhile, its Watched stays until the core releases
- * it, and a new resource of that name is reported only then. */
+ * it, and a new resource of that name is reported only then. If that deletion needs an approval,
+ * the new resource takes the entities over instead, as after a restore. */
 
 #include "follow.h"
 
@@ -22,6 +23,7 @@ struct Record {
         bool is_known;    /* the core has the resource, with this status or a newer one */
         bool is_outdated; /* the core waits for the status and the finalizer themselves */
         bool is_gone, has_successor, is_released;
+        bool is_held;    /* its deletion waits for an approval */
         bool is_leaving; /* the request of its map removes it */
 };
 

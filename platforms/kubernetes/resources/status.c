@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "approval.h"
 #include "follow.h"
 #include "internal/tenants.h"
 #include "kubernetes/client/pace.h"
@@ -172,6 +173,8 @@ static void pace_cluster(Watched *watched, const MrTree *status) {
 void watched_want_status(Watched *watched, const MrTree *status) {
         _cleanup_buf_ MrBuf json = {};
 
+        if (watched_is_gone(watched))
+                watched->record->is_held = mr_tree_size(mr_tree_get(status, MR_APPROVALS_KEY)) > 0;
         if (!watched_takes_status(watched, status)) {
                 free(TAKE(watched->wanted));
                 watched->wanted_digest = 0;

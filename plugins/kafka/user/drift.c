@@ -222,6 +222,9 @@ bool user_leaves_password(const User *user, const char *kind, const char *name) 
 const MrTree *user_password_to_delete(const User *user, const char *name, MrEntityFact fact) {
         const char *number = number_text(user, PASSWORD_VOID_ITERATIONS);
 
+        /* Whether the password is its own is still open. */
+        if (fact.unknown && !recorded(user, seen_key(user, user_entities[OF_PASSWORD].key)))
+                return fact.found;
         /* The deletion may stop halfway, and the spec may then ask for the password again. */
         if (recorded(user, KNOWN) && !is_known(user, number))
                 mr_tree_set_string(

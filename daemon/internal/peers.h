@@ -13,6 +13,7 @@
 #define MR_PEERS_FILE "peers"
 /* A node's file of this name shuts out replaced machines. It does not wait for a restart. */
 #define MR_FENCE_FILE "fence"
+#define MR_FENCE_HEAD "# replaced hosts\n" /* all that it has while it shuts nothing out */
 
 /* The platform tells users whom it admits: the name of a listener or port → "any address". */
 void mr_manifests_admit(MrManifests *manifests, const char *port, const char *who);

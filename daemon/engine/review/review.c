@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "engine/monitor/monitor.h"
+#include "internal/peers.h"
 #include "model/annotations.h"
 #include "model/file-grace.h"
 #include "reconcile/readiness.h"
@@ -180,12 +181,23 @@ void review_allow_pruning(Review *review, const Tracked *cluster) {
 
 /* --- the comparison */
 
+/* A state from before the replacement of a host does not know why the nodes have this file. */
+static bool removes_empty_fence(const Step *step) {
+        char digest[MR_DIGEST_MAX];
+
+        if (step->verb != MR_VERB_REMOVE || !step->manifest ||
+            !mr_ends_with(step->manifest->name, "/" MR_FENCE_FILE))
+                return false;
+        mr_digest(MR_FENCE_HEAD, strlen(MR_FENCE_HEAD), digest);
+        return mr_streq(mr_tree_get_string(step->manifest->body, "digest"), digest);
+}
+
 /* A step on the resource itself follows what runs, so it needs no review unless it waits. A step
  * without an object only names a wait. */
 static bool changes_anything(const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                if (step_ends_remedy(step))
+                if (step_ends_remedy(step) || removes_empty_fence(step))
                         continue;
                 if (step->manifest ? step->manifest->carrier != MR_CARRIER_RESOURCE || step->waits
                                    : !!step->node)

@@ -223,7 +223,7 @@ int lower_fence(Lowering *lowering, const MrWorkload *workload, MrError *err) {
 
         if (!has_successor || (!workload->votes && workload->duties.n == 0))
                 return 0;
-        mr_buf_puts(&lines, "# replaced hosts\n");
+        mr_buf_puts(&lines, MR_FENCE_HEAD);
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
                 const MrEndpoint *endpoint = &part->endpoint;
                 const char *port = port_of(lowering, endpoint);

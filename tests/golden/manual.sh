@@ -18,7 +18,7 @@ pages=("$doc"/*.md "$doc"/reference/*-details.md)
 export PATH=$build:$PATH MILLRACE_PLUGINS=$build
 
 verdict "each page outside the reference has at most 1,200 words" \
-        "$(cd "$doc" && wc -w -- *.md | awk '$1 > 1200 && $2 != "total" && $2 != "performance.md"')"
+        "$(cd "$doc" && wc -w -- *.md | awk '$1 > 1200 && $2 != "total"')"
 verdict "the README has at most 650 words" "$(wc -w README.md | awk '$1 > 650')"
 verdict "every command with an output is marked for a test" \
         "$(awk '/^ *```console$/ && before !~ /^ *<!-- checked: / {print FILENAME ":" FNR} {before = $0}' "${pages[@]}" README.md)"

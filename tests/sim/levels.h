@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "engine/queue/private.h"
+#include "internal/tenant-leaving.h"
 #include "played.h"
 #include "sim/world/messages/objects.h"
 #include "store/private.h"
@@ -175,8 +176,12 @@ static int64_t count_rows(Slip *slip) {
         return sum_rows(slip, false);
 }
 
+/* The record of revoked certificates keeps each deleted user's name, up to a limit. */
 static int64_t count_store_bytes(Slip *slip) {
-        return sum_rows(slip, true);
+        _cleanup_buf_ MrBuf revoked = {};
+
+        (void) sim_secret(slip->sim, "c-clients-ca" MR_REVOKED_SUFFIX, MR_REVOKED_KEY, &revoked);
+        return sum_rows(slip, true) - (int64_t) revoked.size;
 }
 
 static int64_t count_values(const MrTree *tree) {

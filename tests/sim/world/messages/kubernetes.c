@@ -96,7 +96,7 @@ void object_drop(SimKafka *kafka, const char *kind, const char *name) {
                                     mr_tree_string(mr_tree_find(object, "metadata.uid", false)));
 
         if (mr_streq(kind, MR_SECRET_COPY))
-                report_left_secret(kafka->sim, object, copy);
+                report_left_secret(kafka->sim->peer ?: kafka->sim, object, copy);
         sim_watch_drop(kafka->kubernetes->watch, kind, copy);
         mr_tree_remove(objects_of(kafka, kind), copy);
         if (uid && mr_streq(kind, CLAIM))

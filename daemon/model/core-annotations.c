@@ -79,7 +79,8 @@ const MrAnnotation core_annotations[] = {
         {"millrace.io/former-days", .use = MR_ANNOTATION_OWN,
          .doc = "how long a CA's replaced key stays trusted"},
         {"millrace.io/kept-with-claims", .use = MR_ANNOTATION_OWN,
-         .doc = "marks a CA that is deleted with its cluster, because the spec says so"},
+         .doc = "marks a CA that is deleted with its cluster, because the spec says so or a "
+                "relocation has not finished"},
         {"millrace.io/left", .use = MR_ANNOTATION_OWN,
          .doc = "marks the daemon's copy of a CA that only the claims of a deleted cluster keep"},
         {"millrace.io/restored", .use = MR_ANNOTATION_OWN,

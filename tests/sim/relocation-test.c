@@ -287,19 +287,29 @@ static void test_a_hand_over_works_only_for_its_target(void **state _unused_) {
         begin_again(&m);
 }
 
+static void apply_beside_undone_claims(Move *m, bool is_into_pods) {
+        begin(m, is_into_pods, COMBINED, 1);
+        run(m, 5);
+        sim_patch(m->target.sim, "KafkaNodePool", "p10", "{spec: {storage: {deleteClaim: false}}}");
+        drive(m, &m->target, "AwaitingFinish");
+        sim_delete(m->target.sim, "Kafka", "c");
+        await_return(m);
+        apply_side(m->target.sim, COMBINED, true);
+        run(m, 120);
+        CHECK(m->sim, is_in(&m->target, "Waiting") && count_running(m, &m->target) == 0);
+        CHECK(m->sim, status_says(&m->target, "delete this Kafka, then its claims"));
+}
+
+static void test_the_claims_of_an_undone_target_on_hosts_start_no_node(void **state _unused_) {
+        _cleanup_move_ m;
+
+        apply_beside_undone_claims(&m, false);
+}
+
 static void test_the_claims_of_an_undone_target_block_the_next_move(void **state _unused_) {
         _cleanup_move_ m;
 
-        begin(&m, true, COMBINED, 1);
-        run(&m, 5);
-        sim_patch(m.target.sim, "KafkaNodePool", "p10", "{spec: {storage: {deleteClaim: false}}}");
-        drive(&m, &m.target, "AwaitingFinish");
-        sim_delete(m.target.sim, "Kafka", "c");
-        await_return(&m);
-        apply_side(m.target.sim, COMBINED, true);
-        run(&m, 120);
-        CHECK(m.sim, is_in(&m.target, "Waiting") && count_running(&m, &m.target) == 0);
-        CHECK(m.sim, status_says(&m.target, "delete this Kafka, then its claims"));
+        apply_beside_undone_claims(&m, true);
         sim_delete(m.target.sim, "Kafka", "c");
         run(&m, 30);
         CLUSTER_EACH(claim, "data-c-p10-10", "data-c-p10-11", "data-c-p10-12")
@@ -342,6 +352,7 @@ int main(void) {
                 cmocka_unit_test(test_a_deleted_source_stops_and_starts_again_only_with_approvals),
                 cmocka_unit_test(test_no_host_of_a_frozen_source_is_ok_to_stop),
                 cmocka_unit_test(test_a_hand_over_works_only_for_its_target),
+                cmocka_unit_test(test_the_claims_of_an_undone_target_on_hosts_start_no_node),
                 cmocka_unit_test(test_the_claims_of_an_undone_target_block_the_next_move),
                 cmocka_unit_test(test_a_malformed_annotation_freezes_nothing),
         };

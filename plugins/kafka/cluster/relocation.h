@@ -70,6 +70,13 @@ static inline bool relocation_is_between(const KafkaCluster *cluster, Relocation
         return relocation_phase(cluster) >= first && relocation_phase(cluster) <= last;
 }
 
+/* Until the finish, the target's CAs are those of the source. They must not stay with its claims:
+ * a Kafka that found both would start the nodes, and those would join the source's cluster. */
+static inline bool relocation_lends_authorities(const KafkaCluster *cluster) {
+        return relocation_is_between(cluster, RELOCATION_JOINING, RELOCATION_AWAITING_FINISH) ||
+               relocation_is_between(cluster, RELOCATION_UNDOING, RELOCATION_RETURNED);
+}
+
 static inline const MrStage *relocation_stage(RelocationPhase phase) {
         return &(phase < RELOCATION_WAITING ? &hand_over_work : &join_work)->stages[phase];
 }

@@ -20,6 +20,7 @@
 #include "plugins/kafka/certificates/issuers.h"
 #include "plugins/kafka/cluster/cluster.h"
 #include "plugins/kafka/cluster/pace.h"
+#include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/cluster/templates.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/config/defaults.h"
@@ -94,6 +95,11 @@ static void add_marker(const KafkaCluster *cluster, const KafkaNode *node, size_
         volume->may_be_empty =
                 volume->is_ephemeral && (!node->is_controller || i != node->metadata ||
                                          kafka_majority_without(cluster, node));
+        /* The claims of an undone relocation had the same names and the same cluster id. */
+        volume->may_be_empty |=
+                relocation_phase(cluster) == RELOCATION_JOINING && cluster->relocation->is_seen &&
+                kafka_hosted(cluster, node->id) == 0 && !kafka_may_vote(cluster, node->id) &&
+                !mr_claim_fact(cluster->facts, volume->claim).is_seen;
 }
 
 static void add_volumes(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {

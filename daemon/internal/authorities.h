@@ -6,10 +6,8 @@
 #define MR_AUTHORITY_DAYS 3650
 
 /* The next two are annotations in the tags of a CA.
- * With any value, a platform's copy of the CA goes with its resource although claims of that stay.
- * With MR_CA_IS_LENT, so does the CA itself on every platform: */
+ * With "false", the CA goes with its resource although claims of that stay: */
 #define MR_KEPT_WITH_CLAIMS "millrace.io/kept-with-claims"
-#define MR_CA_IS_LENT "lent"
 /* For how many days a replaced key stays trusted after it has stopped signing. Without this, it
  * stays until its certificate expires. */
 #define MR_FORMER_DAYS "millrace.io/former-days"

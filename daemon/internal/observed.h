@@ -26,7 +26,7 @@ typedef struct NodeFact {
 
 typedef struct ClaimFact {
         MrClaimFact released;
-        bool lacks_log, has_safe_defaults;
+        bool lacks_log, has_safe_defaults, is_lent;
         const char *handed_over;
         MrNumber created;
 } ClaimFact;

@@ -124,6 +124,9 @@ ClaimFact facts_read_claim(const MrTree *map) {
         ClaimFact claim = {.released = mr_claim_read(map)};
 
         mr_fact_read(facts_claim_fields, map, &claim);
+        claim.is_lent = mr_streq(claim.handed_over, MR_MARK_LENT);
+        if (claim.is_lent)
+                claim.handed_over = NULL;
         return claim;
 }
 
@@ -219,6 +222,10 @@ char *facts_claim_twin(const MrFacts *facts, const char *claim, const char *clus
 
 const char *mr_claim_handed_over(const MrFacts *facts, const char *claim) {
         return mr_observed_claim(facts, claim).handed_over;
+}
+
+bool mr_claim_is_lent(const MrFacts *facts, const char *claim) {
+        return mr_observed_claim(facts, claim).is_lent;
 }
 
 MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record) {

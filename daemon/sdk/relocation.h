@@ -27,6 +27,10 @@
 /* Begins the name of an option by which the daemons talk. */
 #define MR_RELOCATION_MARK "millrace.relocation."
 
+/* The mark of a target's claims until the finish. No CA stays with such claims. A source's mark is
+ * the id of the relocation. */
+#define MR_MARK_LENT "lent"
+
 /* Each text may be NULL, and must live as long as the parts. */
 typedef struct MrRelocation {
         bool is_deleted; /* set by the core; see MR_KEEPS_NODES_KEY */
@@ -48,7 +52,9 @@ typedef struct MrRelocation {
 
 /* Never NULL. */
 MrRelocation *mr_parts_relocation(const MrParts *parts);
-/* The mark that a claim has recorded, or NULL. */
+/* The mark that a source's claim has recorded, or NULL. */
 const char *mr_claim_handed_over(const MrFacts *facts, const char *claim);
+/* Whether a claim has recorded MR_MARK_LENT. */
+bool mr_claim_is_lent(const MrFacts *facts, const char *claim);
 /* For a platform: adds the mark of `record`, which may be NULL, to a claim's map. Returns that. */
 MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record);

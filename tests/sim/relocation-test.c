@@ -2,6 +2,9 @@
 
 #include "relocation.h"
 
+#include "base/clock.h"
+#include "unit/crypto/pki.h"
+
 #define POOL_OF_TWO                                                                                \
         "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"                                   \
         "metadata: {name: small, labels: {strimzi.io/cluster: c}}\nspec: {replicas: 2, "           \
@@ -287,36 +290,85 @@ static void test_a_hand_over_works_only_for_its_target(void **state _unused_) {
         begin_again(&m);
 }
 
-static void apply_beside_undone_claims(Move *m, bool is_into_pods) {
-        begin(m, is_into_pods, COMBINED, 1);
+static void bring_own_ca(Move *m) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        Pki pki = {arena, now_realtime_sec()};
+        const Pem ca = pki_ca(&pki, "company", NULL);
+        Sim *const daemons[] = {m->source.sim, m->target.sim};
+
+        for (size_t i = 0; i < MR_ELEMENTS(daemons); i++) {
+                sim_apply(daemons[i], pki_secret(&pki, "c-cluster-ca-cert", "ca.crt", ca.crt));
+                sim_apply(daemons[i], pki_secret(&pki, "c-cluster-ca", "ca.key", ca.key));
+        }
+        m->fields = "clusterCa: {generateCertificateAuthority: false},";
+}
+
+static void begin_with_kept_claims(Move *m) {
+        begin_clusters(m, COMBINED);
         run(m, 5);
         sim_patch(m->target.sim, "KafkaNodePool", "p10", "{spec: {storage: {deleteClaim: false}}}");
         drive(m, &m->target, "AwaitingFinish");
+}
+
+static void apply_beside_undone_claims(Move *m, bool joins) {
+        _cleanup_buf_ MrBuf key = {};
+
         sim_delete(m->target.sim, "Kafka", "c");
         await_return(m);
-        apply_side(m->target.sim, COMBINED, true);
+        CHECK(m->sim, !sim_is_stored(m->target.sim, "Kafka", "c"));
+        CHECK(m->sim, m->fields || !sim_secret(m->target.sim, "c-cluster-ca", "ca.key", &key));
+        apply_kafka(m->target.sim, joins, m->fields ?: "");
         run(m, 120);
         CHECK(m->sim, is_in(&m->target, "Waiting") && count_running(m, &m->target) == 0);
         CHECK(m->sim, status_says(&m->target, "delete this Kafka, then its claims"));
 }
 
-static void test_the_claims_of_an_undone_target_on_hosts_start_no_node(void **state _unused_) {
-        _cleanup_move_ m;
+/* The user's CA stays, so the nodes could connect to the source. */
+static void test_the_claims_of_an_undone_target_start_no_node(void **state _unused_) {
+        for (int is_into_pods = 0; is_into_pods < 2; is_into_pods++) {
+                _cleanup_move_ m;
+                begin_daemons(&m, is_into_pods, 0, 1);
+                bring_own_ca(&m);
+                begin_with_kept_claims(&m);
+                apply_beside_undone_claims(&m, true);
+                apply_beside_undone_claims(&m, false);
+        }
+}
 
-        apply_beside_undone_claims(&m, false);
+static void test_the_claims_of_a_finished_move_start_their_nodes_again(void **state _unused_) {
+        for (int is_into_pods = 0; is_into_pods < 2; is_into_pods++) {
+                _cleanup_move_ m;
+                begin_daemons(&m, is_into_pods, 0, 1);
+                begin_with_kept_claims(&m);
+                finish(&m);
+                m.sim->kafka->checks_service = false;
+                sim_delete(m.target.sim, "Kafka", "c");
+                run(&m, 300);
+                CHECK(m.sim, count_running(&m, &m.target) == 0);
+                apply_kafka(m.target.sim, true, "");
+                run(&m, 120);
+                CHECK(m.sim, count_running(&m, &m.target) == 3);
+        }
 }
 
 static void test_the_claims_of_an_undone_target_block_the_next_move(void **state _unused_) {
-        _cleanup_move_ m;
-
-        apply_beside_undone_claims(&m, true);
-        sim_delete(m.target.sim, "Kafka", "c");
-        run(&m, 30);
-        CLUSTER_EACH(claim, "data-c-p10-10", "data-c-p10-11", "data-c-p10-12")
-        sim_kubernetes_delete_claim(m.sim, *claim);
-        run(&m, 30);
-        apply_side(m.target.sim, COMBINED, true);
-        begin_again(&m);
+        for (int is_into_pods = 0; is_into_pods < 2; is_into_pods++) {
+                _cleanup_move_ m;
+                begin_daemons(&m, is_into_pods, 0, 1);
+                begin_with_kept_claims(&m);
+                apply_beside_undone_claims(&m, true);
+                sim_delete(m.target.sim, "Kafka", "c");
+                run(&m, 30);
+                CLUSTER_EACH(claim, "data-c-p10-10", "data-c-p10-11", "data-c-p10-12") {
+                        if (is_into_pods)
+                                sim_kubernetes_delete_claim(m.sim, *claim);
+                        else
+                                CHECK(m.sim, sim_discard(m.sim, *claim + strlen("data-")) == 0);
+                        run(&m, 10);
+                }
+                apply_side(m.target.sim, COMBINED, true);
+                begin_again(&m);
+        }
 }
 
 static void test_a_malformed_annotation_freezes_nothing(void **state _unused_) {
@@ -352,7 +404,8 @@ int main(void) {
                 cmocka_unit_test(test_a_deleted_source_stops_and_starts_again_only_with_approvals),
                 cmocka_unit_test(test_no_host_of_a_frozen_source_is_ok_to_stop),
                 cmocka_unit_test(test_a_hand_over_works_only_for_its_target),
-                cmocka_unit_test(test_the_claims_of_an_undone_target_on_hosts_start_no_node),
+                cmocka_unit_test(test_the_claims_of_an_undone_target_start_no_node),
+                cmocka_unit_test(test_the_claims_of_a_finished_move_start_their_nodes_again),
                 cmocka_unit_test(test_the_claims_of_an_undone_target_block_the_next_move),
                 cmocka_unit_test(test_a_malformed_annotation_freezes_nothing),
         };

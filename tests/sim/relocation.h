@@ -24,7 +24,8 @@ typedef struct Move {
         size_t n_marks;
         MrBuf crashed_in; /* "SOURCE/TARGET " for the phases of each such crash */
         bool is_annotated;
-        MrBuf hand_over; /* empty until the user has it */
+        MrBuf hand_over;    /* empty until the user has it */
+        const char *fields; /* of the spec of both Kafkas; may be NULL */
 } Move;
 
 static Move *current;
@@ -143,7 +144,7 @@ static inline void apply_side(Sim *daemon, Shape shape, bool joins) {
         apply_pool(daemon, "p", shape == COMBINED ? "controller, broker" : "broker", 10 * joins);
         if (shape == SEPARATE)
                 apply_pool(daemon, "q", "controller", 10 * joins + 3);
-        apply_kafka(daemon, joins, "");
+        apply_kafka(daemon, joins, current->fields ?: "");
 }
 
 static inline void begin_daemons(Move *m, bool is_into_pods, size_t n_hosts, uint64_t seed) {

@@ -5,7 +5,6 @@
 #include "adoption.h"
 #include "claim.h"
 #include "environment.h"
-#include "internal/authorities.h"
 #include "left.h"
 #include "model/facts.h"
 #include "model/manifests.h"
@@ -289,14 +288,6 @@ static void keep_authority(Desire *desire, const MrManifest *authority) {
         edit(desire->wanted, authority)->keep = true;
 }
 
-static bool has_lent_authority(const MrParts *parts) {
-        PART_EACH (part, parts, MR_PART_CERTIFICATE)
-                if (mr_streq(mr_pairs_get(&part->certificate.tags.annotations, MR_KEPT_WITH_CLAIMS),
-                             MR_CA_IS_LENT))
-                        return true;
-        return false;
-}
-
 void existing_spare(const MrFacts *facts, const MrManifests *observed, Desire *desire) {
         const MrManifest *wanted;
 
@@ -310,7 +301,7 @@ void existing_spare(const MrFacts *facts, const MrManifests *observed, Desire *d
                     (wanted == secret && left_is_record(desire->parts, wanted)))
                         edit(desire->wanted, wanted)->keep = true;
                 else if (wanted->rank == RANK_AUTHORITY && !has_copies(facts) &&
-                         !has_lent_authority(desire->parts) &&
+                         !mr_streq(mr_parts_relocation(desire->parts)->mark, MR_MARK_LENT) &&
                          (wanted->keep || keeps_storage(desire, facts, wanted->ns, observed)))
                         keep_authority(desire, wanted);
         }

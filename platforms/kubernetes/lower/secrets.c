@@ -63,7 +63,7 @@ static bool add_claim_owners(const Lowering *lowering, const MrTags *tags, MrTre
 static void share_with_claims(const Lowering *lowering, const MrTags *tags, MrManifest *copy) {
         MrTree *owners = mr_tree_get(mr_tree_get(copy->body, "metadata"), "ownerReferences");
 
-        if (!owners || mr_pairs_get(&tags->annotations, MR_KEPT_WITH_CLAIMS) ||
+        if (!owners || mr_streq(mr_pairs_get(&tags->annotations, MR_KEPT_WITH_CLAIMS), "false") ||
             !add_claim_owners(lowering, tags, owners) || !tags->owner->is_deleted)
                 return;
         mr_tree_remove_at(owners, 0);

@@ -94,7 +94,7 @@ static void add_secret(const KafkaCluster *cluster, const MrTree *record) {
 
         secret.tags.stays = ca && (ca->goes_with_cluster == 0 ||
                                    (ca->generate == 0 && ca->type != AUTHORITY_CERT_MANAGER));
-        if ((ca && ca->goes_with_cluster == 1) || relocation_lends_authorities(cluster))
+        if ((ca && ca->goes_with_cluster == 1) || relocation_is_lent(cluster))
                 tags_annotate(cluster->arena, &secret.tags, MR_KEPT_WITH_CLAIMS, "false");
         mr_json_write(record, 0, &text);
         mr_pairs_set(cluster->arena, &secret.values, MR_REVOKED_KEY,

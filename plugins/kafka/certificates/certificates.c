@@ -92,7 +92,7 @@ static void add_authority(const KafkaCluster *cluster, const char *field, const 
                                                                              field, "renewalDays"),
                                              .with_pkcs12 = true,
                                              .outlives = spec && spec->goes_with_cluster == 0 &&
-                                                         !relocation_lends_authorities(cluster),
+                                                         !relocation_is_lent(cluster),
                                              .key_type = type,
                                              .replaces_key = spec && spec->expiration_policy ==
                                                                              EXPIRATION_REPLACE_KEY,
@@ -112,9 +112,7 @@ void certificates_annotate_authority(const KafkaCluster *cluster, MrCertificate 
         int64_t signed_days = cluster_ca_days(cluster->resource, field, "validityDays");
         MrPairs *annotations = &authority->tags.annotations;
 
-        if (relocation_lends_authorities(cluster))
-                mr_pairs_set(cluster->arena, annotations, MR_KEPT_WITH_CLAIMS, MR_CA_IS_LENT);
-        else if (spec && spec->goes_with_cluster == 1)
+        if ((spec && spec->goes_with_cluster == 1) || relocation_is_lent(cluster))
                 mr_pairs_set(cluster->arena, annotations, MR_KEPT_WITH_CLAIMS, "false");
         /* A former cluster CA ends sooner, when no node uses it. */
         if (!is_cluster && signed_days < authority->validity_days)

@@ -70,9 +70,9 @@ static inline bool relocation_is_between(const KafkaCluster *cluster, Relocation
         return relocation_phase(cluster) >= first && relocation_phase(cluster) <= last;
 }
 
-/* Until the finish, the target's CAs are those of the source. They must not stay with its claims:
- * a Kafka that found both would start the nodes, and those would join the source's cluster. */
-static inline bool relocation_lends_authorities(const KafkaCluster *cluster) {
+/* Until the finish, the target's CAs and the data in its claims belong to the source's cluster.
+ * After an undo, the CAs do not stay with the claims, and no node starts from those. */
+static inline bool relocation_is_lent(const KafkaCluster *cluster) {
         return relocation_is_between(cluster, RELOCATION_JOINING, RELOCATION_AWAITING_FINISH) ||
                relocation_is_between(cluster, RELOCATION_UNDOING, RELOCATION_RETURNED);
 }

@@ -59,14 +59,28 @@ static const char *mark_of_claims(const KafkaCluster *cluster) {
         return found;
 }
 
+bool relocation_has_lent_claims(const KafkaCluster *cluster) {
+        bool found = false;
+
+        HOLDER_EACH (holder, cluster->holders) {
+                if (!mr_claim_is_lent(cluster->facts, holder->claim))
+                        return false;
+                found = true;
+        }
+        return found;
+}
+
 /* The annotation may stay in a file, and must not stop a cluster that has data here. But a target
  * with nodes whose status still waits was restored, and needs its hand-over again. */
 static bool asks_to_join(const KafkaCluster *cluster) {
         if (cluster->relocation->before == RELOCATION_WAITING && cluster->relocation->has_nodes)
                 return true;
+        /* An undo left these claims. Nodes that started from them would join the source. */
+        if (!cluster->relocation->has_nodes && relocation_has_lent_claims(cluster))
+                return true;
         if (!mr_pairs_get(&cluster->resource->annotations, JOIN_ANNOTATION))
                 return false;
-        /* Claims without the CA were left by an undo. */
+        /* Before release 0.9, an undo left claims without a mark, and no CA. */
         if (!cluster->relocation->has_nodes &&
             !mr_facts_secret(cluster->facts, relocation_secret(cluster, "-cluster-ca-cert"),
                              "ca.crt"))

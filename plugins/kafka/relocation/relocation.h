@@ -17,6 +17,8 @@ const char *relocation_secret(const KafkaCluster *cluster, const char *suffix);
 bool relocation_releases(const KafkaCluster *cluster, int64_t id);
 /* Whether every claim of its nodes has the mark. */
 bool relocation_has_marked_claims(const KafkaCluster *cluster);
+/* Whether it has claims, and all are from a relocation to this side that was not finished. */
+bool relocation_has_lent_claims(const KafkaCluster *cluster);
 const char *relocation_mark_key(const KafkaCluster *cluster, const char *mark);
 bool relocation_has_mark(const KafkaCluster *cluster, const char *mark);
 

@@ -129,12 +129,16 @@ static bool keeps_nodes(Pass *p) {
                                              "nodes that may still have partitions or votes"});
 }
 
+static bool is_handing_over(const Pass *p) {
+        return p->core->mark && !relocation_is_target(p->cluster);
+}
+
 /* A garbage collector must not remove them with the resource either. */
 static void keep_objects(const Pass *p, bool keeps) {
         for (size_t i = 0; i < mr_parts_size(p->out->parts); i++) {
                 MrPart *part = mr_parts_edit(p->out->parts, i);
                 MrTags *tags = mr_part_tags(part);
-                if (part->kind == MR_PART_VOLUME && p->core->mark)
+                if (part->kind == MR_PART_VOLUME && is_handing_over(p))
                         part->volume.delete_claim = false;
                 if (part->kind == MR_PART_GUARD && p->core->frozen &&
                     part->guard.max_unavailable > 0)
@@ -142,7 +146,8 @@ static void keep_objects(const Pass *p, bool keeps) {
                 if (part->kind == MR_PART_SERVICE)
                         part->service.route_tags.stays |= keeps;
                 if (tags)
-                        tags->stays |= keeps || (part->kind == MR_PART_VOLUME && p->core->mark);
+                        tags->stays |=
+                                keeps || (part->kind == MR_PART_VOLUME && is_handing_over(p));
         }
 }
 
@@ -159,7 +164,7 @@ static void report(const Pass *p) {
         mr_tree_set_string(p->status, "message", mr_parts_literal(p->out->parts, message));
         if (p->r->has_tenants && p->r->phase >= RELOCATION_WAITING)
                 mr_tree_set_bool(p->status, MR_HAS_TENANTS_KEY, true);
-        if (p->core->mark && p->r->peer.id)
+        if (is_handing_over(p) && p->r->peer.id)
                 pass_set_side(p, "peer", &p->r->peer);
         if (relocation_work(cluster)) {
                 kafka_declare(cluster, relocation_work(cluster), p->r->phase)->activity = message;

@@ -141,6 +141,9 @@ void target_advance(Pass *p) {
         const Relocation *r = p->r;
 
         keep_secrets(p);
+        if (relocation_is_lent(p->cluster) ||
+            (r->phase == RELOCATION_WAITING && relocation_has_lent_claims(p->cluster)))
+                p->core->mark = MR_MARK_LENT;
         switch (r->phase) {
         case RELOCATION_WAITING:
                 return await_hand_over(p);

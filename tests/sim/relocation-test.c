@@ -332,6 +332,13 @@ static void test_the_claims_of_an_undone_target_start_no_node(void **state _unus
                 begin_with_kept_claims(&m);
                 apply_beside_undone_claims(&m, true);
                 apply_beside_undone_claims(&m, false);
+                CHECK(m.sim, sim_approve(m.target.sim, "Kafka", "c", "StartNodes"));
+                run(&m, 10);
+                sim_patch(m.target.sim, "Kafka", "c",
+                          ANNOTATE("millrace.io/new-secrets", "'true'"));
+                /* The nodes now join the source, so the invariants no longer hold. */
+                sim_run(m.sim, 10 * SIM_SEC);
+                assert_true(count_starts(m.sim, "c-p10-10") > 1);
         }
 }
 

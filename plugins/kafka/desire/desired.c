@@ -99,7 +99,7 @@ static void add_marker(const KafkaCluster *cluster, const KafkaNode *node, size_
         volume->may_be_empty |=
                 relocation_phase(cluster) == RELOCATION_JOINING && cluster->relocation->is_seen &&
                 kafka_hosted(cluster, node->id) == 0 && !kafka_may_vote(cluster, node->id) &&
-                !mr_claim_fact(cluster->facts, volume->claim).is_seen;
+                !mr_claim_fact(cluster->facts, volume->claim).held_data.yes;
 }
 
 static void add_volumes(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {

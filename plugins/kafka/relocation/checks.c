@@ -150,9 +150,9 @@ static void check_target(const KafkaCluster *cluster, Problems p) {
                 if (!holder->fact && (relocation_phase(cluster) == RELOCATION_WAITING ||
                                       mr_claim_handed_over(cluster->facts, holder->claim)))
                         add(p,
-                            "its claim %s is from an earlier cluster or relocation; delete this "
-                            "Kafka, "
-                            "then its claims, and apply it again",
+                            "its claim %s is from an earlier cluster or relocation; unless it has "
+                            "the only copy of messages, delete this Kafka, then its claims, and "
+                            "apply it again",
                             holder->claim);
 }
 

@@ -63,11 +63,26 @@ bool relocation_has_lent_claims(const KafkaCluster *cluster) {
         bool found = false;
 
         HOLDER_EACH (holder, cluster->holders) {
-                if (!mr_claim_is_lent(cluster->facts, holder->claim))
+                if (holder->claim && !mr_claim_is_lent(cluster->facts, holder->claim))
                         return false;
-                found = true;
+                found |= holder->claim != NULL;
         }
         return found;
+}
+
+/* Nodes that started from the claims of an undo would join the source's cluster. But if the source
+ * is lost, those claims may have the only copy of its messages. */
+static bool must_leave_claims_alone(const KafkaCluster *cluster) {
+        HOLDER_EACH (holder, cluster->holders)
+                if (holder->fact && holder->fact->state == MR_NODE_RUNNING)
+                        return false;
+        return relocation_has_lent_claims(cluster) &&
+               (mr_pairs_get(&cluster->resource->annotations, JOIN_ANNOTATION) ||
+                mr_approval_wait(cluster->parts, cluster->facts,
+                                 (MrApproval){"StartNodes", cluster->resource->name, MR_MARK_LENT,
+                                              "the nodes would start from the disks of a "
+                                              "relocation that was not finished; unless the "
+                                              "source is lost, they join its cluster"}));
 }
 
 /* The annotation may stay in a file, and must not stop a cluster that has data here. But a target
@@ -75,8 +90,7 @@ bool relocation_has_lent_claims(const KafkaCluster *cluster) {
 static bool asks_to_join(const KafkaCluster *cluster) {
         if (cluster->relocation->before == RELOCATION_WAITING && cluster->relocation->has_nodes)
                 return true;
-        /* An undo left these claims. Nodes that started from them would join the source. */
-        if (!cluster->relocation->has_nodes && relocation_has_lent_claims(cluster))
+        if (must_leave_claims_alone(cluster))
                 return true;
         if (!mr_pairs_get(&cluster->resource->annotations, JOIN_ANNOTATION))
                 return false;

@@ -8,6 +8,10 @@
  * right that is granted without this record could never be revoked. */
 #define STATUS_MANAGES "manages"
 
+/* The finalizer of a deleted tenant that a platform reports from its record; see
+ * MrPlatformOps.record. The resource itself is gone. */
+#define MR_RECORD_FINALIZER "millrace.io/record"
+
 /* A key for mr_facts_remembered() of a tenant: the key of a resource that keeps its state in the
  * tenant's data entity. See `uses` in operand.h. */
 #define MR_STATE_USER_FACT "state-user"

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "engine/engine.h"
+#include "internal/tenants.h"
 #include "model/annotations.h"
 #include "model/failed.h"
 #include "model/protections.h"
@@ -268,10 +269,14 @@ static void take_down(Resources *resources, const MrKind *kind, const MrTree *re
         if (r != -ENOENT) {
                 annotate_deleted(resources, kind, ns, name,
                                  mr_tree_get(metadata_of(resource), "annotations"), is_refused);
+                /* It says whether the deletion waits for an approval. */
+                if (!resources->is_active)
+                        take_status(resources, kind, resource);
                 return;
         }
-        if (kind->finalizer &&
-            !mr_tree_has_string(mr_tree_get(metadata_of(resource), "finalizers"), kind->finalizer))
+        const MrTree *finalizers = mr_tree_get(metadata_of(resource), "finalizers");
+        if (kind->finalizer && !mr_tree_has_string(finalizers, kind->finalizer) &&
+            !mr_tree_has_string(finalizers, MR_RECORD_FINALIZER))
                 return;
         r = is_refused ? protect_stand_in(resources->registry, resources->store, resource)
                        : store_put_platform_resource(resources->store, resource, NULL, NULL);
@@ -286,11 +291,24 @@ static void forget(Resources *resources, const char *key) {
         mr_tree_remove(resources->waiting, key);
 }
 
+static bool remove_stored(Resources *resources, const MrKind *kind, const char *ns,
+                          const char *name, StoreResource *ret) {
+        return store_get(resources->store, kind->name, ns, name, ret, NULL) >= 0 &&
+               mr_streq(ret->source, STORE_SOURCE_PLATFORM) &&
+               store_remove(resources->store, kind->name, ns, name, NULL) >= 0;
+}
+
 static void on_gone(void *userdata, const MrKind *kind, const char *ns, const char *name) {
         Resources *resources = userdata;
         _cleanup_free_ char *key = mr_resource_key(kind->name, ns, name);
+        _cleanup_resource_ StoreResource stored = {};
 
         forget(resources, key);
+        /* Only the leader knows whether the deletion of a tenant is done, waits or was declined. */
+        if (kind->finalizer && !resources->is_active && !mr_tree_get(resources->seen, kind->name)) {
+                (void) remove_stored(resources, kind, ns, name, &stored);
+                return;
+        }
         if (restored_has_vanished(resources->store, kind, ns, name))
                 (void) delete_stored(resources, kind, ns, name, "has vanished");
         decline_deletion(resources, kind, ns, name);
@@ -304,13 +322,10 @@ static void on_left(void *userdata, const MrKind *kind, const char *ns, const ch
         _cleanup_resource_ StoreResource stored = {};
 
         forget(resources, key);
-        if (store_get(resources->store, kind->name, ns, name, &stored, NULL) < 0 ||
-            !mr_streq(stored.source, STORE_SOURCE_PLATFORM))
-                return;
-        if (!kind->is_data && !is_foreign(stored.tree))
+        if (remove_stored(resources, kind, ns, name, &stored) && !kind->is_data &&
+            !is_foreign(stored.tree))
                 log_notice(NULL, NULL, "%s is no longer selected; its objects are left unchanged.",
                            key);
-        (void) store_remove(resources->store, kind->name, ns, name, NULL);
 }
 
 static void on_seen(void *userdata, const MrKind *kind, const MrTree *found) {

@@ -9,7 +9,7 @@
 password="authentication: {type: scram-sha-512}"
 confirmed="millrace.io/confirm-deletion: 'true'"
 
-start() { up one "STRIMZI_KAFKA_BOOTSTRAP_SERVERS=$plain" STRIMZI_OPERATOR_NAMESPACE=operators; }
+start() { up "${1:-one}" "STRIMZI_KAFKA_BOOTSTRAP_SERVERS=$plain" STRIMZI_OPERATOR_NAMESPACE=operators; } # [DAEMON]
 crash() { kill -KILL "${pid[one]}" && { down one || true; }; }
 kafka() { "$MILLRACE_BUILD/millctl" kafka "$@" --bootstrap-server "$plain"; }
 named() { kafka "$1" list -o json | matching -o "$2-[a-z0-9]*" | sed "s/^$2-//" | sort -u | xargs; } # acls|users PREFIX
@@ -20,6 +20,13 @@ logs_in() { # USER PASSWORD
 by_hand() { echo by-hand | kafka users set "$1" --new-password-file -; } # USER
 maps() { kubectl -n operators get configmaps -l app.kubernetes.io/component=new-resources -o json; }
 has_records() { prints "$1" eval "maps | jq '[.items[].data[]] | length'"; } # NUMBER
+has_waits() { prints "$1" eval "maps | jq '[.items[].data[] | fromjson | select(.status.approvals)] | length'"; } # NUMBER
+ask() { "$MILLRACE_BUILD/millctl" --socket "$scratch/$1/api.sock" "${@:2}"; } # DAEMON ARGUMENT...
+approve_held() { # DAEMON REGEX: of the numbers in the names
+        local words
+        ask "$1" list approvals | grep -oP "to approve: millctl \Kapprove kafkauser held-$2 .*" >"$scratch/commands" || return
+        while read -ra words; do ask "$1" "${words[@]}" || return; done <"$scratch/commands"
+}
 all_ready() { kubectl wait --for=condition=Ready --timeout=120s kafkauser "$@"; } # NAME...
 all_have() { kubectl get kafkausers -o json | jq -e "all(.items[]; $1)"; }   # JQ-TEST
 are_finished() { wait_for 60 "the finalizers" all_have '.metadata | .deletionTimestamp or (.finalizers | length > 0)' && wait_for 30 "the records" has_records 0; }
@@ -80,7 +87,7 @@ at_exit 'all_down; broker_down'
 broker_up 4.3.1
 trial=()
 must "the CRDs are there" eval 'established "$crds"/kafka{topics,users}.*.yaml && ends_tls=yes prepare one "[default]" "lease: {namespace: operators}" && kubectl create namespace operators &&
-        kubectl -n operators create configmap trial && tenant KafkaUser trial "" | kubectl create -f -'
+        prepare two "[default]" "lease: {namespace: operators, identity: two}" && kubectl -n operators create configmap trial && tenant KafkaUser trial "" | kubectl create -f -'
 
 play secret "again edited stays" "stays"
 play record "again edited late lost stays" "late stays" late lost
@@ -100,8 +107,21 @@ check "a record in a team's namespace counts for nothing" eval 'kubectl create -
 replaced=(twice-{30..49})
 check "many that are deleted and applied again need no approval" eval 'confirmed= create twice {30..49} && all_ready "${replaced[@]}" && kubectl delete kafkauser "${replaced[@]}" &&
         create twice {30..49} && all_ready "${replaced[@]}" && wait_for 30 "the password" logs_in twice-30 "$(secret twice-30 password)"'
+check "a mass deletion waits for approvals" eval 'start two && confirmed= create held {10..19} && all_ready held-{10..19} && kubectl delete kafkauser held-{10..19} &&
+        wait_for 30 "the waits" has_waits 10 && in_kafka users held "$(seq 10 19 | xargs)"'
+check "the listed commands approve, although the resources are gone" eval 'approve_held one "1[0-5]" && ask one annotate kafkauser held-19 millrace.io/confirm-deletion=false &&
+        in_kafka users held "16 17 18 19" && wait_for 30 "the records" has_waits 3'
+check "the few others still wait after a change of the leader" eval 'crash && wait_for 60 "the new leader" approve_held two 16 && sleep 5 && in_kafka users held "17 18 19"'
+check "they still wait after a restart" eval 'down two && start && wait_for 60 "the daemon" approve_held one 17 && sleep 5 && in_kafka users held "18 19" &&
+        approve_held one 18 && in_kafka users held 19'
 check "a declined deletion stays declined" in_kafka users finalizer "edited kept stays"
 check "the others get their finalizers later" eval 'refuse_no_more && are_finished'
+must "many users with finalizers wait for approvals" eval 'confirmed= create burst {10..19} && all_ready burst-{10..19} && are_finished &&
+        unwrite=$(kubectl get kafkauser/burst-19 -o json | jq -c "[{op: \"replace\", path: \"/status\", value: .status}]") &&
+        remove kafkauser burst-{10..19} && wait_for 30 "the waits" all_have ".status.approvals or (.metadata.name | startswith(\"burst-\") | not)"'
+check "one whose status the daemon had not written yet waits too" eval 'crash && kubectl patch kafkauser/burst-19 --subresource=status --type=json -p "$unwrite" && start &&
+        unready kafkauser/burst-19 approve && in_kafka users burst "$(seq 10 19 | xargs)"'
+must "they are approved" eval 'kubectl annotate kafkauser burst-{10..19} millrace.io/confirm-deletion=true && in_kafka users burst ""'
 check "a record that a restore has brought back deletes no user" eval 'down one && sed s/record-lost/many-12/g "$scratch/forged" | jq ".metadata.namespace = \"operators\"" |
         kubectl create -f - && start && are_finished && ready kafkauser/many-12 && logs_in many-12 "$(secret many-12 password)"'
 check "a daemon that may not record writes the finalizer first" eval 'refuse operators "" configmaps CREATE kubectl -n operators create configmap another &&

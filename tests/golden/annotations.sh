@@ -6,7 +6,7 @@ export MILLRACE_PLUGINS=$build
 millctl() { "$build/millctl" "$@"; }
 
 # Labels, finalizers and other names with the same prefixes.
-others='millrace.io/(v1|adding|caught-up|closed|imported|cluster-scoped|user|millraced|roll)
+others='millrace.io/(v1|adding|caught-up|closed|imported|cluster-scoped|user|record|millraced|roll)
 strimzi.io/(cluster|kind|name|component-type|pod-name|pool-name|broker-role|controller-role|controller|revision|crd-install|topic-operator)'
 keys_in() { # FILE...
         grep -ohP '(?<![\w.])(millrace|strimzi)(\\\\)?\.io/[\w-]*\w' "$@" | tr -d '\134' | sort -u | grep -vxE "$others"

@@ -265,11 +265,11 @@ const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const Mr
                                    "its cluster is being deleted, so the cluster stays unchanged"));
                 return "Deleting";
         }
-        /* The status keeps the verdict through restarts, and while others are confirmed. */
-        if (mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) || is_listed(resource))
-                return hold_for_approval(tenant, desire, facts, plan);
+        /* The status keeps the verdict through restarts, and while others are confirmed. Such a
+         * deletion still counts, because a crash may leave the rest of its burst without one. */
         const MrTree *burst = join_burst(tenant);
-        if (why_protected(tenant, plan_arena(plan)) || tenant->is_one_of_many)
+        if (mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) || is_listed(resource) ||
+            tenant->is_one_of_many || why_protected(tenant, plan_arena(plan)))
                 return hold_for_approval(tenant, desire, facts, plan);
         uint64_t now = now_usec(),
                  pause = (uint64_t) mr_tree_get_int(burst, "last", 0) + PAUSE_USEC;

@@ -15,8 +15,13 @@ void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *fa
         if (!tracked->tenant)
                 (void) store_get(planner->args->store, resource->kind->name, resource->ns,
                                  resource->name, &stored, NULL);
+        /* Without its finalizer, a deleted tenant is no longer there for kubectl to annotate. */
+        const bool is_gone =
+                resource->is_deleted && resource->kind->finalizer &&
+                !mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
+                                    resource->kind->finalizer);
         approvals_add_facts(facts, resource, tracked->tenant ? resource->tree : stored.tree,
-                            !planner->args->platform->platform->answer);
+                            is_gone || !planner->args->platform->platform->answer);
         if (!tracked->tenant)
                 (void) store_holds(planner->args->store, resource->ns, &holds, NULL);
         for (size_t i = 0; i < mr_tree_size(holds); i++)

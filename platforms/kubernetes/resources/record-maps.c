@@ -1,4 +1,4 @@
-/* Creates, reads and removes the ConfigMaps of records.h. */
+/* Creates, reads, updates and removes the ConfigMaps of records.h. */
 
 #include <errno.h>
 #include <string.h>
@@ -122,10 +122,8 @@ static void create(RecordMap *map) {
         mr_tree_set_string(labels, "app.kubernetes.io/instance", map->of->owner);
         /* A restored resource has another uid, so its record would look like a deletion. */
         mr_tree_set_string(labels, "velero.io/exclude-from-backup", "true");
-        LIST_EACH (Record, record, &map->records) {
+        LIST_EACH (Record, record, &map->records)
                 mr_tree_set_string(mr_tree_need_map(object, "data"), record->uid, record->text);
-                free(TAKE(record->text));
-        }
         map->is_sent = true;
         send_request(map, "POST", object, on_created);
 }
@@ -140,7 +138,7 @@ static int on_send(sd_event_source *source _unused_, uint64_t usec _unused_, voi
         return 0;
 }
 
-/* --- removing */
+/* --- updating and removing */
 
 void records_sweep_soon(Records *records) {
         arm(records->sweep,
@@ -148,8 +146,8 @@ void records_sweep_soon(Records *records) {
                                                  : SWEEP_USEC));
 }
 
-static void on_removed(void *userdata, int r, const MrError *err, unsigned status _unused_,
-                       MrTree *take_answer) {
+static void on_swept(void *userdata, int r, const MrError *err, unsigned status _unused_,
+                     MrTree *take_answer) {
         RecordMap *map = userdata;
         Records *records = map->of;
         const bool is_done = r >= 0 || r == -ENOENT;
@@ -159,9 +157,11 @@ static void on_removed(void *userdata, int r, const MrError *err, unsigned statu
         records->failures = is_done ? 0 : records->failures + 1;
         if (records->failures == 2)
                 records_warn(records, err);
-        LIST_EACH (Record, record, &map->records)
+        LIST_EACH (Record, record, &map->records) {
+                record->is_changed &= !(record->is_updating && is_done);
                 if (record->is_leaving && is_done)
                         record_drop(record);
+        }
         if (map->records.n == 0)
                 map_free(map);
         records_sweep_soon(records);
@@ -170,16 +170,21 @@ static void on_removed(void *userdata, int r, const MrError *err, unsigned statu
 static void sweep_map(RecordMap *map) {
         _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
         MrTree *data = mr_tree_need_map(patch, "data");
+        size_t n_leaving = 0;
 
         LIST_EACH (Record, record, &map->records) {
                 record->is_leaving = record_has_ended(record);
+                record->is_updating = record->is_changed;
+                n_leaving += record->is_leaving;
                 if (record->is_leaving)
                         mr_tree_set(data, record->uid, mr_tree_new_null());
+                else if (record->is_updating)
+                        mr_tree_set_string(data, record->uid, record->text);
         }
-        if (mr_tree_size(data) == map->records.n)
-                send_request(map, "DELETE", NULL, on_removed);
+        if (n_leaving == map->records.n)
+                send_request(map, "DELETE", NULL, on_swept);
         else if (mr_tree_size(data) > 0)
-                send_request(map, "PATCH", patch, on_removed);
+                send_request(map, "PATCH", patch, on_swept);
 }
 
 static int on_sweep(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "approval.h"
 #include "internal/tenants.h"
 #include "kubernetes/client/pace.h"
 #include "str.h"
@@ -119,8 +120,28 @@ static void report_recorded(Watched *watched) {
         mr_tree_set_string(metadata, "deletionTimestamp",
                            mr_tree_get_string(metadata, "creationTimestamp"));
         mr_tree_append(mr_tree_need_list(metadata, "finalizers"),
-                       mr_tree_new_string(watched->of->kind->finalizer));
+                       mr_tree_new_string(MR_RECORD_FINALIZER));
         watched_take(watched, resource);
+}
+
+void record_note_status(Record *record, const MrTree *status) {
+        const MrTree *approvals = mr_tree_get(status, MR_APPROVALS_KEY);
+        _cleanup_buf_ MrBuf json = {};
+
+        record->is_held = mr_tree_size(approvals) > 0;
+        if (!record->is_held)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *resource = mr_json_parse(record->text);
+        MrTree *recorded = mr_tree_need_map(resource, "status");
+        if (mr_tree_equal(approvals, mr_tree_get(recorded, MR_APPROVALS_KEY)))
+                return;
+        mr_tree_set(recorded, MR_APPROVALS_KEY, mr_tree_copy(approvals));
+        mr_json_write(resource, 0, &json);
+        free(record->text);
+        record->text = mr_strdup(mr_buf_text(&json));
+        record->is_changed = true;
+        record->is_updating = false;
+        records_sweep_soon(record->map->of);
 }
 
 static void warn_of_successor(const Watched *watched) {
@@ -154,10 +175,13 @@ void record_report_gone(Watched *watched, const MrTree *found) {
         record->has_successor |= is_successor;
         if (record->is_gone)
                 return record_check(watched);
+        /* A core that has not asked for the finalizer may not act yet, and would forget it. */
+        const bool is_untouched =
+                watched->is_reported && !watched->needs_finalizer && !record->is_released;
         record->is_gone = true;
         watched_forget_writes(watched);
         watched->needs_finalizer = false;
-        if (!record->is_known)
+        if (!record->is_known || is_untouched)
                 report_recorded(watched);
         else if (watched->is_reported)
                 core->gone(core->userdata, watched->of->kind, watched->ns, watched->name);

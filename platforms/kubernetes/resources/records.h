@@ -18,13 +18,15 @@ struct Record {
         RecordMap *map;
         Watched *watched; /* NULL: it is of another daemon */
         char *uid;
-        char *text;       /* the document; NULL once the core and the server both have it */
+        char *text;       /* the document */
         uint64_t digest;  /* of its STATUS_MANAGES */
         bool is_known;    /* the core has the resource, with this status or a newer one */
         bool is_outdated; /* the core waits for the status and the finalizer themselves */
         bool is_gone, has_successor, is_released;
-        bool is_held;    /* its deletion waits for an approval */
-        bool is_leaving; /* the request of its map removes it */
+        bool is_held;     /* its deletion waits for an approval */
+        bool is_changed;  /* the server has an older text */
+        bool is_leaving;  /* the request of its map removes it */
+        bool is_updating; /* that request has its text */
 };
 
 struct RecordMap {
@@ -66,6 +68,9 @@ bool record_matches(const Watched *watched, const MrTree *resource);
 void record_merge(Watched *watched, MrTree *resource);
 /* Reports the deletion of the recorded resource. `found` has its name now, and may be NULL. */
 void record_report_gone(Watched *watched, const MrTree *found);
+/* Takes the core's status of a resource that is gone. The record keeps its approvals, or the next
+ * daemon would judge the deletion anew, apart from those that came with it. */
+void record_note_status(Record *record, const MrTree *status);
 /* Call after a change or the release of the resource. */
 void record_check(Watched *watched);
 bool record_has_ended(const Record *record);

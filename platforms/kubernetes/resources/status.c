@@ -174,7 +174,7 @@ void watched_want_status(Watched *watched, const MrTree *status) {
         _cleanup_buf_ MrBuf json = {};
 
         if (watched_is_gone(watched))
-                watched->record->is_held = mr_tree_size(mr_tree_get(status, MR_APPROVALS_KEY)) > 0;
+                record_note_status(watched->record, status);
         if (!watched_takes_status(watched, status)) {
                 free(TAKE(watched->wanted));
                 watched->wanted_digest = 0;

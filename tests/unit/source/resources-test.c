@@ -656,6 +656,34 @@ static void a_tenant_that_vanishes_with_its_finalizer_keeps_its_entities(void **
         }
 }
 
+static void a_standby_takes_the_status_of_a_deletion(void **state) {
+        Fixture *fixture = *state;
+        _cleanup_resource_ StoreResource stored = {};
+
+        resources_free(fixture->resources);
+        begin_watching(fixture);
+        see(fixture, "u-1", 1, "red", "},\"status\":{\"scales\":1");
+        see(fixture, "u-1", 2, "red",
+            ",\"deletionTimestamp\":\"2026-01-02T00:00:00Z\"},\"status\":{\"scales\":2");
+        assert_true(is_stored(fixture, &stored) && stored.is_deleting);
+        assert_int_equal(mr_tree_get_int(mr_tree_get(stored.tree, "status"), "scales", 0), 2);
+}
+
+static void a_standby_forgets_a_tenant_that_is_gone(void **state) {
+        Fixture *fixture = *state;
+        _cleanup_resource_ StoreResource stored = {};
+        MrKind tenant = fish_kind;
+
+        tenant.finalizer = "example.com/net";
+        resources_free(fixture->resources);
+        begin_watching(fixture);
+        const MrFollowing *following = resources_following(fixture->resources);
+        see(fixture, "u-1", 1, "red", "");
+        following->listed(following->userdata, &fish_kind, NULL);
+        following->gone(following->userdata, &tenant, "sea", "nemo");
+        assert_false(is_stored(fixture, &stored));
+}
+
 static void a_deletion_takes_back_a_queued_release_only_once(void **state) {
         Fixture *fixture = *state;
         const MrFollowing *following = resources_following(fixture->resources);
@@ -677,6 +705,10 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(it_is_what_it_is_there, set_up, tear_down),
                 cmocka_unit_test_setup_teardown(a_lower_generation_brings_its_own_status, set_up,
+                                                tear_down),
+                cmocka_unit_test_setup_teardown(a_standby_takes_the_status_of_a_deletion, set_up,
+                                                tear_down),
+                cmocka_unit_test_setup_teardown(a_standby_forgets_a_tenant_that_is_gone, set_up,
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(
                         a_tenant_that_vanishes_with_its_finalizer_keeps_its_entities, set_up,

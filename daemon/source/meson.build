@@ -5,6 +5,7 @@ daemon_sources += files(
   'log.c',
   'protect.c',
   'refusal.c',
+  'resources-refused.c',
   'resources.c',
   'restored.c',
   'reword.c',

@@ -15,26 +15,12 @@
 #include "model/protections.h"
 #include "protect.h"
 #include "refusal.h"
+#include "resources-private.h"
 #include "restored.h"
 #include "sdk/binding.h"
 #include "sdk/str.h"
 #include "sdk/take-over.h"
 #include "source/reword.h"
-
-struct Resources {
-        MrFollowing following;
-        const Registry *registry;
-        Store *store;
-        const MrPlatformOps *ops;
-        MrPlatform *platform;
-        StoreSubscription *subscription;
-        const MrTree *standalone; /* NULL: not standalone */
-        const MrKind **kinds;     /* those that are watched */
-        bool is_active;
-        MrTree *seen;     /* map kind → map "NS/NAME" → null: until the kind is listed */
-        MrTree *refusals; /* map key → see refusal.h */
-        MrTree *waiting;  /* map key → what comes when the former one of its name is gone */
-};
 
 static const MrTree *metadata_of(const MrTree *resource) {
         return mr_tree_get(resource, "metadata");
@@ -475,39 +461,4 @@ void resources_activate(Resources *resources) {
                              mr_tree_key(refusals, i));
                 write_status(resources, registry_find(resources->registry, kind), ns, name);
         }
-}
-
-size_t resources_refused(const Resources *resources) {
-        return mr_tree_size(resources->refusals);
-}
-
-MrTree *resources_get_refused(const Resources *resources, const char *key) {
-        const MrTree *refusal = mr_tree_get(resources->refusals, key);
-        _cleanup_resource_ StoreResource stored = {};
-
-        if (!refusal || (store_get_key(resources->store, key, &stored, NULL) >= 0 &&
-                         (stored.is_deleting || !mr_streq(stored.source, STORE_SOURCE_PLATFORM))))
-                return NULL;
-        return refusal_as_written(refusal, stored.tree);
-}
-
-bool resources_lack_member(const Resources *resources, const char *owner) {
-        return mr_tree_element(resources->refusals, "missed_by", owner) != NULL;
-}
-
-bool resources_may_lack(const Resources *resources, const char *kind, const char *ns,
-                        const char *name) {
-        return mr_tree_get(resources->seen, kind) ||
-               (ns && (refusals_have(resources->refusals, kind, ns, name) ||
-                       refusals_have(resources->waiting, kind, ns, name)));
-}
-
-void resources_add_refused(const Resources *resources, MrTree *refused) {
-        for (size_t i = 0; i < mr_tree_size(resources->refusals); i++)
-                mr_tree_set(
-                        refused, mr_tree_key(resources->refusals, i),
-                        mr_tree_share(mr_tree_get(mr_tree_at(resources->refusals, i), "written")));
-        for (size_t i = 0; i < mr_tree_size(resources->waiting); i++)
-                mr_tree_set(refused, mr_tree_key(resources->waiting, i),
-                            mr_tree_share(mr_tree_at(resources->waiting, i)));
 }

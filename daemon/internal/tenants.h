@@ -3,6 +3,7 @@
 /* What the core and the operands share about tenants, and about the records in a status. */
 
 #include "facts.h"
+#include "resource.h"
 
 /* A field of a tenant's status: a map of the entities that go when the spec no longer has them. A
  * right that is granted without this record could never be revoked. */
@@ -11,6 +12,12 @@
 /* The finalizer of a deleted tenant that a platform reports from its record; see
  * MrPlatformOps.record. The resource itself is gone. */
 #define MR_RECORD_FINALIZER "millrace.io/record"
+
+/* Whether the document of a resource has the finalizer of its kind. */
+static inline bool mr_has_finalizer(const MrKind *kind, const MrTree *document) {
+        return mr_tree_has_string(mr_tree_find(document, "metadata.finalizers", false),
+                                  kind->finalizer);
+}
 
 /* A key for mr_facts_remembered() of a tenant: the key of a resource that keeps its state in the
  * tenant's data entity. See `uses` in operand.h. */

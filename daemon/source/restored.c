@@ -1,5 +1,6 @@
 #include "restored.h"
 
+#include "internal/tenants.h"
 #include "store/resources.h"
 
 bool restored_is_older(Store *store, const MrKind *kind, const char *ns, const MrTree *resource) {
@@ -15,6 +16,5 @@ bool restored_has_vanished(Store *store, const MrKind *kind, const char *ns, con
         _cleanup_resource_ StoreResource stored = {};
 
         return kind->finalizer && store_get(store, kind->name, ns, name, &stored, NULL) >= 0 &&
-               mr_tree_has_string(mr_tree_find(stored.tree, "metadata.finalizers", false),
-                                  kind->finalizer);
+               mr_has_finalizer(kind, stored.tree);
 }

@@ -209,8 +209,7 @@ static bool lacks_finalizer(const Tenant *tenant) {
 
         return tenant->is_of_platform &&
                !mr_pairs_get(&resource->annotations, MR_FOREIGN_ANNOTATION) &&
-               !mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
-                                   resource->kind->finalizer);
+               !mr_has_finalizer(resource->kind, resource->tree);
 }
 
 /* Only creations may rely on the platform's record. An update needs all of the status, and only a

@@ -2,6 +2,7 @@
 
 #include "model/approvals.h"
 #include "engine/monitor/monitor.h"
+#include "internal/tenants.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 
@@ -16,10 +17,8 @@ void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *fa
                 (void) store_get(planner->args->store, resource->kind->name, resource->ns,
                                  resource->name, &stored, NULL);
         /* Without its finalizer, a deleted tenant is no longer there for kubectl to annotate. */
-        const bool is_gone =
-                resource->is_deleted && resource->kind->finalizer &&
-                !mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
-                                    resource->kind->finalizer);
+        const bool is_gone = resource->is_deleted && resource->kind->finalizer &&
+                             !mr_has_finalizer(resource->kind, resource->tree);
         approvals_add_facts(facts, resource, tracked->tenant ? resource->tree : stored.tree,
                             is_gone || !planner->args->platform->platform->answer);
         if (!tracked->tenant)

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "internal/authorities.h"
 #include "internal/tenant-leaving.h"
+#include "internal/tenants.h"
 #include "model/annotations.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/request.h"
@@ -227,9 +228,7 @@ static Tracked *tenant_of(const SecretSync *secrets, const char *ns, const char 
 int secret_sync_follow_tenant(SecretSync *secrets, Tracked *tracked, MrError *err) {
         const MrResource *resource = &tracked->document->resource;
         bool may_be_declined =
-                resource->is_deleted &&
-                mr_tree_has_string(mr_tree_find(resource->tree, "metadata.finalizers", false),
-                                   resource->kind->finalizer);
+                resource->is_deleted && mr_has_finalizer(resource->kind, resource->tree);
 
         int r = tracked->deleted_copy && !may_be_declined
                         ? remove_secret(secrets, tracked->ns, tracked->deleted_copy, err)

@@ -88,15 +88,11 @@ bool watched_is_gone(const Watched *watched) {
         return watched->record && watched->record->is_gone;
 }
 
-static bool has_finalizer(const Watched *watched, const MrTree *resource) {
-        return mr_tree_has_string(mr_tree_find(resource, "metadata.finalizers", false),
-                                  watched->of->kind->finalizer);
-}
-
 bool record_matches(const Watched *watched, const MrTree *resource) {
         return !watched->record->is_gone &&
                mr_streq(metadata_text(resource, "uid"), watched->record->uid) &&
-               (!metadata_text(resource, "deletionTimestamp") || has_finalizer(watched, resource));
+               (!metadata_text(resource, "deletionTimestamp") ||
+                mr_has_finalizer(watched->of->kind, resource));
 }
 
 void record_merge(Watched *watched, MrTree *resource) {
@@ -156,7 +152,7 @@ static void warn_of_successor(const Watched *watched) {
 
 /* A successor that a daemon has seen is from a restore, which has also brought the record back. */
 static bool is_in_use(const Watched *watched, const MrTree *successor) {
-        return mr_tree_get(successor, "status") || has_finalizer(watched, successor);
+        return mr_tree_get(successor, "status") || mr_has_finalizer(watched->of->kind, successor);
 }
 
 void record_report_gone(Watched *watched, const MrTree *found) {

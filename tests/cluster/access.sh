@@ -1,7 +1,7 @@
 #!/bin/bash
 # A KafkaAccess gets its Secret with the rights of an installation, and only with its user's consent. Foreign Secrets and the
 # resources of Strimzi's clusters stay unchanged. Without its CRD or its rights, everything else goes on.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The checks, the preparation and both ends of an adoption from Strimzi, with this script as Strimzi. No node runs, so none may be
 # taken. pods-adopt.sh moves real ones.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/adoption-lib.sh"

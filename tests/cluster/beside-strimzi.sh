@@ -3,7 +3,7 @@
 # request. It checks that first, resumes it after a crash, gives way to a Strimzi that wakes up, and hands the cluster back. It
 # works with the CRDs of either Strimzi generation, keeps the fields of a status that they drop, and both can be applied again
 # after ours.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 

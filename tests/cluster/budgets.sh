@@ -1,7 +1,7 @@
 #!/bin/bash
 # The budgets of safe drains before the real disruption controller and eviction API, under a policy against maxUnavailable 0.
 # The daemon has the rights of its installation. No Kafka runs, so the budgets stay closed.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 first=pdb/my-cluster-kafka second=pdb/my-cluster-kafka-returning
@@ -14,7 +14,7 @@ evict() { # ID
                 <<<"{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$(pod "$1")\"}}"
 }
 is_kept() { refuses "disruption budget" evict "$1"; } # ID
-warnings() { field kafka/my-cluster '{.status.conditions[*].reason} {.status.conditions[*].message}'; }
+warnings() { jsonpath kafka/my-cluster '{.status.conditions[*].reason} {.status.conditions[*].message}'; }
 add_policy() {
         kubectl apply -f - <<'END'
 apiVersion: admissionregistration.k8s.io/v1

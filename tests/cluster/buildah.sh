@@ -1,7 +1,7 @@
 #!/bin/bash
 # The pod of a build, run by Buildah against a registry and a web server on loopback. This script plays the kubelet: directories stand
 # in for the pod's volumes. The image that downloads is empty, and gets this machine's /usr and /etc.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 own_network
 set_up Buildah downloading "$MILLRACE_REPOSITORY/packaging/dependencies" images

@@ -1,7 +1,7 @@
 #!/bin/bash
 # spec.build on Kubernetes and OpenShift, with the daemon's installed rights. This script plays the kubelet and OpenShift's build
 # controller: it writes the status of what the daemon creates. buildah.sh runs a build's pod for real.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 packaging=$MILLRACE_REPOSITORY/packaging

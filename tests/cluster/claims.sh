@@ -2,7 +2,7 @@
 # Claims on a real API server: they inherit no tracking label, deleteClaim: false reaches them during a roll that waits and in a
 # paused cluster, and a pod whose claim is being deleted is not restarted.
 # MILLRACE_FORMER names the build directory of an earlier release. It then creates the cluster, and this build takes over.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 export STRIMZI_LABELS_EXCLUSION_PATTERN='(^app.kubernetes.io/(?!part-of).*|^helm.sh/.*)'
@@ -10,11 +10,11 @@ claim=pvc/data-c-dual-0
 pod=pod/c-dual-0-0
 
 soon() { wait_for 60 "$*" "$@"; }
-has() { same "$3" "$(field "$1" "$2")"; }      # OBJECT PATH VALUE
+has() { same "$3" "$(jsonpath "$1" "$2")"; }      # OBJECT PATH VALUE
 plans() { millctl plan -o wide | contains "$1"; }
 labels() { kubectl get statefulset,pvc,service,configmap,secret,pdb,networkpolicy,sa -l app.kubernetes.io/managed-by=millrace -o json |
         jq -r '.items[] | (.metadata, .spec.template.metadata).labels // {} | keys[]'; }
-is_owned() { [ -n "$(field "$claim" '{.metadata.ownerReferences}')" ]; }
+is_owned() { [ -n "$(jsonpath "$claim" '{.metadata.ownerReferences}')" ]; }
 is_kept() { kubectl get "$claim" -o json | jq -e '.metadata | .ownerReferences == null and .deletionTimestamp == null'; }
 delete_claim() { kubectl patch kafkanodepool/dual --type=merge -p "{\"spec\": {\"storage\": {\"deleteClaim\": $1}}}"; }
 configure() { kubectl patch kafka/c --type=merge -p "{\"spec\": {\"kafka\": {\"config\": {\"queued.max.requests\": $1}}}}"; }
@@ -70,7 +70,7 @@ check "deleteClaim: true does not reach the claim of a paused cluster" eval 'del
 must "the cluster is resumed" eval 'delete_claim false && kubectl annotate kafka/c strimzi.io/pause-reconciliation-'
 
 must "the deletion of a claim in use is requested" remove "$claim"
-check "a ClaimTerminating warning says how to save the data" soon eval 'field kafka/c "{.status.conditions[?(@.reason==\"ClaimTerminating\")].message}" |
+check "a ClaimTerminating warning says how to save the data" soon eval 'jsonpath kafka/c "{.status.conditions[?(@.reason==\"ClaimTerminating\")].message}" |
         contains "of the volume disk to Retain"'
 # A failed pod with an old template would be replaced at once.
 must "the pod with the terminating claim fails" pod_fails "${pod#pod/}"

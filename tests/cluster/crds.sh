@@ -1,7 +1,7 @@
 #!/bin/bash
 # The CustomResourceDefinitions, as a real API server takes them: every example written through each version, read,
 # changed and written through the other, and nothing lost.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 check "the CRDs are established" established "$crds"/*.yaml

@@ -1,7 +1,7 @@
 #!/bin/bash
 # packaging/deploy takes an empty cluster to a running daemon. The node pulls the daemon's and Kafka's images from a real
 # registry, and millctl in the daemon's pod sends and reads messages.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 [ -n "${MILLRACE_NODES_IMAGES:-}" ] || set_up "the tools" "$MILLRACE_REPOSITORY/packaging/dependencies" images push
 nodes_prepare 4.3.2

@@ -1,7 +1,7 @@
 #!/bin/bash
 # What happens is told by Events of the API, with the rights the installation gives and no other: on the resource, on the
 # pod or the set, counted when it repeats, nothing when nothing happens, and no pass depends on any of it.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 set_of=my-cluster-dual-role-0

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A topic or user has its finalizer before a real Kafka has it, also if the API server refuses the finalizer or the daemon is killed.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A resource that cannot be planned says why in its status, and large resources do not stop the daemon.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml
@@ -17,7 +17,7 @@ check "the daemon starts" daemon_up
 check "a cluster with a Kafka version that has no image is applied" apply_with 's/version: 4.3.2/version: 4.1.1/'
 check "the cluster is not ready, and its status names the missing image" wait_for 10 "its status" is_not_ready kafka/my-cluster "no image of kafka 4.1.1"
 check "the pool is not ready, and its status names the missing image" wait_for 10 "its status" is_not_ready knp/dual-role "no image of kafka 4.1.1"
-check "Argo CD and Flux see the failure" same "Ready NotReady Stalled" "$(field kafka/my-cluster '{.status.conditions[0:3].type}')"
+check "Argo CD and Flux see the failure" same "Ready NotReady Stalled" "$(jsonpath kafka/my-cluster '{.status.conditions[0:3].type}')"
 logged=$(grep -c "no image of kafka" "$scratch/log") || bail "the missing image is not logged"
 check "the daemon gets SIGHUP to reconcile again" eval 'kill -HUP "$daemon" && sleep 3'
 check "the missing image is not logged again after SIGHUP" same "$logged" "$(grep -c "no image of kafka" "$scratch/log")"

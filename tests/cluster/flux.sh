@@ -1,7 +1,7 @@
 #!/bin/bash
 # What the kubectl plugin and the manual's commands set outlives a reconcile. kubectl imitates the requests of Flux and Argo CD.
 # The daemon is a process, so a script stands for its pod. No Kafka runs.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
 in_git() { cat "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" && tenant KafkaTopic orders "partitions: 1"; }

@@ -1,7 +1,7 @@
 #!/bin/bash
 # What tools around a cluster rely on: prepared Secrets of users, rollouts that end, and namespaces that can be deleted. The daemon has the
 # rights of its installation, first for all namespaces and then for two. No Kafka runs.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 

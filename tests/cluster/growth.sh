@@ -1,7 +1,7 @@
 #!/bin/bash
 # A size that the API server or the provider refuses can be corrected, and holds no other change. The script writes the status of the
 # claim as the external resizer does. With MILLRACE_KUBERNETES=1.25, the server lowers no request.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 claim=pvc/data-0-my-cluster-dual-role-0
@@ -19,8 +19,8 @@ add_disk() {
 		  spec: {capacity: {storage: 10Gi}, accessModes: [ReadWriteOnce], storageClassName: grows, hostPath: {path: /nonexistent}}}
 	YAML
 }
-requests() { prints "$1" field "$claim" '{.spec.resources.requests.storage}'; } # SIZE
-owners() { field "$claim" '{.metadata.ownerReferences[*].kind}'; }
+requests() { prints "$1" jsonpath "$claim" '{.spec.resources.requests.storage}'; } # SIZE
+owners() { jsonpath "$claim" '{.metadata.ownerReferences[*].kind}'; }
 is_owned() { prints Kafka owners; }
 conditions() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[] | "\(.reason) \(.message)"'; }
 status_says() { conditions | contains "$1"; } # TEXT
@@ -32,7 +32,7 @@ lowers_requests() { printf '%s\n' 1.32 "${MILLRACE_KUBERNETES:-1.34}" | sort -CV
 
 daemon_config "$KUBECONFIG"
 must "the daemon starts" eval 'established "$crds"/*.yaml && "$kube/kube" manage "$MILLRACE_STACK" && daemon_up'
-must "a claim of 10Gi is bound" eval 'add_disk && set_size 10Gi && wait_for 40 "the claim" prints Bound field "$claim" "{.status.phase}"'
+must "a claim of 10Gi is bound" eval 'add_disk && set_size 10Gi && wait_for 40 "the claim" prints Bound jsonpath "$claim" "{.status.phase}"'
 uid=$(uid_of "$claim")
 
 check "the status quotes a server that allows no expansion" eval 'set_size 200Ti true && soon status_says "must support resize"'

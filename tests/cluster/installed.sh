@@ -2,8 +2,7 @@
 # The daemon as it is installed: a pod of its own image, from packaging/kubernetes, with the rights that are given there and
 # no other. The namespace takes none but the most restricted pods. It makes a cluster, survives its own end, and does
 # nothing twice.
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 
 nodes_up 1 4.3.2
 
@@ -36,7 +35,7 @@ check "the daemon uses at most 8 MiB of anonymous memory" is_modest
 note "$(cat "$scratch/check")"
 let_in() { kubectl -n millrace get networkpolicy my-cluster-network-policy-kafka -o json |
         jq -r '[.spec.ingress[].from[]? | select(.namespaceSelector) | .podSelector.matchLabels | to_entries | map(.key + "=" + .value) | join(",")][0]'; }
-check "the cluster's NetworkPolicy selects the daemon's pod as a peer" same "$(daemon_pod)" "$(kubectl get pods -n "$(field networkpolicy/my-cluster-network-policy-kafka '{.spec.ingress[0].from[*].namespaceSelector.matchLabels.*}' -n millrace)" -l "$(let_in)" -o 'jsonpath={.items[*].metadata.name}')"
+check "the cluster's NetworkPolicy selects the daemon's pod as a peer" same "$(daemon_pod)" "$(kubectl get pods -n "$(jsonpath networkpolicy/my-cluster-network-policy-kafka '{.spec.ingress[0].from[*].namespaceSelector.matchLabels.*}' -n millrace)" -l "$(let_in)" -o 'jsonpath={.items[*].metadata.name}')"
 check "the first daemon pod has logged its steps" says "$step_entry" daemon_log
 check "the daemon's log has no forbidden request" lacks forbidden -- daemon_log
 check "the daemon may not list Secrets in another namespace" same no "$(kubectl auth can-i list secrets -n default --as=system:serviceaccount:millrace:millrace 2>/dev/null)"

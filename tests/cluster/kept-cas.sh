@@ -1,7 +1,7 @@
 #!/bin/bash
 # A deleted cluster keeps its CAs as long as it keeps its claims, against a real API server and its garbage collector.
 # Each cluster is named after its case.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 files=$scratch/resources.d
@@ -20,7 +20,7 @@ put_user() { # NAME CLUSTER [MORE-OF-SPEC]
         kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: $1, labels: {strimzi.io/cluster: $2}},
                 spec: {authentication: {type: tls}, ${3:-}}}"
 }
-is_held() { field "kafkauser/$1" '{.metadata.finalizers}' | contains millrace.io/user; } # NAME
+is_held() { jsonpath "kafkauser/$1" '{.metadata.finalizers}' | contains millrace.io/user; } # NAME
 create() { cluster "$@" | kubectl apply -f -; }
 value() { kubectl get secret "$1" -o json | jq -er --arg key "$2" '.data[$key] | @base64d'; } # SECRET KEY
 secrets() { kubectl get secret "$1"-{cluster,clients}-ca{,-cert} --ignore-not-found "${@:2}"; } # NAME OPTION...
@@ -32,7 +32,7 @@ has_first_cas() { soon has_nodes "$1" && same "${first[$1]}" "$(keys "$1")"; }
 has_new_cas() { # NAME
         local name
         soon has_nodes "$1" || return
-        for name in cluster clients; do lacks -F "$(field "secret/$1-$name-ca" '{.data.ca\.key}')" -- echo "${first[$1]}" || return; done
+        for name in cluster clients; do lacks -F "$(jsonpath "secret/$1-$name-ca" '{.data.ca\.key}')" -- echo "${first[$1]}" || return; done
 }
 delete_claims() { kubectl delete pvc -l "strimzi.io/cluster=$1" --timeout=60s; }
 is_signed_by() { value "$2" "$3" | openssl verify -CAfile "$scratch/$1.crt"; } # CA SECRET KEY
@@ -111,6 +111,6 @@ check "the first ca.crt accepts a node's new certificate" is_signed_by cluster p
 value plain-trustbundle clients-ca.crt >"$scratch/trusted.crt"
 check "the nodes trust the user's first certificate" eval 'same "$user" "$(value ann user.crt)" && is_signed_by trusted ann user.crt'
 check "the name of a deleted user still waits for an approval" eval 'put_user bob plain "authorization: {type: simple, acls: [{resource: {type: cluster}, operations: [Describe]}]}" &&
-        soon prints RevokedCertificate field kafkauser/bob "{.status.approvals[0].reason}"'
+        soon prints RevokedCertificate jsonpath kafkauser/bob "{.status.approvals[0].reason}"'
 check "a deleted CA of the returned cluster comes back" eval 'soon are_shared plain && kubectl delete secret plain-cluster-ca && has_first_cas plain'
 check "the daemon ends cleanly" daemon_down

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Who the daemon is to a real API server: contexts of a kubeconfig, and programs that say it, with tokens that end, tokens
 # the server takes no more, certificates, and nonsense.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 set_of=my-cluster-dual-role-0

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Strimzi wakes up and labels a claim or a Service as its own, while the daemon's watches are late. That label is all that shows the
 # second operator, so no write of the daemon may replace it. Other concurrent changes do not fail a write.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 server_up

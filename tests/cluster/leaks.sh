@@ -2,15 +2,15 @@
 # On a real API server: the annotation of an old pod loses its secret value, policies name the daemon's namespace, and writes that
 # would let anyone in are refused.
 # shellcheck disable=SC2016
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 set_of=my-cluster-dual-role-0 pod=pod/my-cluster-dual-role-0-0 option=delegation.token.secret.key
 example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml
 with_secret() { { cat "$example" && echo "    config: {$option: $1}"; } | kubectl apply -f -; } # VALUE
-status() { field kafka/my-cluster '{.status.conditions[*].message}'; }
+status() { jsonpath kafka/my-cluster '{.status.conditions[*].message}'; }
 annotations() { kubectl get "$pod" "sts/$set_of" -o json | jq -c '.items[] | .metadata.annotations, .spec.template.metadata.annotations'; }
-fingerprint() { field "sts/$set_of" '{.spec.template.metadata.annotations.millrace\.io/fingerprint}'; }
+fingerprint() { jsonpath "sts/$set_of" '{.spec.template.metadata.annotations.millrace\.io/fingerprint}'; }
 peers() { kubectl get networkpolicies -o json | jq -c '[.. | .namespaceSelector? | values] | unique'; }
 
 must "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
@@ -23,7 +23,7 @@ check "a daemon outside of the cluster admits no pod of another namespace" same 
 
 uid=$(uid_of "$pod") before=$(fingerprint)
 daemon_down
-former=$(field "$pod" '{.metadata.annotations.millrace\.io/settings}' | jq -c --arg key "$option" '{metadata: {annotations: {"millrace.io/settings": (.[$key] = "hunter2" | tojson)}}}')
+former=$(jsonpath "$pod" '{.metadata.annotations.millrace\.io/settings}' | jq -c --arg key "$option" '{metadata: {annotations: {"millrace.io/settings": (.[$key] = "hunter2" | tojson)}}}')
 must "the pod and its set get the annotation of release 0.8" eval 'merge "$pod" "$former" &&
         merge "sts/$set_of" "{\"spec\": {\"template\": $former}}" --field-manager=millrace && says hunter2 annotations'
 STRIMZI_OPERATOR_NAMESPACE=operators must "the daemon starts again, and knows its namespace" daemon_up

@@ -1,7 +1,7 @@
 #!/bin/bash
 # A list of several pages arrives while all other streams of the connection are idle. With small buffers, libcurl 7.88 stalls in
 # one start out of ten, until the request times out after 30 s.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # What the platforms make of every spec is accepted by a real API server, with strict validation of fields. Specs of golden/parity
 # may be refused on paper already, with their place, where explained.tsv there says why.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 check "the third-party CRDs for routing and builds are established" established $(third_party_crds routing builds)

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The record of new users, on a real broker. The daemon is killed after each write of a creation, and users are edited, deleted and
 # replaced while it is down. Kafka then has exactly what the remaining resources ask for, and what an administrator has put there.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"

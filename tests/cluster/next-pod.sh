@@ -1,7 +1,7 @@
 #!/bin/bash
 # A node's next pod can start: a failed pod follows its set, every quota is judged before an eviction, and the pod keeps its SCC.
 # The API server and its controllers are real. This script plays the kubelet, and SCC admission is imitated.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 established "$crds"/*.yaml >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }

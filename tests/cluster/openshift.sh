@@ -1,7 +1,7 @@
 #!/bin/bash
 # The installation for OpenShift, on an API server with its published types: rights for routes and no more, pods that fit into what
 # restricted-v2 of OpenShift allows, objects for its console; and the daemon at work with these rights.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 packaging=$MILLRACE_REPOSITORY/packaging

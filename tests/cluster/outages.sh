@@ -2,7 +2,7 @@
 # What goes wrong around an API server: it goes away or starts anew, and so does what keeps its data; connections are cut or
 # fall silent; somebody else wants an object otherwise; a right, a quota or a policy forbids something; a namespace goes with
 # all that is in it; a clock is wrong; a process stands still. Nothing is lost, nothing is done twice, and it is said once.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 export MILLRACE_KUBE_AUDIT=yes

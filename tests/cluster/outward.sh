@@ -1,7 +1,7 @@
 #!/bin/bash
 # What leads clients to brokers from outside, on an API server that says of it what clouds, controllers of ingresses and gateways say:
 # load balancers, ingresses and TLS routes are made, brokers and the status tell where they are, and what is taken away comes back.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 

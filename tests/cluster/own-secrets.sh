@@ -1,7 +1,7 @@
 #!/bin/bash
 # Secrets that users wrote. A copy from before 0.5 follows its password, and a newer one needs consent, also with a CRD that prunes the
 # status. A pause keeps no copy of a CA's key. A mounted Secret with a name like a CA's may be missing for a while.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 
 server_up

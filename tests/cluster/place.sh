@@ -1,7 +1,7 @@
 #!/bin/bash
 # millrace-place learns labels and addresses of a machine from a real API server, as the account of a pod that has the
 # right to read machines and no other, and says what is missing when it has not.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 account=$scratch/account

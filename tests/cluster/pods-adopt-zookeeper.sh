@@ -2,7 +2,7 @@
 # A cluster of Strimzi 0.45 with three ZooKeeper members is adopted under counting clients. It goes back once from a mixed ensemble.
 # After the finish it rolls, and migrates to KRaft. MILLRACE_SHAPE=0.45-zookeeper-pools starts with a node pool.
 # patience: 5400
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/strimzi-live-lib.sh"

@@ -2,7 +2,7 @@
 # A running cluster of Strimzi 1.2 is adopted while clients count over mTLS and SCRAM. It goes back after one node and after all,
 # and gives way when Strimzi wakes up. The daemon has the rights of an installation. MILLRACE_SHAPE=0.45-kraft starts from 0.45.
 # patience: 4000
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/strimzi-live-lib.sh"

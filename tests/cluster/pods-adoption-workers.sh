@@ -2,7 +2,7 @@
 # Connect with a built image, and a mirror, are adopted from an imitation of Strimzi, handed back, and adopted for good. Their
 # connectors repeat no message. The mirror "new" has its password as Strimzi 1.2 passes it, and "old" as 0.45 does.
 # patience: 3600
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/strimzi-live-lib.sh"
 . "$(dirname "$0")/adoption-lib.sh"

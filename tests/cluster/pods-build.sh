@@ -2,7 +2,7 @@
 # Source-to-Image in real pods: Buildah builds in a pod and pushes to a registry, and a connector from that image delivers records.
 # The files name Strimzi's providers, which the images lack. Then a worker runs from an image like Strimzi's, with Kafka 3.9.
 # patience: 3000
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 

@@ -2,8 +2,7 @@
 # While a producer in a pod counts what is acknowledged, three brokers on three nodes get all that administrators plan: new certificates, a
 # new authority, another release of Kafka, a restart of one of them, a further broker that goes again. No write waits for a session
 # timeout. The daemon is a pod of its own image, from its manifests.
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 
 nodes_up 3 4.2.2 4.3.1
 

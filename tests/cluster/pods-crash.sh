@@ -3,7 +3,7 @@
 # others have done, and takes all of it away. Whoever runs it starts it again, what was wanted comes about, no broker restarts
 # twice for one reason, and a producer that counts loses nothing.
 # patience: 3000
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 # Who was asked to leave is in the server's audit log.
 export MILLRACE_KUBE_AUDIT=yes

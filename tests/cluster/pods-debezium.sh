@@ -2,8 +2,7 @@
 # Debezium in a pod reads the PostgreSQL of a host, with a password from Strimzi's provider of Secrets. The daemon is a pod with the
 # rights of its installation.
 "$(dirname "$0")/../../packaging/dependencies" database >&2 || { echo "not ok 1 - PostgreSQL is installed"; exit 1; }
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/connectors.sh"
 . "$(dirname "$0")/../stack/database.sh"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # While a producer in a pod counts what is acknowledged, three brokers on three nodes lose pods, sets, Services and Secrets, find
 # what they are made of edited, are rolled, get an image that nobody has, and lose a node: all of it comes back, one broker at a time, and no message is lost.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 nodes_up 3 4.3.1
 

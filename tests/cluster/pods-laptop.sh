@@ -1,7 +1,8 @@
 #!/bin/bash
 # packaging/deploy installs without a registry, by an import into the node's containerd. Then a user with only the documented
 # rights works through the kubectl plugin, and a client through port-forward.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
+. "$worlds/manual.sh"
 
 [ -n "${MILLRACE_NODES_IMAGES:-}" ] || set_up "the tools" "$MILLRACE_REPOSITORY/packaging/dependencies" images push
 nodes_prepare 4.3.2
@@ -20,7 +21,7 @@ grant() { # NAMESPACE NAME VERBS RESOURCES
         kubectl -n "$1" create role "$2" --verb="$3" --resource="$4" && kubectl -n "$1" create rolebinding "$2" --role="$2" --user=ann
 }
 set_variables() { in_millrace set env deployment/millrace "$@" && in_millrace rollout status deployment/millrace --timeout=3m; }
-selects() { same "$(field node/node1 '{.status.nodeInfo.architecture}')" "$(field "$1" '{..nodeSelector.kubernetes\.io/arch}' "${@:2}")"; }
+selects() { same "$(jsonpath node/node1 '{.status.nodeInfo.architecture}')" "$(jsonpath "$1" '{..nodeSelector.kubernetes\.io/arch}' "${@:2}")"; }
 
 check "deploy installs without a registry" deploy --from "$MILLRACE_BUILD" --import "$kube/nodes load $MILLRACE_STACK" ||
         bail "there is no daemon"
@@ -83,19 +84,19 @@ check "the manual's listener leaves the cluster healthy" ends 0 Healthy plugin g
 
 # --- changing
 
-paused() { field kafka/my-cluster '{.metadata.annotations.strimzi\.io/pause-reconciliation}'; }
+paused() { jsonpath kafka/my-cluster '{.metadata.annotations.strimzi\.io/pause-reconciliation}'; }
 check "a change needs the user's own rights" ends 1 'User "ann" cannot' plugin pause kafka my-cluster
 set_up "the right to change" grant shop change get,patch,create kafkas,kafkanodepools,kafkarebalances
 check "pause advises the plugin with the same options" ends 0 "; kubectl millrace --as=ann -n shop resume ends" plugin pause kafka my-cluster -n shop
 check "pause annotates the resource in the API server" same true "$(paused)"
-check "scale changes the pool" eval 'plugin scale kafkanodepool dual-role --replicas 2 && same 2 "$(field kafkanodepool/dual-role {.spec.replicas})"'
+check "scale changes the pool" eval 'plugin scale kafkanodepool dual-role --replicas 2 && same 2 "$(jsonpath kafkanodepool/dual-role {.spec.replicas})"'
 check "scale sees its earlier change" ends 0 "from 2 to 1" plugin scale kafkanodepool dual-role --replicas 1
 check "resume removes the annotation" eval 'plugin resume kafka my-cluster && prints_nothing paused'
 check "rebalance prints a proposal" ends 0 "Nothing has to move" plugin rebalance my-cluster --timeout 2m
 check "the proposal is in the API server" kubectl get kafkarebalance/my-cluster-rebalance
 check "annotate holds procedures back" plugin annotate kafka my-cluster millrace.io/procedure=pause
 check "procedure resume lets them go on" eval 'plugin procedure resume kafka my-cluster --timeout 1m &&
-        prints_nothing field kafka/my-cluster "{.metadata.annotations.millrace\.io/procedure}"'
+        prints_nothing jsonpath kafka/my-cluster "{.metadata.annotations.millrace\.io/procedure}"'
 
 mkdir "$scratch/tools"
 for name in cat grep mkfifo mktemp rm sed tail tr; do ln -s "$(command -v busybox)" "$scratch/tools/$name"; done
@@ -104,7 +105,7 @@ in_shell() { env -u KUBECONFIG PATH="$scratch/tools" $shell "$(command -v kubect
 for shell in "/bin/bash --posix" "$(command -v busybox) sh"; do
         text="it's \"$shell\" \\n  \$HOME * millctl plan"
         check "$shell passes a value unchanged" eval 'in_shell annotate kafka my-cluster "note=$text" &&
-                same "$text" "$(field kafka/my-cluster {.metadata.annotations.note})"'
+                same "$text" "$(jsonpath kafka/my-cluster {.metadata.annotations.note})"'
         check "$shell sends files" ends 0 restart in_shell plan -f "$scratch/my files"
 done
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Each kind has the longest name that Strimzi can run. The broker runs in a real pod, whose name is shortened. The workers only get pods.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 nodes_up 1 4.3.1
 

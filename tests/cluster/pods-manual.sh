@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs the commands of kubernetes-start.md, from the installation to a client in a pod. Then real pods get each fault of
 # pod-errors.md, and kubectl must show the words that the page quotes.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/../stack/pages.sh"
 
 [ -n "${MILLRACE_NODES_IMAGES:-}" ] || set_up "the tools" "$MILLRACE_REPOSITORY/packaging/dependencies" images push

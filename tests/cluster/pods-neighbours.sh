@@ -2,7 +2,7 @@
 # Three brokers in pods serve a producer that counts. Each pod gets a sidecar that shares its processes. Then an autoscaler resizes a
 # pod, a quota has no room for larger ones, a policy lets only controllers create pods, and all brokers are asked to restart while their
 # sidecars keep crashing.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 nodes_up 1 4.3.1
 

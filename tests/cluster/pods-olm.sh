@@ -1,7 +1,7 @@
 #!/bin/bash
 # The user's settings survive upgrades by the Operator Lifecycle Manager, also from a release whose bundle owned them. The daemon runs
 # in a real pod, always of this build. OLM is imitated: tests/stack/kube/olm.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 # What comes over the network is there before it is gone.
 types=${MILLRACE_NODES_TYPES:-$("$kube/types" operators)}

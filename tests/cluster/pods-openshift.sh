@@ -1,8 +1,7 @@
 #!/bin/bash
 # Kafka, and the daemon as it is installed there, in pods that run as whom OpenShift chooses, and clients that reach each broker
 # through Routes. Its admission and its router are imitated: tests/stack/kube/restricted-v2.yaml, tests/stack/kube/router.
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
 # What comes over the network is there before it is gone.

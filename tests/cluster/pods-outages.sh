@@ -3,7 +3,7 @@
 # server is away for a minute, what keeps its data starts anew, the daemon dies in the middle of a roll, and pods die while
 # there is no daemon. Brokers need none of them to go on, and all is as it was when they are back.
 # patience: 3000
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 
 nodes_up 3 4.3.1
 brokers_up

@@ -7,7 +7,7 @@
 package=$(dirname "$0")/../../packaging/build
 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$package")} || { echo "not ok 1 - the package builds"; exit 1; }
 export MILLRACE_PACKAGE MILLRACE_VERSIONS=4.3.1 KAFKA_VERSION=4.3.1
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../worlds/clients.sh"
 

@@ -4,7 +4,7 @@
 package=$(dirname "$0")/../../packaging/build
 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$package")} || { echo "not ok 1 - the package builds"; exit 1; }
 export MILLRACE_PACKAGE MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no MILLRACE_START=no
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 nodes_up 3 4.3.1

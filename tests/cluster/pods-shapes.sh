@@ -1,8 +1,7 @@
 #!/bin/bash
 # More shapes than those of tests/cluster/pods.sh: Kafka 3.9 with ZooKeeper, and controllers apart from brokers; and an image that is laid
 # out as Strimzi's are. The daemon is a pod of its own image, from its manifests.
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 
 nodes_up 1 3.9.1 3.9.2 4.3.1 strimzi-4.3.1
 

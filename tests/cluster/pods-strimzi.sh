@@ -3,7 +3,7 @@
 # In between it goes back twice: on request, and when Strimzi wakes up. At last it is recovered from its retained volumes. All
 # this uses the commands of the manual, and the rights of an installation.
 # patience: 3000
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 

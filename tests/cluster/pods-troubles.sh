@@ -3,7 +3,7 @@
 # no room for a pod; a policy, and then a missing right, stands in the way of a roll; somebody else writes a file; the API server
 # refuses much of what it is asked, and connections are cut, while brokers restart; and the replica that leads dies in the middle.
 # The clock of the other one is an hour ahead.
-. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 nodes_up 3 4.3.1

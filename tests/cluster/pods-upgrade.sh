@@ -6,8 +6,7 @@ case $? in
 77) echo "ok - an earlier release # SKIP it needs a full clone" && exit 0 ;;
 *) echo "not ok - the earlier release builds" && exit 1 ;;
 esac
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 . "$(dirname "$0")/../stack/upgrade-applications.sh"
 
 nodes_up 1 3.9.1 4.3.1 4.3.2

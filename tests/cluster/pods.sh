@@ -1,8 +1,7 @@
 #!/bin/bash
 # Kafka in real pods on real nodes, from the files that hosts get: each shape becomes ready, and other people's clients send
 # and read messages over it, from inside and from outside. The daemon is a pod of its own image, from its manifests.
-. "$(dirname "$0")/nodes-lib.sh"
-. "$(dirname "$0")/installed-lib.sh"
+. "$(dirname "$0")/../worlds/installed.sh"
 
 nodes_up 3 3.9.1 4.3.1
 

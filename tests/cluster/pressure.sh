@@ -1,7 +1,7 @@
 #!/bin/bash
 # An API server that has enough: its own priority levels refuse what is more than one thing at a time, and something on the way
 # refuses half of all. Everything gets done, nothing is asked for before it may be, and not too often.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 server_up

@@ -2,7 +2,7 @@
 # What OpenShift's projects do to an installation and its nodes: the rights of a project administrator, image streams, and projects
 # without SCC admission. The API server and its controllers are real. This script plays the kubelet, and tests/stack/kube has the
 # imitations of OpenShift's roles and admission.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 packaging=$MILLRACE_REPOSITORY/packaging

@@ -1,7 +1,7 @@
 #!/bin/bash
 # A protection that is added counts while the spec is refused, and its removal waits. The daemon has no state file, as in a pod.
 # The arguments choose among claims, stops, files, applied and topics. Only topics needs a real broker.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 

@@ -2,7 +2,7 @@
 # Release 0.4.0 copies the key of a CA, and passwords whose Secrets do not consent. After the upgrade the key's copies are gone, the
 # passwords keep following, and new copies need consent. A KafkaAccess also gets a JAAS line and the CA of an own certificate.
 # MILLRACE_EARLIER_BUILD names an existing build directory of that release.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 
 earlier=${MILLRACE_EARLIER_BUILD:-$(MILLRACE_UPGRADE_FROM=6d374270 "$(dirname "$0")/../stack/earlier")/build/package/meson} ||

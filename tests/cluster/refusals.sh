@@ -1,6 +1,6 @@
 #!/bin/bash
 # The API server refuses one object of a cluster. The script plays the kubelet.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 server_up

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Replicas of a daemon without a memory of its own on a real API server: one leads, the others follow what it does, and
 # whoever takes over goes on from what the API server keeps, with the same keys and without writing anything again.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 at_exit all_down

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Resources that live in the API server, as for an operator: applied, edited, scaled and deleted with kubectl, while
 # millraced is there and while it is not; its answers are in their status.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 server_up
@@ -49,9 +49,9 @@ check "an applied cluster gets a pod" wait_for 20 "the pod" kubectl get pod "$se
 note "apply → the pod: $(since "$start") s"
 check "an applied KafkaUser gets a Secret" eval 'user && wait_for 10 "its secret" kubectl get secret ann'
 check "the Kafka's status names the node that it waits for" wait_for 10 "its status" is_ready "False Creating$set_of" kafka my-cluster
-check "the Kafka's status has the Kafka version" same 4.3.2 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
-check "the node pool's status has its node id" eval 'same "[0]" "$(field knp/dual-role "{.status.nodeIds}")"'
-check "the KafkaUser's status has its user name" eval 'wait_for 10 "its status" is_observed kafkauser ann && same CN=ann "$(field kafkauser/ann "{.status.username}")"'
+check "the Kafka's status has the Kafka version" same 4.3.2 "$(jsonpath kafka/my-cluster '{.status.kafkaVersion}')"
+check "the node pool's status has its node id" eval 'same "[0]" "$(jsonpath knp/dual-role "{.status.nodeIds}")"'
+check "the KafkaUser's status has its user name" eval 'wait_for 10 "its status" is_observed kafkauser ann && same CN=ann "$(jsonpath kafkauser/ann "{.status.username}")"'
 for object in "kafka my-cluster" "knp dual-role" "kafkauser ann"; do
         check "the status of $object has the current generation" is_observed $object
 done
@@ -76,7 +76,7 @@ is_calm() { # what was done is told a moment later
         written >"$scratch/written" && sleep 1 && same "$(cat "$scratch/written")" "$(written)"
 }
 # This warning comes 30 s after the claim, and would count as a write below.
-check "the cluster warns that its claim gets no disk" wait_for 60 "the warning" eval 'field kafka/my-cluster "{.status.conditions}" | contains NoDisk'
+check "the cluster warns that its claim gets no disk" wait_for 60 "the warning" eval 'jsonpath kafka/my-cluster "{.status.conditions}" | contains NoDisk'
 check "the daemon's writes to the API server stop" wait_for 20 "the last of it" is_calm
 forget_steps
 check "the daemon restarts and completes its first pass" eval 'daemon_down && daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
@@ -91,7 +91,7 @@ sets >"$scratch/sets"
 check "the Kafka is patched to an unknown version" merge kafka/my-cluster '{"spec":{"kafka":{"version":"9.9.9"}}}'
 check "the status reports an unknown Kafka version as InvalidResource" wait_for 10 "the status" is_ready "False InvalidResourcespec.kafka.version: Kafka 9.9.9 is not known" kafka my-cluster
 check "an invalid Kafka's status has the current generation" is_observed kafka my-cluster
-check "an invalid Kafka's status keeps the last valid version" same 4.3.2 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
+check "an invalid Kafka's status keeps the last valid version" same 4.3.2 "$(jsonpath kafka/my-cluster '{.status.kafkaVersion}')"
 check "an invalid edit leaves StatefulSets, ConfigMaps and Services in place" same "$(cat "$scratch/sets")" "$(sets)"
 kubectl get kafka my-cluster -o json >"$scratch/refused.json"
 check "the daemon restarts while the Kafka is invalid" eval 'forget_steps; daemon_down && daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
@@ -114,7 +114,7 @@ kubectl delete knp lost >/dev/null
 # --- somebody else writes its status
 
 check "kubectl overwrites the version in the Kafka's status" kubectl patch kafka my-cluster --subresource=status --type=merge -p '{"status":{"kafkaVersion":"0.0.1"}}'
-check "the daemon restores a status that was overwritten" wait_for 10 "the status" eval 'same 4.3.2 "$(field kafka/my-cluster "{.status.kafkaVersion}")"'
+check "the daemon restores a status that was overwritten" wait_for 10 "the status" eval 'same 4.3.2 "$(jsonpath kafka/my-cluster "{.status.kafkaVersion}")"'
 
 # --- pools
 
@@ -127,14 +127,14 @@ YAML
 check "a new pool gets its StatefulSet" wait_for 20 "the set" kubectl get sts my-cluster-more-1
 check "kubectl scales a pool to two replicas" kubectl scale knp/more --replicas=2
 check "a scaled-up pool gets a second StatefulSet" wait_for 20 "the set" kubectl get sts my-cluster-more-2
-check "a scaled-up pool's status has both node ids" wait_for 10 "its status" eval 'same "[1,2]" "$(field knp/more "{.status.nodeIds}")"'
+check "a scaled-up pool's status has both node ids" wait_for 10 "its status" eval 'same "[1,2]" "$(jsonpath knp/more "{.status.nodeIds}")"'
 
 # --- data it refers to
 
 logging() { # LEVEL
         kubectl create configmap words --from-literal="log4j2.properties=rootLogger.level=$1" --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -
 }
-has_level() { field cm/$set_of '{.data}' | contains "rootLogger.level=$1"; }
+has_level() { jsonpath cm/$set_of '{.data}' | contains "rootLogger.level=$1"; }
 other_secret() { kubectl create secret generic nobodys --from-literal=key=unrelated-secret-value; }
 check "the Kafka is patched to refer to a missing logging ConfigMap" merge kafka/my-cluster '{"spec":{"kafka":{"logging":{"type":"external","valueFrom":{"configMapKeyRef":{"name":"words","key":"log4j2.properties"}}}}}}'
 check "the status names the missing logging ConfigMap" wait_for 10 "the status" is_ready "words" kafka my-cluster
@@ -155,14 +155,14 @@ is_paused() { kubectl get kafka my-cluster -o json | jq -e '.status.conditions[]
 check "a paused Kafka has the condition ReconciliationPaused" wait_for 10 "its status" is_paused
 check "a node's ConfigMap is edited while the Kafka is paused" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
 sleep 3
-check "the daemon does not revert an edited ConfigMap while the Kafka is paused" eval 'field "cm/$set_of" "{.data}" | contains broker.id=7'
+check "the daemon does not revert an edited ConfigMap while the Kafka is paused" eval 'jsonpath "cm/$set_of" "{.data}" | contains broker.id=7'
 check "the pause-reconciliation annotation is removed" kubectl annotate kafka my-cluster strimzi.io/pause-reconciliation-
 is_restored() { lacks -F broker.id=7 -- field "cm/$set_of" "{.data}"; }
 check "the daemon reverts an edited ConfigMap after the pause" wait_for 20 "the node" is_restored
 check "the status no longer says ReconciliationPaused after the pause" lacks '"ReconciliationPaused"' -- field kafka/my-cluster '{.status.conditions}'
 
 lacks_annotation() { lacks "$2" -- field "$1" '{.metadata.name} {.metadata.annotations}'; } # OBJECT KEY
-authority() { field secret/my-cluster-cluster-ca-cert '{.data.ca\.crt}'; }
+authority() { jsonpath secret/my-cluster-cluster-ca-cert '{.data.ca\.crt}'; }
 is_renewed() { differs "$before" "$(authority)"; }
 for round in first second; do
         before=$(authority)
@@ -171,7 +171,7 @@ for round in first second; do
         check "the daemon removes force-renew from the CA certificate's Secret" wait_for 10 "the secret" lacks_annotation secret/my-cluster-cluster-ca-cert force-renew
         check "the stored copy of the CA certificate's Secret loses force-renew" wait_for 10 "the store" lacks force-renew -- millctl get secret my-cluster-cluster-ca-cert -o json
 done
-value() { field "secret/$1" "{.data.$2}"; } # SECRET KEY
+value() { jsonpath "secret/$1" "{.data.$2}"; } # SECRET KEY
 is_another() { differs "$before" "$(value "$1" "$2")"; } # SECRET KEY
 made_anew() { # WHAT SECRET ANNOTATION KEY
         before=$(value "$2" "$4")
@@ -196,7 +196,7 @@ check "the API server is stopped" "$kube/kube" away "$MILLRACE_STACK"
 sleep 3
 check "the API server is started again" "$kube/kube" back "$MILLRACE_STACK"
 check "a pool is scaled down after the API server's outage" kubectl scale knp/more --replicas=1
-check "a pool's status follows a scale-down after the API server's outage" wait_for 60 "the pool" eval 'same "[1]" "$(field knp/more "{.status.nodeIds}")"'
+check "a pool's status follows a scale-down after the API server's outage" wait_for 60 "the pool" eval 'same "[1]" "$(jsonpath knp/more "{.status.nodeIds}")"'
 check "a pool of brokers is deleted" kubectl delete knp more --wait=false
 keeps_nodes() { millctl plan -o wide | grep -A1 'remove   statefulSet my-cluster-more-1' | contains "waits: it is not known yet whether it hosts partitions"; }
 check "the plan delays removing a deleted pool's broker that may host partitions" wait_for 20 "the plan" keeps_nodes
@@ -251,7 +251,7 @@ check "the daemon starts after the cluster with deleteClaim is deleted" daemon_u
 # --- what belongs to no namespace
 
 hold=millrace.io/cluster-scoped
-has_hold() { field kafka/machines '{.metadata.finalizers}' | contains "$hold"; }
+has_hold() { jsonpath kafka/machines '{.metadata.finalizers}' | contains "$hold"; }
 bindings() { count clusterrolebinding; }
 check "a ClusterRoleBinding such as Strimzi leaves is created" kubectl create clusterrolebinding strimzi-default-machines-kafka-init \
         --clusterrole=strimzi-kafka-broker --serviceaccount=default:machines-kafka
@@ -279,7 +279,7 @@ check "a cluster is applied in each of three namespaces" eval 'in_namespace red 
 check "the cluster in the first listed namespace gets a StatefulSet" wait_for 30 "the set" has_set red
 check "the cluster in the second listed namespace gets a StatefulSet" wait_for 30 "the set" has_set blue
 check "the cluster in an unlisted namespace gets no StatefulSet" is_absent has_set green
-check "the cluster in an unlisted namespace gets no conditions" prints_nothing field kafka/my-cluster "{.status.conditions}" -n green
+check "the cluster in an unlisted namespace gets no conditions" prints_nothing jsonpath kafka/my-cluster "{.status.conditions}" -n green
 sets >"$scratch/sets"
 check "the daemon restarts with one namespace removed from its list" eval 'daemon_down && daemon_config "$KUBECONFIG" "namespaces: [red]" && daemon_up'
 check "the daemon drops the Kafka of a namespace that is no longer listed" wait_for 15 "the store" is_not_stored kafka my-cluster blue

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Creating never overwrites, against a real API server: a restore while the daemon runs, in several orders and with the commands
 # of the manual; objects that have a wanted name; and new credentials after a leak.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The daemon loses rights, in one namespace of two and then for all. It writes nothing because of that, and goes on when they return.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 
 export MILLRACE_KUBE_AUDIT=yes

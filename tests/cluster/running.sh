@@ -1,7 +1,7 @@
 #!/bin/bash
 # millraced at work on a real API server, as a process with a kubeconfig: what a spec wants is made, nothing is done
 # twice, what somebody edits or deletes is put back, what others add stays, and what is deleted leaves its claims.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 set_of=my-cluster-dual-role-0
@@ -39,10 +39,10 @@ cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resource
 check "a spec file in resources.d gives a pod" wait_for 20 "the pod" kubectl get pod "$set_of-0"
 note "the file → the pod: $(since "$start") s"
 check "the plan is empty after the cluster is created" wait_for 10 "the plan" is_settled
-check "the node's claim is bound" wait_for 40 "the claim" eval 'same Bound "$(field "pvc/data-0-$set_of" "{.status.phase}")"'
+check "the node's claim is bound" wait_for 40 "the claim" eval 'same Bound "$(jsonpath "pvc/data-0-$set_of" "{.status.phase}")"'
 check "the cluster has the expected number of objects of each kind" eval 'same "1 1 2 1 7 1 1 1" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"'
 check "a CA key is stored in the cluster's objects" eval 'ours | contains "\"ca.key\""'
-check "the claim's annotation names its cluster, cluster id and node" eval 'field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" |
+check "the claim's annotation names its cluster, cluster id and node" eval 'jsonpath "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" |
         jq -e ".cluster == \"default/my-cluster\" and (.cluster_id | length) == 22 and .node == \"$set_of\""'
 check "objects of a spec file have no owner references" prints_nothing eval 'ours | jq -r ".items[].metadata.ownerReferences // empty"'
 
@@ -88,9 +88,9 @@ former_budget() {
         kubectl get pdb/my-cluster-kafka -o json | jq '{apiVersion, kind, metadata: (.metadata | {name, labels}), spec: {maxUnavailable: 1, selector: .spec.selector}}' |
                 kubectl apply --server-side --force-conflicts --field-manager=millrace -f -
 }
-budget=$(field pdb/my-cluster-kafka "{.metadata.uid}")
+budget=$(jsonpath pdb/my-cluster-kafka "{.metadata.uid}")
 restored "a PodDisruptionBudget as an earlier version wrote it" former_budget
-check "the PodDisruptionBudget of an earlier version is changed in place" same "$budget" "$(field pdb/my-cluster-kafka "{.metadata.uid}")"
+check "the PodDisruptionBudget of an earlier version is changed in place" same "$budget" "$(jsonpath pdb/my-cluster-kafka "{.metadata.uid}")"
 restored "a port that was removed from the bootstrap Service" kubectl patch svc/my-cluster-kafka-bootstrap --type=json -p '[{"op":"remove","path":"/spec/ports/0"}]'
 for object in svc/my-cluster-kafka-bootstrap "cm/$set_of" "secret/$set_of" pdb/my-cluster-kafka \
         networkpolicy/my-cluster-network-policy-kafka sa/my-cluster-kafka "sts/$set_of"; do
@@ -98,13 +98,13 @@ for object in svc/my-cluster-kafka-bootstrap "cm/$set_of" "secret/$set_of" pdb/m
 done
 restored "objects of six kinds that were deleted at once" remove svc,cm,secret,pdb,networkpolicy,sts -l app.kubernetes.io/managed-by=millrace
 another_pod() { is_another "pod/$set_of-0" "$uid"; }
-uid=$(field "pod/$set_of-0" "{.metadata.uid}")
+uid=$(jsonpath "pod/$set_of-0" "{.metadata.uid}")
 restored "a deleted pod" remove "pod/$set_of-0"
 check "a deleted pod is replaced by a new one" wait_for 10 "the pod" another_pod
 check "a StatefulSet that was scaled down returns to one replica" eval 'kubectl scale "sts/$set_of" --replicas=0 &&
-        wait_for 10 "the set" eval "same 1 \$(field sts/$set_of {.spec.replicas})"'
+        wait_for 10 "the set" eval "same 1 \$(jsonpath sts/$set_of {.spec.replicas})"'
 check "a StatefulSet that was scaled up returns to one replica" eval 'kubectl scale "sts/$set_of" --replicas=3 &&
-        wait_for 10 "the set" eval "same 1 \$(field sts/$set_of {.spec.replicas})"'
+        wait_for 10 "the set" eval "same 1 \$(jsonpath sts/$set_of {.spec.replicas})"'
 
 # What a pod has lost it gets back while it runs, and its set, which has let it go, takes it again.
 pod=pod/$set_of-0
@@ -122,7 +122,7 @@ is_ready() { # as the kubelet says it
         kubectl patch "$pod" --subresource=status --type=merge -p "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",
                 \"lastTransitionTime\":\"$(date -u +%FT%TZ)\"}]}}"
 }
-uid=$(field "$pod" "{.metadata.uid}")
+uid=$(jsonpath "$pod" "{.metadata.uid}")
 check "the image of a ready pod is changed by hand" eval 'is_ready && kubectl set image "$pod" kafka=example.com/other:1'
 check "a pod whose image was changed by hand is replaced" wait_for 90 "the pod" another_pod
 check "the log says that another client changed the pod's image" is_logged "another client has given its container the image example.com/other:1"
@@ -131,7 +131,7 @@ check "another client adds a label, a ConfigMap key and a Service field" eval 'k
         merge svc/my-cluster-kafka-bootstrap "{\"spec\":{\"sessionAffinity\":\"ClientIP\"}}"'
 forget_steps
 sleep 2
-check "a label and a ConfigMap key of another client stay" eval 'same "red mine" "$(field "cm/$set_of" "{.metadata.labels.team} {.data.note}")"'
+check "a label and a ConfigMap key of another client stay" eval 'same "red mine" "$(jsonpath "cm/$set_of" "{.metadata.labels.team} {.data.note}")"'
 check "the additions of another client cause no step" same 0 "$(steps)"
 
 # --- the API server goes away
@@ -148,7 +148,7 @@ restored "a ConfigMap that was edited right after an API server outage" merge "c
 
 is_told() { kafka_status | contains "ImagePullBackOff: no such image"; }
 kafka_status() { millctl get kafka my-cluster -o json | jq -r '.status.conditions[].message'; }
-image_is() { same "$1" "$(field "pod/$set_of-0" "{.spec.containers[0].image}")"; }
+image_is() { same "$1" "$(jsonpath "pod/$set_of-0" "{.spec.containers[0].image}")"; }
 use_image() { # IMAGE
         sed "s|^  kafka:|  kafka:\n    image: $1|" "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$scratch/new" &&
                 mv "$scratch/new" "$scratch/resources.d/kraft-single-node.yaml"
@@ -186,7 +186,7 @@ patch_status() { kubectl patch "$1" --subresource=status --type=merge -p "{\"sta
 # As a driver says it that grows no disk in use, and the kubelet of a pod that is ready.
 waits_for_start() {
         # The earliest time that counts, so that the test waits less.
-        local now=$(date -u +%FT%TZ) since=$(field "pod/$pod" '{.metadata.creationTimestamp}')
+        local now=$(date -u +%FT%TZ) since=$(jsonpath "pod/$pod" '{.metadata.creationTimestamp}')
         patch_status "pod/$pod" "{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastTransitionTime\":\"$now\"}]}" &&
                 patch_status "pvc/$claim" "{\"conditions\":[{\"type\":\"FileSystemResizePending\",\"status\":\"True\",\"lastTransitionTime\":\"$since\"}]}"
 }
@@ -196,9 +196,9 @@ says_class() { millctl get kafka growing -o json | jq -r '.status.conditions[].m
 check "a claim is created for a StorageClass that does not exist" eval 'grow_to 10Gi nowhere && wait_for 20 "the claim" kubectl get "pvc/$claim"'
 check "the status names the missing StorageClass" wait_for 60 "the status" says_class
 check "an empty plan warns that a node is not ready" eval 'millctl plan 2>&1 >/dev/null | contains "is not ready; see"'
-check "the claim is bound once the spec names an existing StorageClass" eval 'grow_to 10Gi && wait_for 40 "the claim" eval "same Bound \$(field pvc/$claim {.status.phase})"'
-check "the claim requests 20Gi when the size in the spec grows" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(field pvc/$claim {.spec.resources.requests.storage})"'
-uid=$(field "pod/$pod" "{.metadata.uid}")
+check "the claim is bound once the spec names an existing StorageClass" eval 'grow_to 10Gi && wait_for 40 "the claim" eval "same Bound \$(jsonpath pvc/$claim {.status.phase})"'
+check "the claim requests 20Gi when the size in the spec grows" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(jsonpath pvc/$claim {.spec.resources.requests.storage})"'
+uid=$(jsonpath "pod/$pod" "{.metadata.uid}")
 check "the claim is marked as FileSystemResizePending" waits_for_start
 check "the daemon logs a restart to grow the file system" wait_for 180 "the restart" restarts_for_disk
 check "the pod is replaced to grow the file system" wait_for 20 "the pod" is_another "pod/$pod" "$uid"
@@ -220,15 +220,15 @@ check "no token is logged" lacks -qF "$(cat "$scratch/token")" -- cat "$scratch/
 
 # --- it goes
 
-id=$(field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" | jq -r .cluster_id)
-authority=$(field secret/my-cluster-cluster-ca "{.data.ca\.key}")
+id=$(jsonpath "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" | jq -r .cluster_id)
+authority=$(jsonpath secret/my-cluster-cluster-ca "{.data.ca\.key}")
 only_claims() { same "0 1 0 0 4 0 0 0" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"; }
 check "the cluster's spec file is removed" rm "$scratch/resources.d/kraft-single-node.yaml"
 check "removing the spec file deletes all objects but the claim and the CAs" wait_for 20 "the objects" only_claims
 check "removing the spec file deletes the Kafka resource" wait_for 10 "the resources" eval '[ "$(millctl get kafka -o json | jq ".items | length")" = 0 ]'
 cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resources.d/"
 check "the cluster gets its pod again" wait_for 20 "the pod" kubectl get pod "$set_of-0"
-check "the recreated cluster has its former CA" same "$authority" "$(field secret/my-cluster-cluster-ca "{.data.ca\.key}")"
+check "the recreated cluster has its former CA" same "$authority" "$(jsonpath secret/my-cluster-cluster-ca "{.data.ca\.key}")"
 check "the recreated cluster has its former cluster id" eval 'kubectl get cm "$set_of" -o json | contains "$id"'
 
 # --- a node that goes with its data, and comes back
@@ -260,7 +260,7 @@ all_ready() {
         done
 }
 last=scaled-b-1
-is_last_known() { [ -n "$(field "cm/$last" "{.data.known}")" ]; }
+is_last_known() { [ -n "$(jsonpath "cm/$last" "{.data.known}")" ]; }
 is_last_gone() { is_absent kubectl get "sts/$last" && is_absent kubectl get "pvc/data-$last" && is_absent kubectl get "secret/$last"; }
 check "a pool of two brokers gets the pod of its last broker" eval 'scale_to 2 && wait_for 30 "the pod" kubectl get "pod/$last-0"'
 check "the data of the last broker is recorded once the pods are ready" eval 'all_ready && wait_for 20 "their data to be known" is_last_known'

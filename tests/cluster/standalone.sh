@@ -1,7 +1,7 @@
 #!/bin/bash
 # Topics and users of an API server, for a Kafka that millrace does not run. The daemon has Strimzi's variables, the rights
 # of its installation and no state file. It logs in with SCRAM over TLS.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"

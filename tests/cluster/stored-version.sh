@@ -1,11 +1,11 @@
 #!/bin/bash
 # The daemon writes to topics in v1 only where the API server stores v1. They need no cluster to get a status.
 export MILLRACE_KUBE_AUDIT=yes
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 crd=crd/kafkatopics.kafka.strimzi.io
 
-has_status() { [ -n "$(field "kafkatopic/$1" '{.status.conditions}')" ]; } # NAME
+has_status() { [ -n "$(jsonpath "kafkatopic/$1" '{.status.conditions}')" ]; } # NAME
 add_topic() { # NAME
         api POST /apis/kafka.strimzi.io/v1beta2/namespaces/default/kafkatopics <<-END && wait_for 60 "the status" has_status "$1"
 		{"apiVersion": "kafka.strimzi.io/v1beta2", "kind": "KafkaTopic", "spec": {},

@@ -1,7 +1,7 @@
 #!/bin/bash
 # What the roles view, edit, admin and millrace-team may do, in each kind of installation. The API server aggregates them for
 # real. Like MicroShift, it has Routes but no builds, and its role admin has no rights for builds.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 packaging=$MILLRACE_REPOSITORY/packaging

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Users on a real broker, under Strimzi's CRDs and without a state file: long names, rights that are removed while no daemon runs, and
 # Secrets that outlast a declined deletion.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"

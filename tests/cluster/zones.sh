@@ -1,7 +1,7 @@
 #!/bin/bash
 # With a rack, each role spreads over the zones, and a quorum in one zone or on one machine gets a warning.
 # The API server, its controllers and the scheduler are real. This script plays the kubelets.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 established "$crds"/*.yaml >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }
@@ -55,9 +55,9 @@ check "a user's constraints replace the spread over zones" soon prints aaa zones
 
 # --- the warning
 
-warnings() { field kafka/c '{range .status.conditions[*]}{.reason}: {.message}{"\n"}{end}'; }
+warnings() { jsonpath kafka/c '{range .status.conditions[*]}{.reason}: {.message}{"\n"}{end}'; }
 runs() { kubectl patch "pod/c-voters-$1-0" --subresource=status --type=merge -p '{"status": {"phase": "Running", "containerStatuses": null, "conditions": [{"type": "Ready", "status": "True"}]}}'; }
-machine_of() { field "pod/c-voters-$1-0" '{.spec.nodeName}' | grep .; }
+machine_of() { jsonpath "pod/c-voters-$1-0" '{.spec.nodeName}' | grep .; }
 # From 1.35 on, Kubernetes adds this label.
 starts() { soon machine_of "$1" && kubectl label --overwrite "pod/c-voters-$1-0" "$zone=$(machine_of "$1" | cut -c1)" && runs "$1"; } # ID
 restarts() { kubectl delete "pod/c-voters-$1-0" --force && starts "$1"; } # ID
@@ -86,8 +86,8 @@ as_before() { # ID
         kubectl patch "statefulset/c-voters-$1" --type=json -p '[{"op": "remove", "path": "/spec/template/spec/topologySpreadConstraints/1"},
                 {"op": "remove", "path": "/spec/template/spec/topologySpreadConstraints/0/labelSelector/matchLabels/strimzi.io~1broker-role"}]' && restarts "$1"
 }
-keys_of() { field "statefulset/c-voters-$1" '{.spec.template.spec.topologySpreadConstraints[*].topologyKey}'; }
-voters() { field pods '{range .items[*]}{.metadata.uid} {.metadata.deletionTimestamp}{end}' -l $controllers; }
+keys_of() { jsonpath "statefulset/c-voters-$1" '{.spec.template.spec.topologySpreadConstraints[*].topologyKey}'; }
+voters() { jsonpath pods '{range .items[*]}{.metadata.uid} {.metadata.deletionTimestamp}{end}' -l $controllers; }
 must "a running and a failed pod have the former constraints" eval 'daemon_down && as_before 3 && as_before 4 && pod_fails c-voters-4-0'
 before=$(voters)
 check "the set of the running pod gets the spread" eval 'daemon_up && soon says $zone keys_of 3'
@@ -97,7 +97,7 @@ check "no pod was replaced, and no restart is planned" eval 'prints "$before" vo
 
 # --- no pod at all
 
-verdict() { field kafka/c '{.status.verdict.state}'; }
+verdict() { jsonpath kafka/c '{.status.verdict.state}'; }
 must "the cluster counts as once ready" eval 'daemon_down && rm -f "$scratch"/state.db* &&
         merge kafka/c "{\"status\": {\"operatorLastSuccessfulVersion\": \"0.6.0\"}}" --subresource=status && daemon_up'
 check "a cluster whose pods cannot be created is offline" eval 'kubectl create quota none --hard=pods=0 &&

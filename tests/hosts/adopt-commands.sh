@@ -2,7 +2,7 @@
 # `millctl adopt` on one host: a broker with SCRAM over TLS, JKS stores and a JAAS file is inspected, handed back and adopted.
 # `millctl procedure` steers it.
 # patience: 1200
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
 procedure() { ctl procedure "$1" kafka my-cluster "${@:2}"; } # VERB OPTION...
@@ -24,7 +24,7 @@ install_by_hand() {
                 own_start h1 kafka
 }
 
-host_with_package h1
+world_up
 set_up "a manual installation of Kafka" install_by_hand
 check "a topic is created on the hand-installed broker" wait_for 300 "the broker" slowly client topics create orders -p 1 -r 1
 check "the hand-installed broker gets log.retention.ms at run time" on h1 "$OWN_HOME/bin/kafka-run-class.sh" kafka.admin.ConfigCommand --bootstrap-server h1:9092 \

@@ -2,9 +2,7 @@
 # The control host h2 loses its state, and has no backup. h1 adopts the cluster, under a producer with a certificate of the lost CA.
 # With MILLRACE_KEEP, MILLRACE_STAGES="adopt secure" goes on with those stages.
 # patience: 2400
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 
 export MILLRACE_STACK_DISK=8g
 

@@ -2,9 +2,7 @@
 # An adopted broker moves to another host under a counting producer, but only with that host's address. The other node has a
 # certificate that expires soon.
 # patience: 1200
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
 export MILLRACE_STACK_DISK=8g MILLRACE_VERSIONS=4.3.1

@@ -3,9 +3,7 @@
 # migrated, and ends on Kafka 4, under a counting producer whose configuration never changes.
 # With MILLRACE_KEEP, MILLRACE_STAGES="secure upgrade" goes on with those stages.
 # patience: 5400
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
 export MILLRACE_STACK_DISK=16g

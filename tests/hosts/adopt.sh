@@ -3,8 +3,7 @@
 # the way, under counting producers over mTLS and SCRAM whose configuration never changes. adopt-later.sh and adopt-old.sh add stages.
 # With MILLRACE_KEEP, MILLRACE_STAGES="secure end" goes on with those stages.
 # patience: 1800
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 OWN_HOME=/srv/bus/kafka
 . "$(dirname "$0")/own-units-lib.sh"
 

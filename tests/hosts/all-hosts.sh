@@ -1,8 +1,7 @@
 #!/bin/bash
 # Commands across hosts: install --all-hosts without a network, a bundle with logs, and a spare that replaces a host.
 export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 
 hosts_fresh h1 h2 h3
 home=$(root_of h1)/root

@@ -1,8 +1,7 @@
 #!/bin/bash
 # kubectl, Ansible and millctl on a second host create and drive a real cluster through the TLS listener. A real KafkaUser's
 # certificate opens no route, a viewer gets no secret of the cluster, and a restored backup undoes no revocation.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 here=$MILLRACE_REPOSITORY/tests/api
 desk() { on h2 env -C /root HOME=/root LC_ALL=C.UTF-8 "$@"; }

@@ -1,8 +1,7 @@
 #!/bin/bash
 # A bundle leaves the host without a secret, and is replayed. The daemon's state is saved, destroyed and restored: nothing
 # is restarted, and authorities and identities are the same. The timer makes checked backups once it has a passphrase.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 state=/var/lib/millrace
 spec=/etc/millrace/resources.d/my-cluster.yaml
@@ -25,7 +24,7 @@ same_as_before() {
         check "$1: the held node is still held" eval 'ctl hold | contains my-cluster-kafka-0'
 }
 
-host_with_package h1
+world_up
 example kafka-single | h1 sh -c "cat >$spec; chgrp millrace $spec; chmod 0640 $spec"
 calm "a cluster from a file becomes ready"
 check "a node is held" ctl hold my-cluster-kafka-0 --reason "to see that this is kept"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # spec.build on a host: Kafka's file connectors from a server on loopback, as a jar, in archives and by Maven.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 
@@ -59,7 +58,7 @@ without_file_connectors() {
         h1 sed -i 's,directory: .*,directory: /opt/plain,' /etc/millrace/hostd.yaml
 }
 
-host_with_package h1
+world_up
 serve
 without_file_connectors
 secured_kafka a 4.3.1 | ctl apply -f - >/dev/null

@@ -3,8 +3,7 @@
 # and the daemon itself trust each other at every moment, nothing acknowledged is lost, and what can read its
 # certificates again while it runs is not restarted. First with ZooKeeper, RSA and a maintenance window, then with a quorum of
 # controllers, authorities of a user's own, and certificates that live for a minute and a half: certificates-kraft.sh.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 spec=$scratch/spec.yaml
 kept=/root/kept # what a client was given when it came, and keeps
@@ -484,7 +483,7 @@ with_short_lives() {
         deleted_soon "short-lived certificates with ZooKeeper"
 }
 
-host_with_package h1
+world_up
 root=$(root_of h1)
 setting "resync_seconds: 5"
 for part in ${MILLRACE_CERTIFICATES:-with_zookeeper}; do $part; done

@@ -1,8 +1,7 @@
 #!/bin/bash
 # What a spec asks for is what runs: listeners, authorization, limits, quorums with TLS, claims that outlive their
 # cluster, and a second cluster on the same host.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 password=correct-horse
 
@@ -281,7 +280,7 @@ test_claims() {
         check "the deleted cluster has no files" prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data -mindepth 1 -name '.aside-*' -prune -o -print
 }
 
-host_with_package h1
+world_up
 root=$(root_of h1)
 from=$(seconds)
 check "a cluster is applied" eval 'spec | ctl apply -f -'

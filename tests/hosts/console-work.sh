@@ -2,8 +2,7 @@
 # A first day in the Cockpit page, on one host that begins without Kafka. The steps are in tests/console.
 # patience: 1200
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/browser.sh"
 
 browser_prepare

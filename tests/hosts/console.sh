@@ -2,8 +2,7 @@
 # The page in Debian's Cockpit and headless Chromium, against a real cluster on three hosts. The steps are in tests/console.
 # patience: 2400
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/browser.sh"
 
 start_cluster() {

@@ -2,9 +2,7 @@
 # A copy of the control host's whole disk boots beside it. One daemon manages the cluster, the other changes nothing and says why, and
 # a retention of -1 stays. Restarts hand nothing over, and a takeover opens the review.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 

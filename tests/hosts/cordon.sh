@@ -1,8 +1,7 @@
 #!/bin/bash
 # Four real brokers become three while an administrator has cordoned one that stays. Kafka 4.4 refuses every move that lists it.
 # millrace cordons the leaving broker, and the next broker with that id gets partitions again.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export KAFKA_VERSION=4.4.0
 export MILLRACE_VERSIONS=$KAFKA_VERSION
@@ -28,7 +27,7 @@ cordon() { # ID
                 --add-config 'cordoned.log.dirs=*'
 }
 
-host_with_package h1
+world_up
 check "four brokers are applied" apply cluster
 check "the four brokers become ready" settled 600
 bootstrap=$(status 'listeners[0].bootstrapServers' | tr -d '"' | cut -d, -f1)
@@ -39,7 +38,7 @@ check "broker 1 is cordoned by hand" cordon 1
 
 check "the replication throttle is set to 20 KiB/s" ctl annotate kafka my-cluster millrace.io/replication-throttle=20Ki
 check "a scale-down by one broker is applied" apply brokers 2
-check "the status names the throttled rate of the move" wait_for 240 "a move" eval 'condition my-cluster Reconciling | contains "at up to 20.0 KiB/s"'
+check "the status names the throttled rate of the move" wait_for 240 "a move" eval 'condition Reconciling | contains "at up to 20.0 KiB/s"'
 check "the status records that millrace has cordoned the leaving broker" same '[3]' "$(status cordonedBrokers)"
 check "a warning names the broker that was cordoned by hand" eval 'status conditions | contains "my-cluster-kafka-1 is cordoned"'
 check "the leaving broker reports its cordon" wait_for 60 "that" eval 'ctl kafka log-dirs list | grep -E "^3 .*cordoned"'

@@ -1,8 +1,7 @@
 #!/bin/bash
 # The daemon, and the host service, die after each step of each plan: every time what was wanted comes about all the
 # same, nothing is done twice that must not be, and nothing is left behind. A producer on another host loses nothing by it.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 spec=$scratch/spec.yaml outside_clients=yes
 nodes="my-cluster-zookeeper-0 my-cluster-kafka-0"
@@ -219,7 +218,7 @@ damage() {
 }
 undamaged() { same "$undamaged" "$(files)"; }
 
-host_with_package h1
+world_up
 host up h2 || bail "the second host does not boot"
 root=$(root_of h1)
 preload

@@ -1,8 +1,7 @@
 #!/bin/bash
 # Changes of a PostgreSQL table arrive in Kafka through Debezium's connector, also after its password has changed. The worker has
 # Kafka 3.9, unless KAFKA_VERSION names another release.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/connectors.sh"
 . "$(dirname "$0")/../stack/database.sh"
@@ -13,7 +12,7 @@ consume() { h1 kcat -C -q -e -b h1:9092 -t "$1"; }
 
 "$MILLRACE_REPOSITORY/packaging/dependencies" database >&2 || bail "there is no PostgreSQL"
 plugin=$("$MILLRACE_REPOSITORY/tests/stack/debezium") || bail "there is no Debezium"
-host_with_package h1
+world_up
 h1 sh -c "mkdir -p /opt/kafka/plugins && tar -xf $plugin -C /opt/kafka/plugins"
 check "PostgreSQL runs" database_up || bail "there is no database"
 try_debezium "$version" 127.0.0.1

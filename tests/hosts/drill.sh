@@ -2,9 +2,7 @@
 # A backup is restored on a spare machine while the control host runs. That daemon takes nothing until it is promoted. A deposed daemon
 # refuses writes, Prometheus finds a promoted standby by itself, and a restore after a real loss needs no other command.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 

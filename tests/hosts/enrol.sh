@@ -1,8 +1,7 @@
 #!/bin/bash
 # millctl host and the link to other hosts, without Kafka: enrolment, clones, keys, two brains, a dead link, an upgrade.
 export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 
 h2() { on h2 "$@"; }
 h3() { on h3 "$@"; }

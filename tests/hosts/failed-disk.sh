@@ -2,8 +2,7 @@
 # Moves on real JBOD brokers. A copy between disks is cancelled, and retention must still run. Then a disk of a broker fails, and a
 # scale-down empties that broker. Its replicas go to a broker whose emptiest volume is too small for them.
 # KAFKA_VERSION chooses the release. Before 4.2, Kafka needs a restart after the cancelled copy.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/disks.sh"
 
 export KAFKA_VERSION=${KAFKA_VERSION:-3.9.1}
@@ -25,7 +24,7 @@ first_segments() { h1 find "$data" -path '*/old-?/00000000000000000000.log'; }
 retention_ran() { prints_nothing first_segments; }
 is_gone() { lacks "$(kafka "$1")" -- units; }
 
-host_with_package h1
+world_up
 check "the host gets a class with a disk of 12 MiB" add_small_class 12m
 check "three brokers with two volumes are applied" apply cluster
 check "the three JBOD brokers become ready" settled 400 || exit

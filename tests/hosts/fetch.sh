@@ -1,6 +1,6 @@
 #!/bin/bash
 # The fetcher as a unit on a real host: tarballs from paths and URLs, good and bad, and the class-data archive.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 fetch=${MILLRACE_FETCH:-$MILLRACE_BUILD/millrace-fetch}
 units=$MILLRACE_REPOSITORY/units

@@ -1,7 +1,6 @@
 #!/bin/bash
 # Files of resources.d with real Kafka: one that vanishes, breaks or takes over an applied topic costs no message and no key.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
 export KAFKA_VERSION=4.3.1
@@ -10,7 +9,7 @@ at=h1 plain=h1:9092 producer_class=org.apache.kafka.tools.ConsoleProducer
 tool() { java_tool "$@"; }
 client() { h1 sh -c "$1"; }
 
-host_with_package h1
+world_up
 etc=$(root_of h1)/etc/millrace
 move_in() { local name; for name; do mv "$etc/$name.yaml" "$etc/resources.d/"; done; }
 move_out() { local name; for name; do mv "$etc/resources.d/$name.yaml" "$etc/"; done; }

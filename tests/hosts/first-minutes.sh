@@ -1,7 +1,7 @@
 #!/bin/bash
 # From the package to messages on a fresh host: millctl install with good and bad sources, a cluster from what it
 # installed, then millctl kafka produce and consume. A web server on the host's loopback stands in for Apache's.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no host_with_package h1
 root=$(root_of h1)

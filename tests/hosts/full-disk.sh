@@ -1,8 +1,7 @@
 #!/bin/bash
 # A producer fills a real file system. First it has one of a broker's two volumes: Kafka takes that volume offline, and the disk is
 # enlarged. Then it has the only volume: the broker keeps exiting, and the disk cannot grow.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/disks.sh"
 
 export KAFKA_VERSION=${KAFKA_VERSION:-4.3.1}
@@ -27,7 +26,7 @@ has_reserve() { h1 test -s "$small/.millrace-reserve"; }
 has_exited() { [ "$(property "$unit" NRestarts)" -ge "$1" ]; } # TIMES
 restarts() { h1 journalctl -o cat --since "@$mark" "UNIT=$unit" | grep -c '^Stopping '; }
 
-host_with_package h1
+world_up
 check "the host gets a storage class with a disk of 40 MiB" add_small_class 40m
 
 check "a broker with two volumes starts" starts "{id: 0, $claim, kraftMetadata: shared}, {id: 1, class: small, $claim}" || exit
@@ -37,7 +36,7 @@ check "the small volume takes a thousand messages" write logs "$(on_small)" 1000
 check "a producer fills the small volume" overfill 45000
 check "Kafka logs the lack of space" eval 'h1 journalctl -u $unit | grep -c "No space left on device"'
 check "the status names the full volume and its node" wait_for 60 "the warning" warning "volume 1 of $node is full and offline"
-note "$(condition my-cluster Warning)"
+note "$(condition Warning)"
 check "the broker is not restarted on a full disk" same "$before" "$(pids "$unit")"
 check "the daemon is restarted" h1 systemctl restart millraced
 check "the full disk is enlarged" h1 mount -o remount,size=80m "$small"
@@ -58,7 +57,7 @@ check "a producer fills the broker's only disk" overfill 90000
 check "the broker keeps exiting while its only disk is full" wait_for 90 "two exits" has_exited 2
 check "the status names the full volume and millctl free-reserve" wait_for 60 "the warning" eval \
         'warning "volume 0 of $node is full" && warning "millctl free-reserve $node"'
-note "$(condition my-cluster Warning)"
+note "$(condition Warning)"
 check "the topic's retention is lowered" apply topic "retention.bytes: 5000000"
 check "millctl free-reserve frees the reserve of the full disk" ctl free-reserve "$node"
 note "$(cat "$scratch/check")"

@@ -2,9 +2,7 @@
 # Two hosts that are hardened as CIS and the STIG say: no user namespaces, no shell for system accounts, no login as root, and a
 # password for sudo. The first runs the daemon and a node. The second is invited, becomes a standby, and takes over.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 . "$(dirname "$0")/../stack/hardened.sh"
 

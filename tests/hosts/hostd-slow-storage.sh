@@ -1,6 +1,6 @@
 #!/bin/bash
 # A slow deletion or mkfs does not keep a batch open, because no other cluster acts meanwhile. Both still come to their end.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
 claim() { # NAME CLASS

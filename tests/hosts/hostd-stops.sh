@@ -1,7 +1,7 @@
 #!/bin/bash
 # Under a real systemd, a slow stop ends its batch and holds no other. No JVM runs.
 # MILLRACE_QUICK leaves out the last check, which takes five minutes.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
 verb() { echo "{\"op\":\"$1\",\"instance\":\"a-$2\",\"class\":\"kafka\"${3:-}}"; } # OP N [MEMBERS]

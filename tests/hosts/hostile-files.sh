@@ -1,6 +1,6 @@
 #!/bin/bash
 # Files of resources.d as they should not be: each is refused with its place and what to do, and what runs stays as it is.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/hostile.sh"
 
 other() { sed "s/name: my-cluster/name: ${1:-other}/"; } # NAME: the example as another cluster
@@ -43,7 +43,7 @@ memory() { h1 awk '/^RssAnon/ {print $2}' "/proc/$(h1 systemctl show -P MainPID 
 small_memory() { [ "$(memory)" -lt 35000 ] || { echo "millraced has $(memory) KiB"; return 1; }; }
 kept() { sleep 1; nothing_harmed && is_ready my-cluster && prints_nothing eval 'said | matching "taken down"'; }
 
-host_with_package h1
+world_up
 root=$(root_of h1)
 # Here a removed file deletes at once; files.sh tests the grace time.
 echo "file_grace_seconds: 0" >>"$root/etc/millrace/millraced.yaml"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # What fails beneath a running cluster: disks, file systems, the host service, the bus, the database. The cluster keeps
 # running, the message says what to do, and once it is done millraced goes on by itself.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/hostile.sh"
 
 state=/var/lib/millrace

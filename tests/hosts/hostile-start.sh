@@ -1,7 +1,7 @@
 #!/bin/bash
 # A first start with everything in the way that can be: distribution, disk, claim, java, port. Each is told in the
 # status of the cluster with what to do, and once it is done the start goes on by itself.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/hostile.sh"
 
 archive() { # PATH SHA512, then more lines of hostd.yaml
@@ -56,7 +56,7 @@ old_java() {
         echo 'JAVA_VERSION="11.0.2"' >"$root/opt/java-11/release"
 }
 
-host_with_package h1
+world_up
 root=$(root_of h1)
 archive_make
 bad_plugins

@@ -1,7 +1,7 @@
 #!/bin/bash
 # What other users of the host can do to a running cluster: nothing. They read no secret, on disk, in memory or on the
 # bus, write nothing that millrace reads, and do not get into ZooKeeper. (What user millrace can do: hostd.sh.)
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/hostile.sh"
 
 as() { # USER CMD...
@@ -99,7 +99,7 @@ user() { # NAME
                 'spec: {authentication: {type: tls}}'
 }
 
-host_with_package h1
+world_up
 root=$(root_of h1)
 example kafka-single | put cluster.yaml
 check "a cluster with ZooKeeper becomes ready" ready my-cluster 120

@@ -2,8 +2,7 @@
 # Slips with node pools on a real host, with counted messages. No empty broker gets the id of a running one, a broker without
 # a pool is still watched and started, and a cluster that is applied again under another pool name waits.
 # The last release has made the first slip already, and its empty broker waits for the id.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export KAFKA_VERSION=3.9.1 MILLRACE_VERSIONS=3.9.1
 storage="{type: persistent-claim, size: 100Mi}"

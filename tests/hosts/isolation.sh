@@ -2,7 +2,7 @@
 # A node cannot read another node's files, with user namespaces or with Landlock. It starts with neither, and millctl check says so.
 # Each attempt is a command that the node's own process runs.
 export MILLRACE_OWN_USERS=yes
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
 # It runs the line that it gets on its port, and answers with the output.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The Kerberos recipe of kerberos.md, with Debian's KDC and kcat. Then a hand-made broker with such a listener is adopted.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
 # Only the test host gets the packages.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The launcher and the template units on a real systemd host, with real ZooKeeper and Kafka, and launch
 # descriptions written by hand. Needs neither the daemon nor the host service.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 launch=${MILLRACE_LAUNCH:-$MILLRACE_BUILD/millrace-launch}
 kafka39=$MILLRACE_TEST_CACHE/dist/kafka-3.9.1

@@ -1,8 +1,7 @@
 #!/bin/bash
 # Two real brokers with auto.leader.rebalance.enable: false. Broker 0 leads both busy partitions, and a rebalance of leaders shares
 # them by their estimated writes. The preferred leaders return after a roll, and a demoted broker leads nothing. No replica moves.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export KAFKA_VERSION=4.3.1 MILLRACE_VERSIONS=4.3.1
 node='jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}, storage: {type: persistent-claim, size: 1Gi, deleteClaim: true}'
@@ -26,7 +25,7 @@ write_to() { # PARTITION...: 15 MB to each
         h1 sh -ec "for p in $*; do seq -f %01000g 15000 | kcat -P -b $bootstrap -t busy -p \$p -X acks=all; done"
 }
 
-host_with_package h1
+world_up
 check "two brokers are applied" eval 'cluster | ctl apply -f -'
 check "the two brokers become ready" settled 600 || bail "there is no cluster"
 # Kafka gives no partition to lead to a broker that is still starting.

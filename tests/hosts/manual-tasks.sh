@@ -1,7 +1,7 @@
 #!/bin/bash
 # The manual's tasks that need more than their page's commands: a disk that is really lost, and a client for the registry's settings.
 export MILLRACE_VERSIONS=4.3.2 CHECK_LINES=80
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/pages.sh"
 
 shell=("$MILLRACE_REPOSITORY/tests/stack/host" exec h1 env -C /root PATH=/usr/local/bin:/usr/sbin:/usr/bin bash -ec)
@@ -18,7 +18,7 @@ creates_schemas_topic() {
                         --bootstrap-server \$(sed -n s/^bootstrap.servers=//p client.properties)" | contains "Created topic _schemas"
 }
 
-host_with_package h1
+world_up
 set_up "Kafka's scripts" kafka_scripts "$(root_of h1)/usr/local/bin"
 tiny_example hosts >"$(root_of h1)/root/kafka.yaml"
 must "the example cluster takes messages" "${shell[@]}" 'millctl apply -f kafka.yaml

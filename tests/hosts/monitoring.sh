@@ -1,9 +1,7 @@
 #!/bin/bash
 # Debian's Prometheus, with the shipped configuration and rules, finds real brokers on three hosts by discovery. Every query of
 # the dashboard returns data. A killed broker fires an alert that names it, and a lost host shows in the metrics.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 
 shipped=/usr/share/millrace/monitoring
 cluster() {

@@ -2,8 +2,7 @@
 # An old backup is restored with the commands of restore.md. It shortens no retention, brings back no user or ACL, and removes
 # nothing newer. Only a consent makes it change Kafka.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 
 user() { # NAME OPERATIONS
@@ -12,7 +11,7 @@ user() { # NAME OPERATIONS
 }
 access() { ctl kafka acls && ctl kafka users; }
 
-host_with_package h1
+world_up
 check "a cluster that prunes users is applied" ctl apply -f - <<-YAML
 	apiVersion: kafka.strimzi.io/v1
 	kind: Kafka

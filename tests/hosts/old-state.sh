@@ -2,9 +2,7 @@
 # The daemon's state comes back from a copy, first on a single host and then as a snapshot of a control host. The review opens,
 # messages stay, and a deleted user stays out. The standby keeps its newer copy, and takes over with the new key of a CA.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 

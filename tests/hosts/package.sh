@@ -2,7 +2,7 @@
 # The package: reproducible, clean for lintian, and installed, upgraded, removed and purged on a real host with nodes
 # running, which no upgrade restarts and whose data nothing removes. From the version before to this one, and back.
 # patience: 3600
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/package.sh"
 
 export MILLRACE_VERSIONS=3.9.1

@@ -3,9 +3,7 @@
 # the others are not ok to stop and refuse to reboot.
 # wait never answers from an old status, and plan names a frozen broker and a lost quorum.
 # patience: 1800
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 exits() { # CODE TEXT CMD...
@@ -59,7 +57,7 @@ check "h2 refuses to reboot while h3 is off" exits 1 'inhibited by "millrace"' o
 on h2 systemctl restart millrace-hostd
 check "a restarted hostd inhibits shutdown again" inhibited h2 "h3 is offline"
 check "the cluster is Degraded while h3 is off" ctl wait kafka/my-cluster --for=condition=Degraded
-check "the cluster is not Ready while h3 is off" exits 0 "False NotReady" condition my-cluster Ready
+check "the cluster is not Ready while h3 is off" exits 0 "False NotReady" condition Ready
 check "the producer's writes are acknowledged while h3 is off" load_goes_on
 check "drain --wait of h2 says why it waits" wait_for 30 "the reason" exits 3 "its stop waits: " ctl host drain h2 --wait --timeout 3s
 check "the node on h2 still runs while its drain waits" are h2 running
@@ -120,5 +118,5 @@ check "millctl wait does not report Ready with a frozen broker" exits 3 "timed o
 check "plan names the frozen broker" wait_for 60 "the plan" exits 0 "waits    $(nodes_on h3) is not ready" ctl plan
 host crash h2 h3
 check "plan names a lost quorum" wait_for 60 "the plan" exits 0 "waits    the quorum needs 2 of 3 voters" ctl plan
-check "a cluster without a quorum is not merely Degraded" prints_nothing condition my-cluster Degraded
+check "a cluster without a quorum is not merely Degraded" prints_nothing condition Degraded
 host crash h1

@@ -1,8 +1,7 @@
 #!/bin/bash
 # One daemon, as a service of a host with the rights of packaging/kubernetes and a kubeconfig, serves that host and a cluster:
 # each has resources of its own and is put right, also while the API server of the other is away.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export MILLRACE_VERSIONS=3.9.1 MILLRACE_KUBE_ADDRESS=10.77.0.1
 kube=$MILLRACE_REPOSITORY/tests/stack/kube
@@ -10,7 +9,7 @@ within=(ip netns exec "millrace_$MILLRACE_STACK")
 
 # Modules come over the network, which a host's has no way to.
 "$kube/../programs" >"$scratch/kube" || bail "Kubernetes is not installed"
-host_with_package h1
+world_up
 at_exit '"$kube/kube" down "$MILLRACE_STACK"'
 "${within[@]}" "$kube/kube" up "$MILLRACE_STACK" || bail "the API server does not start"
 "${within[@]}" "$kube/kube" manage "$MILLRACE_STACK"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # The example plugin is built against the installed development package, by the manual's commands, and runs a real producer.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export MILLRACE_VERSIONS=4.3.2 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")}
 plugin=/usr/lib/millrace/plugins/heartbeat.so
@@ -12,7 +11,7 @@ heartbeat() { # FIELDS
 has_messages() { same "0 1 2" "$(h1 timeout 20 kcat -C -q -c 3 -b h1:9092 -t "$1" | xargs)"; } # TOPIC
 producer_pid() { h1 systemctl show -P MainPID connect@pulse-heartbeat-0; }
 
-host_with_package h1
+world_up
 example kraft-single-node | sed '$a\  entityOperator: {userOperator: {}}
         s/^    listeners:/&\n    - {name: scram, port: 9095, type: internal, tls: true, authentication: {type: scram-sha-512}}/' | ctl apply -f - >/dev/null
 cp "${MILLRACE_PACKAGE%/*}"/optional/millrace-dev_*.deb "$(root_of h1)/var/tmp/dev.deb"

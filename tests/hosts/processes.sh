@@ -1,7 +1,7 @@
 #!/bin/bash
 # The example platform runs three real Kafka nodes as child processes of a daemon that is started by hand. It rolls them one at a time
 # under a counting client, and refuses a node whose disk was emptied. The kernel's sockets and locks tell which nodes run.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../worlds/clients.sh"
 
 own_network

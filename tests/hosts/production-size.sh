@@ -3,7 +3,7 @@
 # No write fails, nothing is lost, and leaders return. The log has the times, and what the daemon used.
 # alone: seven nodes and their load take both processors
 # patience: 3000
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/large.sh"
 
 daemon() { h1 cat "/proc/$(property millraced MainPID)/$1"; } # FILE

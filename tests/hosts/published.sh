@@ -1,7 +1,7 @@
 #!/bin/bash
 # The releases that are tested are all that Maven's repository has whole, so a new one is missed by nobody: it gets a row in
 # plugins/common/version.c and a line in tests/stack/releases. Needs no host.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 kafka=https://repo.maven.apache.org/maven2/org/apache/kafka # where Maven looks unless it is told otherwise
 # Releases of which the repository lacks a part, and the part: RELEASE/ARTIFACT.

@@ -3,7 +3,7 @@
 # from the build; quickstart.sh compiles it.
 # alone: it runs six nodes
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart-modes}
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
 set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 3.9.1 4.3.2

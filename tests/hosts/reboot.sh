@@ -2,8 +2,7 @@
 # What stands around a cluster ends: the host in good order, the host without warning, the daemon without ending. Three
 # ZooKeeper nodes and three brokers are there again by themselves, and a producer with acks=all on another host loses
 # nothing.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 spec=$scratch/spec.yaml
 
@@ -72,7 +71,7 @@ test_reboot_alone() {
 }
 
 grace=6
-host_with_package h1
+world_up
 host up h2 || bail "the second host does not boot"
 setting "grace_seconds: $grace"
 example kafka-persistent >"$spec"

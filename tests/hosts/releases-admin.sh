@@ -1,7 +1,7 @@
 #!/bin/bash
 # The admin client and `millctl kafka` against the newest patch of each minor release. Those that have ZooKeeper run with it, too.
 # patience: 5400
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 stack=$MILLRACE_REPOSITORY/tests/stack
 

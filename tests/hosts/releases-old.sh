@@ -2,8 +2,7 @@
 # A cluster is created on an old release and upgraded, with its messages, topics and users: from Kafka 3.4 through each release
 # with ZooKeeper, and from 3.7 with KRaft.
 # patience: 3000
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export MILLRACE_VERSIONS="3.4.1 3.5.2 3.6.2 3.7.2 3.9.1" MILLRACE_CLASSES=no
 node="replicas: 1, storage: {type: persistent-claim, size: 1Gi}, jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}"

@@ -2,8 +2,7 @@
 # One node of both roles goes through every release of Kafka that Maven Central has whole, from 3.8 without ZooKeeper to
 # the newest: each follows by a change of the spec, takes the metadata's version along, and keeps what was written first.
 # A broker and a ZooKeeper do the same as far as there is one: releases-zookeeper.sh.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 # Each line a release, and the version its metadata gets.
 releases=$scratch/releases
@@ -35,7 +34,7 @@ test_back() {
         before=$(property "$unit" MainPID)
         sed -i "/^    metadataVersion:/d; s/^    version: .*/    version: 4.2.0/" "$spec"
         check "a spec with a release that cannot read the metadata is applied" apply_spec
-        check "the status says that Kafka 4.2.0 cannot read the metadata" wait_for 60 "the reason" eval 'condition my-cluster Ready | contains "which Kafka 4.2.0 cannot read; use a version that can"'
+        check "the status says that Kafka 4.2.0 cannot read the metadata" wait_for 60 "the reason" eval 'condition Ready | contains "which Kafka 4.2.0 cannot read; use a version that can"'
         check "the refused downgrade does not restart the node" same "$before" "$(property "$unit" MainPID)"
 }
 
@@ -109,6 +108,6 @@ through_all() {
         deleted_soon "the newest release"
 }
 
-host_with_package h1
+world_up
 [ "${MILLRACE_RELEASES:-}" != through_zookeeper ] || host up h2 || bail "there is no second host"
 "${MILLRACE_RELEASES:-through_all}"

@@ -1,8 +1,7 @@
 #!/bin/bash
 # A node on another host, behind firewalld: its ports, its log, an upgrade under it, and the guards of remove and replace.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 
 h2() { on h2 "$@"; }
 node=my-cluster-dual-role-0

@@ -2,9 +2,7 @@
 # A voter's host is reinstalled and replaced under its address, and then a backup from before is restored. No advice cuts the live
 # host off, and host add tells it from its clone. The end shows the faults of a host's key file and of a package's removal.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 

@@ -3,8 +3,7 @@
 # replaced without a restart of another node. A producer and a consumer group count, and nothing is lost.
 # KAFKA_VERSION chooses the new release. From 4.4 on, the removed controller is also unregistered.
 # patience: 2100
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/quorums.sh"
 
 export KAFKA_VERSION=${KAFKA_VERSION:-4.3.1}
@@ -19,7 +18,7 @@ cluster() { # VERSION
 replacement() { controllers old 0 && controllers new 3; }
 votes() { same "$1" "$(status 'quorum.voters | map(select(.directoryId).nodeId) | sort')"; } # IDS
 
-host_with_package h1
+world_up
 change "a static quorum becomes ready" apply cluster 3.9.1
 clients_begin
 check "a group reads the first records" group_reads -c 10

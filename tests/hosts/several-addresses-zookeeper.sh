@@ -1,9 +1,7 @@
 #!/bin/bash
 # As several-addresses.sh, with ZooKeeper.
 MILLRACE_VERSIONS=3.9.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/several-addresses.sh"
 

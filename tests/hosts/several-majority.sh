@@ -1,9 +1,7 @@
 #!/bin/bash
 # millctl recover-quorum over ssh. Two of four voters with two volumes each are lost with their host, which is replaced; the first
 # recovery is interrupted. Then the only controller of a static quorum loses its disk, and gets the log of a broker.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/majority.sh"
 
 spec=$scratch/spec.yaml

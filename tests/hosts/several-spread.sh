@@ -1,9 +1,7 @@
 #!/bin/bash
 # A cluster that the first release made on one host gains two hosts, and spreads out under load.
 # patience: 3600
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 earlier=$(MILLRACE_UPGRADE_FROM=4af726a "$MILLRACE_REPOSITORY/tests/stack/earlier")

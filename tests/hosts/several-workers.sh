@@ -1,8 +1,6 @@
 #!/bin/bash
 # Connect's workers on two hosts: only these reach the REST port, and the tasks of a lost host move to the other.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 

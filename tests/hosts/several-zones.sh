@@ -1,9 +1,7 @@
 #!/bin/bash
 # The zones were forgotten. A repeated host add spreads the waiting nodes, also after it has failed or was killed midway.
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 add=(millctl host add root@h1 root@h2 root@h3)

@@ -1,9 +1,7 @@
 #!/bin/bash
 # A cluster with ZooKeeper on several hosts, under load: each host loses its power, network, disk and clock; hosts come and go.
 # patience: 5400
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 # A test host has a disk of 4 GiB.

@@ -1,9 +1,7 @@
 #!/bin/bash
 # One KRaft cluster on three fresh hosts, under load: a host is drained, loses its power, and is replaced.
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 cp "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" "$spec"

@@ -2,8 +2,7 @@
 # Clusters in shapes of their own: controllers apart from brokers that have several disks, on Kafka 3.9 and then on two releases
 # of Kafka 4; three nodes of both roles, on these three. A disk is added and given up again, a broker leaves, a release follows
 # another; and disks that are foreign, or have lost what they held, stop their node and nobody else's.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export MILLRACE_VERSIONS="3.9.1 4.1.2 4.3.1"
 data=/var/lib/millrace-data
@@ -388,7 +387,7 @@ at_exit loops_end
 loops_make || bail "there are no loop devices"
 export MILLRACE_DEVICES="${loops[*]}"
 
-host_with_package h1
+world_up
 setting "grace_seconds: 4"
 shapes=${MILLRACE_SHAPES:-device dedicated}
 if [[ $shapes == *device* ]]; then

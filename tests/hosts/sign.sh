@@ -1,8 +1,7 @@
 #!/bin/bash
 # The method Sign of millrace-hostd, with real helpers of certmonger and real Vault, and the sandbox of their unit.
 export MILLRACE_VERSIONS=4.3.1 MILLRACE_START=no
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/issuers.sh"
 
 sign() { # ISSUER [USER]: prints the answer, or the error
@@ -14,7 +13,7 @@ answers() { { sign "${@:2}" || :; } | contains "$1"; } # TEXT ISSUER [USER]
 issues() { sign "$1" | tee /dev/stderr | jq -r .certificate | openssl verify -CAfile "$scratch/$1.crt"; } # ISSUER
 observed() { h1 busctl --json=short call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe | jq -cr ".data[0] | fromjson | $1"; }
 
-host_with_package h1
+world_up
 openssl req -new -newkey rsa:2048 -nodes -keyout /dev/null -out "$scratch/csr" -subj /CN=h1 -addext subjectAltName=DNS:h1 2>/dev/null
 set_up certmonger certmonger_unpack
 set_up Vault vault_up

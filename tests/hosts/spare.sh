@@ -2,9 +2,7 @@
 # A spare takes the place of a host without power, under a counting client. A cut link and two dead hosts are left alone. The old
 # host then returns where the daemon cannot reach it, and its node must not take the id of the new one.
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 after=30

@@ -1,8 +1,7 @@
 #!/bin/bash
 # The files of tests/specs, byte for byte those that run in pods (tests/cluster/pods*.sh), on a host: each becomes ready,
 # and a client sends messages over every listener, with what that listener asks for.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 cluster() { ctl get kafka my-cluster -o json | jq -r "$1"; } # JQ
 bootstrap() { cluster ".status.listeners[] | select(.name == \"$1\").bootstrapServers"; } # LISTENER
@@ -41,7 +40,7 @@ test_file() { # VERSION NODES
         h1 sh -c "rm -rf /var/lib/millrace-data/*"
 }
 
-host_with_package h1
+world_up
 for spec in "$MILLRACE_REPOSITORY"/tests/specs/*.yaml; do
         case $spec in
         */zookeeper.yaml) test_file 3.9.1 6 ;;

@@ -1,7 +1,6 @@
 #!/bin/bash
 # The standalone mode on a host: the daemon of h2 manages topics and users over mTLS and TLS, in a Kafka that h1 runs.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
 export KAFKA_VERSION=4.3.1

@@ -2,9 +2,7 @@
 # An issuer signs for a cluster on three hosts, and the standby lacks it. The control host is lost and replaced, while a client that
 # verifies names counts its writes. The node on the new host waits for its certificate, and no write fails.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/issuers.sh"
 

@@ -2,9 +2,7 @@
 # The control host of a cluster on three hosts loses its power, and there is no backup. A standby takes over with the commands of
 # lost-control-host.md, and has the last changes. The former control host returns, changes nothing, and takes over again.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 
@@ -12,7 +10,7 @@ copy=/var/lib/millrace-host/standby.copy
 orders=/etc/millrace/resources.d/orders.yaml
 standby_is() { same "$2" "$(host_field "$brain" "$1" .status.standby)"; } # HOST STATE
 keys() { api /api/v1/namespaces/default/secrets/ann | jq -ec .data && api /api/v1/namespaces/default/secrets/my-cluster-cluster-ca-cert | jq -ec .data; }
-no_warning() { lacks NoStandby -- condition my-cluster Warning; }
+no_warning() { lacks NoStandby -- condition Warning; }
 saved_after() { # HOST SECONDS
         local said
         said=$(on "$1" millctl host standby) && said=${said##* } && [ "$(date -d "${said%.}" +%s)" -gt "$2" ]

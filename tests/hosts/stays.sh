@@ -1,8 +1,7 @@
 #!/bin/bash
 # Three ZooKeeper nodes and three brokers stay as their spec wants them, whatever happens to them, while a producer with
 # acks=all runs on another host and loses nothing.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 spec=$scratch/spec.yaml
 first="$(kafka 0) $(kafka 1) $(kafka 2)"
@@ -243,7 +242,7 @@ test_broken() {
                 check "broker $n has not restarted after the refused setting is removed" same "${before[$n]}" "$(property "$(kafka "$n")" MainPID)"
         done
 }
-not_ready() { condition my-cluster Ready | contains "False" && condition my-cluster Ready | contains "$1"; }
+not_ready() { condition Ready | contains "False" && condition Ready | contains "$1"; }
 
 test_asked() {
         local pid others
@@ -285,7 +284,7 @@ test_deleted() {
 memory() { h1 sed -n "s/^$1: *\([0-9]*\) kB/\1/p" "/proc/$(property millraced MainPID)/smaps_rollup"; } # FIELD: KiB
 
 grace=6
-host_with_package h1
+world_up
 host up h2 || bail "the second host does not boot"
 root=$(root_of h1)
 setting "grace_seconds: $grace"

@@ -1,15 +1,14 @@
 #!/bin/bash
 # The first example that comes with Strimzi 0.45, put into resources.d as it is: it becomes a cluster here, too.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 export MILLRACE_VERSIONS=3.9.2
 shipped=$MILLRACE_REPOSITORY/tests/golden/parity/zk-kafka-persistent.yaml
 
 # Leaves out the warnings about Kafka 3, and about the test's only host with its small disk.
-without_effect() { condition my-cluster Warning | matching -v -E '^True (SharedHost|DiskTooSmall|VulnerableRelease): '; }
+without_effect() { condition Warning | matching -v -E '^True (SharedHost|DiskTooSmall|VulnerableRelease): '; }
 
-host_with_package h1
+world_up
 root=$(root_of h1)
 cp "$shipped" "$root/etc/millrace/resources.d/kafka-persistent.yaml"
 check "Strimzi's unchanged example becomes ready" settles 600

@@ -2,8 +2,7 @@
 # A socket unit holds port 9090, as Cockpit's does. A new node gets other internal ports, and clients keep 9092. The node
 # keeps its ports and its process after that socket and the stored ports are gone.
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 config=$(directory dual-role 0)/server.properties
 occupy() { h1 systemd-run --unit "other-$1" --socket-property "ListenStream=$1" sleep infinity; } # PORT
@@ -19,7 +18,7 @@ forget_ports() {
         h1 systemctl start millraced
 }
 
-host_with_package h1
+world_up
 set_up "another program on port 9090" occupy 9090
 example kraft-single-node >"$scratch/spec"
 check "a cluster is applied" ctl apply -f - <"$scratch/spec"

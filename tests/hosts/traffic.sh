@@ -1,8 +1,7 @@
 #!/bin/bash
 # The daemon's count of writes is close to the broker's own, from JMX: on a plain, a compacted and a short-lived topic.
 # millctl top and the metrics show it, with a group that falls behind. The readings end when nobody asks.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/extras.sh"
 
 export KAFKA_VERSION=4.3.1 MILLRACE_VERSIONS=4.3.1
@@ -71,7 +70,7 @@ is_close() { # TOPIC PERCENT
 has_lost_data() { (($(ours "$1" size) * 2 < $(ours "$1" bytesWritten))); } # TOPIC
 
 set_up "the agent" extras_fetch extras
-host_with_package h1
+world_up
 extras_use
 check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"
 check "the cluster becomes ready" settled 400 || bail "there is no cluster"

@@ -2,8 +2,7 @@
 # Release 0.3 trusted the root of an own chain, and ignored ca2.crt. An upgrade keeps that for a cluster and a Connect, and restarts
 # nothing. After the approvals, a sibling CA's client is refused and the partner's is admitted. Brokers keep a listener's good pair.
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 
 certificate() { # NAME ISSUER IS-CA [DAYS]

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A millrace whose table ends with Kafka 4.3.1 upgrades a real node to 4.3.2 and 4.4.0, and takes the last step back.
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 # The linker prefers this table to the one in the static library.
 plugin_with_short_table() { # OUTPUT

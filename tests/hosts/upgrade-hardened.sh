@@ -1,7 +1,6 @@
 #!/bin/bash
 # A node of the second release gets the new memory settings without a restart, and an executable /tmp at its next start.
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 unit=kafka@c-p-0.service
 has_limits() { same "$1" "$(property $unit MemoryHigh) $(property system-kafka.slice MemoryMin) $(property system.slice MemoryMin)"; }

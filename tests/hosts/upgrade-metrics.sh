@@ -2,9 +2,7 @@
 # The third release had no metrics agent. An upgrade of the control host, and later of the broker's host, restarts nothing. After its
 # next restart the broker is scraped, with the agent of the package. The hosts have no network and no extra jars.
 MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 
 apply_cluster() {
         ctl apply -f - <<'END'

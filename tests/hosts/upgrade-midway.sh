@@ -3,8 +3,7 @@
 # middle, and this version ends the work without a further restart. MILLRACE_STAGES="move adoption" chooses among them.
 # patience: 2400
 MILLRACE_VERSIONS=3.9.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
 has() { same "$2" "$(ctl get kafka my-cluster -o json | jq -r ".status.$1")"; } # PATH VALUE

@@ -1,9 +1,7 @@
 #!/bin/bash
 # The control host of the last release is upgraded first. The other hosts are outdated until millctl host upgrade, and no node restarts.
 export MILLRACE_VERSIONS=3.9.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
 earlier=$("$MILLRACE_REPOSITORY/tests/stack/earlier")

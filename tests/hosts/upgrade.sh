@@ -2,8 +2,7 @@
 # release's development package is refused, and takes its node up again once it is rebuilt. A cluster that names no version keeps its
 # release, although the new default is installed.
 MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2"
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/upgrade-applications.sh"
 
 # The second cluster has a separate controller and a broker-only option, which the first release also gave to controllers.

@@ -2,9 +2,7 @@
 # A listener without a login admits only Hosts, also one that is added later, and also after a boot without the daemon. Connect's REST
 # API admits no account but root, neither on its worker's host nor on the control host. Nor does JMX without a password.
 export MILLRACE_VERSIONS=4.3.1
-. "$(dirname "$0")/../stack/lib.sh"
-. "$(dirname "$0")/../stack/cluster.sh"
-. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 

@@ -31,7 +31,7 @@ must "the control plane is upgraded" eval '"$kube/kube" upgrade "$MILLRACE_STACK
 must "the daemon has seen the new version" settle kill_daemon
 check "the upgrade restarts no broker" still_run "$running"
 
-daemon_down
+daemon_kill
 for broker in "${brokers[@]}"; do
         must "without the daemon, $broker returns with its rack after a kill" returns signal_node KILL "$broker"
 done

@@ -47,7 +47,7 @@ load_stop
 [ "${MILLRACE_SAFE_DRAIN:-}" != false ] || exit 0
 
 must "Drainable becomes True again after the drains" drainable True
-must "the daemon stops" daemon_down
+must "the daemon stops" daemon_kill
 must "a machine is drained without the daemon" maintain node1
 must "the evicted broker's pod becomes ready without the daemon" is_back
 check "the budget refuses the next broker's eviction without the daemon" is_kept node2

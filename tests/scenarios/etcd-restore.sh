@@ -66,7 +66,7 @@ must "etcd is restored under the daemon" restore
 destroys_nothing "under a running daemon"
 check "a running daemon puts its newer generated password back into the Secret" wait_for 60 "the Secret" has_password ann "$ann_new"
 
-must "etcd is restored again, and a new daemon starts" eval 'daemon_down && restore && daemon_up'
+must "etcd is restored again, and a new daemon starts" eval 'daemon_kill && restore && daemon_up'
 destroys_nothing "under a new daemon"
 check "a user whose generated password Kafka refuses is not ready, and says what to do" unready kafkauser/ann "delete the Secret ann for a new one"
 before=$(processes)

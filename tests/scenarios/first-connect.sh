@@ -3,6 +3,7 @@
 # needs: quickstart
 # leaves: cluster
 # releases: 4.3.2
+. "$worlds/manual.sh"
 
 sink_logs() { echo "$1" | kcat -P -t my-topic && wait_for 120 "the message" says "$1" ctl logs my-connect-connect-0; } # MESSAGE
 

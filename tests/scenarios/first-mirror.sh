@@ -3,6 +3,7 @@
 # needs: quickstart
 # leaves: changed
 # releases: 4.3.2
+. "$worlds/manual.sh"
 
 for_large_messages() {
         sed "/offset-syncs.topic.replication.factor/a\        $(grep -m1 -o 'producer.override[^`]*' "$MILLRACE_REPOSITORY/packaging/doc/large-messages.md")" \

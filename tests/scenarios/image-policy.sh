@@ -41,7 +41,7 @@ rewrites() {
 new_launcher() {
         local image
         image=mirror.test/$(pods '.items[0].spec.initContainers[-1].image')
-        daemon_down && MILLRACE_LAUNCHER_IMAGE=$image daemon_up
+        daemon_kill && MILLRACE_LAUNCHER_IMAGE=$image daemon_up
 }
 is_plain() { same 1 "$(kubectl get pdb -o name | wc -l)"; }
 spares_all_pods() { same 3 "$(daemon_log | grep -c 'is not changed in place')"; }

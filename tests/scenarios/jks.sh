@@ -3,6 +3,7 @@
 # needs: quickstart
 # leaves: cluster
 # releases: 4.3.2
+. "$worlds/manual.sh"
 
 at=$(root_of h1)/root
 store() { printf '%s\n' "ssl.$1.type=JKS" "ssl.$1.location=$at/$2.jks" "ssl.$1.password=$(<"$at/$2.password")"; } # OPTION FILE

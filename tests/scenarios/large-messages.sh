@@ -3,6 +3,7 @@
 # needs: quickstart
 # leaves: cluster
 # releases: 4.3.2
+. "$worlds/manual.sh"
 
 section=$(<"$MILLRACE_REPOSITORY/packaging/doc/large-messages.md")
 setting() { grep "^| $1 " <<<"$section" | cut -d'`' -f2; } # PRODUCER

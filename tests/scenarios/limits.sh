@@ -24,7 +24,7 @@ follow() { # NAME ARGUMENT...: millctl prints to $scratch/NAME until the scenari
 watched() { grep -c '^my-cluster ' "$scratch/watched"; }
 watch_shows() { wait_for 30 "$1 lines" eval "[ \$(watched) -ge $1 ]"; } # LINES
 # The daemon measures a claim once a minute.
-size_warning() { h1 systemctl reload millraced && condition my-cluster Warning | matching SizeLimitExceeded; }
+size_warning() { h1 systemctl reload millraced && condition Warning | matching SizeLimitExceeded; }
 
 test_waits() {
         must "wait ends when the cluster is Ready" waits --for condition=Ready --timeout 600s

@@ -3,6 +3,7 @@
 # worlds: one-host pods
 # needs: combined 3
 # leaves: cluster
+. "$worlds/manual.sh"
 
 recorded() { res get kafka my-cluster -o json | jq -r '.status.quorum.voters[] | select(.hadData).directoryId'; }
 on_disks() { for i in 0 1 2; do in_claim "data-my-cluster-dual-$i" "sed -n s/^directory.id=//p kafka-log$i/meta.properties"; done; }
@@ -23,7 +24,7 @@ lose_majority() {
         if on_hosts; then
                 lose_on_a_host 1 2 && signal_node KILL my-cluster-dual-0 && kill_daemon
         else
-                daemon_down && kubectl delete --wait=false pvc/data-my-cluster-dual-{1,2} && kubectl delete --grace-period=1 pod/my-cluster-dual-{1,2}-0 &&
+                daemon_kill && kubectl delete --wait=false pvc/data-my-cluster-dual-{1,2} && kubectl delete --grace-period=1 pod/my-cluster-dual-{1,2}-0 &&
                         kubectl wait --for=delete --timeout=5m pvc/data-my-cluster-dual-{1,2} && daemon_up
         fi
 }

@@ -9,6 +9,7 @@
 # leaves: changed
 
 . "$worlds/state.sh"
+. "$worlds/manual.sh"
 
 size=3 smaller=
 on_hosts || size=1 smaller='s/\(replicas\|factor\|isr\): [23]$/\1: 1/; s/deleteClaim: false/deleteClaim: true/'

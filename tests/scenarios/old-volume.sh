@@ -14,7 +14,7 @@ cluster_growing() { # BROKERS-OF-THE-SECOND-POOL
 verdict_says() { wait_for 40 "the verdict" eval "status verdict | contains ${1@Q}"; } # TEXT
 restore() { "$kube/kube" restore "$MILLRACE_STACK" "$scratch/etcd" && wait_for 120 "the pod's end" prints 0 count_of "$added" nodes; }
 # A daemon that runs meanwhile remembers the broker's claim, and treats it as lost.
-goes_back() { daemon_down && restore && daemon_up; }
+goes_back() { daemon_kill && restore && daemon_up; }
 is_held_back() { apply cluster_growing 1 && warns "VolumesMissing: $added is new" && is_absent kubectl get "pvc/data-$added" && is_absent kubectl get "sts/$added"; }
 # The controller of volumes ignores the restored version of an object, so the volume gets a newer one.
 claim_old_volume() {

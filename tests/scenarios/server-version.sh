@@ -12,7 +12,7 @@ cluster_racked() { # [POD-LABELS]
         resource KafkaNodePool dual "replicas: 1, roles: [controller, broker], $jvm, storage: {$claim}, template: {pod: {metadata: {labels: {${1:-}}}}}"
         kafka_resource "" "rack: {topologyKey: $zone}"
 }
-daemon_believes() { daemon_down && STRIMZI_KUBERNETES_VERSION="major=1"$'\n'"minor=$1" daemon_up && settled 120; } # MINOR
+daemon_believes() { daemon_kill && STRIMZI_KUBERNETES_VERSION="major=1"$'\n'"minor=$1" daemon_up && settled 120; } # MINOR
 has_rack() { node exec 1 ctr -n k8s.io tasks exec --exec-id "rack$RANDOM" "$(processes | cut -d' ' -f2)" cat /run/millrace/server.properties | contains "broker.rack=$1"; } # RACK
 is_back() { has_restarted "$1" && kubectl wait "pod/$only-0" --for=condition=Ready --timeout=2s && has_rack "$2"; } # PROCESS RACK
 returns() { # RACK CMD...
@@ -30,7 +30,7 @@ running=$(processes)
 must "the daemon sees 1.35" daemon_believes 35
 check "the upgrade restarts no broker" still_run "$running"
 check "the binding stays under a pod from before the upgrade" kubectl get "$binding"
-daemon_down
+daemon_kill
 check "after the upgrade, a killed broker returns with its rack" returns a signal_node KILL "$only"
 
 must "the daemon runs again" daemon_believes 35
@@ -43,7 +43,7 @@ check "the binding goes with the last pod that asks" wait_for 30 "the removal" i
 running=$(processes)
 must "the daemon sees 1.34 again" daemon_believes 34
 check "the rollback restarts no broker" still_run "$running"
-daemon_down
+daemon_kill
 check "after the rollback, a killed broker returns with its rack" returns a signal_node KILL "$only"
 must "the machine gets a zone that only the API tells" kubectl label --overwrite node node1 "$zone=b"
 check "after the rollback, a new pod reads its zone from the API" returns b end_pod

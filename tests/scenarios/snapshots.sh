@@ -3,6 +3,7 @@
 # worlds: one-host three-hosts pods
 # needs: nothing
 # leaves: changed
+. "$worlds/manual.sh"
 
 CHECK_LINES=80
 size=1

@@ -14,7 +14,7 @@ is_calm() { wait_for 180 "an open budget" evict "?dryRun=All" && wait_for 30 "th
 must "the cluster becomes drainable" status_becomes 'conditions[] | select(.type == "Drainable").status' True 180
 check "no stock alert fires on a drainable cluster" is_calm
 uid=$(uid_of "pod/$pod")
-must "a pod is evicted without the daemon, and its successor runs" eval 'daemon_down && evict && wait_for 120 "a new pod" is_another "pod/$pod" "$uid" &&
+must "a pod is evicted without the daemon, and its successor runs" eval 'daemon_kill && evict && wait_for 120 "a new pod" is_another "pod/$pod" "$uid" &&
         kubectl wait "pod/$pod" --for=jsonpath={.status.phase}=Running --timeout=180s'
 check "the budget keeps the new pod while it starts" is_kept
 check "the budget keeps the new pod when it is ready" eval 'kubectl wait "pod/$pod" --for=condition=Ready --timeout=300s && is_kept'

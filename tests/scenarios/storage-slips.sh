@@ -61,7 +61,7 @@ converted() {
         kubectl get sts old-one-0 -o json | jq '.spec.template.spec.volumes |= map(if .persistentVolumeClaim then {name, emptyDir: {}} else . end)' |
                 kubectl replace -f - && kubectl delete pod old-one-0-0
 }
-check "a node runs on ephemeral storage beside its claim" eval 'daemon_down; converted && daemon_up'
+check "a node runs on ephemeral storage beside its claim" eval 'daemon_kill; converted && daemon_up'
 check "the status no longer names the claim of a node on ephemeral storage" soon lacks "storage data-old-one-0 stays" -- kubectl get kafka old -o 'jsonpath={.status.conditions}'
 check "no step removes the claim beside ephemeral storage" lacks "remove  *persistentVolumeClaim" -- millctl plan kafka old
 check "the claim beside ephemeral storage is not deleted" same "Bound" "$(kubectl get pvc data-old-one-0 -o 'jsonpath={.status.phase}{.metadata.deletionTimestamp}')"

@@ -24,7 +24,7 @@ check "Kafka 4.3 does not warn of them" lacks "dead letters" -- messages old
 check "the daemon says which ConfigMap it cannot write" soon says "Cannot write the ConfigMap late/millrace-team" daemon_log
 must "the second team gets its namespace" kubectl create namespace late
 
-must "an entry is removed while the daemon is away" eval 'daemon_down && cluster old 4.3.2 "{late: {}}" && daemon_up'
+must "an entry is removed while the daemon is away" eval 'daemon_kill && cluster old 4.3.2 "{late: {}}" && daemon_up'
 check "only that cluster's summary goes" soon has_keys shop new
 check "the second team has its summaries" soon has_keys late "new old"
 must "a cluster is deleted" kubectl delete --timeout 2m kafka/new kafkanodepool/new

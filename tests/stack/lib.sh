@@ -1,8 +1,4 @@
-# What host tests share; a script tests/hosts/NAME.sh begins with
-#
-#   . "$(dirname "$0")/../stack/lib.sh"
-#   host_with_package h1
-#   check "the daemon starts" wait_for 30 "millraced" on h1 systemctl is-active millraced
+# The checks and waits of all scripts, and the making of hosts. A script with real servers sources a world of tests/worlds instead.
 #
 # Output is TAP. At the end the plan is printed and the stack is taken down; MILLRACE_KEEP=yes leaves it
 # up to be looked at (tests/stack/host list).
@@ -15,6 +11,7 @@ MILLRACE_TEST_CACHE=${MILLRACE_TEST_CACHE:-/var/cache/millrace-tests}
 MILLRACE_STACK=${MILLRACE_STACK:-$(basename "$0" .sh | tr . -)}
 export MILLRACE_REPOSITORY MILLRACE_BUILD MILLRACE_TEST_CACHE MILLRACE_STACK
 
+worlds=$MILLRACE_REPOSITORY/tests/worlds
 script_arguments=("$@")
 scratch=$(mktemp -d)
 tests_run=0
@@ -52,9 +49,6 @@ example() { # NAME
 }
 # A filter that gives a Kafka without options the line "    config:", after which a script adds its own.
 with_config() { sed -z '/\n    config:/! s/\n    listeners:\n/\n    config:&/'; }
-
-# Prints the block that a page of the manual marks with "checked: MARK".
-manual_block() { sed -n "/checked: $2 /,/^\`\`\`\$/p" "$MILLRACE_REPOSITORY/packaging/doc/$1.md" | sed '1,2d; $d'; } # PAGE MARK
 
 # 100 messages there and back by Kafka's own tools of release 4, which RUN CLASS ARGUMENT... runs. kcat will not do: what Debian 12
 # has of its library says a nonce twice, which Kafka 4 refuses.

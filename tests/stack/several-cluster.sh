@@ -141,7 +141,7 @@ scenario_partition_in_roll() { # HOST
         check "the roll for the static setting restarts a first node" wait_for 60 "the first restart" has_restarted "$before"
         check "the daemon's link to $1 is cut during a roll" link_cut "$1"
         check "$1 is Offline after its link is cut during a roll" becomes "$1" Offline
-        check "the roll waits for the offline host, and describe names the host" wait_for 120 "the reason" eval "condition my-cluster Reconciling | contains True && own describe | contains 'host $1 is offline'"
+        check "the roll waits for the offline host, and describe names the host" wait_for 120 "the reason" eval "condition Reconciling | contains True && own describe | contains 'host $1 is offline'"
         sleep 5 # the restart that had begun
         before=$(pids_on h1 h2 h3)
         sleep 30

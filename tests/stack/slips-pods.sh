@@ -70,7 +70,7 @@ kill_node() { signal_node KILL "$1"; [ ! -e "$scratch/down/$1" ] || end_node "$1
 end_node() { kubectl delete pod "$1-0" --ignore-not-found --timeout 8m; } # NODE
 cut_power() { node kill 1 && node start 1; }
 
-daemon_stop() { daemon_down; }
+daemon_stop() { daemon_kill; }
 daemon_start() { daemon_up; }
 daemon_settings() { echo "$scratch/millraced.yaml"; }
 

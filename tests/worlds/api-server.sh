@@ -1,11 +1,10 @@
 # An API server with its controllers, but no node. Pods never run, so there are no clients and no cluster settles.
-. "$worlds/../cluster/lib.sh"
-. "$worlds/kubernetes.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/kubernetes.sh"
 
 processes() { :; }
 
 world_up() {
-        daemon_down
+        daemon_kill
         "$kube/kube" down "$MILLRACE_STACK"
         server_up
         set_up "the controllers" "$kube/kube" manage "$MILLRACE_STACK"

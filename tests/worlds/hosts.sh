@@ -1,13 +1,14 @@
-# What the worlds of systemd hosts share. The daemon runs on h1. A scenario for hosts alone may also use stack/cluster.sh.
-. "$worlds/../stack/lib.sh"
-. "$worlds/../stack/cluster.sh"
+# What the worlds of systemd hosts share. The daemon runs on h1.
+. "$(dirname "${BASH_SOURCE[0]}")/../stack/lib.sh"
 . "$worlds/verbs.sh"
+. "$worlds/h1.sh"
 
 # A shutdown in good order would wait for the nodes.
 hosts_remove() { MILLRACE_STACK_PATIENCE=0 host down; }
 [ -n "${MILLRACE_KEEP:-}" ] || at_exit hosts_remove
 
 millctl() { ctl "$@"; }
+has_heard() { :; }
 annotate() { ctl annotate "$@"; }
 daemon_log() { h1 journalctl -u millraced --no-pager -o cat; }
 metrics() { api /metrics; }

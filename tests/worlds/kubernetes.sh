@@ -1,12 +1,80 @@
 # What the worlds with an API server share. The daemon is a process with a kubeconfig.
+# server_up starts the script again in a network of its own. Whatever downloads after it needs `downloading`.
+. "$(dirname "${BASH_SOURCE[0]}")/../stack/lib.sh"
 . "$worlds/verbs.sh"
+. "$worlds/objects.sh"
+
+kube=$MILLRACE_REPOSITORY/tests/stack/kube
+crds=$MILLRACE_REPOSITORY/packaging/kubernetes/crds
+export MILLRACE_PLUGINS=$MILLRACE_BUILD MILLRACE_LOG_FORMAT=json
+
+millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
+res() { kubectl "$@"; }
+
+third_party_crds() { downloading "$kube/types" "$@"; } # GROUP...
+
+server_prepare() {
+        own_network
+        set_up kubectl downloading "$kube/../programs"
+        set_up Kubernetes downloading "$kube/../programs" "${MILLRACE_KUBERNETES:-}"
+}
+
+server_up() {
+        server_prepare
+        at_exit 'daemon_kill; "$kube/kube" down "$MILLRACE_STACK"'
+        set_up "the API server" "$kube/kube" up "$MILLRACE_STACK"
+        eval "$("$kube/kube" env "$MILLRACE_STACK")"
+        server=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
+}
+
+# One request; the body of a POST or PUT from stdin. What the server refuses is printed, and is a failure.
+api() { # METHOD PATH
+        local pki=/run/millrace-kube/$MILLRACE_STACK/pki body=()
+        [[ $1 != P* ]] || body=(-H "Content-Type: application/json" --data-binary @-)
+        curl -sS --fail-with-body -X "$1" --cacert "$pki/ca.crt" --cert "$pki/admin.crt" --key "$pki/admin.key" \
+                "${body[@]}" "$server$2"
+}
+
+is_established() { # CRD-FILE
+        kubectl get -f "$1" -o json | jq -e '.status.conditions[] | select(.type == "Established" and .status == "True")'
+}
+
+established() { # CRD-FILE...
+        local file
+        for file; do
+                kubectl apply --server-side -f "$file" && wait_for 30 "$file" is_established "$file" || return
+        done
+}
+
+# Every file of specs the repository has that a user could have written.
+specs() { ls "$MILLRACE_REPOSITORY"/etc/examples/*.yaml "$MILLRACE_REPOSITORY"/tests/specs/*.yaml "$MILLRACE_REPOSITORY"/tests/golden/{specs,parity}/*.yaml; }
+
+# Prints a line "NAME<tab>WHY-NOT" for each test.
+many() { "$MILLRACE_REPOSITORY/tests/cluster/many.py" "$1" "$server" "/run/millrace-kube/$MILLRACE_STACK/pki" "${@:2}"; } # WHAT FILE...
+check_many() { # WHAT FILE...
+        local name why n=0
+        while IFS=$'\t' read -r name why; do
+                check "$name" test -z "$why"
+                n=$((n + 1))
+        done < <(many "$@" || printf '%s\tit ended early\n' "$1")
+        [ "$n" -ge $(($# - 1)) ] || not_ok "$1: a test for each file"
+}
 
 annotate() { kubectl annotate --overwrite "$@"; }
-daemon_log() { jq -rR 'fromjson? | .MESSAGE' "$scratch/log"; }
+daemon_entries() { cat "$scratch/log"; } # as JSON
+daemon_log() { daemon_entries | jq -rR 'fromjson? | .MESSAGE'; }
 metrics() { curl -sf --unix-socket "$scratch/api.sock" http://localhost/metrics; }
 settles() { settled "$@"; }
 claims() { kubectl get pvc -o name | cut -d/ -f2; }
 crds_install() { kubectl apply --server-side -f "$crds" && wait_for 30 "the CRDs" kubectl wait --for=condition=Established crd --all; }
+
+# --- the daemon
+
+daemon_config() { # KUBECONFIG [MORE-OF-PLATFORM-CONFIG]
+        mkdir -p "$scratch/resources.d"
+        printf '%s\n' "platform: kubernetes" "platform_config: {kubeconfig: $1${2:+, $2}}" "resources: $scratch/resources.d" \
+                "socket: $scratch/api.sock" "state: $scratch/state.db" >"$scratch/millraced.yaml"
+}
 
 # Its id is in a file, because a scenario may start a daemon that the next one kills.
 daemon_up() {
@@ -15,20 +83,23 @@ daemon_up() {
         # As in a pod, it asks the cluster's DNS.
         [ ! -e "$scratch/resolv.conf" ] ||
                 dns=(unshare --mount --propagation slave sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$scratch/resolv.conf")
-        rm -f "$scratch/api.sock"
-        ("${dns[@]}" env "${skew[@]}" "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >>"$scratch/log" 2>&1 </dev/null & echo $! >"$scratch/daemon.pid")
-        wait_for 60 "the daemon" millctl get kafka
+        rm -f "$scratch"/{api.sock,daemon.status}
+        ({
+                "${dns[@]}" env "${skew[@]}" "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" &
+                echo $! >"$scratch/daemon.pid"
+                wait $! 2>/dev/null
+                echo $? >"$scratch/daemon.status"
+        } >>"$scratch/log" 2>&1 </dev/null &)
+        wait_for 60 "the daemon" test -S "$scratch/api.sock"
 }
-
+daemon_pid() { cat "$scratch/daemon.pid"; }
+daemon_status() { wait_for 30 "the daemon's end" test -s "$scratch/daemon.status" && rm "$scratch/daemon.pid" && cat "$scratch/daemon.status"; }
+daemon_signal() { [ ! -e "$scratch/daemon.pid" ] || { kill -s "$1" "$(daemon_pid)" 2>/dev/null; daemon_status; }; } # SIGNAL: prints the exit status
+daemon_down() { [ ! -e "$scratch/daemon.pid" ] || same 0 "$(daemon_signal TERM)"; }
 # The state goes with it, as with a pod.
-daemon_down() {
-        local pid
-        [ -e "$scratch/daemon.pid" ] || return 0
-        pid=$(cat "$scratch/daemon.pid")
-        rm "$scratch/daemon.pid"
-        kill -KILL "$pid" && wait_for 10 "the daemon's end" test ! -e "/proc/$pid/exe" && rm -f "$scratch"/state.db*
-}
-kill_daemon() { daemon_down && daemon_up; }
+daemon_kill() { daemon_signal KILL >/dev/null && rm -f "$scratch"/state.db*; }
+
+kill_daemon() { daemon_kill && daemon_up && wait_for 60 "its answer" millctl get kafka; }
 daemon_clock() {
         [ -e "$scratch/skew.so" ] || { ln -sfn 0 "$scratch/skew" && skew_build "$scratch/skew.so" && kill_daemon; } || return
         ln -sfn -- "$1" "$scratch/skew"
@@ -36,8 +107,12 @@ daemon_clock() {
 
 # kubectl returns before the daemon has heard of a change.
 generations() { "$1" get kafka,kafkanodepool -o json | jq -c '[.items[] | [.kind, .metadata.name, .metadata.generation]] | sort'; } # TOOL
-is_settled() { # [NAME]
-        is "kafka/${1:-my-cluster}" '.status.observedGeneration == .metadata.generation and
-                ([.status.conditions[] | select(.status == "True").type] | index("Ready") and (index("Reconciling") | not))' true &&
-                same "$(generations kubectl)" "$(generations millctl)" && millctl plan | contains "Nothing to do"
-}
+has_heard() { same "$(generations kubectl)" "$(generations millctl)"; }
+
+# What it has carried out since the last time this was asked.
+step_entry='"MILLRACE_STATION": "apply"'
+steps() { count_of "$step_entry" recent_log; }
+forget_steps() { told=$(wc -l <"$scratch/log"); }
+recent_log() { tail -n "+$((${told:-0} + 1))" "$scratch/log"; }
+is_logged() { recent_log | contains "$1"; } # TEXT
+no_step_failed_but() { lacks -P "^(?!.*($1)).*a step failed" -- "${@:2}"; } # REGEX CMD...: it prints the log

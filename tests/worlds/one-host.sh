@@ -1,5 +1,5 @@
 # One systemd host with the package.
-. "$worlds/hosts.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/hosts.sh"
 
 machines=(h1)
 

@@ -1,15 +1,17 @@
-# One Kubernetes node that runs real pods. A scenario for pods alone may also use cluster/nodes-lib.sh.
-. "$worlds/../cluster/nodes-lib.sh"
-. "$worlds/kubernetes.sh"
+# One Kubernetes node that runs real pods.
+. "$(dirname "${BASH_SOURCE[0]}")/kubernetes.sh"
+. "$worlds/nodes.sh"
+. "$worlds/in-pods.sh"
 
 # shellcheck disable=SC2086
 nodes_prepare $MILLRACE_VERSIONS
 
 world_up() {
-        daemon_down
+        daemon_kill
         [ -e "$scratch/millraced.tar" ] || must "the image of the daemon is made" image_make
         # shellcheck disable=SC2086
         set_up "the node" nodes_start "${n_machines:-1}" $MILLRACE_NODES_IMAGES "$scratch/millraced.tar"
+        server=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
         must "the CRDs are installed" crds_install
         resolver_write
         must "the daemon starts" daemon_install
@@ -18,7 +20,7 @@ world_up() {
 # Without aliases, a roll waits 30 seconds after each broker. cluster/pods.sh and pods-changes.sh run without them.
 daemon_install() {
         kubectl apply --server-side -f "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide/machines.yaml" &&
-                daemon_config && sed -i 's/^platform_config:/&\n  aliases: true/' "$scratch/millraced.yaml" && daemon_up
+                pods_config && sed -i 's/^platform_config:/&\n  aliases: true/' "$scratch/millraced.yaml" && daemon_up
 }
 
 # The addresses of pods and Services have routes here.

@@ -1,6 +1,6 @@
 # Three systemd hosts in the zones a, b and c. The first has the package, and has added all three over ssh.
+. "$(dirname "${BASH_SOURCE[0]}")/hosts.sh"
 . "$worlds/../stack/several.sh"
-. "$worlds/hosts.sh"
 
 machines=(h1 h2 h3)
 

@@ -1,3 +1,3 @@
 # The world "pods" with three Kubernetes nodes. signal_node reaches only the first.
 n_machines=3
-. "$worlds/pods.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/pods.sh"

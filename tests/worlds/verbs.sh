@@ -4,8 +4,8 @@
 #   millctl ARGUMENT...        talks to the daemon
 #   res ARGUMENT...            get, apply, scale, wait or delete by the user's own tool: millctl or kubectl
 #   annotate KIND NAME K=V|K-  sets, changes or removes an annotation
-#   is_settled [NAME]          the Kafka is ready, and nothing is planned
-#   settles                    waits for that. On hosts, another pass must then do nothing
+#   has_heard                  the daemon has the resources as the user's tool shows them
+#   settles                    as settled. On hosts, another pass must then do nothing
 #   kill_daemon                returns when the next daemon answers. On Kubernetes, that one has no state
 #   daemon_clock SECONDS       puts only the daemon's clock so far ahead, or back if negative. The first call restarts the daemon
 #   daemon_log                 prints what the daemons have logged
@@ -18,17 +18,14 @@
 #   node_file NODE FILE        prints a file of the node's configuration
 
 poll_pauses=(.5 1)
+# tests/worlds/run sets these. A script may set KAFKA_VERSION, MILLRACE_VERSIONS and quorum before it sources its world.
+release=${KAFKA_VERSION:-4.3.1} quorum=${quorum:-kraft} scenario=${scenario:-$MILLRACE_STACK}
+export MILLRACE_VERSIONS=${MILLRACE_VERSIONS:-$release}
 
-on_hosts() { [[ $world == *host* ]]; }
+on_hosts() { [ -n "${machines:-}" ]; }
 has_zookeeper() { [ "$quorum" = zookeeper ]; }
 explain() { millctl describe kafka my-cluster; processes; daemon_log | tail -n 15; }
 skew_build() { ${CC:-cc} -shared -fPIC -O2 -D_GNU_SOURCE -o "$1" "$MILLRACE_REPOSITORY/tests/stack/skew.c"; } # FILE
-# Runs the commands that a page of the manual marks with "checked: MARK", and compares what they print.
-follow_manual() ( # PAGE MARK
-        shell=(env -C "$scratch" "scratch=$scratch" bash -c)
-        if on_hosts; then shell=("$MILLRACE_REPOSITORY/tests/stack/host" exec h1 sh -c); else export -f millctl; fi
-        "$MILLRACE_REPOSITORY/tests/stack/manual.py" "$2" "$MILLRACE_REPOSITORY/packaging/doc/$1.md" -- "${shell[@]}"
-)
 
 # --- resources
 
@@ -49,7 +46,21 @@ status_becomes() { becomes kafka/my-cluster ".status.$1" "${@:2}"; }  # PATH VAL
 verdict_is() { status 'verdict | "\(.state): \(.message); \(.details // "")"' | contains "$1"; } # TEXT
 verdict_becomes() { local from=$SECONDS && wait_for 150 "the verdict" verdict_is "$1" && echo "the verdict took $((SECONDS - from)) s"; } # TEXT
 verdict_stays() { local until=$((SECONDS + $2)) && while [ "$SECONDS" -lt "$until" ]; do verdict_is "$1" && sleep 2 || return; done; } # TEXT SECONDS
-warns() { wait_for 60 "the warning" eval "status 'conditions[] | select(.type == \"Warning\") | \"\(.reason): \(.message)\"' | contains ${1@Q}"; } # TEXT
+condition() { # TYPE [NAME]: prints "STATUS REASON: MESSAGE" of each condition of this type
+        field "kafka/${2:-my-cluster}" ".status.conditions[]? | select(.type == \"$1\")"' | "\(.status) \(.reason): \(.message)"'
+}
+warning() { condition Warning "${2:-}" | contains "$1"; }                             # TEXT [NAME]
+lacks_warning() { condition Warning "${2:-}" | prints_nothing matching -F -- "$1"; } # TEXT [NAME]
+warns() { wait_for 60 "the warning" warning "$@"; }                                   # TEXT [NAME]
+
+plans() { millctl plan | sed '/^#/d; /^$/d; /^waits  /d; /^warning  /d; /^loss  /d; /^Nothing to do\( now\)\?\.$/d'; }
+unplanned() { prints_nothing plans; }
+is_ready() { # [NAME]
+        is "kafka/${1:-my-cluster}" '.status.observedGeneration == .metadata.generation and
+                ([.status.conditions[]? | select(.status == "True").type] | index("Ready") and (index("Reconciling") | not))' true
+}
+is_settled() { is_ready "${1:-}" && has_heard && unplanned; } # [NAME]
+calm() { check "$1, and a second pass plans nothing" settles; } # WHAT
 settled() { wait_for "${1:-300}" "${2:-my-cluster} to be ready with nothing left to do" is_settled "${2:-my-cluster}"; } # [SECONDS [NAME]]
 settle() { "$@" && settled 300; } # CMD...
 preview_has() { "${@:2}" | millctl plan -f - | contains "$1"; }

@@ -1,6 +1,5 @@
-# What tests of whole clusters share, beside lib.sh: a host h1, on it a cluster my-cluster.
+# The verbs that look into the host h1: its daemon, its units and clients that run there.
 
-explain() { ctl describe kafka my-cluster; }
 apply_spec() { apply cat "$spec"; }
 unit() { echo "kafka@my-cluster-$1.service"; } # POOL-ID
 kafka() { echo "kafka@my-cluster-kafka-$1.service"; }
@@ -17,13 +16,6 @@ setting() { # LINE...: of /etc/millrace/millraced.yaml
 api() { h1 curl -sf --unix-socket /run/millrace/api.sock "http://localhost$1"; } # TARGET
 metric() { api /metrics | sed -n "s/^millrace_$1 //p"; }
 own() { api "/apis/millrace.io/v1/namespaces/default/kafkas/${2:-my-cluster}/$1"; } # plan|events|describe [NAME]
-status() { ctl get kafka my-cluster -o json | jq -cr ".status.$1"; } # PATH
-condition() { # NAME TYPE: "STATUS REASON: MESSAGE" of each condition of this type
-        ctl get kafka "$1" -o json | jq -r --arg type "$2" \
-                '.status.conditions[]? | select(.type == $type) | "\(.status) \(.reason): \(.message)"'
-}
-warning() { condition "${2:-my-cluster}" Warning | contains "$1"; } # TEXT [NAME]
-lacks_warning() { condition "${2:-my-cluster}" Warning | prints_nothing matching -F -- "$1"; } # TEXT [NAME]
 
 # Events are looked for from the last mark on. Their time is in whole seconds.
 starts() { count_of '^Started ' h1 journalctl -u "$1" --no-pager -o cat --since "@$mark"; } # UNIT
@@ -55,19 +47,6 @@ step_logged() { # LINE: * stands for anything
         return 1
 }
 
-# --- settled: the resource as it is now is Ready, and a plan is empty
-
-plans() { ctl plan | sed '/^#/d; /^waits  /d; /^warning  /d; /^loss  /d; /^Nothing to do\( now\)\?\.$/d'; }
-unplanned() { prints_nothing plans; }
-is_changing() { [[ $(condition "$1" Reconciling) == True* ]]; }
-is_ready() { condition "${1:-my-cluster}" Ready | contains "True " && is_observed "${1:-my-cluster}" && ! is_changing "${1:-my-cluster}"; }
-is_observed() { ctl get kafka "$1" -o json | jq -e '.status.observedGeneration == .metadata.generation'; }
-is_settled() { is_ready "${1:-}" && unplanned; }
-settled() { # [SECONDS [NAME]]
-        wait_for "${1:-150}" "${2:-my-cluster} to be ready with nothing left to do" is_settled "${2:-}" ||
-                { ctl describe kafka "${2:-my-cluster}"; return 1; }
-}
-
 # A second pass plans nothing: after another round nothing was done, nothing failed and nothing is planned.
 another_round() { [ "$(metric rounds_total)" -gt "$1" ]; }
 second_pass() {
@@ -78,9 +57,6 @@ second_pass() {
                 same "$before" "$(metric steps_total) $(metric failures_total)"
 }
 
-calm() { # WHAT: back to the spec, and a second pass plans nothing
-        check "$1, and a second pass plans nothing" settles
-}
 settles() { settled "$@" && second_pass; } # [SECONDS [NAME]]
 
 # --- processes
@@ -154,25 +130,6 @@ broker_count() { # BOOTSTRAP OPTIONS...
 
 # Java's own tools, over the listener that needs no credentials unless SETTINGS, a file on the host, says otherwise.
 java_tool() { # CLASS ARGUMENT...
-        h1 java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-XX:SharedArchiveFile=/var/lib/millrace-dist/archives/kafka-${KAFKA_VERSION:-3.9.1}.jsa" -Xlog:cds=off -Xlog:class+path=off \
-                -cp "$MILLRACE_TEST_CACHE/dist/kafka-${KAFKA_VERSION:-3.9.1}/libs/*" "$@"
-}
-
-# --- load on a cluster with a KafkaUser my-user, from a second host h2
-
-load_begin() { # TOPIC
-        secret_files my-user
-        mkdir -p "$(root_of h2)/root/user" && cp "$(root_of h1)/root/my-user/"* "$(root_of h2)/root/user/" || return
-        CREDENTIALS=/root/user REPLICATION=3 DELIVERY_TIMEOUT=900000 producer start h2 h1:9093,h1:9103,h1:9113 "$1"
-}
-acked_more() {
-        local n
-        n=$(producer acked h2)
-        sleep 1
-        [ "$(producer acked h2)" -gt "$n" ]
-}
-load_end() { # WHAT
-        check "the producer ends" producer stop h2
-        check "$1: no message of the producer was lost" producer report h2
-        note "$1: $(tail -n 1 "$scratch/check")"
+        h1 java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-XX:SharedArchiveFile=/var/lib/millrace-dist/archives/kafka-$release.jsa" -Xlog:cds=off -Xlog:class+path=off \
+                -cp "$MILLRACE_TEST_CACHE/dist/kafka-$release/libs/*" "$@"
 }

@@ -38,7 +38,6 @@ rdkafka = dependency('rdkafka', version: '>= 1.6.1')
 threads = dependency('threads')
 dl = cc.find_library('dl', required: false)
 math = cc.find_library('m', required: false)
-# What is shipped is built without tests.
 cmocka = dependency('cmocka', required: false)
 
 include = include_directories('.', 'daemon', 'daemon/sdk', 'platforms')
@@ -172,6 +171,8 @@ plugins = [kafka_plugin, zookeeper_plugin, connect_plugin, rhel_baremetal_plugin
 subdir('units')
 subdir('etc')
 subdir('packaging')
-if cmocka.found() and get_option('buildtype') != 'release'
+# What the packages contain. The tests share this build, and 'ninja product' leaves their programs out.
+alias_target('product', millraced, millctl, hostd, disk, peers, signer, launcher, fetcher, placer, operand_common, plugins, generated)
+if cmocka.found()
   subdir('tests')
 endif

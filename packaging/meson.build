@@ -2,6 +2,8 @@
 
 subdir('sdk')
 
+generated = []
+
 install_man('man/millraced.8', 'man/millrace-hostd.8', 'man/millrace-fetch.8', 'man/millctl.1',
   'man/kubectl-millrace.1', 'man/millraced.yaml.5', 'man/hostd.yaml.5')
 install_data('kubectl-millrace', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
@@ -13,15 +15,15 @@ install_subdir('cockpit', strip_directory: true, exclude_files: ['README.md', 'p
 # The reference of each kind, from the field tables. The manual has the Markdown too; these paths are released.
 foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaaccess', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'kafkamirrormaker', 'kafkabridge', 'kafkarebalance', 'secret', 'configmap', 'storageclass', 'host']
   explain = ['env', 'MILLRACE_PLUGINS=' + meson.project_build_root(), millctl, 'explain', kind, '-o']
-  custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,
+  generated += custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,
     depends: plugins, install: true, install_dir: get_option('mandir') / 'man5')
-  custom_target(kind + '.md', output: kind + '.md', command: explain + ['markdown'], capture: true,
+  generated += custom_target(kind + '.md', output: kind + '.md', command: explain + ['markdown'], capture: true,
     depends: plugins, install: true, install_dir: get_option('datadir') / 'doc/millrace/reference')
 endforeach
 
 # The spec of a PrometheusRule is a plain rule file.
 monitoring = get_option('datadir') / 'millrace/monitoring'
-custom_target('rules.yaml', input: 'kubernetes/monitoring/rules.yaml', output: 'rules.yaml', capture: true,
+generated += custom_target('rules.yaml', input: 'kubernetes/monitoring/rules.yaml', output: 'rules.yaml', capture: true,
   command: ['sed', '1,/^spec:/d; s/^  //', '@INPUT@'], install: true, install_dir: monitoring)
 install_data('kubernetes/monitoring/dashboard.json', '../etc/prometheus.yaml', install_dir: monitoring)
 
@@ -47,7 +49,7 @@ semodule_package = find_program('semodule_package', required: get_option('buildt
 if checkmodule.found() and semodule_package.found()
   selinux_module = custom_target('millrace.mod', input: 'selinux/millrace.te', output: 'millrace.mod',
     command: [checkmodule, '-M', '-m', '-c', '19', '-o', '@OUTPUT@', '@INPUT@'])
-  custom_target('millrace.pp', input: [selinux_module, 'selinux/millrace.fc'], output: 'millrace.pp',
+  generated += custom_target('millrace.pp', input: [selinux_module, 'selinux/millrace.fc'], output: 'millrace.pp',
     command: [semodule_package, '-o', '@OUTPUT@', '-m', '@INPUT0@', '-f', '@INPUT1@'],
     install: true, install_dir: get_option('datadir') / 'selinux/packages')
 endif
@@ -55,5 +57,5 @@ install_data('millrace-keep', 'selinux/millrace-selinux', install_dir: get_optio
 
 manual = get_option('datadir') / 'doc/millrace/manual'
 install_subdir('doc', strip_directory: true, exclude_files: ['console.png'], install_dir: manual)
-custom_target('annotations.md', output: 'annotations.md', capture: true, depends: plugins, install: true, install_dir: manual,
+generated += custom_target('annotations.md', output: 'annotations.md', capture: true, depends: plugins, install: true, install_dir: manual,
   command: ['env', 'MILLRACE_PLUGINS=' + meson.project_build_root(), millctl, 'explain', 'annotations', '-o', 'markdown'])

@@ -15,6 +15,8 @@ root = meson.project_source_root()
 test_build = {
   'include_directories': [include, include_directories('../plugins/common', '../plugins')],
   'dependencies': [cmocka, core_dependencies, archive, curl],
+  # The package's build fortifies, which needs an optimizer.
+  'c_args': ['-U_FORTIFY_SOURCE', '-Werror'],
 }
 test_run = {
   'env': {'CMOCKA_MESSAGE_OUTPUT': 'STDOUT', 'MILLRACE_SOURCE': root,
@@ -26,9 +28,10 @@ test_run = {
 
 test_libraries = [kubernetes_lowering, host_placement, operand_common, launch, place, fetch, host,
   daemon, ctl, core, libmillrace]
-test_libraries += static_library('test-support', test_support_sources, kwargs: test_build)
+test_libraries += static_library('test-support', test_support_sources, kwargs: test_build,
+  override_options: ['optimization=1'])
 # The simulator replaces parts of the core, such as its clock, so no other program links it.
-sim_libraries = [static_library('sim', sim_sources, kwargs: test_build)]
+sim_libraries = [static_library('sim', sim_sources, kwargs: test_build, override_options: ['optimization=1'])]
 sim_libraries += static_library('sim-fleet', files(
   '../platforms/rhel-baremetal/fleet/apply.c',
   '../platforms/rhel-baremetal/fleet/contest.c',
@@ -36,7 +39,7 @@ sim_libraries += static_library('sim-fleet', files(
   '../platforms/rhel-baremetal/fleet/observe.c',
   '../platforms/rhel-baremetal/fleet/fleet.c',
   '../platforms/rhel-baremetal/fleet/machines.c',
-), c_args: ['-include', root / 'tests/sim/world/fleet.h'], kwargs: test_build)
+), kwargs: test_build + {'c_args': test_build['c_args'] + ['-include', root / 'tests/sim/world/fleet.h']})
 # gold links these hundreds of programs in a fifth of the time. The product keeps the default linker.
 if cc.get_linker_id() == 'ld.bfd'
   test_build += {'link_args': cc.get_supported_link_arguments('-fuse-ld=gold')}
@@ -51,7 +54,7 @@ foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_t
     # Optimizing the code of a test takes longer than running it.
     program = executable('test_' + suite + '_' + name, suite / path + '-test.c',
       kwargs: suite == 'sim' ? sim_build : test_build,
-      override_options: suite == 'golden' ? [] : ['optimization=0'])
+      override_options: suite == 'golden' ? ['optimization=1'] : ['optimization=0'])
     suites = name in sim_core ? [suite, 'sim-core'] : [suite]
     if name in sim_long + sim_longest
       suites = name in sim_long ? ['sim-long'] : ['sim-longest']

@@ -5,7 +5,7 @@
 # alone: it compiles the package and runs three nodes
 # The stack "quickstart" is that of packaging/quickstart itself.
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart}
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/one-host.sh"
 
 units="millraced kafka@my-cluster-kafka-{0,1,2}"
 pids() { h1 bash -c "systemctl show -P MainPID $units"; }
@@ -27,7 +27,7 @@ quickstart() {
         return "$status"
 }
 
-compiled_at() { h1 stat -c %y /root/millrace/build/package/meson/millraced; }
+compiled_at() { h1 stat -c %y /root/millrace/build/millraced; }
 
 set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 4.3.2
 host up h1 || bail "the host does not boot"

@@ -48,6 +48,7 @@ sim_build = test_build + {'link_with': sim_libraries + test_libraries,
   'link_whole': static_library('sim-caches', 'sim/world/caches.c', kwargs: test_build)}
 test_build += {'link_with': test_libraries}
 
+short_programs = []
 foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_tests}
   foreach path : paths
     name = path.underscorify()
@@ -55,6 +56,7 @@ foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_t
     program = executable('test_' + suite + '_' + name, suite / path + '-test.c',
       kwargs: suite == 'sim' ? sim_build : test_build,
       override_options: suite == 'golden' ? ['optimization=1'] : ['optimization=0'])
+    short_programs += suite == 'sim' ? [] : [program]
     suites = name in sim_core ? [suite, 'sim-core'] : [suite]
     if name in sim_long + sim_longest
       suites = name in sim_long ? ['sim-long'] : ['sim-longest']
@@ -73,9 +75,13 @@ specs = ['tests/golden/specs', 'tests/golden/bad', 'tests/golden/parity']
 foreach name : fuzzers
   program = executable('fuzz_' + name.underscorify(), 'fuzz/fuzz-' + name + '.c', 'fuzz/replay.c',
     kwargs: test_build)
+  short_programs += program
   test('fuzz-' + name, program, suite: 'fuzz', kwargs: test_run,
     args: ['tests/fuzz/corpus' / name] + (name == 'documents' ? specs : []))
 endforeach
+
+# The short run leaves the simulator out.
+alias_target('short-programs', short_programs, lamp_plugin, processes_plugin)
 
 executable('kafka-probe', 'stack/kafka-probe.c', kwargs: test_build)
 executable('bench-plan', 'bench/plan.c', kwargs: test_build)

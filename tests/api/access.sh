@@ -1,5 +1,6 @@
 #!/bin/bash
 # The TLS listener on loopback: every route against every kind of caller, masks, expiry, revocation, limits and the log.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 routes() { "$here/routes.py" "$@"; }

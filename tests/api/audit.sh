@@ -1,5 +1,6 @@
 #!/bin/bash
 # The log has each request that returns the values of a Secret, and the reports of millctl kafka. Users' text stays text there.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 secrets=/api/v1/namespaces/team/secrets

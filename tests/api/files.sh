@@ -1,6 +1,7 @@
 #!/bin/bash
 # millctl pauses and resumes a resource from a file, and warns about an annotation without effect. sim/overrides-test.c shows
 # what the daemon does meanwhile.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 pause=strimzi.io/pause-reconciliation

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Real kubectl and Helm against the TLS listener on loopback. hosts/api.sh has the verbs that need a running cluster.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 program=$(downloading "$MILLRACE_REPOSITORY/tests/stack/programs")/kubectl || bail "there is no kubectl"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Objects at the size limit neither stop the daemon nor keep it from starting. bench/texts.sh measures them.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 awk 'BEGIN {

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Python's typed client of Kubernetes against the TLS listener on loopback. It sends no kind, and refuses answers that lack a
 # required field.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 typed() { # PYTHON

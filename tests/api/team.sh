@@ -1,5 +1,6 @@
 #!/bin/bash
 # The role team with real kubectl and millctl. access.sh has its routes, and scenarios/every-verb.sh what needs a running cluster.
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 program=$(downloading "$MILLRACE_REPOSITORY/tests/stack/programs")/kubectl || bail "there is no kubectl"

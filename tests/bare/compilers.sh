@@ -2,6 +2,7 @@
 # The sources compile without a warning with gcc 11, as RHEL 9 has, and the unit and golden programs pass on arm64, in QEMU's user mode.
 # The emulator and the libraries for arm64 are unpacked into the test cache. No binfmt handler is needed.
 # patience: 7200
+# level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../runner/programs.sh"
 

@@ -2,6 +2,7 @@
 # Buildah compiles the daemon's image from the clone, by Containerfile.source. debootstrap makes the base, so no registry is needed.
 # Arguments go to "buildah build": --build-arg CFLAGS=-O0 saves minutes. MILLRACE_KEEP=yes keeps the images.
 # patience: 3600
+# level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/bare.sh"
 

@@ -4,6 +4,7 @@
 # MILLRACE_DEBIAN names the release (default: bookworm). With --tests, the README's second command follows.
 # MILLRACE_KEEP=yes keeps the machine's files.
 # alone: the quickstart's host has a fixed name
+# level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/bare.sh"
 

@@ -148,7 +148,7 @@ static void write_file(const char *path, void (*write)(FILE *, int, int), int si
 
 static void report(const Sim *sim, const char *name) {
         if (sim->violation) {
-                fprintf(stderr, "growth: %s: %s\n", name, sim->violation);
+                fprintf(stderr, "growth: %s: %s\n", name ?: "start", sim->violation);
                 exit(1);
         }
         if (name)

@@ -1,6 +1,7 @@
 #!/bin/bash
 # The SDK's types and functions are those recorded for its ABI version. After you raise the version in daemon/sdk/plugin.h,
 # MILLRACE_UPDATE_GOLDEN=1 records them.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 recorded=tests/golden/abi.text

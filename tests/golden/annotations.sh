@@ -1,5 +1,6 @@
 #!/bin/bash
 # The table of annotations has every key that the code or the manual uses, and explain and the warnings follow it.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build

@@ -1,5 +1,6 @@
 #!/bin/bash
 # millctl plan --before names each loss of an edit, or says that it cannot tell. sim/before-test.c compares it with a running cluster.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 repository=$PWD

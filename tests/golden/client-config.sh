@@ -1,5 +1,6 @@
 #!/bin/bash
 # client-config against a mock of the daemon, directly and through the kubectl plugin. scenarios/client-config.sh has real clients.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 MILLRACE_PLUGINS=$(realpath "$build")

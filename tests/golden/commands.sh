@@ -1,5 +1,6 @@
 #!/bin/bash
 # The commands of a released millctl keep their effect, and previews and lists change nothing.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 run() { errors_of python3 tests/golden/commands.py "$1" "$(realpath "$build")"; }

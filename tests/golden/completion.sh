@@ -1,5 +1,6 @@
 #!/bin/bash
 # What bash offers for a line of millctl, without a daemon.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 PATH=$(cd "$build" && pwd):$PATH

@@ -1,5 +1,6 @@
 #!/bin/bash
 # packaging/kubernetes/crds is what the field tables say. To write it anew: MILLRACE_UPDATE_GOLDEN=1.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Which commands packaging/deploy and packaging/dependencies choose. Scripts that record their arguments stand for the tools.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 mkdir -p "$scratch"/{bin,packaging/container,etc/examples,kafka/libs}

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Edits of access, options, pods and connectors get their line in a review, and similar harmless edits get none.
 # shellcheck disable=SC2016
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 build=$(realpath "$build")

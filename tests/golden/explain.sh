@@ -1,5 +1,6 @@
 #!/bin/bash
 # explain finds things by a word, and the errors of clients by their text. scenarios/client-config.sh gives it those of real clients.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 explain() { MILLRACE_PLUGINS=$build "$build/millctl" --socket "$scratch/none" explain "$@"; }

@@ -1,5 +1,6 @@
 #!/bin/bash
 # millctl init prints the recorded specs. Each combination of its options plans without a warning, or is refused with advice.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 millctl() { MILLRACE_PLUGINS=$build "$build/millctl" --socket "$scratch/api.sock" "$@"; }

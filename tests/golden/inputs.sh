@@ -1,5 +1,6 @@
 #!/bin/bash
 # Offline plans of files with the mistakes and habits of real users: each is planned, warned about or refused with its cause.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 # A text that begins with "!" must be absent. The input comes from stdin, unless $from names it.

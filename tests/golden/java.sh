@@ -1,6 +1,7 @@
 #!/bin/bash
 # Plans for the files in java/, which expect the variables, classes and user of Strimzi's image. java/fingerprints.tsv has what
 # release 0.2 gave their nodes. It is never regenerated, because another fingerprint means a restart at the upgrade.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 plan() { # PLATFORM NAME

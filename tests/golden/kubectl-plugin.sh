@@ -1,5 +1,6 @@
 #!/bin/bash
 # The kubectl plugin with the real millctl. Scripts stand for kubectl and the daemon; cluster/pods-laptop has the real ones.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 MILLRACE_PLUGINS=$(realpath "$build")

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Offline plans let in only those whom the spec names, and print no secret.
 # shellcheck disable=SC2016
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build

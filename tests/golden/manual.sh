@@ -1,5 +1,6 @@
 #!/bin/bash
 # The manual's examples are true, each page and heading that a file names exists, and journalctl -x explains each message.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 repository=$PWD

@@ -1,6 +1,7 @@
 #!/bin/bash
 # plan --before finds what a mirror would delete in its target, and the filters that an upgrade of workers would drop.
 # shellcheck disable=SC2016
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 build=$(realpath "$build")

@@ -1,5 +1,6 @@
 #!/bin/bash
 # The alerts fire when they should, by promtool. A real Prometheus gives our pods the labels that Strimzi's dashboards ask for.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 folder=packaging/kubernetes/monitoring

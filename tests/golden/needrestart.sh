@@ -1,5 +1,6 @@
 #!/bin/bash
 # needrestart evaluates our file as Perl, and asks the first pattern in override_rc that matches a unit whether to restart it.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 with_answer() { # ANSWER UNIT...: prints the units that get it

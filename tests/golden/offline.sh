@@ -1,6 +1,7 @@
 #!/bin/bash
 # Plans on paper, by somebody who is nobody and has no network: millctl, its plugins and a file are all that it takes. The same
 # bytes each time, and no key in them.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 mkdir "$scratch/plugins" && cp "$build/millctl" "$build/libmillrace.so" "$scratch/" &&

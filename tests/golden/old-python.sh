@@ -1,5 +1,6 @@
 #!/bin/bash
 # The jobs of the short run that use Python pass with 3.9, which RHEL 9 has. All other scripts at least compile.
+# level: gate-code
 [ -n "${MILLRACE_OWN_MOUNTS:-}" ] || MILLRACE_OWN_MOUNTS=yes exec unshare --mount "$0"
 . "$(dirname "$0")/../lint/tap.sh"
 

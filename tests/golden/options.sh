@@ -1,5 +1,6 @@
 #!/bin/bash
 # The table of Kafka's options is what the releases at hand say, one of each line of them; stack/distribution gets them.
+# level: ci
 . "$(dirname "$0")/../lint/tap.sh"
 
 verdict "a Java compiler is installed" "$(errors_of packaging/dependencies nodes)"

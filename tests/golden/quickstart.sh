@@ -1,5 +1,6 @@
 #!/bin/bash
 # The quickstart downloads while it builds. Stand-ins replace its programs, and each run fails before anything is installed.
+# level: short
 . "$(dirname "$0")/../stack/lib.sh"
 
 stand_in() { printf '#!/bin/bash\ncd %q\n%s\n' "$scratch" "$2" | install -D /dev/stdin "$scratch/$1"; } # PATH COMMANDS

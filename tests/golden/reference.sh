@@ -1,5 +1,6 @@
 #!/bin/bash
 # The manual's reference is current and complete.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 pages=packaging/doc/reference

@@ -1,5 +1,6 @@
 #!/bin/bash
 # packaging/build --all writes a whole release, and each part names the same image. It packs the tests' build.
+# level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
 
 set_up "MkDocs and skopeo" "$MILLRACE_REPOSITORY/packaging/dependencies" manual push fetch

@@ -1,6 +1,7 @@
 #!/bin/bash
 # plan --before as a required check: it judges the edit and not the repository, and its findings can be posted and accepted.
 # shellcheck disable=SC2016
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 . "$(dirname "$0")/reviewing.bash"
 

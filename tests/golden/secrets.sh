@@ -1,5 +1,6 @@
 #!/bin/bash
 # Secrets in offline plans for Kubernetes: the labels of a user's, and what a pod gets from that of a CA.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build

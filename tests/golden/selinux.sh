@@ -1,6 +1,7 @@
 #!/bin/bash
 # Links the SELinux module into a small policy, and queries the result. That policy has the types of RHEL's targeted policy, and
 # like it has no rule for what is asked here.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 link_into() { # NAME TYPE...

@@ -1,5 +1,6 @@
 #!/bin/bash
 # The manual as a site: it shows what the pages say, its search works in Chromium without a network, and alerts can link to it.
+# level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
 
 cd "$MILLRACE_REPOSITORY" || exit

@@ -1,6 +1,7 @@
 #!/bin/bash
 # plan --before passes an edit of what steers kustomize, Flux or Argo CD only if it knows that edit to be harmless.
 # shellcheck disable=SC2016
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 . "$(dirname "$0")/reviewing.bash"
 

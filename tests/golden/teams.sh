@@ -1,5 +1,6 @@
 #!/bin/bash
 # The review applies the rules for teams to edits of the manual's example.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build

@@ -1,5 +1,6 @@
 #!/bin/bash
 # A spec that Java, the kubelet, OpenShift or a library cannot run as written says so in its plan, and a similar one that works does not.
+# level: short
 . "$(dirname "$0")/../lint/tap.sh"
 . "$(dirname "$0")/reviewing.bash"
 shopt -s lastpipe

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Each script in packaging answers --help and refuses an unknown option, before it does anything. dpkg alone calls those in debian/.
+# level: short
 . "$(dirname "$0")/../stack/lib.sh"
 
 # A script that goes on anyway has no root, cannot write to its copy, and reaches no server.

@@ -2,6 +2,7 @@
 # The package: reproducible, clean for lintian, and installed, upgraded, removed and purged on a real host with nodes
 # running, which no upgrade restarts and whose data nothing removes. From the version before to this one, and back.
 # patience: 3600
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/package.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # The quickstart behind a proxy, with an empty cache, where Java 11 is the default. It gets the tests' package in place of a build.
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/proxy.sh"
 

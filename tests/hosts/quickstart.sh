@@ -4,6 +4,7 @@
 # What it needs is installed there already, as it is on this machine.
 # alone: it compiles the package and runs three nodes
 # The stack "quickstart" is that of packaging/quickstart itself.
+# level: gate-code
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart}
 . "$(dirname "$0")/../worlds/one-host.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # A signed RPM on a host whose dnf has localpkg_gpgcheck=1, and either curl of RHEL. The dnf is Debian's build of 4.14.
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 
 build() { "$MILLRACE_REPOSITORY/packaging/build" --from "${MILLRACE_BUILD:-$MILLRACE_REPOSITORY/build}" "$@"; }

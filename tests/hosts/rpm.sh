@@ -3,6 +3,7 @@
 # resolved, its scriptlets run, and nodes that no upgrade restarts. What RHEL's base would provide is provided by a package
 # that names, by rpm's own means, the libraries which this host has. The quickstart does there what it does on RHEL.
 # patience: 3600
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/package.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # "tests/run changed" chooses programs by their objects and scripts by their folders. It builds a small project with the real meson.
+# level: short
 . "$(dirname "$0")/lib.sh"
 
 write() { mkdir -p "$(dirname "$copy/$1")" && printf '%s\n' "${@:2}" >"$copy/$1"; } # FILE LINE...

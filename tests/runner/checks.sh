@@ -1,5 +1,6 @@
 #!/bin/bash
 # The shared checks do not take a failed query for the expected answer.
+# level: short
 . "$(dirname "$0")/../stack/lib.sh"
 host() { :; }
 

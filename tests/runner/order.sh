@@ -1,5 +1,6 @@
 #!/bin/bash
 # tests/run starts long jobs first, computes beside the jobs that wait, and keeps its table of seconds.
+# level: short
 . "$(dirname "$0")/lib.sh"
 
 stub bin/ninja true

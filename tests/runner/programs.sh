@@ -1,4 +1,4 @@
-# The results of test programs, for tests/run and bare/compilers.sh.
+# The results of test programs, as TAP.
 
 # Reads meson's log. A fuzz target prints no results and is one test.
 programs_as_tap() {

@@ -1,5 +1,6 @@
 #!/bin/bash
 # "tests/run release" passes only if all its jobs have passed on one commit.
+# level: short
 . "$(dirname "$0")/lib.sh"
 
 stub bin/ninja true

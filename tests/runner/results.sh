@@ -1,5 +1,6 @@
 #!/bin/bash
 # tests/run passes only when every selected test ran and passed.
+# level: short
 . "$(dirname "$0")/lib.sh"
 
 stub bin/ninja true

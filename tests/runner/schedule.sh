@@ -2,7 +2,9 @@
 
 table=tests/seconds.tsv
 queue=()
-declare -A expected kind needs outcome
+# With ccache's objects and the downloads at hand, the preparations of a fresh clone take about this part of their time.
+warm_percent=30
+declare -A expected used_by kind needs outcome
 
 # computes  uses all processors and has no real timer. It runs at a low priority, on the time that the other jobs leave.
 # waits     has real servers or timers, and takes one of the lanes.
@@ -10,11 +12,10 @@ declare -A expected kind needs outcome
 # alone     needs an idle machine. A script asks for that with a line "# alone: WHY".
 kind_of() { # JOB
         case $1 in
-        prepare/sanitizers | prepare/coverage | prepare/earlier) echo computes ;;
+        prepare/sanitizers | prepare/programs | prepare/simulator | prepare/earlier) echo computes ;;
         prepare/*) echo prepares ;;
         sanitized/unit | analysis/console) echo waits ;;
-        lint/* | analysis/* | tidy/* | sim/* | fuzz/* | sanitized/* | golden/programs | bare/compilers | schedules) echo computes ;;
-        coverage | bench/run) echo alone ;;
+        lint/* | analysis/* | sim/* | fuzz/* | sanitized/* | golden/programs | bare/compilers) echo computes ;;
         *) if grep -qs '^# alone: ' "$(script_of "$1")"; then echo alone; else echo waits; fi ;;
         esac
 }
@@ -22,27 +23,25 @@ kind_of() { # JOB
 # --- the table of seconds
 
 seconds_read() {
-        local job seconds
-        [ -e "$table" ] || return 0
-        while read -r job seconds; do
-                [[ $job == \#* ]] || expected[$job]=$seconds
-        done <"$table"
+        local job seconds used
+        while read -r job seconds used; do
+                expected[$job]=$seconds used_by[$job]=${used:-$seconds}
+        done < <(grep -s '^[a-z]' "$table")
 }
 
-# Takes each job's last pass. A preparation keeps its longest, because the later ones found their work done.
+# Takes each job's last pass. A preparation keeps its dearest, because the others found their work done.
 seconds_renew() {
         local job result took used
-        local -A measured
-        while IFS=$'\t' read -r job result _ took _ _ used; do
-                [ "$result" = passed ] && [ -n "$used" ] || continue
+        while IFS=$'\t' read -r job result _ took used _; do
+                [[ $result == passed && ($job != prepare/* || $used -gt ${used_by[$job]:--1}) ]] || continue
+                # At a low priority, the time on the clock depends on the other jobs.
                 [ "$(kind_of "$job")" != computes ] || took=$used
-                [[ $job == prepare/* && ${measured[$job]:-0} -gt $took ]] || measured[$job]=$took
+                expected[$job]=$took used_by[$job]=$used
         done <"$results" || return
         {
-                echo "# Seconds of each job on two processors; processor seconds if it only computes. 'tests/run seconds' renews them."
+                echo "# Each job's seconds, and its processor seconds with those of its hosts and pods. 'tests/run seconds' renews them."
                 for job in "${jobs[@]}" $(compgen -A function prepare_ | tr _ /); do
-                        took=${measured[$job]:-${expected[$job]:-}}
-                        [ -z "$took" ] || printf '%s\t%s\n' "$job" "$took"
+                        [ -z "${expected[$job]:-}" ] || printf '%s\t%s\t%s\n' "$job" "${expected[$job]}" "${used_by[$job]}"
                 done | sort
         } >"$table"
 }
@@ -54,7 +53,7 @@ enqueue() { # JOB: with its preparations
         [ -z "${kind[$1]:-}" ] || return 0
         kind[$1]=$(kind_of "$1")
         needs[$1]=$([ "$1" = prepare/dependencies ] || echo dependencies "$(needs_of "$1")")
-        : "${expected[$1]:=180}"
+        : "${expected[$1]:=180}" "${used_by[$1]:=90}"
         for need in ${needs[$1]}; do
                 enqueue "prepare/$need"
         done
@@ -72,20 +71,22 @@ queue_sort() {
         done | sort -s -k1,1n -k2,2nr | cut -d' ' -f3)
 }
 
-# The lanes or the processors set the pace. A job that waits is taken to keep half a processor busy.
-queue_seconds() {
-        local job seconds longest=0 lanes_take processors_take
-        local -A sum=([computes]=0 [waits]=0 [prepares]=0 [alone]=0)
+# The lanes or the processors set the pace. The lanes begin when the slowest preparation has ended.
+queue_seconds() { # PERCENT-OF-PREPARATIONS PROCESSORS
+        local job seconds used=0 waits=0 alone=0 longest=0 prepares=0 percent lanes_take
         for job in "${queue[@]}"; do
-                seconds=${expected[$job]}
-                # An earlier run has left the builds and downloads.
-                [[ $job != prepare/* ]] || ! grep -qs "^$job"$'\t'passed "$results" || continue
-                sum[${kind[$job]}]=$((${sum[${kind[$job]}]} + seconds))
-                [ "${kind[$job]}" != waits ] || longest=$((seconds > longest ? seconds : longest))
+                percent=100
+                [[ $job != prepare/* ]] || percent=$1
+                seconds=$((${expected[$job]} * percent / 100))
+                case ${kind[$job]} in
+                alone) alone=$((alone + seconds)) && continue ;;
+                waits) waits=$((waits + seconds)) longest=$((seconds > longest ? seconds : longest)) ;;
+                prepares) prepares=$((seconds > prepares ? seconds : prepares)) ;;
+                esac
+                used=$((used + ${used_by[$job]} * percent / 100))
         done
-        lanes_take=$((sum[waits] / lanes > longest ? sum[waits] / lanes : longest))
-        processors_take=$(((sum[computes] + sum[waits] / 2) / $(nproc)))
-        echo $((sum[prepares] + (lanes_take > processors_take ? lanes_take : processors_take) + sum[alone]))
+        lanes_take=$((prepares + (waits / lanes > longest ? waits / lanes : longest)))
+        echo $(((lanes_take > used / $2 ? lanes_take : used / $2) + alone))
 }
 
 # Prints "failed" if a preparation of the job has failed, else "pending" if one has not ended.
@@ -136,9 +137,11 @@ queue_start() { # starts or drops what it can
 }
 
 queue_run() {
-        local before minutes
+        local before minutes percent=100
         queue_sort
-        minutes=$(($(queue_seconds) / 60 + 1))
+        # An earlier run has left the builds and downloads.
+        [ ! -s "$results" ] || percent=0
+        minutes=$(($(queue_seconds "$percent" "$(nproc)") / 60 + 1))
         echo "${#queue[@]} jobs will take about $minutes min."
         while [ $((${#queue[@]} + ${#running[@]})) != 0 ]; do
                 before=${#queue[@]}

@@ -43,21 +43,18 @@ jobs_for() { # FILE
 		packaging/selinux/                              golden/selinux
 		etc/|tests/(golden/.*/|specs/|fields)           golden/{programs,manual,monitoring}
 		tests/fuzz/corpus/                              fuzz/programs
-		tests/(run$|runner/)                            runner/{changed,order,release,results,resume}
+		tests/(run$|runner/)                            runner/{changed,order,gate,results}
 	MAP
         [[ $1 != tests/* ]] || job_using "${1#tests/}"
 }
 
-# A script's own job. For a scenario, a library or an input, the shortest job that names it.
+# A script's own job. For a scenario, a library or an input, the shortest job that uses it.
 job_using() { # PATH: below tests
-        local job name=${1##*/}
+        local job
         [[ " ${jobs[*]} " != *" ${1%.sh} "* ]] || { echo "${1%.sh}"; return; }
-        case $1 in
-        run | *.md | *.passed | *meson.build | unit/* | sim/* | runner/*) ;;
-        scenarios/*) grep -E "^[a-z].* ${name%.sh}( |\$)" tests/journeys | sed 's,^,journeys/,; s/ .*//' ;;
-        worlds/*) echo journeys/tenants ;;
-        *) grep -slFw -- "$name" tests/*/* | sed 's,^tests/,,; s/\.sh$//' | grep -xFf <(printf '%s\n' "${jobs[@]}") ;;
-        esac | while read -r job; do echo "${expected[$job]:-180} $job"; done | sort -n | sed -n '1s/.* //p'
+        [[ ! $1 =~ ^(run$|unit/|sim/|runner/|.*\.md$) ]] || return 0
+        awk -v file="tests/$1" '$2 == file {print $1}' "$logs/inputs" |
+                while read -r job; do echo "${expected[$job]:-180} $job"; done | sort -n | sed -n '1s/.* //p'
 }
 
 changed_files() { # [PATH|COMMIT|RANGE...]
@@ -78,9 +75,10 @@ changed_files() { # [PATH|COMMIT|RANGE...]
 select_changed() {
         local job file files left=()
         mapfile -t files <"$logs/changed-files"
+        tests/runner/inputs.py --list "${jobs[@]}" >"$logs/inputs"
         echo "Building first."
-        enqueue prepare/build
-        queue_run && [ "${outcome[prepare/build]}" = passed ] || return
+        enqueue prepare/simulator
+        queue_run && [ "${outcome[prepare/simulator]}" = passed ] || return
         export MILLRACE_CHANGED_PROGRAMS
         MILLRACE_CHANGED_PROGRAMS=$(tests/runner/programs.py build <"$logs/changed-files") || return
         [ -z "$MILLRACE_CHANGED_PROGRAMS" ] || selected+=(changed/programs)

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Without git's history, the runner works, lints see the same files, and a job that needs an earlier release says so.
+# level: short
 . "$(dirname "$0")/lib.sh"
 
 stub bin/ninja true

@@ -5,6 +5,7 @@
 # Arguments name the stages to run. With MILLRACE_KEEP=yes the guest stays up for further stages; see tests/stack/vm.
 # alone: the emulator needs a whole processor
 # patience: 7200
+# level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
 
 export MILLRACE_VM=${MILLRACE_VM:-$MILLRACE_TEST_CACHE/vm/$MILLRACE_STACK}

@@ -1,7 +1,7 @@
 # Each folder lists its sources. This file links them, so that programs and plugins share one directory.
 
 project('millrace', 'c',
-  version: '0.9.0',
+  version: '0.10.0',
   license: 'Apache-2.0',
   meson_version: '>= 0.63',
   default_options: ['c_std=gnu11', 'warning_level=2', 'buildtype=debugoptimized', 'b_lundef=false'])

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Every way to install the daemon into a cluster has the same objects: kustomize, Helm's chart and the bundle of the Operator
 # Lifecycle Manager; and a real API server takes all of them with strict validation.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 
 packaging=$MILLRACE_REPOSITORY/packaging
 chart=$packaging/helm/millrace
@@ -104,7 +104,7 @@ is_at_home() { # what gives rights, who gets them, and what is cared for
 variable() { kubectl -n kafka get deployment millrace -o json | jq -r ".spec.template.spec.containers[0].env[] | select(.name == \"$1\") | $2"; } # NAME EXPRESSION
 check "the manual's overlay installs the daemon into another namespace" overlay
 check "the overlay's RoleBindings and watched namespace follow its namespace" is_at_home
-check "the launcher's image is the one that the overlay names" same registry.example.com/millraced:0.9.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
+check "the launcher's image is the one that the overlay names" same registry.example.com/millraced:0.10.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
 check "the overlay sets the image of Kafka" contains 4.3.2=registry.example.com/kafka:4.3.2 <<<"$(variable STRIMZI_KAFKA_IMAGES .value)"
 check "the daemon's Deployment is scaled to two replicas" kubectl -n kafka scale deployment/millrace --replicas=2
 check "the overlay is applied again, as for an upgrade" kubectl apply --server-side -k "$scratch/overlay"

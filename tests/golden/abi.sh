@@ -70,7 +70,7 @@ offers() { # FOLDER HEADER...
         done | sort -u
 }
 
-release=${MILLRACE_UPGRADE_FROM:-c7aa1b46}
+release=67dc0242
 name="each header of the release $release still offers all that it did, or the major version is new"
 if git --git-dir=.git archive -o "$scratch/old.tar" "$release" daemon/sdk 2>/dev/null; then
         tar -xf "$scratch/old.tar" -C "$scratch"

@@ -31,11 +31,11 @@ spec:
       containers:
       - name: millraced
         # A placeholder: the project publishes no image.
-        image: registry.invalid/millrace/millraced:0.9.0
+        image: registry.invalid/millrace/millraced:0.10.0
         env:
         # It also brings the launcher into the pods of nodes.
         - name: MILLRACE_LAUNCHER_IMAGE
-          value: registry.invalid/millrace/millraced:0.9.0
+          value: registry.invalid/millrace/millraced:0.10.0
         args: [--config, /etc/millrace/millraced.yaml]
         ports:
         - name: http

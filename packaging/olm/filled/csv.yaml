@@ -2,13 +2,13 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: millrace.v0.9.0
+  name: millrace.v0.10.0
   annotations:
     capabilities: Seamless Upgrades
     categories: Streaming & Messaging
     containerImage: ""
     description: Provisions Apache Kafka from one cluster spec, and keeps it true.
-    olm.skipRange: <0.9.0
+    olm.skipRange: <0.10.0
     operatorframework.io/suggested-namespace: millrace
     support: The millrace authors
     # One tested example of each kind, in the version that the bundle owns.
@@ -254,8 +254,8 @@ metadata:
       ]
 spec:
   displayName: millrace
-  version: 0.9.0
-  replaces: millrace.v0.8.0
+  version: 0.10.0
+  replaces: millrace.v0.9.0
   maturity: alpha
   # Rules of the definitions are written in CEL.
   minKubeVersion: 1.25.0

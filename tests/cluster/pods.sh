@@ -1,59 +1,62 @@
 #!/bin/bash
-# Kafka in real pods on real nodes, from the files that hosts get: each shape becomes ready, and other people's clients send
-# and read messages over it, from inside and from outside. The daemon is a pod of its own image, from its manifests.
+# The cluster that "millctl init" prints runs in real pods. The daemon is a pod of its own image, with the rights of its installation.
+# MILLRACE_KUBERNETES=1.37 runs this on another Kubernetes, which it compiles the first time.
+# level: ci
+export KAFKA_VERSION=4.3.2
 . "$(dirname "$0")/../worlds/installed.sh"
+. "$worlds/../stack/pages.sh"
 
-nodes_up 3 3.9.1 4.3.1
+plugin() { "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" "$@"; }
+each() { kubectl get "$1" -l app.kubernetes.io/managed-by=millrace -o json | jq -r ".items[] | $2" | sort | uniq -c | xargs; } # KIND FILTER
+may() { kubectl auth can-i "$@" --as=system:serviceaccount:millrace:millrace; }
+daemon_pod() { in_millrace get pods -o name "$@"; }
 
-# As somebody who is no part of the cluster: by a port of a machine, and with what was handed over. No certificate names
-# machines, which come and go.
-outside_address() {
-        echo "10.200.0.12:$(kubectl get service my-cluster-kafka-outside-bootstrap -o 'jsonpath={.spec.ports[0].nodePort}')"
+# What is copied, and the libraries that Containerfile.daemon asks for by name. The base has what these need in turn.
+image_bytes() {
+        local name
+        awk '/COPY/ {print $3 * 1e6}' "$scratch/sizes"
+        for name in jansson archive curl microhttpd rdkafka yaml-0 crypto ssl sqlite3 systemd pcre2-8 unistring; do
+                stat -L -c %s "$(ldconfig -p | sed -n "s|^\tlib$name\.so.* => ||p" | head -n 1)"
+        done
+}
+is_image_small() { image_bytes | awk '{n += $1} END {print n / 1e6 " MB"; exit NR < 13 || n > 32e6}'; }
+
+as_shop() { kafka_tool "org.apache.kafka.tools.$1" --command-config "$scratch/shop/client.properties" "${@:2}"; } # CLASS ARGUMENT...
+shop_writes() { seq 100 | as_shop ConsoleProducer --topic orders; }
+shop_reads() { as_shop consumer.ConsoleConsumer --topic orders --group "$1" --from-beginning --max-messages 100 --timeout-ms 120000; } # GROUP
+admitted_pods() {
+        kubectl get networkpolicy my-cluster-network-policy-kafka -o json | jq -r '[.spec.ingress[].from[]? | select(.namespaceSelector)][0] |
+                "-n \(.namespaceSelector.matchLabels[]) -l \(.podSelector.matchLabels | to_entries | map("\(.key)=\(.value)") | join(","))"' |
+                xargs kubectl get pods -o name
 }
 
-password=words-of-ann
-scram_set() {
-        tool kafka.admin.ConfigCommand --bootstrap-server "$bootstrap:9092" --alter --add-config "SCRAM-SHA-512=[password=$password]" \
-                --entity-type users --entity-name ann
-}
-scram() { scram_passes tool "$bootstrap:9095" words /etc/millrace/node/cluster-ca.crt ann "$1"; } # PASSWORD
+world_up
+[ -z "${MILLRACE_KUBERNETES:-}" ] || check "the API server is of $MILLRACE_KUBERNETES" says "\"v$MILLRACE_KUBERNETES." kubectl get --raw /version
+check "the daemon's image has at most 32 MB beyond its base" is_image_small
 
-check "the daemon's settings are written" daemon_config
-check "the daemon starts" daemon_up
+must "the spec of millctl init is applied" apply tiny_example kubernetes
+must "the cluster, its topic and its user become ready" plugin wait kafka/my-cluster kafkatopic/orders kafkauser/shop --timeout 15m
+check "the cluster settles" settled
+check "six StatefulSets have a ready pod and the headless Service" prints "6 1 my-cluster-kafka-brokers" each statefulsets '"\(.status.readyReplicas) \(.spec.serviceName)"'
+check "each node has a bound claim" prints "6 Bound" each pvc .status.phase
+check "the cluster's NetworkPolicy admits the daemon's pod" same "$(daemon_pod)" "$(admitted_pods)"
 
-# --- one node of both roles
+find_bootstrap
+must "client-config writes the user's files" plugin client-config shop --dir "$scratch/shop"
+check "the user writes with TLS and its password" shop_writes
 
-becomes_ready "one node" "$specs/kraft-one.yaml" 1
-check "one node: the client pod has the cluster's CA certificate" wait_for 120 "the file" has_file /authority/ca.crt
-check "one node: messages are written and read over the plain listener" passes in_clients $bootstrap:9092 demo ""
-check "one node: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
-for codec in gzip snappy lz4 zstd; do
-        check "one node: the broker takes messages in $codec" passes in_clients $bootstrap:9092 demo "-z $codec -X linger.ms=200"
-done
-check "one node: the broker has loaded the native codecs" has_native_codecs kubectl exec my-cluster-dual-role-0-0 -- sh -c 'cat /proc/[0-9]*/maps'
-# The same pod, and no restart of what is in it.
-pod() { kubectl get pod my-cluster-dual-role-0-0 -o "jsonpath=$1"; }
-asks_for() { same "$1" "$(pod '{.spec.containers[0].resources.requests.cpu}')"; }
-before=$(pod '{.metadata.uid} {.status.containerStatuses[0].restartCount}')
-check "one node: the pod requests 100m of CPU" asks_for 100m
-sed 's/cpu: 100m/cpu: 150m/' "$specs/kraft-one.yaml" >"$scratch/more.yaml"
-spec_use "$scratch/more.yaml"
-check "one node: the pod's CPU request follows the spec to 150m" wait_for 60 "the pod" asks_for 150m
-check "one node: the cluster settles after the change of CPU request" settled 120
-check "one node: the change of CPU request does not restart the pod" same "$before" "$(pod '{.metadata.uid} {.status.containerStatuses[0].restartCount}')"
-cluster_end "one node"
+before=$(processes)
+check "the daemon has logged its steps" says "$step_entry" daemon_entries
+check "no step has failed" has_not_failed
+check "the daemon has missed no right" lacks forbidden -- daemon_entries
+check "the daemon may not run commands in pods" same no "$(may create pods --subresource=exec)"
+check "the daemon has never crashed" daemon_never_crashed
+must "the daemon's pod is replaced" kill_daemon
+check "the new daemon finds the cluster settled" eval 'wait_for 60 "its first pass" says "The first pass over" daemon_log && settled'
+check "the new daemon has applied no step" lacks "$step_entry" -- daemon_entries
+check "the new daemon has restarted no node" still_run "$before"
 
-# --- three of both roles, with a listener of each kind that needs nothing else
-
-becomes_ready "combined" "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" 3
-check "combined: the client pod has the user's certificate" wait_for 120 "the file" has_file /user/user.crt
-check "combined: the client pod has the new cluster's CA certificate" wait_for 120 "the file" same_authority
-check "combined: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
-check "combined: messages are written and read over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
-check "combined: a SCRAM password is set for a user" scram_set
-check "combined: messages are written and read with SCRAM" scram "$password"
-check "combined: a SCRAM client with a wrong password fails" refuses "invalid credentials" scram other
-check "combined: an outside client writes and reads through a node port" passes outside "$(outside_address)" demo "$(outside_options) -X ssl.endpoint.identification.algorithm=none"
-check "combined: the mTLS listener refuses a client without a certificate" refuses "SSL alert" in_clients "kcat -L -m 5 -b $bootstrap:9094 $tls"
-cluster_end "combined"
-check "the daemon stops cleanly" daemon_down
+check "the user reads its messages" same "$(seq 100)" "$(shop_reads shop | sort -n)"
+check "the ACLs refuse the user another group" says GroupAuthorizationException shop_reads other
+check "the daemon is uninstalled" daemon_down
+check "the nodes outlast the daemon" still_run "$before"

@@ -29,7 +29,8 @@ daemon_up() {
 }
 is_up() { in_millrace rollout status deployment/millrace --timeout=2s; }
 
-millctl() { in_millrace exec deployment/millrace -- millctl "$@"; }
+# A script whose cluster is not in the namespace "default" sets $cluster_namespace.
+millctl() { in_millrace exec deployment/millrace -- millctl "$@" ${cluster_namespace:+-n "$cluster_namespace"}; }
 daemon_entries() { in_millrace logs deployment/millrace; }
 
 # The world's end takes the pod with it.

@@ -5,6 +5,7 @@
 . "$worlds/objects.sh"
 
 kube=$MILLRACE_REPOSITORY/tests/stack/kube
+directory=/run/millrace-kube/$MILLRACE_STACK
 crds=$MILLRACE_REPOSITORY/packaging/kubernetes/crds
 export MILLRACE_PLUGINS=$MILLRACE_BUILD MILLRACE_LOG_FORMAT=json
 
@@ -29,35 +30,14 @@ server_up() {
 
 # One request; the body of a POST or PUT from stdin. What the server refuses is printed, and is a failure.
 api() { # METHOD PATH
-        local pki=/run/millrace-kube/$MILLRACE_STACK/pki body=()
+        local pki=$directory/pki body=()
         [[ $1 != P* ]] || body=(-H "Content-Type: application/json" --data-binary @-)
         curl -sS --fail-with-body -X "$1" --cacert "$pki/ca.crt" --cert "$pki/admin.crt" --key "$pki/admin.key" \
                 "${body[@]}" "$server$2"
 }
 
-is_established() { # CRD-FILE
-        kubectl get -f "$1" -o json | jq -e '.status.conditions[] | select(.type == "Established" and .status == "True")'
-}
-
 established() { # CRD-FILE...
-        local file
-        for file; do
-                kubectl apply --server-side -f "$file" && wait_for 30 "$file" is_established "$file" || return
-        done
-}
-
-# Every file of specs the repository has that a user could have written.
-specs() { ls "$MILLRACE_REPOSITORY"/etc/examples/*.yaml "$MILLRACE_REPOSITORY"/tests/specs/*.yaml "$MILLRACE_REPOSITORY"/tests/golden/{specs,parity}/*.yaml; }
-
-# Prints a line "NAME<tab>WHY-NOT" for each test.
-many() { "$MILLRACE_REPOSITORY/tests/cluster/many.py" "$1" "$server" "/run/millrace-kube/$MILLRACE_STACK/pki" "${@:2}"; } # WHAT FILE...
-check_many() { # WHAT FILE...
-        local name why n=0
-        while IFS=$'\t' read -r name why; do
-                check "$name" test -z "$why"
-                n=$((n + 1))
-        done < <(many "$@" || printf '%s\tit ended early\n' "$1")
-        [ "$n" -ge $(($# - 1)) ] || not_ok "$1: a test for each file"
+        kubectl apply --server-side "${@/#/--filename=}" && wait_for 30 "the CRDs" kubectl wait --for=condition=Established "${@/#/--filename=}"
 }
 
 annotate() { kubectl annotate --overwrite "$@"; }
@@ -66,14 +46,28 @@ daemon_log() { daemon_entries | jq -rR 'fromjson? | .MESSAGE'; }
 metrics() { curl -sf --unix-socket "$scratch/api.sock" http://localhost/metrics; }
 settles() { settled "$@"; }
 claims() { kubectl get pvc -o name | cut -d/ -f2; }
-crds_install() { kubectl apply --server-side -f "$crds" && wait_for 30 "the CRDs" kubectl wait --for=condition=Established crd --all; }
+crds_install() { established "$crds"; }
+
+# The user "daemon" gets the rights of an installation for all namespaces. $scratch/rights has the roles, and
+# $directory/daemon.conf is the user's kubeconfig.
+grant_installed_rights() {
+        local role
+        "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon &&
+                kubectl kustomize "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide" | kubectl create -f - --dry-run=client -o json |
+                jq -s '{apiVersion: "v1", kind: "List", items: map(.items[]?, . | select(.kind == "ClusterRole"))}' >"$scratch/rights" &&
+                kubectl apply -f "$scratch/rights" || return
+        for role in "" -adoption -machines; do
+                kubectl create clusterrolebinding "daemon$role" "--clusterrole=millrace$role" --user=daemon || return
+        done
+}
 
 # --- the daemon
 
+# A script may set $platform, and daemon_state=:memory: as a pod has it.
 daemon_config() { # KUBECONFIG [MORE-OF-PLATFORM-CONFIG]
         mkdir -p "$scratch/resources.d"
-        printf '%s\n' "platform: kubernetes" "platform_config: {kubeconfig: $1${2:+, $2}}" "resources: $scratch/resources.d" \
-                "socket: $scratch/api.sock" "state: $scratch/state.db" >"$scratch/millraced.yaml"
+        printf '%s\n' "platform: ${platform:-kubernetes}" "platform_config: {kubeconfig: $1${2:+, $2}}" "resources: $scratch/resources.d" \
+                "socket: $scratch/api.sock" "state: '${daemon_state:-$scratch/state.db}'" >"$scratch/millraced.yaml"
 }
 
 # Its id is in a file, because a scenario may start a daemon that the next one kills.
@@ -105,6 +99,14 @@ daemon_clock() {
         ln -sfn -- "$1" "$scratch/skew"
 }
 
+metric_of() { metrics | awk -v name="millrace_$1" '$1 == name {print $2; found = 1} END {exit !found}'; } # NAME
+has_passed_since() { [ "$(metric_of rounds_total)" -gt "$1" ]; } # ROUNDS
+# The daemon goes through all its resources once more. A check that it does not do something comes after this.
+another_pass() {
+        local rounds
+        rounds=$(metric_of rounds_total) && kill -HUP "$(daemon_pid)" && wait_for 30 "another pass" has_passed_since "$rounds"
+}
+
 # kubectl returns before the daemon has heard of a change.
 generations() { "$1" get kafka,kafkanodepool -o json | jq -c '[.items[] | [.kind, .metadata.name, .metadata.generation]] | sort'; } # TOOL
 has_heard() { same "$(generations kubectl)" "$(generations millctl)"; }
@@ -112,7 +114,7 @@ has_heard() { same "$(generations kubectl)" "$(generations millctl)"; }
 # What it has carried out since the last time this was asked.
 step_entry='"MILLRACE_STATION": "apply"'
 steps() { count_of "$step_entry" recent_log; }
-forget_steps() { told=$(wc -l <"$scratch/log"); }
+forget_steps() { told=$(wc -l <>"$scratch/log"); }
 recent_log() { tail -n "+$((${told:-0} + 1))" "$scratch/log"; }
 is_logged() { recent_log | contains "$1"; } # TEXT
 no_step_failed_but() { lacks -P "^(?!.*($1)).*a step failed" -- "${@:2}"; } # REGEX CMD...: it prints the log

@@ -2,7 +2,6 @@
 
 specs=$MILLRACE_REPOSITORY/tests/specs
 spec=$scratch/spec.yaml
-directory=/run/millrace-kube/$MILLRACE_STACK
 
 # What comes over the network is there before it is gone.
 nodes_prepare() { # VERSION...

@@ -17,6 +17,15 @@ stock_alerts() {
                 else select($s.currentHealthy == $s.desiredHealthy and $s.expectedPods > 0) | "PodDisruptionBudgetAtLimit" end'
 }
 
+# The namespace becomes a project of OpenShift, for the admission that stack/kube/restricted-v2.yaml imitates.
+make_project() { # NAMESPACE [LABEL...]
+        { kubectl get namespace "$1" 2>/dev/null || kubectl create namespace "$1"; } && kubectl label namespace "$1" scc=restricted-v2 "${@:2}" &&
+                kubectl annotate namespace "$1" openshift.io/sa.scc.uid-range=1000680000/10000 \
+                        openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15
+}
+
+secret_entry() { kubectl get secret "$1" "${@:3}" -o json | jq -ej --arg key "$2" '.data[$key] // empty | @base64d'; } # SECRET KEY [OPTION...]
+
 # As a kubelet says it.
 pod_fails() { # POD
         kubectl patch "pod/$1" --subresource=status --type=merge -p '{"status":{"conditions":[],"containerStatuses":[{"name":"kafka",

@@ -7,6 +7,12 @@
 nodes_prepare $MILLRACE_VERSIONS
 
 world_up() {
+        machines_up
+        must "the daemon starts" daemon_install
+}
+
+# The world without its daemon.
+machines_up() {
         daemon_kill
         [ -e "$scratch/millraced.tar" ] || must "the image of the daemon is made" image_make
         # shellcheck disable=SC2086
@@ -14,10 +20,9 @@ world_up() {
         server=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
         must "the CRDs are installed" crds_install
         resolver_write
-        must "the daemon starts" daemon_install
 }
 
-# Without aliases, a roll waits 30 seconds after each broker. cluster/pods.sh and pods-changes.sh run without them.
+# Without aliases, a roll waits 30 seconds after each broker. The world "installed" has none.
 daemon_install() {
         kubectl apply --server-side -f "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide/machines.yaml" &&
                 pods_config && sed -i 's/^platform_config:/&\n  aliases: true/' "$scratch/millraced.yaml" && daemon_up

@@ -1,19 +1,16 @@
 # One daemon lives through many rounds, and holds no more after the last than after the warm-up. In each round, topics, users and
-# clusters come and go under new names, clients watch and scrape, certificates are renewed, a node restarts, and a host or the API
-# server is lost and returns. Without nodes, nothing becomes ready.
+# clusters come and go under new names, clients watch and scrape, and a CA is renewed. At the end, the API server is lost and returns.
+# Without nodes, nothing becomes ready.
 # MILLRACE_CHURN_MINUTES=60 goes on for that long, with a pause after each round. The first quarter is then the warm-up.
-# worlds: three-hosts pods api-server
+# worlds: api-server
 # needs: nothing
 # leaves: changed
 . "$worlds/levels.sh"
 
 minutes=${MILLRACE_CHURN_MINUTES:-0} rounds=4 # at least
 socket=$scratch/api.sock
-! on_hosts || socket=/run/millrace/api.sock
 
-has_nodes() { [ "$world" != api-server ]; }
-ready() { ! has_nodes || millctl wait --timeout 10m "$@"; } # [OPTION...] KIND/NAME...
-remove_all() { "$@" | res delete --timeout 10m -f -; }      # CMD...: deletes what it prints
+remove_all() { "$@" | res delete --timeout 10m -f -; } # CMD...: deletes what it prints
 
 # --- clusters
 
@@ -25,27 +22,20 @@ one_node() { # MACHINE STORAGE PORT
                 {name: mtls, port: $(($3 + 2)), type: internal, tls: true, authentication: {type: tls}}" \
                 kafka_resource "offsets.topic.replication.factor: 1" "authorization: {type: simple}" "entityOperator: {topicOperator: {}, userOperator: {}}"
 }
-lasting() { one_node "$(on_hosts && echo h2 || echo node1)" "$claim" 9092 && user lasting tls orders; }
-# The test's node has only a few volumes.
+lasting() { one_node node1 "$claim" 9092 && user lasting tls orders; }
 passing() { # NAME MACHINE
-        local storage=$claim
+        local storage=${claim/size:/class: none, size:}
         [ "$2" != node1 ] || storage="type: ephemeral"
-        on_hosts || storage=${storage/size:/class: none, size:}
         { one_node "$2" "$storage" $((10000 + 10 * round + ${#1} % 2 * 5)) && user "$1" scram-sha-512 orders; } |
                 sed "s/my-cluster/$1/g; s/name: dual,/name: $1,/; s/^metadata: {/&namespace: team-$round, /"
 }
 # One of them finds no machine.
-two_clusters() { passing "runs-$round" "$(on_hosts && echo h1 || echo node1)" && passing "waits-$round" absent; }
-purge_all() {
-        for id in $(ctl list set-aside -n "team-$round" | awk '/runs-/ {print $1}' | uniq); do ctl delete-data -n "team-$round" "$id" --yes; done
-        prints_nothing h1 ls -A /var/lib/millrace-data
-}
+two_clusters() { passing "runs-$round" node1 && passing "waits-$round" absent; }
 is_reported() { millctl get -n "team-$round" "$1" -o json | jq -e '.status.conditions[0]'; } # KIND/NAME
 clusters_pass() {
-        { on_hosts || kubectl create namespace "team-$round"; } && apply two_clusters &&
+        kubectl create namespace "team-$round" && apply two_clusters &&
                 wait_for 60 "a status" is_reported "kafka/waits-$round" && wait_for 60 "a status" is_reported "kafka/runs-$round" &&
-                ready -n "team-$round" "kafka/runs-$round" "kafkauser/runs-$round" && remove_all two_clusters || return
-        ! on_hosts || { wait_for 60 "the purge" purge_all; return; }
+                remove_all two_clusters || return
         wait_for 60 "their objects to go" prints_nothing objects -n "team-$round" -l app.kubernetes.io/managed-by=millrace &&
                 kubectl delete namespace "team-$round" --timeout 10m
 }
@@ -76,61 +66,34 @@ is_seen() { is "$1" .status.observedGeneration "$2"; } # KIND/NAME GENERATION
 tenants_pass() { # PREFIX
         local generation
         for generation in 1 2; do
-                apply tenants "$1" "${generation}000000" && wait_for 60 "the last user" is_seen "kafkauser/$1-scram-sha-512-b" "$generation" &&
-                        ready "kafkatopic/$1-"{1..15} "kafkauser/$1-"{tls,scram-sha-512}-{a,b} "kafkaaccess/$1" || return
+                apply tenants "$1" "${generation}000000" && wait_for 60 "the last user" is_seen "kafkauser/$1-scram-sha-512-b" "$generation" || return
         done
         remove_all tenants "$1" 0
 }
 
 # --- clients
 
-request() { beside h1 curl -s --unix-socket "$socket" "$@"; } # OPTION... URL...
+request() { curl -s --unix-socket "$socket" "$@"; } # OPTION... URL...
 # These clients hang up, which curl reports as 28.
 watches() {
         request -Z --no-progress-meter --parallel-immediate --max-time 3 "http://localhost/apis/kafka.strimzi.io/v1/{kafkas,kafkatopics,kafkausers}?watch=true" \
                 "http://localhost/api/v1/events?watch=true" >"$scratch/watched"
         [ $? = 28 ] && grep -c '"ADDED"' "$scratch/watched"
 }
-remote_client() { # a kubeconfig is made, used and revoked
-        local file=/root/client-$round
-        ctl kubeconfig "client-$round" --role view -o "$file" && for _ in {1..10}; do ctl --kubeconfig "$file" get kafka || return; done &&
-                ctl kubeconfig --revoke "client-$round"
-}
 clients_ask() {
         request -f "http://localhost/{metrics,readyz,apis/millrace.io/v1/namespaces/default/kafkas/my-cluster/describe}?n=[1-20]" >/dev/null &&
                 request "http://localhost/apis/kafka.strimzi.io/v1/namespaces/absent-$round-[1-20]/kafkas/absent" | contains NotFound &&
                 millctl plan && lasting | millctl plan -f - || return
-        ! has_nodes || millctl top topics my-cluster || return
-        ! on_hosts || { remote_client && ctl logs my-cluster-dual-0 --lines 100; } || return
-        beside h1 kill -HUP "$(awk '$1 == "daemon" {print $3}' <<<"$born")"
+        kill -HUP "$born"
 }
 
-# --- renewals, rolls and outages
+# --- renewals
 
 content() { res get secret "$1" -o json | jq -e .data | cksum; } # SECRET
 has_changed() { differs "$2" "$(content "$1")"; }                # SECRET CONTENT
 renew() { # SECRET
         local before
         before=$(content "$1") && annotate secret "$1" "strimzi.io/force-renew=$round" && wait_for 60 "the renewal of $1" has_changed "$1" "$before"
-}
-renewals() {
-        renew my-cluster-cluster-ca-cert || return
-        has_nodes || return 0
-        local before=$(processes_of dual-0)
-        renew lasting && renew my-cluster-dual-0 && millctl restart kafka my-cluster && wait_for 120 "the restart" has_restarted "$before" && settled
-}
-
-server_is_lost() { "$kube/kube" away "$MILLRACE_STACK" && "$kube/kube" back "$MILLRACE_STACK"; }
-outage() {
-        case $world in
-        three-hosts)
-                host cut h2 && host crash h3 && wait_for 60 "the loss of h2" slowly host_is_down h1 h2 "" && host join h2 && host boot h3 &&
-                        wait_for 60 h2 slowly host_is_ready h1 h2 && wait_for 60 h3 slowly host_is_ready h1 h3
-                ;;
-        pods) node cut 1 && wait_for 60 "the loss" slowly is_missed node1 && node mend 1 && server_is_lost ;;
-        # The controllers then back off for up to a minute, which would slow down the next round.
-        *) [ "$round" -lt "$rounds" ] || server_is_lost ;;
-        esac
 }
 
 # --- the rounds
@@ -145,26 +108,26 @@ play_round() {
                 must "round $round: topics and users come and go" tenants_pass "r$round-$batch"
         done
         must "round $round: clients watch, ask and reload" eval "wait $watcher && clients_ask"
-        must "round $round: renewals and a roll" renewals
-        must "round $round: an outage begins and ends" outage
-        ! has_nodes || must "round $round: the cluster settles" eval 'status_becomes verdict.state Healthy 120 && settled'
+        must "round $round: the CA is renewed" renew my-cluster-cluster-ca-cert
+        # The controllers then back off for up to a minute, which would slow down the next round.
+        [ "$round" -lt "$rounds" ] || must "round $round: the API server is lost, and returns" \
+                eval '"$kube/kube" away "$MILLRACE_STACK" && "$kube/kube" back "$MILLRACE_STACK"'
         [ "$minutes" = 0 ] || sleep 60
         # The daemon gives free memory back when its last watch ends.
         must "round $round: the levels are read" eval 'watches && wait_for 10 "a reading" read_levels "$scratch/levels"'
         note "round $round, $((SECONDS - began)) s: $(show_levels "$scratch/levels")"
 }
 
-! on_hosts || must "the API gets its TLS listener" configure millraced "api: {}"
-must "a cluster is made" eval 'apply lasting && wait_for 60 "its CA" content my-cluster-cluster-ca-cert && ready kafka/my-cluster kafkauser/lasting'
-on_hosts || check "a cluster that is deleted just before its users leaves none of their Secrets" crowd_passes
-born=$(long_lived) round=0 began=$SECONDS
+must "a cluster is made" eval 'apply lasting && wait_for 60 "its CA" content my-cluster-cluster-ca-cert'
+check "a cluster that is deleted just before its users leaves none of their Secrets" crowd_passes
+born=$(daemon_pid) round=0 began=$SECONDS
 
 while [ "$round" -lt 2 ] || [ $((SECONDS - began)) -lt $((minutes * 15)) ]; do play_round; done
 mv "$scratch/levels" "$scratch/warm"
 note "the warm-up ends"
 while [ "$round" -lt "$rounds" ] || [ $((SECONDS - began)) -lt $((minutes * 60)) ]; do play_round; done
 
-check "the same processes have lived through all rounds" prints "$born" long_lived
+check "the daemon has lived through all rounds" kill -0 "$born"
 for quantity in "$scratch"/warm/*; do
         check "${quantity##*/} is back at its level after the warm-up" returns_to "$scratch/warm" "${quantity##*/}"
 done

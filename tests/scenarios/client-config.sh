@@ -1,6 +1,6 @@
 # Java, confluent-kafka and kcat connect with nothing but the files of client-config. The kept files still work after a new password,
 # a renewed certificate and a new CA, and explain knows what the clients print with the former ones.
-# worlds: one-host installed
+# worlds: one-host
 # needs: nothing
 # leaves: changed
 # builds: confluent-kafka
@@ -19,26 +19,15 @@ cluster_with_logins() {
         resource KafkaUser shop "authentication: {type: scram-sha-512}, $rules"
         resource KafkaUser till "authentication: {type: tls}, $rules"
 }
-plugin=$MILLRACE_REPOSITORY/packaging/kubectl-millrace
-as_user() { if on_hosts; then millctl "$@"; else "$plugin" "$@"; fi; }
 
 # The clients run outside the host, so they see its directory under another path.
 write_once() { # USER
-        if on_hosts; then
-                millctl client-config "$1" --dir "/root/$1" --path "$files/$1" && ln -sfn "$(root_of h1)/root/$1" "$files/$1"
-        else
-                env -C "$files" "$plugin" client-config "$1" --dir "$1"
-        fi
+        millctl client-config "$1" --dir "/root/$1" --path "$files/$1" && ln -sfn "$(root_of h1)/root/$1" "$files/$1"
 }
 keep_current() { # USER
         rm -r "${files:?}/$1" || return
-        if on_hosts; then
-                echo "OPTIONS=--owner daemon --path $files/$1" >"$(root_of h1)/etc/millrace/client-config-$1.env" &&
-                        h1 systemctl enable --now "millrace-client-config@$1" && ln -s "$(root_of h1)/var/lib/millrace-clients/$1" "$files/$1"
-        else
-                setsid "$plugin" client-config "$1" --dir "$files/$1" --watch >>"$scratch/watch" 2>&1 </dev/null &
-                at_exit "kill -- -$!"
-        fi
+        echo "OPTIONS=--owner daemon --path $files/$1" >"$(root_of h1)/etc/millrace/client-config-$1.env" &&
+                h1 systemctl enable --now "millrace-client-config@$1" && ln -s "$(root_of h1)/var/lib/millrace-clients/$1" "$files/$1"
         wait_for 60 "the files of $1" test -e "$files/$1/librdkafka.properties"
 }
 
@@ -62,7 +51,7 @@ clients_work() { # WHEN
         check "confluent-kafka writes and reads with a certificate from client.env, $1" with_variables till
         check "kcat writes and reads with a certificate, $1" kcat_works
 }
-is_explained() { { "${@:2}" 2>&1 || :; } | tee "$scratch/error" | as_user explain - | contains "$1" || { cat "$scratch/error" && false; }; } # CAUSE CMD...
+is_explained() { { "${@:2}" 2>&1 || :; } | tee "$scratch/error" | millctl explain - | contains "$1" || { cat "$scratch/error" && false; }; } # CAUSE CMD...
 
 changes() { wait_for 120 "a new $1" eval "! cmp $files/$1 $files/former-$1"; } # USER/FILE
 has_only_new_ca() { # USER

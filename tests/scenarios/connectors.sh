@@ -1,17 +1,12 @@
-# Connectors on two workers: from a file to a file, states, restarts, offsets and failures. On a host, also Secrets in options, a
-# connector that hangs, and a worker that goes away.
-# worlds: one-host installed
+# Connectors on two workers: from a file to a file, states, restarts, offsets and failures. Also Secrets in options, a connector
+# that hangs, and a worker that goes away.
+# worlds: one-host
 # needs: secured
 # leaves: cluster
 . "$worlds/connect.sh"
 
-if on_hosts; then
-        rest() { h1 curl -sf -H 'Content-Type: application/json' "${@:2}" "http://h1:8083$1"; } # PATH [OPTION...]
-        workers_log() { h1 journalctl -u 'connect@*' --no-pager -o cat; }
-else
-        rest() { client curl -sf -H 'Content-Type: application/json' "${@:2}" "http://c-connect-api:8083$1"; }
-        workers_log() { kubectl logs --tail=-1 -l strimzi.io/kind=KafkaConnect; }
-fi
+rest() { h1 curl -sf -H 'Content-Type: application/json' "${@:2}" "http://h1:8083$1"; } # PATH [OPTION...]
+workers_log() { h1 journalctl -u 'connect@*' --no-pager -o cat; }
 
 source_spec="class: $source_class, tasksMax: 1, config: {file: /opt/kafka/external-configuration/in/lines, topic: lines},
   listOffsets: {toConfigMap: {name: offsets}}, alterOffsets: {fromConfigMap: {name: offsets}}"
@@ -89,7 +84,7 @@ test_failures() {
         check "the refusal of a connector names the wrong option" unready kafkaconnector/wrong "option errors.tolerance: "
         write_connector wrong "class: $sink_class, version: '[99,)', config: {topics: lines}" >/dev/null
         # Connect 4.3 names the range, or fails with a NullPointerException when it lists the available versions.
-        [[ $release == 3.* || $release == 4.0.* ]] || check "the status has the refusal of a version" unready kafkaconnector/wrong "ersion"
+        check "the status has the refusal of a version" unready kafkaconnector/wrong "ersion"
         check "failed and refused connectors are deleted" eval 'res delete kafkaconnector wrong failing && gets_listed "sink source"'
         check "a connector that is deleted by hand comes back" eval 'rest /connectors/sink -X DELETE && gets_listed "sink source"'
 }
@@ -98,7 +93,7 @@ target() { apply object Secret target "stringData: {path: $1}" v1 >/dev/null; }
 # It keeps its placeholder, because the workers would roll without it.
 other_spec() { echo "class: $sink_class, config: {topics: $1, file: '\${strimzisecrets:default/target:path}'}"; } # TOPIC
 
-test_on_a_host() {
+test_troubles() {
         local before root=$(root_of h1)
         target /nowhere/hunter2
         write_connector other "$(other_spec none)" >/dev/null
@@ -138,12 +133,7 @@ test_ownership
 test_states
 test_offsets
 test_failures
-if on_hosts; then
-        test_on_a_host
-else
-        check "kubectl scales the tasks of a connector" \
-                eval 'kubectl scale kafkaconnector sink --replicas=2 && is_in sink "[\"RUNNING\", \"RUNNING\", \"RUNNING\"]"'
-fi
+test_troubles
 must "the connectors and their workers are deleted" \
         eval 'res delete kafkaconnector source sink && res delete kafkaconnect c && worker_goes c-connect-0 && worker_goes c-connect-1'
 connect_end

@@ -1,6 +1,6 @@
 # A spec that names no option. The cluster loses a broker, is drained machine by machine, is upgraded and downgraded, and is deleted and
 # applied again. No message is lost, no write is refused in a drain, and the first ca.crt still works.
-# worlds: three-hosts three-machines
+# worlds: three-hosts
 # releases: 4.2.1 4.3.1
 # needs: nothing
 # leaves: changed
@@ -21,13 +21,9 @@ metadata_version() { features | grep -oP 'metadata.version.*FinalizedVersionLeve
 first_ca_works() {
         bootstrap=$(status 'listeners[1].bootstrapServers') kcat -L -m 20 -X security.protocol=ssl -X "ssl.ca.location=$scratch/first/ca.crt"
 }
-# The next machine follows as soon as the platform's own tool allows it.
+# The next machine follows as soon as millctl allows it.
 maintain() { # NUMBER
-        if on_hosts; then
-                ctl host maintain "h$1" --wait --timeout 5m && ctl host undrain "h$1"
-        else
-                kubectl drain "node$1" --pod-selector strimzi.io/cluster=my-cluster --delete-emptydir-data --timeout 300s && kubectl uncordon "node$1"
-        fi
+        ctl host maintain "h$1" --wait --timeout 5m && ctl host undrain "h$1"
 }
 changes_to() { # RELEASE
         local before
@@ -47,12 +43,10 @@ check "the topic with three replicas needs two" prints 2 minimum_of orders
 must "the load starts" load_start counted
 
 victim=my-cluster-dual-0
-on_hosts || victim=$(kubectl get pods -l strimzi.io/cluster=my-cluster --field-selector spec.nodeName=node1 -o 'jsonpath={.items[0].metadata.name}' | sed 's/-0$//')
 before=$(processes_of "${victim#my-cluster-}")
 must "a broker is killed" signal_node KILL "$victim"
 must "the killed broker comes back" eval 'wait_for 120 "the broker" has_restarted "$before" && settled'
 
-on_hosts || must "the cluster may be drained" status_becomes 'conditions[] | select(.type == "Drainable").status' True 180
 must "two applications write without a retry" eval 'applications_start && application_anonymous one "$bootstrap" &&
         application_anonymous two "$bootstrap" && writers_start orders 3 one && writers_start pairs 3 two'
 before=$(processes)

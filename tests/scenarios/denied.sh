@@ -1,6 +1,6 @@
 # "kafka denied" names missing ACLs, a wrong password and failed handshakes, and its rules end the denials. Java's client and
 # librdkafka print the errors that cannot-connect.md quotes.
-# worlds: one-host installed
+# worlds: one-host
 # needs: nothing
 # leaves: changed
 . "$worlds/../stack/applications.sh"
@@ -11,18 +11,16 @@ listeners="$plain_listener, {name: mtls, port: 9094, type: internal, tls: true, 
 
 with_rules() { resource KafkaUser "$1" "authentication: {type: $2}${3:+, authorization: {type: simple, acls: [$3]\}}"; } # NAME AUTHENTICATION [RULES]
 cluster_guarded() { # [LOGGERS]
-        local fields=''
-        if has_zookeeper; then fields="replicas: 1, $jvm, storage: {$claim},"; else pool dual 1 "controller, broker"; fi
+        pool dual 1 "controller, broker"
         kafka_resource "offsets.topic.replication.factor: 1" \
-                "$fields authorization: {type: simple, superUsers: [ANONYMOUS]}, logging: {type: inline, loggers: {${1:-}}}" \
+                "authorization: {type: simple, superUsers: [ANONYMOUS]}, logging: {type: inline, loggers: {${1:-}}}" \
                 "entityOperator: {topicOperator: {}, userOperator: {}}"
         resource KafkaTopic orders "partitions: 1, replicas: 1"
         with_rules ann scram-sha-512
         with_rules bob tls
         with_rules eve scram-sha-512 '{type: deny, resource: {type: topic, name: ord, patternType: prefix}, operations: [All]}'
 }
-as_user() { if on_hosts; then millctl "$@"; else "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" "$@"; fi; }
-denied() { as_user kafka denied -o json 2>"$scratch/notes" | tee "$scratch/denied"; }
+denied() { millctl kafka denied -o json 2>"$scratch/notes" | tee "$scratch/denied"; }
 java_clients() { # NAME:VERB...
         client java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlog4j2.level=WARN -cp "$MILLRACE_TEST_CACHE/dist/kafka-4.3.1/libs/*" \
                 "$MILLRACE_REPOSITORY/tests/stack/Refused.java" "$applications" "$@" 2>&1 | tee -a "$scratch/errors"
@@ -83,7 +81,7 @@ page_quotes_real_errors() {
         return "$missing"
 }
 follows() {
-        as_user kafka denied --since 1s --follow >"$scratch/followed" 2>&1 &
+        millctl kafka denied --since 1s --follow >"$scratch/followed" 2>&1 &
         local pid=$!
         sleep 3 && librdkafka "$mtls" -P -t late -X security.protocol=SSL -X "ssl.ca.location=$applications/bob/cluster/ca.crt" \
                 -X "ssl.certificate.location=$applications/bob/user.crt" -X "ssl.key.location=$applications/bob/user.key" &&
@@ -113,13 +111,10 @@ for refused in "wrong password" "wrong SASL mechanism" "no SASL login" "failed T
         check "it names a $refused" shows_row ".refused == \"$refused\" and .count > 0 and .last and .advice"
 done
 check "it prints no rule where a deny rule matched" shows_row '.user == "User:eve" and (.advice | test("deny rule")) and .rule == null'
-as_user kafka denied 2>&1 | sed 's/^/# /'
-# A Service drops the packets for a port that it lacks.
-! on_hosts || check "real clients print the errors that the manual quotes" page_quotes_real_errors
+millctl kafka denied 2>&1 | sed 's/^/# /'
+check "real clients print the errors that the manual quotes" page_quotes_real_errors
 check "--follow shows a later denial" follows
 check "it has restarted no node" still_run "$before"
 
-logger=log4j.logger.kafka.authorizer.logger
-[[ $release == 3.* ]] || logger=logger.authorizer.level
-must "a logger becomes quiet" apply cluster_guarded "$logger: WARN"
-check "it names a logger that is too quiet" wait_for 90 "the note" says "logs no denials" as_user kafka denied
+must "a logger becomes quiet" apply cluster_guarded "logger.authorizer.level: WARN"
+check "it names a logger that is too quiet" wait_for 90 "the note" says "logs no denials" millctl kafka denied

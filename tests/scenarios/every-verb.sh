@@ -3,19 +3,19 @@
 # needs: tenants
 # leaves: changed
 
-kafka() { ctl kafka "$@"; }
 team() { ctl --kubeconfig /root/shop.kubeconfig "$@"; }
 errors_of() { { "$@" >/dev/null; } 2>&1; } # CMD...
 edit_orders() { h1 env "VISUAL=sed -i $1" millctl edit kafkatopic orders; } # SED-SCRIPT
-retention_is() { same "$2" "$(kafka topics config "$1" -o json | jq -r '.. | select(.key? == "retention.ms").value')"; } # TOPIC VALUE
+retention_is() { same "$2" "$(ctl kafka topics config "$1" -o json | jq -r '.. | select(.key? == "retention.ms").value')"; } # TOPIC VALUE
 writes() { daemon_log | sed -n 's/^Kafka write by uid:0: .*kafkas.my-cluster.commands from the local socket: //p'; }
 last_write() { writes | tail -n 1; }
 is_logged() { wait_for 10 "the entry" prints "$1." last_write; } # TEXT
-logs() { kafka "${@:2}" && is_logged "$1"; } # TEXT ARGUMENT...
+logs() { ctl kafka "${@:2}" && is_logged "$1"; } # TEXT ARGUMENT...
 rehearse() { "$@" | ctl delete --dry-run -f - 2>&1; } # CMD...
 
 must "topics that millctl kafka makes get no resource" annotate kafka my-cluster millrace.io/topic-sync=one-way millrace.io/namespaces=shop
 must "orders has messages" eval 'ctl wait kafkatopic/orders && seq 5 | kcat -P -t orders'
+messages=$(count_of '' read_all orders)
 
 # --- edit and delete
 
@@ -32,32 +32,33 @@ check "delete -f names the storage of its pools" says "my-cluster-more-1 is dele
 check "a topic that goes with its cluster has no loss of its own" lacks -e "topic orders is" -e "it loses" -e "not be previewed" -- rehearse cluster_tenants
 must "the topic is unmanaged" annotate kafkatopic orders strimzi.io/managed=false
 check "an unmanaged topic loses nothing" prints_nothing errors_of ctl delete kafkatopic orders
-check "the previews have changed nothing" eval 'holds orders 5 && still_run "$before" && settled 60'
+check "the previews have changed nothing" eval 'holds orders "$messages" && still_run "$before" && settled 60'
 
 # --- millctl kafka
 
+earlier=$(writes | wc -l)
 check "topics create is logged without values" logs 'topics create "raw" "--replicas" "--set=segment.ms"' topics create raw -r 2 --set segment.ms=987654321
 check "alter --dry-run names a shorter retention" says "warning: in topic raw, messages older than 1 second are deleted (before: 7 days)" \
-        kafka topics alter raw --set retention.ms=1000 --dry-run
-check "alter names fewer replicas" says "topic raw goes from 2 replicas to 1" kafka topics alter raw --replicas 1 --dry-run
-check "alter names compaction" says "all but the last message of each key" kafka topics alter raw --set cleanup.policy=compact --dry-run
-check "alter --dry-run names a misspelled option" says retention.ms kafka topics alter raw --set retention.mss=1 --dry-run
-check "alter --dry-run refuses fewer partitions" refuses "cannot reduce" kafka topics alter orders --partitions 1 --dry-run
-check "alter knows the brokers' default without the daemon" says "(before: 7 days)" kafka topics alter raw --set retention.ms=1000 --dry-run -b "$bootstrap"
-check "topics delete --dry-run names the messages" says "topic raw is deleted with all its messages" kafka topics delete raw --dry-run
-check "dry runs change and log nothing" eval 'retention_is raw 604800000 && same 1 "$(writes | wc -l)"'
-check "a harmless alter has no warning" prints_nothing errors_of kafka topics alter raw --set retention.ms=2592000000
+        ctl kafka topics alter raw --set retention.ms=1000 --dry-run
+check "alter names fewer replicas" says "topic raw goes from 2 replicas to 1" ctl kafka topics alter raw --replicas 1 --dry-run
+check "alter names compaction" says "all but the last message of each key" ctl kafka topics alter raw --set cleanup.policy=compact --dry-run
+check "alter --dry-run names a misspelled option" says retention.ms ctl kafka topics alter raw --set retention.mss=1 --dry-run
+check "alter --dry-run refuses fewer partitions" refuses "cannot reduce" ctl kafka topics alter orders --partitions 1 --dry-run
+check "alter knows the brokers' default without the daemon" says "(before: 7 days)" ctl kafka topics alter raw --set retention.ms=1000 --dry-run -b "$bootstrap"
+check "topics delete --dry-run names the messages" says "topic raw is deleted with all its messages" ctl kafka topics delete raw --dry-run
+check "dry runs change and log nothing" eval 'retention_is raw 604800000 && same $((earlier + 1)) "$(writes | wc -l)"'
+check "a harmless alter has no warning" prints_nothing errors_of ctl kafka topics alter raw --set retention.ms=2592000000
 check "alter names the loss of an unset option, and is logged" says "older than 7 days are deleted (before: 30 days)" \
         logs 'topics alter "raw" "--unset=retention.ms"' topics alter raw --unset retention.ms
 check "that alter reaches Kafka" wait_for 10 "the retention" retention_is raw 604800000
-check "the preview adds no option to the topic" lacks -e cleanup.policy -e min.insync -- kafka topics list raw -o json
+check "the preview adds no option to the topic" lacks -e cleanup.policy -e min.insync -- ctl kafka topics list raw -o json
 check "produce is logged" logs 'produce "raw"' produce raw <<<CANARY
 check "topics elect is logged" logs 'topics elect' topics elect
 must "a group has offsets" group_reads raw 1
 check "a reset without --yes is not logged" logs 'topics elect' groups reset "$scenario" --to earliest
 check "groups reset is logged" logs "groups reset \"$scenario\" \"--to\" \"--topic=raw\"" groups reset "$scenario" --to earliest --topic raw --yes
 check "groups delete is logged" logs "groups delete \"$scenario\"" groups delete "$scenario" --yes
-check "transactions abort finds no transaction" refuses transaction kafka transactions abort raw --partition 0 --offset 0 --yes
+check "transactions abort finds no transaction" refuses transaction ctl kafka transactions abort raw --partition 0 --offset 0 --yes
 check "that attempt is logged" is_logged 'transactions abort "raw" "--offset" "--partition=0"'
 check "users set is logged" logs 'users set "ann" "--new-password-file"' users set ann --new-password-file - <<<CANARY
 check "acls add is logged" logs 'acls add "User:ann" "--operation=Read" "--topic=raw"' acls add User:ann --operation Read --topic raw
@@ -76,7 +77,7 @@ while True:
         while data := (source := select.select([client, daemon], [], [])[0][0]).recv(65536):
             (daemon if source is client else client).sendall(data.replace(b"/commands ", b"/unknown "))'
 check "a write goes on with a warning if the daemon cannot log it" says "the daemon has not logged this command" ctl --socket /run/older.sock kafka topics delete orders --yes
-check "that write reaches Kafka" wait_for 10 "the deletion" refuses "not found" kafka topics list orders
+check "that write reaches Kafka" wait_for 10 "the deletion" refuses "not found" ctl kafka topics list orders
 check "the log has no value" lacks -e CANARY -e 987654321 -- daemon_log
 
 # --- a team

@@ -1,32 +1,19 @@
-# A Java producer that never stops meets disks of 250 MiB, while a counting producer and a consumer go on. For MILLRACE_MINUTES
-# (default 5) no node exits. Then the disks grow, and speed and quotas come back. At last another program fills a disk, and its broker
-# gets half of its reserve. In pods, the scenario does the work of a CSI driver when a claim asks for more.
-# worlds: three-hosts pods
+# A Java producer that never stops meets disks of 250 MiB, while a counting producer and a consumer go on. They would be full
+# after two minutes, but no node exits. Then the disks grow, and speed and quotas come back. At last another program fills a disk, and its broker
+# gets half of its reserve.
+# worlds: three-hosts
 # needs: nothing
 # leaves: changed
 
-minutes=${MILLRACE_MINUTES:-5} small=/var/lib/millrace-disks brokers=(0 1 2)
-claim_of() { echo "data-my-cluster-dual-$1"; } # BROKER
-on_disk() {                                    # BROKER COMMAND: with $disk
-        if on_hosts; then
-                on "$(host_of "my-cluster-dual-$1" || echo "h$(($1 + 1))")" env "disk=$small" sh -ec "$2"
-        else
-                node exec 1 env "disk=/var/tmp/millrace-kube/$MILLRACE_STACK/volumes/small-$1" sh -ec "$2"
-        fi
+minutes=3 small=/var/lib/millrace-disks brokers=(0 1 2)
+on_disk() { # BROKER COMMAND: with $disk
+        on "$(host_of "my-cluster-dual-$1" || echo "h$(($1 + 1))")" env "disk=$small" sh -ec "$2"
 }
 add_disks() {
-        on_hosts || kubectl apply -f - <<<"{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: small},
-                provisioner: example.com/none}" || return
         for broker in "${brokers[@]}"; do
-                on_disk "$broker" "mkdir -p \$disk && mount -t tmpfs -o size=250m,mode=$(on_hosts && echo 755 || echo 777) small \$disk" || return
-                if on_hosts; then
-                        on_disk "$broker" 'echo "storage_classes: [{name: directory, path: /var/lib/millrace-data}, {name: small, path: $disk}]" \
-                                >>/etc/millrace/hostd.yaml && systemctl try-restart millrace-hostd'
-                else
-                        kubectl apply -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: small-$broker}, spec: {
-                                capacity: {storage: 250Mi}, accessModes: [ReadWriteOnce], storageClassName: small,
-                                hostPath: {path: $(on_disk "$broker" 'echo $disk')}, claimRef: {namespace: default, name: $(claim_of "$broker")}}}"
-                fi || return
+                on_disk "$broker" 'mkdir -p $disk && mount -t tmpfs -o size=250m,mode=755 small $disk &&
+                        echo "storage_classes: [{name: directory, path: /var/lib/millrace-data}, {name: small, path: $disk}]" >>/etc/millrace/hostd.yaml &&
+                        systemctl try-restart millrace-hostd' || return
         done
 }
 cluster_small() {
@@ -35,12 +22,6 @@ cluster_small() {
         resource KafkaUser shop "quotas: {producerByteRate: 52428800, consumerByteRate: 1000000}"
 }
 enlarge() { on_disk "$1" "mount -o remount,size=$2m \$disk"; } # BROKER MEBIBYTES
-asks_for() { same "$2" "$(kubectl get pvc "$(claim_of "$1")" -o 'jsonpath={.spec.resources.requests.storage}')"; } # BROKER SIZE
-provide() { # BROKER MEBIBYTES
-        wait_for 120 "a larger claim" asks_for "$1" "$2Mi" && enlarge "$@" &&
-                kubectl patch pv "small-$1" -p "{\"spec\": {\"capacity\": {\"storage\": \"$2Mi\"}}}" &&
-                kubectl patch pvc "$(claim_of "$1")" --subresource status -p "{\"status\": {\"capacity\": {\"storage\": \"$2Mi\"}}}"
-}
 for_brokers() { for broker in "${brokers[@]}"; do "$1" "$broker" "${@:2}" || return; done; } # FUNCTION ARGUMENT...
 reserve_of() { on_disk "$1" 'stat -c %s $disk/.millrace-reserve'; }                           # BROKER
 
@@ -73,7 +54,7 @@ goes_on_until() { # SECONDS
         while [ "$SECONDS" -lt "$1" ]; do
                 goes_on || return
                 echo "$((SECONDS - began)) s: $(remedy slow-producers request.rate) B/s, $(on_disk 0 'df --output=avail $disk | tail -n 1') KiB free"
-                sleep 30
+                sleep 10
         done
 }
 
@@ -99,28 +80,13 @@ note "$(cat "$scratch/check")"
 note "$(grep -c Expiring "$scratch/flood.log") records of the fast producer expired"
 check "the user stays ready" is_resource_ready kafkauser/shop
 
-if on_hosts; then
-        must "the disks are enlarged" for_brokers enlarge 1000
-else
-        must "the pool allows larger volumes" annotate kafkanodepool dual millrace.io/max-volume-size=375Mi
-        check "a warning names the class that does not allow it" warns "the storage class small lacks allowVolumeExpansion"
-        began=$SECONDS
-        must "the class allows it" kubectl patch storageclass small -p '{"allowVolumeExpansion": true}'
-        must "the claims grow by a half" for_brokers provide 375
-        note "the claims were enlarged after $((SECONDS - began)) s"
-fi
+must "the disks are enlarged" for_brokers enlarge 1000
 began=$SECONDS
 check "the speed comes back" wait_for 300 "the speed" flood_is_fast
 note "the speed was back $((SECONDS - began)) s after the disks grew"
 flood_stop
 check "each quota is as it was" wait_for 400 "the quotas" has_quotas "$own_quotas"
 check "no node has exited" goes_on
-if ! on_hosts; then
-        must "a user enlarges a claim" eval 'kubectl patch pvc "$(claim_of 0)" -p "{\"spec\": {\"resources\": {\"requests\": {\"storage\": \"700Mi\"}}}}" &&
-                provide 0 700 && annotate kafkanodepool dual millrace.io/max-volume-size-'
-        check "the enlarged claims are accepted" eval 'settled && verdict_becomes Healthy && asks_for 0 700Mi && asks_for 1 375Mi'
-        check "the spec stays as it was" is kafkanodepool/dual .spec.storage.size 250Mi
-fi
 
 whole=$(reserve_of 1) before=$(processes_of dual-1) began=$SECONDS
 must "another program fills a disk" on_disk 1 '! cat /dev/zero >$disk/filler'

@@ -1,5 +1,5 @@
 # After a new key for the clients CA, the user drops the former one. The running broker then refuses its certificates on each listener.
-# worlds: one-host pods
+# worlds: one-host
 # needs: nothing
 # leaves: changed
 

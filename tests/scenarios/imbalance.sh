@@ -1,13 +1,12 @@
 # A fourth broker stays empty until the mode imbalance of autoRebalance levels the brokers, under load and only in a window. The
-# daemon is killed during the moves, and nothing moves afterwards.
-# worlds: one-host pods
+# daemon is killed during the moves, and one run is enough.
+# worlds: one-host
 # needs: brokers 3
 # leaves: changed
 
-lasts=20
 levelling() { # WINDOW
         cluster_brokers 4 2 "maintenanceTimeWindows: ['$1'],
-                cruiseControl: {config: {anomaly.detection.interval.ms: ${lasts}000}, autoRebalance: [{mode: imbalance}]}"
+                cruiseControl: {config: {anomaly.detection.interval.ms: 20000}, autoRebalance: [{mode: imbalance}]}"
 }
 places() { partitions '.*' '.[] | "\(.topic)-\(.partition) \(.replicas | join(","))"' | sort; }
 per_broker() { partitions filled '[.[].replicas[]] | group_by(.) | map(length)'; }
@@ -35,9 +34,7 @@ check "each broker has a quarter of the large topic" same '[6,6,6,6]' "$(per_bro
 check "the cluster is healthy" verdict_becomes Healthy
 check "no throttle or lowered min.insync.replicas remains" moves_left_nothing
 
-after=$(places)
-sleep $((6 * lasts))
-check "nothing moves after the rest" same "$after" "$(places)"
+check "the brokers count as level, and a second pass plans nothing" eval 'settles && wait_for 60 "the status" lacks_warning "than its share"'
 check "it has needed one run" status_is 'remedies["level-brokers"].tries' 1
 check "the moved topic has every message" holds filled 60000
 load_stop

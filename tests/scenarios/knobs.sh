@@ -6,25 +6,17 @@
 . "$worlds/../stack/extras.sh"
 
 spec=$scratch/spec.json
-broker=my-cluster-kafka-0 member=my-cluster-zookeeper-0
+broker=my-cluster-kafka-0
 unit=$(kafka 0)
-data=/var/lib/millrace-data/data-$broker/data
-# Kafka's own example of a plugin for tiered storage keeps segments in a directory.
-tiers=$MILLRACE_TEST_CACHE/dist/extras-tiers
 exporter='{type: "jmxPrometheusExporter", valueFrom: {configMapKeyRef: {name: "knobs", key: "metrics.yaml"}}}'
 external='{type: "external", valueFrom: {configMapKeyRef: {name: "knobs", key: "log.properties"}}}'
 
 log_properties() {
-        if has_zookeeper; then
-                printf 'log4j.%s\n' "rootLogger=INFO, CONSOLE" appender.CONSOLE=org.apache.log4j.ConsoleAppender \
-                        appender.CONSOLE.layout=org.apache.log4j.PatternLayout "appender.CONSOLE.layout.ConversionPattern=KNOB %p %m%n" logger.kafka.log=WARN
-        else
-                printf '%s\n' appender.console.{type=Console,name=STDOUT,layout.type=PatternLayout,"layout.pattern=KNOB %p %m%n"} \
-                        rootLogger.{level=INFO,appenderRefs=console,appenderRef.console.ref=STDOUT} logger.log.{name=kafka.log,level=WARN}
-        fi
+        printf '%s\n' appender.console.{type=Console,name=STDOUT,layout.type=PatternLayout,"layout.pattern=KNOB %p %m%n"} \
+                rootLogger.{level=INFO,appenderRefs=console,appenderRef.console.ref=STDOUT} logger.log.{name=kafka.log,level=WARN}
 }
 first_spec() {
-        jq -n --arg log "$(log_properties)" --arg version "$release" --arg quorum "$quorum" '
+        jq -n --arg log "$(log_properties)" --arg version "$release" '
         def small: {"-Xms": "64m", "-Xmx": ., "-XX": {TieredStopAtLevel: 1}};
         {replicas: 1, storage: {type: "persistent-claim", size: "1Gi", deleteClaim: true}} as $one |
         {apiVersion: "v1", kind: "List", items: [
@@ -33,17 +25,13 @@ first_spec() {
                         listeners: [{name: "plain", port: 9092, type: "internal", tls: false, networkPolicyPeers: [{ipBlock: {cidr: "10.0.0.0/8"}}]}]}}},
                 {apiVersion: "v1", kind: "ConfigMap", metadata: {name: "knobs"}, data: {"log.properties": $log,
                         "metrics.yaml": "rules:\n- pattern: java.lang<type=Runtime><>Uptime\n  name: first_name\n"}}]} |
-        if $quorum == "zookeeper" then
-                .items[0] |= (.apiVersion += "beta2" | .spec.kafka += $one | .spec.zookeeper = $one + {jvmOptions: ("128m" | small)})
-        else
-                .items[0].spec.kafka.metadataVersion = "4.2" | .items += [{apiVersion: "kafka.strimzi.io/v1", kind: "KafkaNodePool",
-                        metadata: {name: "kafka", labels: {"strimzi.io/cluster": "my-cluster"}}, spec: ($one + {roles: ["controller", "broker"]})}]
-        end'
+        .items[0].spec.kafka.metadataVersion = "4.2" | .items += [{apiVersion: "kafka.strimzi.io/v1", kind: "KafkaNodePool",
+                metadata: {name: "kafka", labels: {"strimzi.io/cluster": "my-cluster"}}, spec: ($one + {roles: ["controller", "broker"]})}]'
 }
 cluster_knobs() { cat "$spec"; }
-# In FILTER, k is spec.kafka, z is spec.zookeeper, and file(KEY) is in the ConfigMap.
-turned() { jq "def k: .items[0].spec.kafka; def z: .items[0].spec.zookeeper; def file(\$key): .items[1].data[\$key]; $1" "$spec"; } # FILTER
-turn() { turned "$1" >"$spec.new" && mv "$spec.new" "$spec" && apply cluster_knobs; }                                            # FILTER
+# In FILTER, k is spec.kafka, and file(KEY) is in the ConfigMap.
+turned() { jq "def k: .items[0].spec.kafka; def file(\$key): .items[1].data[\$key]; $1" "$spec"; }  # FILTER
+turn() { turned "$1" >"$spec.new" && mv "$spec.new" "$spec" && apply cluster_knobs; }             # FILTER
 
 is_live() { # WHAT FILTER STEP...: the journal has these steps
         local before=$(processes) step
@@ -99,17 +87,8 @@ test_live() {
         check "a readiness probe causes no step, but a warning" eval 'same "$steps" "$(metric steps_total)" && warns spec.kafka.readinessProbe'
 }
 
-test_live_with_zookeeper() {
-        is_live "ZooKeeper's memory limit" 'z.resources.limits.memory = "1Gi"' "update unit $member: *memory limit*live limit?"
-        check "ZooKeeper's unit has its memory limit" same 1073741824 "$(property "$(zookeeper 0)" MemoryMax)"
-        is_live "an inline log level" 'k.logging = {type: "inline", loggers: {"log4j.logger.kafka.server": "DEBUG"}}' "update setting logger/0/kafka.server: *alter?"
-        check "the running broker logs at an inline level" eval 'levels_become kafka.server=DEBUG && logs " DEBUG "'
-        is_live "logging without the inline level" 'del(k.logging)' "update setting logger/0/kafka.server: *alter?"
-        check "a removed log level is back at its default" levels_become kafka.server=INFO
-}
-
 # log4j2 watches its file, so neither levels nor layouts need a restart.
-test_live_with_kraft() {
+test_logging() {
         local reload="update file $broker/log4j2.properties: *reload?"
         check "a new cluster has the metadata version of its spec" metadata_is 4.2-IV1
         is_live "the metadata version" 'k.metadataVersion = "4.3"' "update setting feature/*metadata.version: *alter?"
@@ -135,22 +114,9 @@ plan_roll() {
         joins_roll "a static option" $broker 'k.config["queued.max.requests"] = 321' queued.max.requests
         joins_roll "the JMX exporter" $broker "k.metricsConfig = $exporter" "(javaagent|metric.reporters)"
         joins_roll "the plugin for quotas" $broker 'k.quotas = {type: "strimzi", producerByteRate: 50000000, minAvailableBytesPerVolume: 1000000}' client.quota
-        if has_zookeeper; then
-                needs_restart "an unknown logger" $broker 'k.logging = {type: "inline", loggers: {"log4j.logger.com.example.Nobody": "DEBUG"}}' log4j.loggers
-                joins_roll "logging from a ConfigMap" $broker "k.logging = $external" ""
-                joins_roll "the JMX port" $broker 'k.jmxOptions = {}' jmxremote
-                # A preview lacks the restart for a password, because that waits for a new Secret.
-                shared+=' | k.jmxOptions.authentication.type = "password"'
-                joins_roll "a log level" $member 'z.logging = {type: "inline", loggers: {"zookeeper.root.logger": "WARN"}}' log4j.logger.root
-                joins_roll "the JMX exporter" $member "z.metricsConfig = $exporter" javaagent
-                joins_roll "a new heap" $member 'z.jvmOptions["-Xmx"] = "144m"' "-Xmx128m → -Xmx144m"
-                joins_roll "a ZooKeeper option" $member 'z.config["autopurge.snapRetainCount"] = 5' snapRetainCount
-                joins_roll "the JMX port" $member 'z.jmxOptions = {}' jmxremote
-        else
-                joins_roll "tiered storage" $broker 'k.tieredStorage = {type: "custom", remoteStorageManager: {classPath: "'"$tiers"'/*",
-                        className: "org.apache.kafka.server.log.remote.storage.LocalTieredStorage", config: {dir: "'"$data"'/elsewhere"}}}' remote.log
-                shared+=' | k.config += {"remote.log.manager.task.interval.ms": 1000, "log.retention.check.interval.ms": 1000, "log.initial.task.delay.ms": 0}'
-        fi
+        joins_roll "the JMX port" $broker 'k.jmxOptions = {}' jmxremote
+        # A preview lacks the restart for a password, because that waits for a new Secret.
+        shared+=' | k.jmxOptions.authentication.type = "password"'
 }
 
 test_roll() {
@@ -177,26 +143,14 @@ test_roll() {
         check "the JMX exporter serves a changed rule" serves second_name
 }
 
-test_rolled_with_zookeeper() {
-        check "ZooKeeper serves its metrics on a port of its own" serves second_name 9414
+test_jmx() {
         check "only the broker may read the JMX passwords" same "600 kafka" "$(h1 stat -c '%a %U' "/etc/millrace/nodes/$broker/jmxremote.password")"
         h1 sh -c 'umask 077 && millctl secret get my-cluster-kafka-jmx -o /root/jmx' >/dev/null
         check "JMX admits the Secret's user, but no wrong password and no anonymous client" prints "admitted refused refused" \
                 jmx "$(h1 cat /root/jmx/jmx-username):$(h1 cat /root/jmx/jmx-password)" me:wrong ""
-        check "the broker logs with the ConfigMap's layout" eval 'h1 journalctl -q -o cat -u "$unit" | grep -c "^KNOB INFO "'
-        is_live "a log level in a ConfigMap" 'file("log.properties") |= sub("=WARN"; "=ERROR")' "update setting logger/0/kafka.log: *alter?"
-        check "the running broker has the ConfigMap's new level" levels_become kafka.log=ERROR
-        needs_restart "a new layout in a ConfigMap" $broker 'file("log.properties") |= sub("KNOB"; "TURNED")' ConversionPattern
 }
 
-tiered() { h1 find "$data/elsewhere" -name '*.log'; }
-test_rolled_with_kraft() {
-        must "a topic with tiered storage takes four segments of messages" eval 'new_topic older 1 1 "remote.storage.enable: true,
-                segment.bytes: 1048576, local.retention.ms: 1000, file.delete.delay.ms: 1000" && fill older 4000'
-        check "older segments move to tiered storage" wait_for 90 "the first segment to move" eval \
-                '[ "$(tiered | wc -l)" -ge 2 ] && h1 test ! -e "$data/kafka-log0/older-0/00000000000000000000.log"'
-        check "messages are read in order from both tiers" cmp <(seq -f %01000g 4000) <(read_all older)
-        check "a deleted topic's segments are removed from tiered storage" eval 'delete_topics older && wait_for 90 "their end" prints_nothing tiered'
+test_reporter() {
         check "the metrics reporter needs a restart" restarts_for metric.reporters \
                 turn 'k.metricsConfig = {type: "strimziMetricsReporter", values: {allowList: ["kafka_server_socket.*"]}}'
         check "the metrics reporter serves what its allowList names" serves kafka_server_socket_server_metrics_connection_count
@@ -204,16 +158,16 @@ test_rolled_with_kraft() {
 }
 
 set_up "the jars beside Kafka" extras_fetch extras
-has_zookeeper || set_up "a plugin for tiered storage" maven_once "$tiers" dependency:copy -Dartifact=org.apache.kafka:kafka-storage:4.3.1:jar:test
 configure hostd "labels: {topology.kubernetes.io/zone: west}" && extras_use
 first_spec >"$spec"
 cluster_up knobs
 # The load is Java's producer. librdkafka gives up when the only broker has just restarted, and does not know a topic or a batch.
 must "the load starts" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h1 "$bootstrap" load'
 test_live
-"test_live_with_$quorum"
+test_logging
 test_roll
-"test_rolled_with_$quorum"
+test_jmx
+test_reporter
 check "manual-rolling-update restarts the broker" restarts_for "asked for: *manual-rolling-update" \
         annotate kafka my-cluster strimzi.io/manual-rolling-update=once
 must "the load stops" producer stop h1

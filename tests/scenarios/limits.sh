@@ -1,5 +1,5 @@
-# One node with limits: they change in the cgroup of the running process, and yield to an administrator's. Storage that outgrows
-# its sizeLimit gets a warning. Meanwhile millctl waits for conditions, watches, and reads what the node wrote.
+# One node with limits: they change in the cgroup of the running process, and yield to an administrator's. Meanwhile millctl waits
+# for conditions, watches, and reads what the node wrote.
 # worlds: one-host
 # needs: nothing
 # leaves: nothing
@@ -9,7 +9,7 @@ unit=kafka@$node.service
 dropins=/etc/systemd/system/$unit.d
 
 cluster_limits() { # MEMORY CPU [SECONDS-TO-STOP]
-        resource KafkaNodePool dual "replicas: 1, roles: [controller, broker], $jvm, storage: {type: ephemeral, sizeLimit: 64Mi},
+        resource KafkaNodePool dual "replicas: 1, roles: [controller, broker], $jvm, storage: {type: ephemeral},
                 resources: {limits: {memory: $1, cpu: $2}}, template: {pod: {terminationGracePeriodSeconds: ${3:-300}}}"
         kafka_resource ""
 }
@@ -23,8 +23,6 @@ follow() { # NAME ARGUMENT...: millctl prints to $scratch/NAME until the scenari
 }
 watched() { grep -c '^my-cluster ' "$scratch/watched"; }
 watch_shows() { wait_for 30 "$1 lines" eval "[ \$(watched) -ge $1 ]"; } # LINES
-# The daemon measures a claim once a minute.
-size_warning() { h1 systemctl reload millraced && condition Warning | matching SizeLimitExceeded; }
 
 test_waits() {
         must "wait ends when the cluster is Ready" waits --for condition=Ready --timeout 600s
@@ -92,18 +90,11 @@ test_logs() {
 configure millraced "http: {port: 8085}"
 must "a node with limits is applied" apply cluster_limits 900Mi 1500m
 test_waits
-check "storage within its sizeLimit has no warning" prints_nothing size_warning
 test_tools
-in_claim "data-$node" "dd if=/dev/zero of=ballast bs=1M count=80 status=none"
 before=$(processes)
 test_limits
-check "storage that outgrows its sizeLimit gets a warning" wait_for 120 "the warning" eval \
-        'size_warning | grep -E "^True SizeLimitExceeded: data-$node holds [89][0-9]\.[0-9] MiB, more than its sizeLimit of 64\.0 MiB;"'
-check "the cluster stays Ready beyond a sizeLimit" is_ready
-check "storage beyond its sizeLimit keeps its files" in_claim "data-$node" "rm ballast"
-check "neither new limits nor an exceeded sizeLimit restart the node" still_run "$before"
+check "new limits restart no node" still_run "$before"
 test_logs
-check "the warning goes when the storage has shrunk" wait_for 120 "the warning to go" prints_nothing size_warning
 
 waits --for delete --timeout 240s &
 waiting=$!

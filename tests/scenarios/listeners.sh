@@ -96,8 +96,8 @@ test_limits() {
         limit="maxConnections: 20" && changes "maxConnections is raised"
         check "a raised maxConnections admits a fourth connection" balancer_answers
         limit="" && changes "maxConnections is removed"
-        check "the broker has no limit without maxConnections" outputs " listener.name.balancer-9098.max.connections=2147483647 " \
-                kafka_tool kafka.admin.ConfigCommand --describe --all --entity-type brokers --entity-name 0
+        check "the broker has no limit without maxConnections" says " listener.name.balancer-9098.max.connections=2147483647 " \
+                java_tool kafka.admin.ConfigCommand --bootstrap-server h1:9092 --describe --all --entity-type brokers --entity-name 0
 }
 
 test_peers() {

@@ -1,17 +1,19 @@
-# A machine with the local volume of a broker and controller is lost. The status and start-empty say how to replace it, and that works.
+# A machine with the local volume of a broker is lost. The status and start-empty say how to replace it, and that works.
 # worlds: pods
 # needs: nothing
 # leaves: changed
 
-broker=my-cluster-dual-2
+broker=my-cluster-kafka-2
 
 start_empty_advises() { wait_for 60 "the advice" refuses "$1" millctl start-empty "$broker" --yes; } # TEXT
 
 set_up "a second machine" node add 2
 for i in 0 1 2; do
-        set_up "a local volume" local_volume "data-my-cluster-dual-$i" $((i / 2 + 1)) "$scratch/local-$i"
+        set_up "a local volume" local_volume "data-my-cluster-kafka-$i" $((i / 2 + 1)) "$scratch/local-$i"
 done
-cluster_up combined 3
+set_up "a local volume" local_volume data-my-cluster-voter-100 1 "$scratch/local-voter"
+# The broker returns on the other machine, and so would change its rack.
+must "three brokers and a controller become ready" eval 'cluster_brokers 3 | sed "s/, rack: {[^}]*}//" | res apply -f - && settled && find_bootstrap'
 must "a topic takes messages" eval 'new_topic kept 3 3 && fill kept 100'
 check "start-empty advises no replacement for a node that runs" start_empty_advises "is known to have lost its data"
 

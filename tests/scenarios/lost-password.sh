@@ -5,9 +5,9 @@
 . "$worlds/../stack/tenants.sh"
 
 cluster_with_passwords() {
-        local listeners="$plain_listener, {name: scram, port: 9095, type: internal, tls: false, authentication: {type: scram-sha-512}}" brokers=
-        if has_zookeeper; then brokers="replicas: 1, $jvm, storage: {$claim}"; else pool dual 1 "controller, broker"; fi
-        kafka_resource "" "$brokers" "entityOperator: {userOperator: {}}"
+        local listeners="$plain_listener, {name: scram, port: 9095, type: internal, tls: false, authentication: {type: scram-sha-512}}"
+        pool dual 1 "controller, broker"
+        kafka_resource "" "" "entityOperator: {userOperator: {}}"
 }
 configs() { kafka_tool kafka.admin.ConfigCommand "$@"; }
 logs_in() { # USER
@@ -31,7 +31,7 @@ test_restart() {
 
 cluster_up with_passwords
 must "alice is ready" put KafkaUser alice "authentication: {type: scram-sha-512}"
-has_zookeeper || test_restart
+test_restart
 check "Kafka's tool deletes alice's password" configs --alter --entity-type users --entity-name alice --delete-config SCRAM-SHA-512
 check "millrace learns that the password was deleted" becomes kafkauser/alice .status.manages.scramNeedsApproval true 120
 check "the deleted user waits for an approval" unready kafkauser/alice "no longer has the password of alice"

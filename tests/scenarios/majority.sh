@@ -1,5 +1,5 @@
-# A combined node that is scaled down keeps its vote while it holds partitions. Then two of three controllers lose disks that were
-# replaced before. No empty controller formats its disk, and the manual's commands bring back the quorum and every message.
+# Two of three controllers lose their disks. No empty controller formats its disk, and the manual's commands bring back the quorum and
+# every message. On a host, both disks were replaced before, and a node that is scaled down keeps its vote while it holds partitions.
 # worlds: one-host pods
 # needs: combined 3
 # leaves: cluster
@@ -29,27 +29,25 @@ lose_majority() {
         fi
 }
 
-first=$(recorded) changes=$(vote_changes)
-must "a new daemon has seen a topic with a replica on each node" \
-        eval 'millctl kafka topics create early -p 1 -r 3 && kill_daemon && millctl wait kafka my-cluster --timeout 5m'
-must "the combined pool is scaled down" res scale kafkanodepool dual --replicas=2
-check "a warning names the topic that keeps the node" warns early
-check "a node with a partition keeps its vote for three rounds" eval 'settles && settles && settles && same "$changes" "$(vote_changes)"'
-must "the node is removed when the topic is gone" eval 'millctl kafka topics delete early --yes && wait_for 90 "its end" lacks dual-2 -- nodes && settled'
-check "the vote of the removed node was removed once" same $((changes + 1)) "$(vote_changes)"
-if on_hosts; then
+test_new_disks() {
+        local first=$(recorded) changes=$(vote_changes)
+        must "a new daemon has seen a topic with a replica on each node" \
+                eval 'millctl kafka topics create early -p 1 -r 3 && kill_daemon && millctl wait kafka my-cluster --timeout 5m'
+        must "the combined pool is scaled down" res scale kafkanodepool dual --replicas=2
+        check "a warning names the topic that keeps the node" warns early
+        check "a node with a partition keeps its vote for three rounds" eval 'settles && settles && settles && same "$changes" "$(vote_changes)"'
+        must "the node is removed when the topic is gone" eval 'millctl kafka topics delete early --yes && wait_for 90 "its end" lacks dual-2 -- nodes && settled'
+        check "the vote of the removed node was removed once" same $((changes + 1)) "$(vote_changes)"
         check "millctl list retained names the kept disk of the removed node" wait_for 30 "the list" outputs data-my-cluster-dual-2 ctl list retained
         must "the kept disk is discarded" eval 'ctl delete-data --yes my-cluster-dual-2 && wait_for 30 "its end" lacks -x data-my-cluster-dual-2 -- claims'
-else
-        must "the kept claim of the removed node is deleted" kubectl delete pvc data-my-cluster-dual-2 --timeout=120s
-fi
-must "the removed node comes back on a new disk" eval 'settle res scale kafkanodepool dual --replicas=3 && records_disks'
-if on_hosts; then
+        must "the removed node comes back on a new disk" eval 'settle res scale kafkanodepool dual --replicas=3 && records_disks'
         lose_on_a_host 1
         check "millctl recover refuses while a majority has its disks" recover_says "needs no recovery" --yes
         must "a node that lost its disk votes with a new one" eval 'renew && records_disks && settled'
         check "the status has two new directory ids" same 2 "$(recorded | grep -cvxF -e "$first")"
-fi
+}
+
+if on_hosts; then test_new_disks; else must "the status records the disks" records_disks; fi
 must "a topic with three replicas takes messages" eval 'millctl kafka topics create orders -p 3 -r 3 --set min.insync.replicas=2 && write'
 voters=$(recorded)
 

@@ -1,61 +1,14 @@
 # Each page of the manual does what it says on the cluster of "millctl init", and leaves that cluster healthy.
-# MILLRACE_PAGES='topics users' selects pages. Kubernetes is the world "installed", because kubectl millrace needs the daemon's pod.
+# Kubernetes is the world "installed", because kubectl millrace needs the daemon's pod.
 # worlds: one-host installed
 # needs: nothing
 # leaves: changed
-# releases: 4.3.2 4.4.0
+# releases: 4.3.2
+. "$worlds/pages.sh"
 
-. "$worlds/../stack/pages.sh"
-
-if on_hosts; then where=hosts platform_given=hosts; else where=pods platform_given=kubernetes; fi
-
-# Each page gets a new folder with kafka.yaml. Sets "folder" and "shell".
-reader_sits_down() { # NAME
-        local name=pages/${1//\//-}
-        if on_hosts; then
-                folder=$(root_of h1)/root/$name
-                shell=("$worlds/../stack/host" exec h1 env -C "/root/$name" LC_ALL=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin bash -c)
-                kafka_scripts "$(root_of h1)/usr/local/bin"
-        else
-                folder=$scratch/$name
-                shell=(unshare --mount sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$scratch/resolv.conf"
-                        env -C "$folder" LC_ALL=C.UTF-8 "PATH=$MILLRACE_BUILD:$scratch/bin:$PATH" bash -c)
-                kafka_scripts "$scratch/bin" && cp "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" "$scratch/bin/"
-        fi
-        mkdir -p "$folder" && tiny_example $platform_given >"$folder/kafka.yaml"
-}
-
-is_healthy() {
-        millctl wait kafka/my-cluster kafkatopic/orders kafkauser/shop --timeout 15m && verdict_becomes Healthy
-}
-all_specs() {
-        res get kafka,kafkanodepool,kafkatopic,kafkauser,kafkaconnect,kafkamirrormaker2,kafkabridge,kafkarebalance -o json |
-                jq -cS '[.items[] | {kind, name: .metadata.name, spec}] | sort'
-}
-shop_specs() { res get kafkatopic orders -o json | jq -cS .spec && res get kafkauser shop -o json | jq -cS .spec; }
-
-example_up() {
-        local from=$SECONDS
-        on_hosts || set_up "the default image of Kafka" node exec 1 ctr -n k8s.io images tag "localhost/millrace/kafka:$release" "docker.io/apache/kafka:$release"
-        must "the example cluster becomes healthy" eval 'reader_sits_down example && res apply -f - <"$folder/kafka.yaml" && is_healthy'
-        example=$(all_specs) shop=$(shop_specs)
-        note "the example cluster took $((SECONDS - from)) s"
-}
-
-# A new world takes no longer than a rolling restart back, and it also undoes an upgrade.
-is_spoilt=
-example_up
-for page in ${MILLRACE_PAGES:-$(pages_with $where)}; do
-        page=${page%.md} failed=$tests_failed from=$SECONDS
-        [ -z "$is_spoilt" ] || { world_up && example_up; }
-        must "$page.md gets its kafka.yaml" reader_sits_down "$page"
-        if follow_page $where "$folder" "$page" "${shell[@]}"; then
-                check "$page.md leaves a healthy cluster" is_healthy
-                check "$page.md leaves orders and shop as they were" same "$shop" "$(shop_specs)"
-        else
-                millctl describe kafka my-cluster 2>&1 | cut -c1-240 | sed 's/^/# /'
-        fi
-        is_spoilt=
-        [ "$tests_failed" = "$failed" ] && [ "$(all_specs)" = "$example" ] || is_spoilt=yes
-        note "$page.md took $((SECONDS - from)) s${is_spoilt:+, and the next page needs a new cluster}"
-done
+# shellcheck disable=SC2046 # a list of pages
+if on_hosts; then
+        follow_pages $(pages_with hosts | grep -vxF "${rolling_pages[@]/#/-e}")
+else
+        follow_pages $(pages_with pods | grep -vx listeners) listeners
+fi

@@ -1,8 +1,7 @@
-# The ZooKeeper example migrates to KRaft under a load and a consumer group. The daemon is killed during a first migration, which is
-# undone from its last reversible step. The old file is refused after the second. On a host, the manual's commands do that with three
-# nodes of each kind, after a change to five brokers and back, and end with Kafka 4. In pods, Strimzi's annotations do it with one.
-# The cluster also holds transactions, a compacted topic and tiered segments.
-# worlds: one-host pods
+# The ZooKeeper example migrates to KRaft by the manual's commands, under a load and a consumer group. The daemon is killed during a
+# first migration, which is undone from its last reversible step. After the second, the old file is refused, and Kafka 4 follows.
+# The cluster also holds transactions, a compacted topic and tiered segments. Its three brokers have only one ZooKeeper.
+# worlds: one-host
 # releases: 3.9.1 4.3.2
 # builds: tiers
 # needs: nothing
@@ -11,26 +10,18 @@
 . "$worlds/state.sh"
 . "$worlds/manual.sh"
 
-size=3 smaller=
-on_hosts || size=1 smaller='s/\(replicas\|factor\|isr\): [23]$/\1: 1/; s/deleteClaim: false/deleteClaim: true/'
 cluster_example() {
         printf '    %s\n' "authorization: {type: simple, superUsers: [ANONYMOUS]}" "${tiered_fields[@]}" >"$scratch/fields"
         printf '      %s\n' "${state_options[@]}" "log.cleaner.dedupe.buffer.size: 4194304" >"$scratch/options"
-        example kafka-persistent | sed -e "$smaller" -e "/^  kafka:/r $scratch/fields" -e "/^    config:/r $scratch/options"
+        example kafka-persistent | sed -e '/^  zookeeper:/,/replicas/s/replicas: 3/replicas: 1/' \
+                -e "/^  kafka:/r $scratch/fields" -e "/^    config:/r $scratch/options"
         resource KafkaUser ann "authentication: {type: scram-sha-512}, quotas: {producerByteRate: 1000000, requestPercentage: 50},
                 authorization: {type: simple, acls: [{resource: {type: topic, name: counted}, operations: [Read, Write]}]}"
 }
-scale() { ctl scale kafka my-cluster --replicas "$1" && ctl wait kafka my-cluster --timeout 15m; } # BROKERS
-reach() { annotate kafka my-cluster "strimzi.io/kraft=$1" && status_becomes kafkaMetadataState "$2" 400; } # VALUE STATE
-forget_zookeeper() {
-        kubectl patch kafkas.v1beta2.kafka.strimzi.io my-cluster --type=merge \
-                -p '{"metadata": {"annotations": {"strimzi.io/kraft": null}}, "spec": {"zookeeper": null}}'
-}
-is_refused() { kubectl get kafka my-cluster -o json | contains "cannot go back"; }
 consume() { group_read counted -f '%p %o\n' "$@" >>"$scratch/group"; } # OPTION...
 clients_go_on() { # WHEN
         check "the producer and the consumer group make progress $1" eval 'load_goes_on && consume -c 100'
-        ! on_hosts || check "no write has failed $1" load_never_failed
+        check "no write has failed $1" load_never_failed
         state_is_kept "$1"
 }
 
@@ -38,18 +29,11 @@ must "the brokers get a plugin for tiered storage" tiers_prepare
 cluster_up example
 id=$(status clusterId)
 must "a user with an ACL, a quota and a password is ready" wait_for 60 "the user" is_resource_ready kafkauser/ann
-! on_hosts || must "the cluster grows to five brokers" scale 5
-must "the load starts" eval 'millctl kafka topics create counted -p 5 -r $size && load_start counted'
-state_start $size offsets pipeline transaction compacted tiered
+must "the load starts" eval 'millctl kafka topics create counted -p 3 -r 3 && load_start counted'
+state_start 3 offsets pipeline transaction compacted tiered
 clients_go_on "with ZooKeeper"
-if on_hosts; then
-        must "the cluster shrinks to three brokers" eval 'scale 3 && same 3 "$(brokers_listed)"'
-        check "a migration cannot be finished before it has begun" refuses "no procedure of" ctl procedure finish kafka my-cluster
-        must "millctl migrate times out, and leaves the migration to the daemon" refuses "the daemon goes on" ctl migrate kafka my-cluster --timeout 2s
-else
-        must "two pools and an annotation begin the migration" eval 'apply pool kafka 1 broker "type: persistent-claim, size: 10Gi, deleteClaim: true" &&
-                apply pool controller 1 controller && annotate kafka my-cluster strimzi.io/kraft=migration'
-fi
+check "a migration cannot be finished before it has begun" refuses "no procedure of" ctl procedure finish kafka my-cluster
+must "millctl migrate times out, and leaves the migration to the daemon" refuses "the daemon goes on" ctl migrate kafka my-cluster --timeout 2s
 for phase in CopyingMetadata SwitchingBrokers; do
         must "the migration reaches $phase" status_becomes procedure.phase $phase 600
         check "the record of $phase has the user's ACL, quota and credential" status_is 'procedure.data.metadata | [.[] | keys[] | select(test("ann"))] | length' 3
@@ -57,46 +41,28 @@ for phase in CopyingMetadata SwitchingBrokers; do
 done
 must "the restarted daemon brings the migration to KRaftPostMigration" status_becomes kafkaMetadataState KRaftPostMigration 600
 clients_go_on "after the first migration"
-must "a topic is created in the state KRaftPostMigration" millctl kafka topics create meanwhile -p 2 -r $size
+must "a topic is created in the state KRaftPostMigration" millctl kafka topics create meanwhile -p 2 -r 3
 
-if on_hosts; then
-        must "the manual's command undoes the migration" follow_manual migration migration-back
-else
-        must "two annotations undo the migration" eval 'reach rollback KRaftDualWriting && reach disabled ZooKeeper'
-fi
+must "the manual's command undoes the migration" follow_manual migration migration-back
 check "the state is ZooKeeper after the rollback" status_is kafkaMetadataState ZooKeeper
 check "no controller or controller claim remains after the rollback" wait_for 30 "their end" lacks controller -- eval 'nodes && claims'
 check "ZooKeeper has the topic that KRaft created" partitions_have meanwhile length 2
 clients_go_on "after the rollback"
 
-if on_hosts; then
-        must "the manual's commands migrate to KRaft again and finalize" eval 'follow_manual migration migration-begin && follow_manual migration migration-end'
-else
-        must "two annotations migrate to KRaft again and finalize" eval 'reach migration KRaftPostMigration && reach enabled KRaft'
-        check "ZooKeeper's objects and its claim with deleteClaim are deleted" \
-                wait_for 120 "their end" lacks zookeeper -- kubectl get pods,statefulsets,services,pvc -o name
-fi
+must "the manual's commands migrate to KRaft again and finalize" eval 'follow_manual migration migration-begin && follow_manual migration migration-end'
 before=$(processes)
-on_hosts || must "spec.zookeeper and the annotation are removed" forget_zookeeper
 must "the migrated cluster settles" settles
 check "the state is KRaft, and no ZooKeeper runs" eval 'status_is kafkaMetadataState KRaft && lacks zookeeper -- nodes'
-if on_hosts; then
-        check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl delete-data --yes my-cluster-zookeeper-0'
-        check "the old ZooKeeper spec is refused after the migration" refuses "cannot go back" apply cluster_example
-        check "a finished migration cannot be undone" refuses "no procedure of" ctl procedure undo kafka my-cluster
-else
-        check "the status refuses the old ZooKeeper spec after the migration" eval 'apply cluster_example && wait_for 60 "the refusal" is_refused'
-        must "spec.zookeeper is removed from the refused spec" forget_zookeeper
-fi
+check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl delete-data --yes my-cluster-zookeeper-0'
+check "the old ZooKeeper spec is refused after the migration" refuses "cannot go back" apply cluster_example
+check "a finished migration cannot be undone" refuses "no procedure of" ctl procedure undo kafka my-cluster
 check "no node restarts for the KRaft spec or for the refused ZooKeeper spec" eval 'settles && still_run "$before"'
 clients_go_on "after the second migration"
 
-if on_hosts; then
-        must "the manual's commands upgrade the migrated cluster" follow_manual migration migration-upgrade
-        check "the upgraded cluster can go back to Kafka 3" status_becomes upgrade.keeps 3.9-IV0 120
-        clients_go_on "with Kafka 4"
-fi
+must "the manual's commands upgrade the migrated cluster" follow_manual migration migration-upgrade
+check "the upgraded cluster can go back to Kafka 3" status_becomes upgrade.keeps 3.9-IV0 120
+clients_go_on "with Kafka 4"
 check "the migrated cluster has kept its id" status_is clusterId "$id"
 check "the migrated cluster has the topic of the first migration" partitions_have meanwhile length 2
-if on_hosts; then load_stop; else load_stop may-fail; fi
+load_stop
 check "the consumer group has read each message once" eval 'consume -e && same "$(read_all counted -f "%p %o\n" | sort | cksum)" "$(sort "$scratch/group" | cksum)"'

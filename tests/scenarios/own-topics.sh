@@ -15,8 +15,8 @@ cluster_tiered() { # [OPTIONS]
                 "tieredStorage: {type: custom, remoteStorageManager: {classPath: '$tiers/*',
                 className: org.apache.kafka.server.log.remote.storage.LocalTieredStorage, config: {dir: $data/elsewhere}}}"
 }
-own() { resource KafkaTopic "$1" "topicName: __${1//-/_}, $2"; } # NAME FIELDS
-manage() { apply own "$@" && wait_for 60 "the topic $1" is_resource_ready "kafkatopic/$1"; } # as own
+internal() { resource KafkaTopic "$1" "topicName: __${1//-/_}, $2"; } # NAME FIELDS
+manage() { apply internal "$@" && wait_for 60 "the topic $1" is_resource_ready "kafkatopic/$1"; } # as internal
 has_option() { millctl kafka topics config "$1" | grep -E "^ *$2[ =:]+$3( |\$)"; }           # TOPIC OPTION VALUE
 untiered() { resource KafkaTopic older "partitions: 1, replicas: 1, config: {$segments, remote.storage.enable: false, remote.log.delete.on.disable: true}"; }
 has_lost_messages() { read_all older >"$scratch/left" && [ "$(wc -l <"$scratch/left")" -lt 4000 ]; }
@@ -36,7 +36,7 @@ check "a plan names smaller messages" previews "from 1048588 to 1000" cluster_ti
 
 check "a KafkaTopic with only replicas for the offsets becomes ready" manage consumer-offsets "replicas: 1"
 check "the offsets are still compacted" has_option __consumer_offsets cleanup.policy compact
-check "a plan says why the offsets get no more partitions" previews "Kafka keeps its state" own consumer-offsets "partitions: 7"
+check "a plan says why the offsets get no more partitions" previews "Kafka keeps its state" internal consumer-offsets "partitions: 7"
 check "the KafkaTopic stays ready with more partitions and another policy" manage consumer-offsets "partitions: 7, config: {cleanup.policy: delete}"
 check "the offsets keep their partitions" partitions_have __consumer_offsets length 3
 check "the offsets keep their policy" has_option __consumer_offsets cleanup.policy compact

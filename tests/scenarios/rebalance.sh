@@ -12,19 +12,19 @@ proposed() { field "$rebalance" '.status.proposal.moves | to_entries[] | "\(.key
 moves() { partitions_get filled 'any(.replicas | length > 2)' true; }
 preferred_lead() { partitions_have '.*' 'map(select(.leader != .replicas[0]))' '[]'; }
 map_gets() { wait_for 60 "the ConfigMap" eval "same $2 \"\$(res get configmap $request -o json | jq -r ${1@Q})\""; } # FILTER VALUE
-command_line() { millctl rebalance my-cluster "$@" --timeout 480s; }
+by_command() { millctl rebalance my-cluster "$@" --timeout 480s; }
 reaches() { res wait "$rebalance" "--for=condition=$1" --timeout 480s; } # CONDITION
 
 # On Kubernetes the user writes the resource, and on hosts the command does.
 propose() { # [MODE BROKER]
         if on_hosts; then
-                command_line "$@"
+                by_command "$@"
         else
                 apply resource KafkaRebalance "$request" "${1:+mode: $1, brokers: [$2]}" && reaches ProposalReady
         fi
 }
 approve() { annotate kafkarebalance "$request" strimzi.io/rebalance=approve; }
-run_proposal() { if on_hosts; then command_line approve; else approve && reaches Ready; fi; }
+run_proposal() { if on_hosts; then by_command approve; else approve && reaches Ready; fi; }
 
 reassign() { # ARGUMENT...
         kafka_tool org.apache.kafka.tools.reassign.ReassignPartitionsCommand --reassignment-json-file "$scratch/move.json" "$@"
@@ -48,8 +48,8 @@ check "the new broker has about a quarter of 33 replicas" test "$(replicas_on 3)
 check "the preferred leaders lead after the automatic rebalance" preferred_lead
 
 if on_hosts; then
-        check "millctl rebalance approve fails without a proposal" refuses "no proposal to approve" command_line approve
-        check "millctl rebalance fails for an unknown broker" refuses "has no broker 7" command_line remove-brokers 7
+        check "millctl rebalance approve fails without a proposal" refuses "no proposal to approve" by_command approve
+        check "millctl rebalance fails for an unknown broker" refuses "has no broker 7" by_command remove-brokers 7
 fi
 before=$(places)
 must "a proposal to empty broker 1 becomes ready" propose remove-brokers 1

@@ -1,6 +1,6 @@
 # One broker becomes three, and __consumer_offsets gets more replicas. Two topics then change theirs under load, with a
 # cancellation and a killed daemon.
-# worlds: one-host pods
+# worlds: one-host
 # needs: brokers 1
 # leaves: cluster
 

@@ -1,20 +1,13 @@
 # Mutual TLS for Connect's REST API is switched on and off while two workers run a connector.
-# worlds: one-host pods
+# worlds: one-host
 # needs: secured
 # leaves: cluster
 . "$worlds/connect.sh"
 
-if on_hosts; then
-        admin=/root/admin
-        near() { h1 "$@"; }
-        address_of() { echo "h1:$((8083 + 10 * $1))"; } # WORKER
-else
-        admin=$scratch/admin
-        near() { client "$@"; }
-        address_of() { echo "c-connect-$1-0.c-connect.default.svc:8083"; }
-fi
+admin=/root/admin
+address_of() { echo "h1:$((8083 + 10 * $1))"; } # WORKER
 
-plain() { near curl -fsS --noproxy '*' -m 30 "$@"; }
+plain() { h1 curl -fsS --noproxy '*' -m 30 "$@"; }
 as_admin() { plain --cacert "$admin/ca.crt" --cert "$admin/admin.pem" "$@"; }
 # curl's errors for a TLS alert, and for a connection that the server ends. A timeout and a closed port have others.
 hangs_up() { { ! plain "$@" 2>&1; } | grep -E '^curl: \((1|35|52|55|56)\)'; }
@@ -54,12 +47,7 @@ check "the sink goes on with TLS" flows locked
 check "the daemon creates a connector over TLS" put_connector second "class: $sink_class, config: {file: more, topics: lines}"
 
 before=$(workers)
-if on_hosts; then
-        check "a typo in the rest-mtls annotation is refused" refuses "write millrace.io/rest-mtls with" annotate kafkaconnect c millrace.io/rest-mtls=ture
-else
-        annotate kafkaconnect c millrace.io/rest-mtls=ture
-        check "the status reports a typo in the rest-mtls annotation" status_says kafkaconnect/c "does not say whether the REST API needs a certificate"
-fi
+check "a typo in the rest-mtls annotation is refused" refuses "write millrace.io/rest-mtls with" annotate kafkaconnect c millrace.io/rest-mtls=ture
 check "a typo in the rest-mtls annotation restarts no worker" still_run "$before"
 
 must "mutual TLS is switched off" switches millrace.io/rest-mtls- http
@@ -68,5 +56,5 @@ check "the sink goes on without TLS" flows open-again
 
 must "the connectors and the workers are deleted" eval \
         'res delete kafkaconnector sink second && res delete kafkaconnect c && worker_goes c-connect-0 && worker_goes c-connect-1'
-! on_hosts || check "the REST API's Secrets are deleted with the workers" lacks c-connect -- millctl secret list
+check "the REST API's Secrets are deleted with the workers" lacks c-connect -- millctl secret list
 connect_end

@@ -1,13 +1,13 @@
 # A user whose label changes loses its access, and a topic keeps its messages. The certificate of a deleted user gets no rights when
 # its name returns, also under a new daemon. A user moves into a second cluster and back.
-# worlds: one-host pods
+# worlds: one-host
 # needs: tenants
-# leaves: changed
+# leaves: cluster
 . "$worlds/../stack/tenants.sh"
 
 ann() { tenant KafkaUser ann "authentication: {type: tls}, $(may Write)"; }
-topic() { tenant KafkaTopic kept "partitions: 1, replicas: 1"; }
-labelled() { { ann && topic; } | sed "s/cluster: my-cluster/cluster: $1/" | res apply -f -; } # CLUSTER
+kept() { tenant KafkaTopic kept "partitions: 1, replicas: 1"; }
+labelled() { { ann && kept; } | sed "s/cluster: my-cluster/cluster: $1/" | res apply -f -; } # CLUSTER
 save() { # CLUSTER
         secret "$1-cluster-ca-cert" ca.crt >"$scratch/$1-ca.crt" && secret ann user.crt >"$scratch/$1.crt" && secret ann user.key >"$scratch/$1.key"
 }
@@ -55,3 +55,4 @@ check "its former certificate has no rights in the first cluster" is_denied
 must "the user moves back" eval 'ann | res apply -f -'
 check "it waits, because its former certificate is still valid" unready kafkauser/ann "may still be valid"
 check "it has lost its rights in the second cluster" wait_for 30 "the revocation" is_denied second ordered
+must "the scenario's resources are deleted" eval 'res delete kafkauser/ann kafkatopic/kept --timeout 2m && delete second'

@@ -1,6 +1,6 @@
 # The disks of a running cluster are copied, and the whole world is lost. The commands of snapshots.md restore the cluster in a new one.
 # A copy of frozen nodes stands for a snapshot. In pods, a volume that is reserved for the claim stands for the CSI driver.
-# worlds: one-host three-hosts pods
+# worlds: three-hosts pods
 # needs: nothing
 # leaves: changed
 . "$worlds/manual.sh"
@@ -36,7 +36,7 @@ if on_hosts; then
                 ctl get hosts -o json >"$saved/hosts"
                 hosts_remove
                 MILLRACE_START=no host_with_package "${machines[@]}"
-                [ "$size" = 1 ] || for machine in "${machines[@]}"; do set_up "the former id of $machine" take_id "$machine"; done
+                for machine in "${machines[@]}"; do set_up "the former id of $machine" take_id "$machine"; done
         }
         restore() {
                 for machine in "${machines[@]}"; do
@@ -45,7 +45,7 @@ if on_hosts; then
                                         "$worlds/../stack/host" exec "$machine" sh -c || return
                 done
                 cp "$saved"/{passphrase,millrace.backup} "$(root_of h1)/root" && follow_manual snapshots snapshot-backup &&
-                        { [ "$size" = 1 ] || follow_manual snapshots snapshot-hosts; } && follow_manual snapshots snapshot-start
+                        follow_manual snapshots snapshot-hosts && follow_manual snapshots snapshot-start
         }
 else
         back_up() {

@@ -8,7 +8,6 @@ persistent="type: persistent-claim, size: 1Gi, deleteClaim: true"
 kept="type: persistent-claim, size: 1Gi"
 listeners="listeners: [$plain_listener]"
 
-soon() { wait_for 60 "$*" "$@"; }
 cluster_says() { kubectl get kafka "$1" -o 'jsonpath={.status.conditions[*].message}' | contains "$2"; } # CLUSTER TEXT
 names() { kubectl get "$1" -l "strimzi.io/cluster=$2" -o 'jsonpath={.items[*].metadata.name}'; } # KIND CLUSTER
 are() { prints "$3" names "$1" "$2"; }                                                           # KIND CLUSTER NAMES

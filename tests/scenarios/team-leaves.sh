@@ -1,5 +1,5 @@
-# A team takes over a user while its application writes, and is removed again. On hosts, the steps are those of the manual.
-# worlds: one-host installed
+# A team takes over a user while its application writes, and is removed again. The steps are those of the manual.
+# worlds: one-host
 # needs: nothing
 # leaves: changed
 # releases: 4.3.2
@@ -8,7 +8,6 @@
 . "$worlds/../stack/teams.sh"
 . "$worlds/../stack/applications.sh"
 
-[ "$world" != installed ] || at_exit 'daemon_never_crashed || in_millrace logs --previous --tail 20 deployment/millrace'
 pages=("$MILLRACE_REPOSITORY/packaging/doc/team-hand-over.md" "$MILLRACE_REPOSITORY/packaging/doc/remove-team.md")
 without_shop='/^      shop:/,/^        quotas:/d'
 with_older_names='s/^        prefixes: \[shop.\]/&\n        users: [legacy]\n        topics: [orders]/'
@@ -32,32 +31,21 @@ application_start() { # USER TOPIC
                 "sasl.jaas.config=$(<"$at/sasl.jaas.config")" ssl.truststore.type=PEM "ssl.truststore.location=$at/ssl.truststore.crt" && writers_start "$2" 1 "$1"
 }
 plan() { # SED-SCRIPT
-        sed "$1" "$files/cluster.yaml" | sed -n '/^---/,$p' | if on_hosts; then millctl plan -f -; else in_millrace exec -i deployment/millrace -- millctl plan -f -; fi
+        sed "$1" "$files/cluster.yaml" | sed -n '/^---/,$p' | millctl plan -f -
 }
 
 hand_over() {
-        if on_hosts; then
-                block legacy.yaml >"$(root_of h1)/root/legacy.yaml" && typed hand-over
-                return
-        fi
-        as shop create secret generic legacy-password "--from-file=password=$scratch/legacy/password" && block legacy.yaml | as shop apply -f - &&
-                as kafka annotate kafkauser legacy millrace.io/confirm-deletion=false && as kafka delete --timeout 2m kafkauser legacy &&
-                as kafka delete secret legacy && ready shop kafkauser/legacy
+        block legacy.yaml >"$(root_of h1)/root/legacy.yaml" && typed hand-over
 }
 
 remove_team() {
-        if on_hosts; then
-                as shop delete --timeout 2m kafkaaccess --all && cp "$files/shop.yaml" "$(root_of h1)/root" &&
-                        typed remove-team "$(approval FormerTeam token)"
-                return
-        fi
-        approve FormerTeam && kubectl delete --timeout 3m namespace shop && wait_for 30 "the approval to be used" lists_none &&
-                millctl kafka topics delete -n kafka orders shop.orders --yes && millctl kafka groups delete -n kafka shop.readers --yes
+        as shop delete --timeout 2m kafkaaccess --all && cp "$files/shop.yaml" "$(root_of h1)/root" &&
+                typed remove-team "$(approval FormerTeam token)"
 }
 
 # --- the owner has an application, and a user that it has left in Kafka
 
-! on_hosts || must "the API is on the network" configure millraced "api: {names: [h1]}"
+must "the API is on the network" configure millraced "api: {names: [h1]}"
 must "the owner and the teams get their roles" eval 'admit kafka edit && admit shop && admit billing'
 must "the cluster is applied without the team" cluster "$without_shop"
 clients_start
@@ -104,7 +92,7 @@ must "the entry is removed" cluster "$without_shop"
 check "an approval names the passwords and ACLs of its users" lists FormerTeam \
         "the passwords of legacy, shop.app, shop.batch; the ACLs of CN=shop.signed, legacy, shop.app, shop.batch;"
 check "a user says that its deletion changes nothing" reports shop kafkauser/shop.signed "leaves the cluster unchanged"
-! on_hosts || check "delete says that access stays" says "revokes nothing: CN=shop.signed keeps" millctl delete -n shop kafkauser shop.signed --dry-run
+check "delete says that access stays" says "revokes nothing: CN=shop.signed keeps" millctl delete -n shop kafkauser shop.signed --dry-run
 must "the team deletes two of its users" as shop delete --timeout 2m kafkauser shop.{signed,batch}
 must "the daemon restarts" eval 'kill_daemon && wait_for 30 "the API" as kafka get kafka shared && millctl wait -n kafka kafka/shared --for=condition=Ready &&
         wait_for 30 "the daemon to reach Kafka" in_kafka'
@@ -116,7 +104,7 @@ must "the owner removes the team with all that it leaves behind" remove_team
 check "the approval is used up" wait_for 30 "the status" lists_none
 check "Kafka has nothing of the team" lacks -e shop -e legacy -e orders -- in_kafka
 check "the Kafka has no warning about the team" wait_for 30 "the status" lacks shop -- conditions kafka kafka/shared
-check "the team's role has ended" refuses "$(on_hosts && echo "logged in" || echo Forbidden)" as shop get kafkausers
+check "the team's role has ended" refuses "logged in" as shop get kafkausers
 check "the other team goes on" gets "done" billing.app write billing.invoices paid
 must "the next team gets the prefix, and a topic" eval 'admit store && cluster "$with_heir" && write store KafkaTopic shop.orders "partitions: 1" && ready store kafkatopic/shop.orders'
 
@@ -128,4 +116,3 @@ for operation in "write shop.orders x" "read billing.invoices shop.readers" "tra
         check "the certificate is denied: $operation" eval 'asks shop.signed "$operation" && contains AuthorizationException <<<"$answer"'
 done
 check "the certificate sees no topic" eval 'asks shop.signed topics && same none "${answer:-none}"'
-[ "$world" != installed ] || check "the daemon has never crashed" daemon_never_crashed

@@ -3,7 +3,6 @@
 # needs: nothing
 # leaves: changed
 
-soon() { wait_for 60 "$*" "$@"; }
 cluster() { # NAME RELEASE RULES
         kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: $1, labels: {strimzi.io/cluster: $1}},
                 spec: {replicas: 1, roles: [controller, broker], storage: {type: ephemeral}}}" &&

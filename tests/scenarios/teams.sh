@@ -90,7 +90,7 @@ topic_version() { as shop get kafkatopic shop.orders -o 'jsonpath={.metadata.res
 admin() { millctl kafka -n kafka "$@"; }
 listed() { admin acls list -o json "$@" | jq -r '.[] | select(.operation == "Read" or .operation == "All") | "\(.principal) \(.pattern) \(.name)"'; }
 isolation() { admin groups config "$1" | grep share.isolation.level | xargs; } # GROUP
-tool() { # GROUP-OPERATIONS
+tool_rights() { # GROUP-OPERATIONS
         may tls "{resource: {type: group, name: shop., patternType: prefix}, operations: [$1]}, {resource: {type: transactionalId, name: till}, operations: [Write]},
                 {resource: {type: transactionalId, name: shop., patternType: prefix}, operations: [Write]},
                 {resource: {type: topic, name: shop., patternType: prefix}, operations: [Read, Write, DescribeConfigs]},
@@ -105,8 +105,8 @@ check "a team cannot read another team's summary" refuses Forbidden as shop get 
 check "a team cannot change its summary" refuses Forbidden as shop annotate configmap millrace-team a=b
 check "a team reads no other ConfigMap" refuses Forbidden as shop get configmap other
 
-check "an older transactional id needs a rule" is_refused 'Write on transactional' KafkaUser shop.tool "$(tool Read | sed s/shop.app./shop.totals-/)"
-must "the rules get that id, and one prefix for Streams" eval 'cluster "$wider" && write shop KafkaUser shop.tool "$(tool "Read, Delete")" &&
+check "an older transactional id needs a rule" is_refused 'Write on transactional' KafkaUser shop.tool "$(tool_rights Read | sed s/shop.app./shop.totals-/)"
+must "the rules get that id, and one prefix for Streams" eval 'cluster "$wider" && write shop KafkaUser shop.tool "$(tool_rights "Read, Delete")" &&
         ready shop kafkauser/shop.tool && connect shop shop.tool'
 must "the new user has its rights" soon "${topics/ payroll:1/}" shop.tool topics
 before=$(topic_version)
@@ -119,7 +119,7 @@ check "a user has its team's older transactional id" gets "done" shop.tool trans
 check "a user deletes its team's group" eval 'gets "done" shop.tool forget shop.readers && refuses "not found" admin groups describe shop.readers'
 check "a user cannot delete another team's group" gets GroupAuthorizationException shop.tool forget billing.readers
 check "a user cannot set a group's options" gets GroupAuthorizationException shop.tool isolate shop.jobs
-check "a team cannot give itself that right" is_refused "groupOptions: true" KafkaUser shop.tool "$(tool "Read, Delete, AlterConfigs")"
+check "a team cannot give itself that right" is_refused "groupOptions: true" KafkaUser shop.tool "$(tool_rights "Read, Delete, AlterConfigs")"
 must "the owner allows the options of groups" eval 'cluster "$wider; s/maxUsers: 10/&\n        groupOptions: true/" && ready shop kafkauser/shop.tool'
 check "a user sets its group's options" soon "done" shop.tool isolate shop.jobs
 check "a user cannot set the options of another team's group" gets GroupAuthorizationException shop.tool isolate billing.readers

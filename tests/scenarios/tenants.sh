@@ -1,12 +1,12 @@
-# Topics and users, as kcat and Kafka's own tools see them.
+# Topics and users, as kcat and Kafka's Java clients see them.
 # worlds: one-host installed
 # needs: tenants
 # leaves: changed
 . "$worlds/../stack/tenants.sh"
+. "$worlds/../stack/applications.sh"
 
 mtls=$(status 'listeners[1].bootstrapServers') scram=$(status 'listeners[2].bootstrapServers')
-configs() { kafka_tool kafka.admin.ConfigCommand "$@"; }
-topics() { kafka_tool org.apache.kafka.tools.TopicCommand "$@"; }
+admin() { applications_ask "$1" admin "${@:2}"; } # VERB ARGUMENT...
 # The number of partitions, and the fewest replicas that one has in sync.
 sizes='[length, (map(.isrs | length) | min)]'
 is_deleted() { partitions_get "$1" length 0; } # TOPIC
@@ -14,9 +14,7 @@ is_deleted() { partitions_get "$1" length 0; } # TOPIC
 replaces() { write KafkaTopic "$@" && has "kafkatopic/$1" '.metadata.deletionTimestamp == null'; } # NAME SPEC
 
 test_topics() {
-        local long id no_wait=--wait=false
-        ! on_hosts || no_wait=--no-wait
-        long=$(printf 'x%.0s' {1..249})
+        local id
         check "a topic from the cluster's own file is ready" ready kafkatopic/orders
         check "Kafka has the topic of the cluster's file" partitions_get orders "$sizes" "[2,1]"
         check "the topic of the cluster's file takes messages" fill orders 250
@@ -24,15 +22,21 @@ test_topics() {
                 put KafkaTopic orders "partitions: 3, replicas: 2, config: {segment.ms: 600000}"
         check "the new replicas are in sync" partitions_get orders "$sizes" "[3,2]"
         check "the topic's status shows no replicasChange after the change" gets kafkatopic/orders '.status.replicasChange == null'
-        check "Kafka has only the topic's new option, and no throttle" eval 'same segment.ms=600000 "$(configs --describe --topic orders | awk "/sensitive=/ {print \$1}")"'
+        check "Kafka has only the topic's new option, and no throttle" wait_for 10 "the options" prints segment.ms=600000 admin options orders
         check "the changed topic has its messages" holds orders 500
         # From here on the list of topics is so large that the daemon compares digests of it.
         for id in {1..25}; do tenant KafkaTopic "filler-$id" "partitions: 1, replicas: 1"; done | res apply -f - >/dev/null
-        check "the last of 25 more topics becomes ready" eval 'ready kafkatopic/filler-25 && sleep 5'
-        check "Kafka's tool changes a topic's option" configs --alter --topic orders --add-config retention.ms=3600000
-        check "a KafkaTopic follows a change made with Kafka's tool" gets kafkatopic/orders '.spec.config == {"retention.ms": 3600000, "segment.ms": 600000}'
-        check "Kafka's tool creates a topic" topics --create --topic by.tool --partitions 4
-        check "a topic created with Kafka's tool gets a KafkaTopic" gets kafkatopic/by.tool '.spec.partitions == 4 and .status.topicId != null'
+        check "the last of 25 more topics becomes ready" ready kafkatopic/filler-25
+}
+
+test_both_directions() {
+        local long id no_wait=--wait=false
+        ! on_hosts || no_wait=--no-wait
+        long=$(printf 'x%.0s' {1..249})
+        check "Kafka's admin client changes a topic's option" admin set orders retention.ms 3600000
+        check "a KafkaTopic follows a change made with Kafka's admin client" gets kafkatopic/orders '.spec.config == {"retention.ms": 3600000, "segment.ms": 600000}'
+        check "Kafka's admin client creates a topic" admin create by.tool 4
+        check "a topic created with Kafka's admin client gets a KafkaTopic" gets kafkatopic/by.tool '.spec.partitions == 4 and .status.topicId != null'
         { tenant KafkaTopic "$long" "" && tenant KafkaTopic upper "topicName: Upper_Case" &&
                 tenant KafkaTopic twin "topicName: by_tool" && tenant KafkaTopic typo "config: {retention.mss: 1}"; } | res apply -f - >/dev/null
         check "topics with a name of 249 characters and one in upper case become ready" eval "ready kafkatopic/$long && ready kafkatopic/upper"
@@ -45,8 +49,8 @@ test_topics() {
         check "a deleted KafkaTopic is created again at once" wait_for 30 "its name" replaces upper "topicName: Upper_Case, partitions: 2"
         check "a recreated KafkaTopic gets a new topic in Kafka" \
                 eval 'gets kafkatopic/upper ".status.topicId | . != null and . != $id" && partitions_get Upper_Case "$sizes" "[2,1]"'
-        check "Kafka's tool deletes a topic" topics --delete --topic by.tool
-        check "the KafkaTopic goes when Kafka's tool deletes its topic" goes kafkatopic/by.tool
+        check "Kafka's admin client deletes a topic" admin delete by.tool
+        check "the KafkaTopic goes when Kafka's admin client deletes its topic" goes kafkatopic/by.tool
 }
 
 as_ann() { # KCAT-OPTION...
@@ -55,16 +59,11 @@ as_ann() { # KCAT-OPTION...
 }
 is_denied() { { "$@" || true; } | contains "uthorization failed"; }
 # Kafka 4 refuses the SCRAM of Debian 12's librdkafka.
-as_bob() { # JAAS
-        local class=org.apache.kafka.tools.ConsoleProducer
-        [[ $release != 3.* ]] || class=kafka.tools.ConsoleProducer
-        echo by-bob | bootstrap=$scram kafka_tool "$class" --topic orders --sync --producer-property security.protocol=SASL_PLAINTEXT \
-                --producer-property sasl.mechanism=SCRAM-SHA-512 --producer-property "sasl.jaas.config=$1" 2>&1
-}
-is_out() { { as_bob "$1" || true; } | contains "Authentication failed"; }
+gets_answer() { wait_for 10 "the answer" prints "$2" applications_ask send "$1" orders; } # APPLICATION OUTCOME
+has_quota() { wait_for 10 "the quota" says "$1" admin quotas; }
 
 test_users() {
-        local first second name n=0
+        local name n=0
         check "a user with a certificate and the right to write is ready" put KafkaUser ann "authentication: {type: tls}, $(may Write)"
         secret my-cluster-cluster-ca-cert ca.crt >"$scratch/ca.crt"
         for name in user.crt user.key; do secret ann $name >"$scratch/$name"; done
@@ -76,26 +75,25 @@ test_users() {
         check "a rule that denies Write stops a user with all rights" is_denied as_ann -P
         check "a user with a password and quotas is ready" put KafkaUser bob "authentication: {type: scram-sha-512}, $(may Write),
                 quotas: {producerByteRate: 1000000, consumerByteRate: 2000000, requestPercentage: 55, controllerMutationRate: 1.5}"
-        first=$(secret bob sasl.jaas.config)
-        check "a user writes with the generated password" as_bob "$first"
+        check "a user writes with the generated password" eval 'application_with_password bob "$scram" && gets_answer bob accepted'
+        cp "$applications"/{bob,former}.properties
         for name in 'Zoë Ünal' 'spiffe://example.org/ns/a/sa/b' 'CN=Doe\, Jo,O=a\+b'; do
                 check "a user named $name is ready" \
                         put KafkaUser "odd-$((++n))" "authentication: {type: tls-external}, $(may Read), quotas: {requestPercentage: 7}" "millrace.io/username: '$name'"
         done
-        configs --describe --entity-type users >"$scratch/users" 2>&1
-        for name in producer_byte_rate=1000000 consumer_byte_rate=2000000 request_percentage=55 controller_mutation_rate=1.5 \
-                "'spiffe://example.org/ns/a/sa/b'" "'CN=Doe\\, Jo,O=a\\+b'"; do
-                check "Kafka's quotas have $name" contains "$name" <"$scratch/users"
+        check "Kafka has the four quotas of a user" has_quota \
+                "{user=bob} {consumer_byte_rate=2000000.0, controller_mutation_rate=1.5, producer_byte_rate=1000000.0, request_percentage=55.0}"
+        for name in spiffe://example.org/ns/a/sa/b 'CN=Doe\, Jo,O=a\+b'; do
+                check "Kafka has the quota of $name" has_quota "{user=$name} {request_percentage=7.0}"
         done
         printf '%s\n' --- '{apiVersion: v1, kind: Secret, metadata: {name: mine}, stringData: {word: "a \"b\" \\c"}}' | res apply -f - >/dev/null
         check "a user is ready with a password from a Secret" \
                 put KafkaUser bob "authentication: {type: scram-sha-512, password: {valueFrom: {secretKeyRef: {name: mine, key: word}}}}, $(may Write)"
-        second=$(secret bob sasl.jaas.config)
-        check "a user writes with the password from a Secret" as_bob "$second"
-        check "a user's former password no longer works" is_out "$first"
+        check "a user writes with the password from a Secret" eval 'application_with_password bob "$scram" && gets_answer bob accepted'
+        check "a user's former password no longer works" gets_answer former locked-out
         check "two users are deleted" res delete kafkauser ann bob --timeout=120s
         check "a deleted user's certificate has no rights" wait_for 10 "the revocation" is_denied as_ann -C -e
-        check "a deleted user's password no longer works" is_out "$second"
+        check "a deleted user's password no longer works" gets_answer bob locked-out
         check "a deleted user's Secret is gone" goes secret/bob
 }
 
@@ -116,8 +114,10 @@ test_files_of_a_host() {
         check "the cluster settles after the changes of topics and users" settles
 }
 
+must "the Java clients start" eval 'applications_start && application_anonymous admin "$bootstrap"'
 test_topics
 test_users
+test_both_directions
 if on_hosts; then
         test_files_of_a_host
 else

@@ -8,6 +8,7 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.quota.*;
 import org.apache.kafka.common.serialization.*;
 
 /**
@@ -90,9 +91,29 @@ public class Applications {
         return admins.get(name);
     }
 
-    static String retention(String name, String topic) throws Exception {
+    static Config config(String name, String topic) throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        var option = admin(name).describeConfigs(List.of(resource)).all().get().get(resource).get("retention.ms");
+        return admin(name).describeConfigs(List.of(resource)).all().get().get(resource);
+    }
+
+    /** Only those that the topic sets itself. */
+    static String options(String name, String topic) throws Exception {
+        var own = config(name, topic).entries().stream().filter(option -> option.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG);
+        return String.join(" ", own.map(option -> option.name() + "=" + option.value()).sorted().toList());
+    }
+
+    static void set(String name, String topic, String option, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(option, value), AlterConfigOp.OpType.SET);
+        admin(name).incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change))).all().get();
+    }
+
+    static String quotas(String name) throws Exception {
+        var quotas = admin(name).describeClientQuotas(ClientQuotaFilter.all()).entities().get();
+        return String.join(" ", quotas.entrySet().stream().map(quota -> quota.getKey().entries() + " " + new TreeMap<>(quota.getValue())).toList());
+    }
+
+    static String retention(String name, String topic) throws Exception {
+        var option = config(name, topic).get("retention.ms");
         return Duration.ofMillis(Long.parseLong(option.value())).toDays() + " days from the "
                 + (option.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? "topic" : "brokers");
     }
@@ -111,6 +132,23 @@ public class Applications {
                 var outcomes = new ArrayList<String>();
                 for (var broker : words[3].split(",")) outcomes.add(visit(words[1], words[2], broker));
                 return String.join(" ", outcomes);
+            case "send":
+                try (var producer = producer(words[1])) {
+                    return outcome(() -> producer.send(new ProducerRecord<>(words[2], words[1])).get());
+                }
+            case "create":
+                admin(words[1]).createTopics(List.of(new NewTopic(words[2], Integer.parseInt(words[3]), (short) 1))).all().get();
+                return "";
+            case "delete":
+                admin(words[1]).deleteTopics(List.of(words[2])).all().get();
+                return "";
+            case "set":
+                set(words[1], words[2], words[3], words[4]);
+                return "";
+            case "options":
+                return options(words[1], words[2]);
+            case "quotas":
+                return quotas(words[1]);
             case "backdate":
                 return backdate(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]));
             case "retention":

@@ -1,28 +1,18 @@
-# What the daemon and hostd hold, and what is left around them. A reading is a folder with one file for each quantity. A file
+# What the daemon of an API server holds, and what is left around it. A reading is a folder with one file for each quantity. A file
 # *.KiB has a size. Each other file lists things, one a line, so a failure can show which ones are new.
 
-# On hosts, a command runs on the named one. The daemon of an API server is a process of this machine.
-beside() { if on_hosts; then on "$@"; else "${@:2}"; fi; } # HOST CMD...
-# A hostd stays while the daemon is connected to it. Prints "NAME HOST PID".
-long_lived() {
-        on_hosts || { echo "daemon - $(<"$scratch/daemon.pid")" && return; }
-        echo "daemon h1 $(property millraced MainPID)"
-        echo "hostd h1 $(property millrace-hostd MainPID)"
-        echo "remote-hostd h2 $(on h2 systemctl show -P MainPID millrace-hostd)"
-}
-
-read_process() { # NAME HOST PID
-        beside "$2" cat "/proc/$3/status" | awk '/^(RssAnon|VmSwap):/ {sum += $2} END {print sum; exit !sum}' >"$1-memory.KiB" &&
-                beside "$2" find "/proc/$3/fd" -ignore_readdir_race -type l -printf '%l\n' >"$1-descriptors" &&
-                beside "$2" sh -c "cat /proc/$3/fdinfo/*" | matching ^inotify >"$1-inotify" &&
-                beside "$2" ps -L -o comm= -p "$3" >"$1-threads" &&
-                beside "$2" ps -e -o ppid=,args= | awk -v pid="$3" '$1 == pid' >"$1-children"
+read_daemon() {
+        local pid=$(daemon_pid)
+        awk '/^(RssAnon|VmSwap):/ {sum += $2} END {print sum; exit !sum}' "/proc/$pid/status" >daemon-memory.KiB &&
+                find "/proc/$pid/fd" -ignore_readdir_race -type l -printf '%l\n' >daemon-descriptors &&
+                cat "/proc/$pid"/fdinfo/* | matching ^inotify >daemon-inotify &&
+                ps -L -o comm= -p "$pid" >daemon-threads &&
+                ps -e -o ppid=,args= | awk -v pid="$pid" '$1 == pid' >daemon-children
 }
 
 # The daemon locks its store, so this reads a copy.
 read_store() {
         local store=$scratch/state.db
-        ! on_hosts || store=$(root_of h1)/var/lib/millrace/state.db
         rm -f "$scratch"/copy.db* && cp "$store" "$scratch/copy.db" && cp "$store-wal" "$scratch/copy.db-wal" &&
                 python3 -c 'if True:
                 import sqlite3, sys
@@ -33,25 +23,13 @@ read_store() {
                 du -k --apparent-size "$scratch/copy.db" | cut -f1 >store.KiB
 }
 
-# Kafka's own data is left out.
-read_host() { # HOST
-        on "$1" sh -c 'find /etc/millrace /etc/systemd/system /var/lib/millrace* /run/millrace* /run/kafka* /tmp/*-millrace* \
-                -path "/var/lib/millrace-data/*/data" -prune -o -print 2>/dev/null; test -d /etc/millrace' | sed "s/^/$1 /" >>files &&
-                on "$1" systemctl list-units --all --plain --no-legend '*kafka*' '*millrace*' '*.scope' | awk -v host="$1" '{print host, $1}' >>units &&
-                on "$1" ps -e -o user:20=,comm= | awk -v host="$1" '/millrace|ssh|java/ {print host, $1, $2}' >>processes
-}
-
 objects() { kubectl get -o name strimzi,sts,pods,pvc,svc,endpointslices,cm,secrets,sa,pdb,netpol,roles,rolebindings "$@"; } # OPTION...
 
 read_levels() ( # FOLDER
         rm -rf "$1" && mkdir "$1" && cd "$1" || exit
-        while read -r -a process; do read_process "${process[@]}" </dev/null || exit; done < <(long_lived)
+        read_daemon || exit
         metrics | sed '/^#/d; s/ [^ ]*$//' >series && read_store || exit
-        if on_hosts; then
-                for machine in "${machines[@]}"; do read_host "$machine" || exit; done
-        else
-                objects -A >objects && kubectl get -o name clusterrolebindings >>objects
-        fi
+        objects -A >objects && kubectl get -o name clusterrolebindings >>objects
 )
 
 level() { if [[ $1 == *.KiB ]]; then cat "$1"; else wc -l <"$1"; fi; } # FILE

@@ -1,6 +1,5 @@
 #!/bin/bash
 # (l) A roll of three large brokers under load, against a careful roll by hand with Kafka's own defaults.
-. "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/large.sh"
 
 daemon_ticks() { h1 cat "/proc/$(property millraced MainPID)/stat" | awk '{print $14 + $15}'; }

@@ -1,18 +1,14 @@
 // browser-test.js SUITE [PATTERN]: runs its steps, or those whose names match, up to the first failure.
 
 import assert from "node:assert/strict";
-import { acting } from "./acting.js";
 import { creating } from "./creating.js";
-import { lists } from "./lists.js";
+import { guards } from "./guards.js";
 import { picture } from "./picture.js";
-import { reading } from "./reading.js";
 import { browser, logIn, problems } from "./session.js";
-import { outages, watching } from "./watching.js";
 import { working } from "./working.js";
 
 const SUITES = {
-  running: { ...watching, ...reading, ...acting, ...lists, ...outages },
-  fresh: { ...creating, ...working },
+  fresh: { ...creating, ...guards, ...working },
   picture,
 };
 

@@ -21,7 +21,6 @@ const stack = (tool, words, input) =>
 export const on = (host, ...words) => stack("host", ["exec", host, ...words]);
 export const millctl = (...words) => on("h1", "millctl", ...words);
 export const json = (...words) => JSON.parse(millctl(...words, "-o", "json"));
-export const nodeOn = host => json("describe", "kafka", "shop").nodes.find(node => node.host === host);
 export const feed = (input, ...words) => stack("host", ["exec", "h1", ...words], input);
 export const apply = resources => feed(resources.map(one => JSON.stringify(one)).join("\n---\n"), "millctl", "apply", "-f", "-");
 
@@ -42,21 +41,6 @@ export async function fill(scope, choices) {
 
 export async function until(holds) {
   for (const end = Date.now() + PATIENCE_MS; !await holds(); await sleep(1000)) assert.ok(Date.now() < end, `${holds}`);
-}
-
-/** Stops the broker of a host, and keeps it down while `look` runs. The topic "single" has a partition only there. */
-export async function withoutBroker(host, look) {
-  const { name, unit } = nodeOn(host);
-  millctl("hold", name);
-  on(host, "systemctl", "stop", unit);
-  const start = Date.now();
-  await look(name, what => console.log(`${what} ${Date.now() - start} ms after the stop`));
-  millctl("release", name);
-  await until(() => nodeOn(host).ready);
-}
-export function addSingle() {
-  apply([resource("KafkaTopic", "single", { partitions: 3, replicas: 1, config: { "min.insync.replicas": 1 } })]);
-  millctl("wait", "kafkatopic/single");
 }
 
 function tools(page, frame) {

@@ -1,11 +1,17 @@
 // Steps of daily work in the cluster that creating.js made.
 
 import assert from "node:assert/strict";
-import { connect } from "./lists.js";
 import { HOSTILE, apply, feed, fill, follow, json, millctl, on, press, resource, sees, until } from "./session.js";
 
 const TOPIC = "Orders_EU";
 const GROUP = `--${HOSTILE}`;
+
+const connect = resource("KafkaConnect", "shop", {
+  version: "4.3.1", replicas: 1, bootstrapServers: "shop-kafka-bootstrap:9092",
+  groupId: "pipes", configStorageTopic: "pipes-c", offsetStorageTopic: "pipes-o", statusStorageTopic: "pipes-s",
+  config: { "offset.storage.partitions": 1, "status.storage.partitions": 1, "plugin.discovery": "service_load" },
+  jvmOptions: { "-Xmx": "256m", "-XX": { TieredStopAtLevel: "1" } },
+}, { annotations: { "strimzi.io/use-connector-resources": "true" } });
 
 const produce = (text, partition) => feed(text, "millctl", "kafka", "produce", TOPIC, "--partition", partition);
 const committed = () => JSON.parse(millctl("kafka", "groups", "describe", "-o", "json", "--", GROUP)).map(row => row.committed);

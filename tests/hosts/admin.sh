@@ -1,5 +1,6 @@
 #!/bin/bash
-# The admin client and `millctl kafka` against real brokers. Reassignments need two. releases-admin.sh takes other releases.
+# The admin client and `millctl kafka` against real brokers. Reassignments need two.
+# level: gate-hosts
 set -euo pipefail
 stack=$(dirname "$0")/../stack
 

@@ -1,25 +1,21 @@
 #!/bin/bash
-# Three KRaft nodes with TLS, SCRAM and ACLs run in hand-written units. They are adopted, with a crash of the daemon and an undo on
-# the way, under counting producers over mTLS and SCRAM whose configuration never changes. adopt-later.sh and adopt-old.sh add stages.
-# With MILLRACE_KEEP, MILLRACE_STAGES="secure end" goes on with those stages.
+# Three KRaft nodes with TLS, SCRAM and ACLs run in hand-written units. They are adopted after a failed attempt, a crash of the daemon
+# and an undo, under a load whose configuration never changes.
+# level: gate-hosts
 # patience: 1800
 . "$(dirname "$0")/../worlds/one-host.sh"
 OWN_HOME=/srv/bus/kafka
 . "$(dirname "$0")/own-units-lib.sh"
 
-release=${RELEASE:-4.3.1}
-[[ $release == 4.* ]] && brokers=3 || brokers=2
 id=MkU3OEVBNTcwNTJENDM2Qg
 keys=/etc/bus
-by_certificate=h1:7293,h1:7393
-by_password=h1:7294,h1:7394
+bootstrap=h1:7293,h1:7393
 scram=org.apache.kafka.common.security.scram.ScramLoginModule
 
 eventually() { wait_for 200 "$*" slowly "$@"; }
-admin() { ctl kafka -b "$by_certificate" --ca-file $keys/ca.crt --cert-file $keys/node.crt --key-file $keys/node.key "$@"; }
-configs() { java_tool kafka.admin.ConfigCommand --bootstrap-server "$by_certificate" --command-config $keys/admin.properties --entity-type brokers "$@"; }
+admin() { ctl kafka -b "$bootstrap" --ca-file $keys/ca.crt --cert-file $keys/node.crt --key-file $keys/node.key "$@"; }
+configs() { java_tool kafka.admin.ConfigCommand --bootstrap-server "$bootstrap" --command-config $keys/admin.properties --entity-type brokers "$@"; }
 changed() { ctl get "$1" "$2" -o json | jq "del(.status, .metadata.resourceVersion) | $3"; } # KIND NAME JQ-FILTER
-change() { changed kafka my-cluster "$1" | ctl apply -f -; } # JQ-FILTER
 running() { count_of . h1 systemctl list-units --plain --no-legend --state=active "$1"; } # PATTERN
 supervise() { same "$1 $2" "$(running 'bus-*') $(running 'kafka@*')"; } # OLD-UNITS OUR-UNITS
 has_brokers() { same "$1" "$(admin brokers list -o json | jq length)"; }
@@ -37,35 +33,20 @@ make_keys() (
         openssl pkcs12 -export -in node.crt -inkey node.key -passout pass:store-secret -out node.p12
         keytool -importcert -noprompt -file ca.crt -storetype JKS -keystore trust.jks -storepass trust-secret
         printf '%s\n' security.protocol=SSL "${stores[@]}" >admin.properties
-        echo 'internal.KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required
-                username="node" password="node-secret" user_node="node-secret"; };' >jaas.conf
         chmod 0644 node.p12
-        cp -r . "$(root_of h2)$keys"
 )
 stores=(ssl.keystore.{type=PKCS12,location=$keys/node.p12,password=store-secret} ssl.truststore.{location=$keys/trust.jks,password=trust-secret})
 
-# Kafka 4 has a dynamic quorum, and two disks beside that of the metadata. Kafka 3 has a static quorum, a node that is only a
-# controller, and PLAIN from a JAAS file between the brokers, one of which has port 9091.
+# The quorum is dynamic, and each node has two disks beside that of the metadata.
 install_node() { # ID
-        local format="--add-scram SCRAM-SHA-512=[name=alice,password=alice-secret]" options='' lines
-        local clients=APPS://h1:7${1}93,LOGIN://h1:7${1}94,INTERNAL://h1:$((9089 + $1)) control=QUORUM://h1:7${1}95
-        if [[ $release == 4.* ]]; then
-                format+=" --add-scram SCRAM-SHA-256=[name=node,password=node-secret] --initial-controllers "
-                format+=1@h1:7195:JEXY6aqzQY-32P5TStzaFg,2@h1:7295:MvDxzVmcRsaTz33bUuRU6A,3@h1:7395:07R5amHmR32VDA6jHkGbTA
-                lines=("controller.quorum.bootstrap.servers=h1:7195,h1:7295,h1:7395" "log.dirs=/srv/bus/$1-a,/srv/bus/$1-b"
-                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}"=SCRAM-SHA-256"
-                        "listener.name.internal.scram-sha-256.sasl.jaas.config=$scram required username=\"node\" password=\"node-secret\";")
-        else
-                options=-Djava.security.auth.login.config=$keys/jaas.conf
-                lines=("controller.quorum.voters=1@h1:7195,2@h1:7295,3@h1:7395"
-                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}"=PLAIN")
-        fi
-        if [[ $release == 3.* && $1 == 1 ]]; then
-                lines+=(process.roles=controller "listeners=$control")
-        else
-                lines+=("listeners=$clients,$control" "advertised.listeners=$clients" "metadata.log.dir=/srv/bus/$1-metadata")
-        fi
-        OWN_UNIT=bus-$1 OWN_FORMAT=$format OWN_OPTIONS=$options own_kraft h1 "$1" $id "${lines[@]}" "${stores[@]}" \
+        local clients=APPS://h1:7${1}93,LOGIN://h1:7${1}94,INTERNAL://h1:$((9089 + $1))
+        local format="--add-scram SCRAM-SHA-512=[name=alice,password=alice-secret] --add-scram SCRAM-SHA-256=[name=node,password=node-secret]"
+        format+=" --initial-controllers 1@h1:7195:JEXY6aqzQY-32P5TStzaFg,2@h1:7295:MvDxzVmcRsaTz33bUuRU6A,3@h1:7395:07R5amHmR32VDA6jHkGbTA"
+        OWN_UNIT=bus-$1 OWN_FORMAT=$format own_kraft h1 "$1" $id "${stores[@]}" controller.quorum.bootstrap.servers=h1:7195,h1:7295,h1:7395 \
+                "log.dirs=/srv/bus/$1-a,/srv/bus/$1-b" "metadata.log.dir=/srv/bus/$1-metadata" \
+                "listeners=$clients,QUORUM://h1:7${1}95" "advertised.listeners=$clients" \
+                {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}=SCRAM-SHA-256 \
+                "listener.name.internal.scram-sha-256.sasl.jaas.config=$scram required username=\"node\" password=\"node-secret\";" \
                 listener.security.protocol.map=APPS:SSL,LOGIN:SASL_SSL,INTERNAL:SASL_SSL,QUORUM:SSL controller.listener.names=QUORUM \
                 inter.broker.listener.name=INTERNAL ssl.client.auth=required 'ssl.principal.mapping.rules=RULE:^CN=(\\w+),O=Bus$/$1/' \
                 sasl.enabled.mechanisms=SCRAM-SHA-512 "listener.name.login.scram-sha-512.sasl.jaas.config=$scram required;" \
@@ -74,18 +55,13 @@ install_node() { # ID
                 controller.quorum.{fetch,request}.timeout.ms=8000
 }
 
-fill() {
+furnish() {
         admin topics create by-certificate by-password -p 3 -r 2 &&
                 admin acls add User:user User:alice --operation All --topic '*' --group '*' &&
                 admin quotas alter default-user --set producer_byte_rate=9000000 &&
                 configs --entity-default --alter --add-config message.max.bytes=3000000,log.retention.ms=9999999999
 }
 
-produce() {
-        local -x CREDENTIALS=$keys KEYS=16 DELIVERY_TIMEOUT=900000
-        producer start h1 "$by_certificate" by-certificate 5 &&
-                LOGIN=alice:alice-secret READ_FROM=$by_certificate producer start h2 "$by_password" by-password 5
-}
 
 identity() {
         h1 sh -c 'find /srv/bus/?-* /var/lib/bus-? -name meta.properties -o -path "*/by-*/partition.metadata" 2>/dev/null |
@@ -98,26 +74,27 @@ record() { "$1" >"$(root_of h1)/root/$1"; } # FUNCTION
 is_as_before() { "$1" | diff "$(root_of h1)/root/$1" -; } # FUNCTION
 
 stage_build() {
-        MILLRACE_VERSIONS=$(printf '%s\n' 3.9.1 4.3.1 "$release" | sort -u) host_with_package h1
-        set_up "a host for clients" host up h2
+        world_up
         set_up "the keys" make_keys
         must "Kafka is installed by hand" eval 'own_install h1 $release && install_node 1 && install_node 2 && install_node 3'
         must "the hand-written Kafka units start" own_start h1 bus-{1,2,3}
-        must "the brokers in the hand-written units answer" eventually has_brokers $brokers
+        must "the brokers in the hand-written units answer" eventually has_brokers 3
 }
 
 stage_load() {
-        must "the unmanaged cluster gets topics, ACLs, a quota and dynamic options" fill
-        must "the producers start" produce
-        # shellcheck disable=SC2046
-        must "a group commits offsets" h1 timeout 200 kcat -q -b "$by_certificate" $(tls_options ..$keys) \
-                -X auto.offset.reset=earliest -c 5 -G readers by-certificate
+        must "the unmanaged cluster gets topics, ACLs, a quota and dynamic options" furnish
+        files=$(root_of h1)$keys
+        as_user=(-X security.protocol=ssl -X "ssl.ca.location=$files/ca.crt" -X "ssl.certificate.location=$files/user.crt" -X "ssl.key.location=$files/user.key")
+        must "the load starts" load_start by-certificate "${as_user[@]}"
+        must "a group commits offsets" kcat -q "${as_user[@]}" -X auto.offset.reset=earliest -c 5 -G readers by-certificate
         must "ids, offsets, credentials and options are recorded" eval 'record identity && record options'
 }
 
 stage_inspect() {
         must "millctl adopt inspect writes the spec" h1 sh -c 'millctl adopt inspect >/root/kafka.yaml'
         check "the spec from adopt inspect has no password" lacks -E '(store|trust|node)-secret' -- h1 cat /root/kafka.yaml
+        h1 sh -c 'sed s/9999999999/88888888/ /root/kafka.yaml >/root/shorter.yaml'
+        check "a spec with a shorter retention is refused" refuses "differ in log.retention.ms" ctl adopt start -f /root/shorter.yaml
 }
 
 stage_one() {
@@ -126,11 +103,16 @@ stage_one() {
         check "the daemon is killed during the adoption" h1 systemctl kill -s KILL millraced
         must "the daemon answers again after it was killed" wait_for 30 "the daemon" ctl get kafka my-cluster
         must "millrace runs one node, and the old units run two" wait_for 100 "the node" supervise 2 1
+        check "the cluster cannot be deleted during the adoption" refuses "millctl procedure undo" ctl delete -f /root/kafka.yaml
 }
 
 stage_undo() {
+        local before
         must "the adoption is undone" ctl procedure undo kafka my-cluster --timeout 15m
         check "the old units run all nodes after the undo" supervise 3 0
+        before=$(pids bus-{1,2,3})
+        check "the resources of the handed-back cluster are deleted" ctl delete -f /root/kafka.yaml --timeout 2m
+        check "its nodes keep running" prints "$before" pids bus-{1,2,3}
 }
 
 stage_failure() {
@@ -161,46 +143,19 @@ stage_finish() {
         check "no node restarts when the adoption is finished" kept_running "$before"
 }
 
-stage_grow() {
-        must "a pool with one more broker is added to the adopted cluster" ctl apply -f - < <(changed kafkanodepool kafka '.metadata = {name: "more", labels: .metadata.labels} |
-                .spec += {replicas: 1, roles: ["broker"], storage: {type: "persistent-claim", size: "1Gi"}}')
-        must "clients see the added broker on their listener" eventually has_brokers $((brokers + 1))
-        must "the grown cluster is ready" eventually is_settled
-}
 
-stage_shrink() {
-        must "the added broker's pool is scaled to 0" eval 'changed kafkanodepool more ".spec.replicas = 0" | ctl apply -f -'
-        must "the added broker's unit stops" eventually supervise 0 3
-}
 
-stage_secure() {
-        must "internal mTLS is requested, and the old inter-broker listener is removed" change \
-                '.spec.inherited.internalTraffic = "mtls" | del(.spec.kafka.listeners[] | select(.name == "internal"))'
-        must "the second of three rolls to mTLS begins" eventually warning "roll 2 of 3"
-        check "the daemon is killed during the change to mTLS" h1 systemctl kill -s KILL millraced
-        must "the third of three rolls to mTLS begins" eventually warning "roll 3 of 3"
-        must "the cluster is ready with internal mTLS" eventually is_settled
-        check "the old internal ports are closed" lacks -E ':(7[123]95|9092) ' -- h1 ss -Hltn
-}
 
-stage_upgrade() {
-        must "the adopted cluster's version is set to 4.3.1" change '.spec.kafka.version = "4.3.1"'
-        must "the upgraded cluster is ready" eventually is_settled
-        check "the upgraded nodes run the jars of Kafka 4.3.1" prints 3 h1 pgrep -c -u "$OWN_USER" -f "kafka-4.3.1/libs.*kafka.Kafka"
-}
 
 stage_end() {
         check "ids, offsets, credentials, ACLs and quotas are the same as before the adoption" is_as_before identity
         check "status.clusterId is the cluster's original id" same $id "$(ctl get kafka my-cluster -o json | jq -r .status.clusterId)"
-        for client in h1:mTLS h2:SCRAM; do
-                check "the producer with ${client#*:} ends" producer stop "${client%:*}"
-                check "no message of the producer failed or was lost" producer report "${client%:*}"
-                note "$(tail -n 1 "$scratch/check")"
-        done
+        check "a client with its old password writes and reads" scram_passes java_tool h1:7294 by-password $keys/ca.crt alice alice-secret
+        check "no password is in the journal" lacks -E '(store|trust|node)-secret' -- h1 journalctl -q
+        load_stop
 }
 
-for stage in ${MILLRACE_STAGES:-build load inspect one undo adopt finish end}; do
-        from=$(seconds)
+for stage in build load inspect failure one undo adopt finish end; do
         "stage_$stage"
-        note "$stage: $(since "$from") s"
+        note "$stage has ended after $SECONDS s"
 done

@@ -1,6 +1,8 @@
 #!/bin/bash
 # kubectl, Ansible and millctl on a second host create and drive a real cluster through the TLS listener. A real KafkaUser's
 # certificate opens no route, a viewer gets no secret of the cluster, and a restored backup undoes no revocation.
+# level: gate-hosts
+KAFKA_VERSION=4.3.2
 . "$(dirname "$0")/../worlds/one-host.sh"
 
 here=$MILLRACE_REPOSITORY/tests/api
@@ -13,13 +15,13 @@ save() { k get secret app -o "jsonpath={.data.user\\.$1}" | base64 -d >"$home/us
 
 set_up Ansible "$MILLRACE_REPOSITORY/packaging/dependencies" ansible
 programs=$("$MILLRACE_REPOSITORY/tests/stack/programs") || bail "there is no kubectl"
-MILLRACE_VERSIONS=4.3.2 MILLRACE_START=no host_with_package h1 h2
+MILLRACE_START=no host_with_package h1 h2
 home=$(root_of h2)/root
 cp "$programs/kubectl" "$home/"
 check "the daemon starts with the TLS listener of its API" setting "api: {}"
 check "millctl writes kubeconfigs" eval 'issue edit --role edit && issue view --role view && issue revoked --role edit &&
         issue inside --role edit -n default'
-check "kubectl connects from the second host" says millrace k version || bail "no connection"
+must "kubectl connects from the second host" says millrace k version
 
 for kind in events secrets; do
         desk systemd-run -q -d -p "StandardOutput=file:/root/$kind" ./kubectl --kubeconfig edit.kubeconfig get "$kind" -w --output-watch-events
@@ -31,8 +33,8 @@ done
                 "{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaUser, metadata: {name: app, labels: {strimzi.io/cluster: my-cluster}}," \
                 " spec: {authentication: {type: tls}}}" --- "{apiVersion: v1, kind: ConfigMap, metadata: {name: old}}"
 } >"$home/cluster.yaml"
-check "kubectl applies a cluster" k apply -f cluster.yaml || bail "no cluster"
-check "kubectl waits until the cluster and a user are ready" k wait kafka/my-cluster kafkauser/app --for condition=Ready --timeout 400s || bail "no cluster"
+must "kubectl applies a cluster" k apply -f cluster.yaml
+must "kubectl waits until the cluster and a user are ready" k wait kafka/my-cluster kafkauser/app --for condition=Ready --timeout 400s
 check "kubectl get shows the ready nodes" wait_for 10 "the status" says 1/1 k get kafka
 check "kubectl gets events" says my-cluster-dual-role-0 k get events -o wide
 check "kubectl describe shows the events" eval 'k describe kafka my-cluster | grep -E "^ +Normal .* millrace "'

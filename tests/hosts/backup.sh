@@ -1,23 +1,18 @@
 #!/bin/bash
 # A bundle leaves the host without a secret, and is replayed. The daemon's state is saved, destroyed and restored: nothing
 # is restarted, and authorities and identities are the same. The timer makes checked backups once it has a passphrase.
+# level: ci
+KAFKA_VERSION=3.9.1 quorum=zookeeper
 . "$(dirname "$0")/../worlds/one-host.sh"
 
 state=/var/lib/millrace
 spec=/etc/millrace/resources.d/my-cluster.yaml
-units="kafka@my-cluster-kafka-0.service zookeeper@my-cluster-zookeeper-0.service"
 authority() { ctl get secret my-cluster-cluster-ca-cert -o json | jq -r '.data["ca.crt"]'; }
 uid() { ctl get kafka my-cluster -o json | jq -r .metadata.uid; }
 identities() { h1 sh -c 'cat /var/lib/millrace-data/*/identity.json'; }
 phrase() { h1 sh -c "umask 077; printf '%s\n' '$1' >/root/phrase"; }
-refused() { # TEXT COMMAND...
-        local text=$1
-        shift
-        "$@" >"$scratch/refused" 2>&1 && { echo "it is not refused"; return 1; }
-        contains "$text" <"$scratch/refused"
-}
 same_as_before() {
-        check "$1: no node was restarted" same "$processes" "$(pids $units)"
+        check "$1: no node was restarted" same "$processes" "$(all_pids)"
         check "$1: the cluster CA is unchanged" same "$before" "$(authority)"
         check "$1: the Kafka resource keeps its uid" same "$id" "$(uid)"
         check "$1: the identity.json of each claim is unchanged" same "$identities" "$(identities)"
@@ -28,7 +23,7 @@ world_up
 example kafka-single | h1 sh -c "cat >$spec; chgrp millrace $spec; chmod 0640 $spec"
 calm "a cluster from a file becomes ready"
 check "a node is held" ctl hold my-cluster-kafka-0 --reason "to see that this is kept"
-processes=$(pids $units)
+processes=$(all_pids)
 before=$(authority)
 id=$(uid)
 identities=$(identities)
@@ -64,7 +59,7 @@ check "the simulator replays the bundle to the same empty plan" replayed
 daily=/var/lib/millrace-backups
 daily_files() { h1 ls $daily | sed 's/-[0-9-]\{10\}\.backup$//' | xargs; }
 has_daily() { same "$1" "$(daily_files)" && same inactive "$(h1 systemctl show -P ActiveState millrace-backup)"; }
-last_backup() { h1 curl -s --unix-socket /run/millrace/api.sock http://localhost/metrics | sed -n 's/^millrace_last_backup_timestamp_seconds //p'; }
+last_backup() { metric last_backup_timestamp_seconds; }
 
 check "the daemon has started the backup timer" h1 systemctl is-active millrace-backup.timer
 h1 systemctl start millrace-backup
@@ -89,10 +84,10 @@ check "millctl backup writes a backup with a passphrase" ctl backup /root/backup
 check "only root can read the backup" same "600 root" "$(h1 stat -c '%a %U' /root/backup)"
 check "a second backup to the same file succeeds" ctl backup /root/backup --passphrase-file /root/phrase
 check "the backup shows no key, resource or database in plain text" lacks -qE "PRIVATE KEY|kind: Kafka|SQLite" -- h1 cat /root/backup
-check "an unprivileged user cannot make a backup" refused "Permission denied" h1 setpriv --reuid nobody --regid nogroup --clear-groups millctl backup /tmp/b --passphrase-file /dev/null
+check "an unprivileged user cannot make a backup" refuses "Permission denied" h1 setpriv --reuid nobody --regid nogroup --clear-groups millctl backup /tmp/b --passphrase-file /dev/null
 check "millctl backup writes a backup with the host's key" ctl backup /root/backup.host --host-key
 check "a backup is checked while the daemon runs" eval 'ctl restore --dry-run /root/backup --passphrase-file /root/phrase | contains "It is intact"'
-check "a restore is refused while the daemon runs" refused "systemctl stop millraced" ctl restore /root/backup --passphrase-file /root/phrase
+check "a restore is refused while the daemon runs" refuses "systemctl stop millraced" ctl restore /root/backup --passphrase-file /root/phrase
 
 # --- the state is lost, the files are not
 
@@ -103,11 +98,11 @@ check "a backup of a damaged state is refused" refuses "is not saved" ctl backup
 check "a refused backup is not saved, and deletes none" has_daily "millrace-000005 millrace-000006"
 h1 sh -c "rm -rf $state/* $state/.[!.]*"
 phrase "incorrect horse"
-check "a restore with a wrong passphrase is refused" refused "the passphrase is wrong" ctl restore /root/backup --passphrase-file /root/phrase
+check "a restore with a wrong passphrase is refused" refuses "the passphrase is wrong" ctl restore /root/backup --passphrase-file /root/phrase
 h1 sh -c "head -c 2000 /root/backup >/root/cut"
 phrase "correct horse battery"
-check "a truncated backup is refused" refused "the file was changed" ctl restore /root/cut --passphrase-file /root/phrase
-check "a file that is not a backup is refused" refused "not a backup that this version" ctl restore /etc/hostname --passphrase-file /root/phrase
+check "a truncated backup is refused" refuses "the file was changed" ctl restore /root/cut --passphrase-file /root/phrase
+check "a file that is not a backup is refused" refuses "not a backup that this version" ctl restore /etc/hostname --passphrase-file /root/phrase
 check "the refused restores leave the state directory empty" prints_nothing h1 ls -A $state
 check "the state is restored with the passphrase" eval 'ctl restore /root/backup --passphrase-file /root/phrase | tee "$scratch/restored" | contains "state.db: restored"'
 check "the restore reports an unchanged resource file as the same" eval 'contains "my-cluster.yaml: is the same" <"$scratch/restored"'
@@ -136,3 +131,18 @@ check "the state that is moved aside gets no log of an earlier one" lacks -a sta
 h1 systemctl start millraced
 calm "the cluster settles after a restore over an existing state"
 same_as_before "after a restore over an existing state"
+
+# --- the database is damaged
+
+h1 systemctl stop millraced
+h1 dd if=/dev/urandom of=$state/state.db bs=1k seek=8 count=20 conv=notrunc 2>/dev/null
+damaged=$(h1 sha256sum $state/state.db)
+mark
+h1 systemctl start millraced 2>/dev/null
+check "the daemon names the copy that replaces a damaged database" wait_for 15 "the log" journal_says "copy $state/state.db.backup to $state/state.db"
+h1 systemctl stop millraced
+check "the daemon leaves a damaged database unchanged" same "$damaged" "$(h1 sha256sum $state/state.db)"
+h1 sh -c "cd $state && mv state.db damaged && rm -f state.db-wal && cp -p state.db.backup state.db"
+h1 sh -c 'systemctl reset-failed millraced; systemctl start millraced'
+calm "the cluster settles with that copy"
+same_as_before "after a damaged database"

@@ -1,10 +1,9 @@
 #!/bin/bash
 # spec.build on a host: Kafka's file connectors from a server on loopback, as a jar, in archives and by Maven.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
-. "$(dirname "$0")/../stack/tenants.sh"
-. "$(dirname "$0")/../stack/workers.sh"
+. "$worlds/connect.sh"
 
-export MILLRACE_VERSIONS=4.3.1
 libs=$MILLRACE_TEST_CACHE/dist/kafka-4.3.1/libs
 jar=$libs/connect-file-4.3.1.jar
 worker=connect@c-connect-0.service
@@ -19,7 +18,6 @@ plugins() { h1 curl -sf http://h1:8083/connector-plugins; }
 set_in_use() { h1 sed -n 's/^plugin.path=.*,//p' /etc/millrace/nodes/c-connect-0/connect.properties; }
 files_in_use() { h1 find "$(set_in_use)" -type f -printf '%P\n' | sort | xargs; }
 sets() { h1 find /var/lib/millrace-dist -maxdepth 1 -type d -name 'artifacts-*'; }
-status_says() { gets kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
 state() { echo "$(property $worker MainPID) $(set_in_use)"; }
 has_files() { same "$1" "$(files_in_use)"; }
 rolls_to() { wait_for 60 "the new set" has_files "$1" && settles_as kafkaconnect/c && plugins | contains FileStreamSource; }
@@ -63,14 +61,14 @@ serve
 without_file_connectors
 secured_kafka a 4.3.1 | ctl apply -f - >/dev/null
 build "" >/dev/null
-check "a worker runs" settles_as kafkaconnect/c || { ctl describe kafkaconnect c; bail "there is no worker"; }
-check "a worker without a build has no file connectors" eval 'plugins >"$scratch/plugins" && ! grep FileStream "$scratch/plugins"'
+must "a worker runs" settles_as kafkaconnect/c
+check "a worker without a build has no file connectors" lacks FileStream -- plugins
 
 sum=$(sha512sum "$jar" | cut -d' ' -f1)
 build "{type: jar, url: '${private/s3cr/s3crx}/file.jar', sha512sum: $sum}" >/dev/null
-check "a wrong password is reported" status_says "files.artifacts[0]: the download: HTTP 401"
+check "a wrong password is reported" status_says kafkaconnect/c "files.artifacts[0]: the download: HTTP 401"
 build "{type: jar, url: '$private/file.jar', sha512sum: $sum}" >/dev/null
-check "the worker gets the jar with the right password" rolls_to files/0/artifact.jar || { ctl describe kafkaconnect c; bail "there is no plugin"; }
+must "the worker gets the jar with the right password" rolls_to files/0/artifact.jar
 check "a connector of the downloaded jar is created" wait_for 60 "the connector" h1 curl -s --fail-with-body -X PUT -H 'Content-Type: application/json' \
         -d '{"connector.class": "FileStreamSource", "topic": "lines", "file": "/etc/os-release"}' http://h1:8083/connectors/source/config
 check "the connector of the downloaded jar sends lines" wait_for 60 "a line" has_line NAME
@@ -78,7 +76,7 @@ check "a second pass plans nothing" second_pass
 
 before=$(state)
 build "{type: tgz, url: '$open/file.tgz', sha512sum: $sum}" >/dev/null
-check "a wrong checksum is reported" status_says "its SHA-512 is $(sha512sum "$www/file.tgz" | cut -d' ' -f1)"
+check "a wrong checksum is reported" status_says kafkaconnect/c "its SHA-512 is $(sha512sum "$www/file.tgz" | cut -d' ' -f1)"
 check "the worker keeps running with its old artifacts after a wrong checksum" same "$before" "$(state)"
 check "a build with a wrong checksum leaves no artifact directory" only_one_set
 
@@ -86,12 +84,10 @@ build "{type: tgz, url: '$open/file.tgz'}, {type: zip, url: '$open/note.zip'}, {
 check "archives are unpacked, and the worker rolls" rolls_to "files/0/private/file.jar files/1/note files/2/read.me"
 
 build "{type: maven, repository: '$private', group: org.example, artifact: absent, version: '1.0'}" >/dev/null
-check "Maven's error is reported" wait_for 60 "Maven" status_says "org.example:absent:jar:1.0"
-build "{type: maven, repository: '$private', group: org.example, artifact: top, version: '1.0'}" >/dev/null
-check "Maven brings a jar with its dependencies" rolls_to "files/0/file-1.0.jar files/0/late-1.0.jar files/0/top-1.0.jar"
+check "Maven's error is reported" wait_for 60 "Maven" status_says kafkaconnect/c "org.example:absent:jar:1.0"
 top="{type: maven, repository: '$open/absent', mirrors: [{url: '$private'}], includeScope: compile, group: org.example, artifact: top, version: '1.0'}"
 build "$top" >/dev/null
-check "a mirror replaces the repository, and a scope leaves a jar out" rolls_to "files/0/file-1.0.jar files/0/top-1.0.jar"
+check "Maven brings a jar with its dependencies from a mirror, and a scope leaves one out" rolls_to "files/0/file-1.0.jar files/0/top-1.0.jar"
 
 check "no password is in the journal, the status or a plan" eval '{ h1 journalctl --no-pager && ctl get kafkaconnect c -o json | jq .status &&
         ctl get kafkaconnect c -o yaml | ctl plan --platform rhel-baremetal -f - -o manifests; } >"$scratch/all" && ! grep s3cr "$scratch/all"'

@@ -1,9 +1,12 @@
 #!/bin/bash
 # The daemon, and the host service, die after each step of each plan: every time what was wanted comes about all the
-# same, nothing is done twice that must not be, and nothing is left behind. A producer on another host loses nothing by it.
+# same, nothing is done twice that must not be, and nothing is left behind. A producer loses nothing by it. At the end,
+# the daemon hangs, and the bus dies.
+# level: gate-hosts
+KAFKA_VERSION=3.9.1 quorum=zookeeper
 . "$(dirname "$0")/../worlds/one-host.sh"
 
-spec=$scratch/spec.yaml outside_clients=yes
+spec=$scratch/spec.yaml
 nodes="my-cluster-zookeeper-0 my-cluster-kafka-0"
 
 # The daemon may die before it answers; what it was told holds all the same, or is told again.
@@ -65,7 +68,7 @@ things() {
 }
 as_expected() { same "$expected" "$(things)"; }
 # Said again it is an error, because some of it is gone already.
-delete() { again ctl_delete || again ctl delete --no-wait kafkauser my-user || true; }
+remove() { again ctl_delete || again ctl delete --no-wait kafkauser my-user || true; }
 ctl_delete() { ctl delete --no-wait -f - <"$spec"; }
 
 started_once() { same 1 "$(starts "$1")"; }
@@ -79,7 +82,7 @@ test_creation_and_deletion() {
         steps=$(hostd_steps)
         expected=$(things)
         mark
-        check "without a crash, a deletion removes everything" eval 'delete && gone'
+        check "without a crash, a deletion removes everything" eval 'remove && gone'
         removals=$(hostd_steps)
         note "$steps steps of the host service to create, $removals to delete"
 
@@ -88,25 +91,25 @@ test_creation_and_deletion() {
         check "creation completes when the daemon dies after each batch" eval 'again apply_spec && made && as_expected'
         died millraced 2 # secrets are no steps of the host service
         mark
-        check "deletion completes when the daemon dies after each batch" eval 'delete && gone'
+        check "deletion completes when the daemon dies after each batch" eval 'remove && gone'
         died millraced 1
         mark
         daemon_dies_within
         check "creation completes when the daemon dies after each step of hostd" eval 'again apply_spec && made && as_expected'
         died millraced "$steps"
         mark
-        check "deletion completes when the daemon dies after each step of hostd" eval 'delete && gone'
+        check "deletion completes when the daemon dies after each step of hostd" eval 'remove && gone'
         died millraced "$removals"
         live
 
         for ((k = 1; k <= steps; k++)); do
                 check "creation completes when hostd dies after step $k of $steps" dies_at "$k" apply_spec made as_expected
                 check "deletion completes when hostd dies after step $((k % removals + 1)) of $removals" \
-                        dies_at $((k % removals + 1)) delete gone true
+                        dies_at $((k % removals + 1)) remove gone true
         done
         for k in 1 $((steps / 2)) "$steps"; do
                 check "creation completes when the daemon dies while hostd is at step $k" orphaned "$k"
-                check "deletion completes after the daemon died in the middle of a batch" eval 'delete && gone'
+                check "deletion completes after the daemon died in the middle of a batch" eval 'remove && gone'
         done
 }
 hostd_steps() { h1 journalctl -u millrace-hostd --no-pager -o json --since "@$mark" | jq -r 'select(.CODE_FUNC == "step_log") | .MESSAGE' | wc -l; }
@@ -142,7 +145,7 @@ test_processes() {
         died millraced 2 # ZooKeeper, Kafka
         live
         calm "the cluster settles after a start with crashes"
-        check "a producer starts on another host" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h2 h1:9092 load'
+        must "a producer starts" eval 'find_bootstrap && ctl kafka topics create load -p 3 -r 1 && load_start load'
 
         mark
         daemon_dies_always
@@ -218,13 +221,25 @@ damage() {
 }
 undamaged() { same "$undamaged" "$(files)"; }
 
+# systemd ends a daemon that stands still after WatchdogSec=, which is 30 s.
+test_surroundings() {
+        local before daemon
+        before=$(all_pids) daemon=$(pid millraced)
+        mark
+        h1 kill -STOP "$daemon"
+        check "a daemon that hangs is restarted" wait_for 50 "a new daemon" started_anew millraced "$daemon"
+        check "the journal names the watchdog" journal_says "Watchdog timeout"
+        h1 systemctl kill -s KILL dbus
+        check "damaged files are repaired after the bus is killed" eval 'damage && wait_for 60 "the repair" undamaged && settled'
+        check "neither restarts a node" kept_running "$before"
+}
+
 world_up
-host up h2 || bail "the second host does not boot"
 root=$(root_of h1)
 preload
-{ example kafka-single; echo ---; sed -n '/^apiVersion: .*/{h;d}; /^kind: KafkaUser/,$p' "$MILLRACE_REPOSITORY/etc/examples/kafka-persistent.yaml" |
-        sed '1i apiVersion: kafka.strimzi.io/v1beta2'; } >"$spec"
+{ example kafka-single && user my-user tls; } >"$spec"
 for node in $nodes; do ctl hold "$node" --reason "no process yet"; done
 test_creation_and_deletion
 test_processes
-load_end "crashes of the daemon and hostd"
+test_surroundings
+load_stop may-fail

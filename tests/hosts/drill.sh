@@ -1,7 +1,7 @@
 #!/bin/bash
 # A backup is restored on a spare machine while the control host runs. That daemon takes nothing until it is promoted. A deposed daemon
 # refuses writes, Prometheus finds a promoted standby by itself, and a restore after a real loss needs no other command.
-export MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
@@ -10,7 +10,7 @@ backup=(/root/millrace.backup --passphrase-file /root/passphrase)
 followed() { jq -r .name "$(root_of h1)"/var/lib/millrace-host/brain.json "$(root_of h2)"/var/lib/millrace-host/brain.json | xargs; }
 all_follow() { same "$1 $1" "$(followed)"; } # HOST
 state_says() { on "$1" systemctl show -P StatusText millraced | contains "$2"; } # HOST TEXT
-refuses_edit() { refuses "$2" on "$1" millctl apply -f - < <(topic orders 1000); } # HOST TEXT
+refuses_edit() { refuses "$2" on "$1" millctl apply -f - < <(retained orders 1000); } # HOST TEXT
 query() { on h3 curl -sf http://127.0.0.1:9900/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result[]'; }
 # The shipped configuration, with the address of the control host.
 prometheus_start() {
@@ -26,7 +26,7 @@ hosts_fresh h1 h2 h3
 echo "http: {address: $(host address h1), port: 8085}" >>"$(root_of h1)/etc/millrace/millraced.yaml"
 must "the daemon restarts with its TCP port" h1 systemctl restart millraced
 must "h2 is added" ctl host add root@h2
-must "a cluster is applied" ctl apply -f - < <(plain_cluster 1 && topic orders 86400000)
+must "a cluster is applied" ctl apply -f - < <(cluster_combined 1 && retained orders 86400000)
 must "the node is placed on h2" wait_for 30 "the node" eval 'same my-cluster-dual-0 "$(nodes_on h2)"'
 must "h1 is added, and h2 is a standby" eval 'ctl host add root@h1 && ctl host standby h1 h2'
 must "h3 gets the package, and stays a spare" eval 'ctl host add root@h3 && ctl host remove h3 && on h3 millctl host leave'
@@ -48,14 +48,13 @@ cp -p "$(root_of h1)"/root/{millrace.backup,passphrase} "$(root_of h3)/root/"
 must "the backup is restored on the spare" on h3 sh -c "systemctl stop millraced && millctl restore ${backup[*]} && systemctl start millraced"
 check "the restored daemon names the control host" wait_for 30 "the refusal" state_says h3 "the millraced on h1"
 check "it refuses an edit, and names the command that takes over" refuses_edit h3 "millctl host promote"
-check "the control host still changes a topic" eval 'ctl apply -f - < <(topic orders -1) && ctl wait kafkatopic/orders'
+check "the control host still changes a topic" eval 'ctl apply -f - < <(retained orders -1) && ctl wait kafkatopic/orders'
 check "the control host names the restored daemon" wait_for 20 "the warning" says "h3 (restored from a backup)" h1 journalctl -u millraced -o cat
 check "Prometheus knows the standby" wait_for 30 "the target" query 'count(up{job="millrace"}) == 2'
 check "the standby's copy has the change" wait_for 30 "the copy" eval 'same Current "$(host_field h1 h2 .status.standby)"'
-on h3 systemctl restart millraced
-sleep 3
 h1 systemctl stop millraced
-sleep 15 # longer than a restored daemon waits for free hosts
+on h3 systemctl restart millraced
+check "the restored daemon remembers the control host while that pauses" wait_for 30 "the refusal" state_says h3 "the millraced on h1 still answered"
 check "a pause of the control host hands nothing over" all_follow h1
 check "the restored daemon has not claimed its own machine either" on h3 test ! -e /var/lib/millrace-host/brain.json
 check "it has carried out no step" same 0 "$(brain=h3 metric steps_total)"

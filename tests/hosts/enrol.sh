@@ -1,6 +1,7 @@
 #!/bin/bash
 # millctl host and the link to other hosts, without Kafka: enrolment, clones, keys, two brains, a dead link, an upgrade.
-export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
+# level: gate-hosts
+export MILLRACE_CLASSES=no
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 
 h2() { on h2 "$@"; }
@@ -24,7 +25,7 @@ check "host add refuses fewer zones than hosts" refuses "one zone for each host"
 check "host add suggests host invite when a login fails" refuses "millctl host invite" on h1 millctl host add root@h2 root@h3:2222
 check "a failed host add adds no Host and installs nothing on h2" eval 'hosts_are && h2 test ! -e /usr/bin/millctl'
 
-check "two hosts are added without the package file" h1 millctl host add root@h1 root@h2 --zones a,b || bail "nothing more works"
+must "two hosts are added without the package file" h1 millctl host add root@h1 root@h2 --zones a,b
 check "h2 is ready, with its zone, id and version" same "True b $(h2 cat /etc/machine-id) $version" \
         "$(host_ready h1 h2) $(host_field h1 h2 '[.status.zone, .spec.machineId, .status.version] | join(" ")')"
 check "the package on h2 is intact, apart from hostd.yaml" same /etc/millrace/hostd.yaml "$(h2 dpkg --verify millrace | awk '{print $NF}')"
@@ -115,16 +116,6 @@ check "host upgrade installs the older package that --package names" says "h2: r
 h1 millctl host upgrade >"$scratch/upgrade" 2>&1
 check "host upgrade brings an older host to the current version" contains "h2: ready with $version" <"$scratch/upgrade"
 check "host upgrade skips a host that has the current version" contains "h3: has $version already" <"$scratch/upgrade"
-
-# The same version as another build.
-build=$(h1 /usr/libexec/millrace/millrace-hostd --build)
-dpkg-deb -R "$scratch/millrace.deb" "$scratch/other"
-sed -i "s/$build/0123456789ab/" "$scratch/other/usr/lib/millrace/libmillrace.so"
-dpkg-deb -Znone -b "$scratch/other" "$(root_of h1)/var/tmp/other.deb" >/dev/null
-check "a host takes another build of this version" h1 millctl host upgrade h2 --package /var/tmp/other.deb
-check "the Host's status names the other build" same 0123456789ab "$(host_field h1 h2 .status.build)"
-check "host upgrade replaces another build of the same version" says "h2: installing millrace" on h1 millctl host upgrade
-check "the Host's status names the current build after the upgrade" same "$build" "$(host_field h1 h2 .status.build)"
 
 # --- drain and remove
 

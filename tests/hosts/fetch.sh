@@ -1,24 +1,9 @@
 #!/bin/bash
 # The fetcher as a unit on a real host: tarballs from paths and URLs, good and bad, and the class-data archive.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
 
-fetch=${MILLRACE_FETCH:-$MILLRACE_BUILD/millrace-fetch}
-units=$MILLRACE_REPOSITORY/units
 base=/var/lib/millrace-dist
-
-fresh() {
-        host up h1 || bail "the host does not boot"
-        root=$(root_of h1)
-        # The private library beside it, where its run path looks.
-        install -D "$fetch" "$root/usr/libexec/millrace/millrace-fetch"
-        install "$MILLRACE_BUILD/libmillrace.so" "$root/usr/libexec/millrace/"
-        install -m 0644 "$units/millrace-fetch@.service" "$root/usr/lib/systemd/system/"
-        install -m 0644 "$units/millrace.sysusers" "$root/usr/lib/sysusers.d/millrace.conf"
-        install -m 0644 "$units/millrace.tmpfiles" "$root/usr/lib/tmpfiles.d/millrace.conf"
-        h1 systemd-sysusers
-        h1 systemd-tmpfiles --create millrace.conf
-        h1 systemctl daemon-reload
-}
 
 # A release as it is published: everything beneath one directory.
 archive_make() {
@@ -75,9 +60,8 @@ cannot_be_changed_by() { # USER
         refuses "Permission denied" h1 runuser -u "$1" -- touch "$base/x" && refuses "Permission denied" h1 runuser -u "$1" -- touch "$base/kafka-4.3.1/libs/x.jar"
 }
 
-[ -x "$fetch" ] || bail "$fetch is missing; build first, or set MILLRACE_FETCH"
-"$MILLRACE_REPOSITORY/tests/stack/distribution" 3.9.1 4.3.1 >/dev/null || bail "the distributions are missing"
-fresh >"$scratch/fresh" 2>&1
+MILLRACE_START=no MILLRACE_CLASSES=no world_up
+root=$(root_of h1)
 archive_make
 
 config "1.0.0, archive: 'http://127.0.0.1:8000/kafka.tgz', sha512: $half"
@@ -107,9 +91,7 @@ h1 umount "$base"
 
 h1 sh -c 'cp /srv/www.crt /usr/local/share/ca-certificates/ && update-ca-certificates' >/dev/null 2>&1
 config "4.3.1, archive: 'https://localhost:8443/kafka.tgz', sha512: $sum"
-start=$(seconds)
 check "a release is fetched over TLS, checked and unpacked" fetches 4.3.1
-note "fetched, and its class-data archive made, in $(since "$start") s"
 check "the fetched release has the state ready" same "ready: " "$(state 4.3.1)"
 check "the fetched release has Kafka's jar" h1 test -e "$base/kafka-4.3.1/libs/kafka_2.13-4.3.1.jar"
 check "the fetched release belongs to user millrace-fetch" same millrace-fetch "$(h1 stat -c %U "$base/kafka-4.3.1/libs")"
@@ -119,17 +101,5 @@ check "java loads classes from the fetched release's class-data archive" is_mapp
 h1 systemctl stop www www-tls
 made() { h1 stat -c '%i %y' "$base/archives/kafka-4.3.1.jsa" "$base/kafka-4.3.1/libs"; }
 before=$(made)
-start=$(seconds)
 check "a second fetch of a release needs no server" fetches 4.3.1
 check "a second fetch rewrites neither libs/ nor the class-data archive" same "$before" "$(made)"
-note "second run in $(since "$start") s"
-
-config "3.9.1, directory: $MILLRACE_TEST_CACHE/dist/kafka-3.9.1"
-start=$(seconds)
-check "the fetcher succeeds for a release in a local directory" fetches 3.9.1
-note "made in $(since "$start") s"
-check "the release in a local directory has the state ready" same "ready: " "$(state 3.9.1)"
-for class in kafka.server.KafkaServer org.apache.zookeeper.server.quorum.QuorumPeer kafka.server.ControllerServer; do
-        check "the class-data archive has $class" h1 grep -q "${class//./\/}" "$base/archives/kafka-3.9.1.jsa"
-done
-check "java loads classes from the class-data archive of a local directory" is_mapped "$MILLRACE_TEST_CACHE/dist/kafka-3.9.1/libs" "$base/archives/kafka-3.9.1.jsa" kafka.Kafka

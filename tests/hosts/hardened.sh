@@ -1,7 +1,7 @@
 #!/bin/bash
 # Two hosts that are hardened as CIS and the STIG say: no user namespaces, no shell for system accounts, no login as root, and a
 # password for sudo. The first runs the daemon and a node. The second is invited, becomes a standby, and takes over.
-export MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 . "$(dirname "$0")/../stack/hardened.sh"
@@ -17,8 +17,8 @@ check "root can make no user namespace" refuses "No space left" on h1 unshare -U
 
 # --- no user namespaces
 
-check "the daemon starts without user namespaces" host_install h1 "$package" || bail "there is no daemon"
-check "a cluster is applied" ctl apply -f - < <(plain_cluster 1 && topic orders -1)
+must "the daemon starts without user namespaces" host_install h1 "$package"
+check "a cluster is applied" ctl apply -f - < <(cluster_combined 1 && retained orders -1)
 MILLRACE_START=no MILLRACE_CLASSES=no check "the package installs on a second host" host_install h2 "$package"
 check "millctl check says that no user namespace is needed" finds h2 "^OK .*user.max_user_namespaces is 0"
 for unit in millraced kafka@; do
@@ -95,4 +95,3 @@ check "the new control host reaches the former one" wait_for 20 h1 host_is_ready
 check "the node keeps running through the takeover" kept_running "$before"
 check "a standby deletes its own copies and key" h2 millctl host leave --standby
 check "no standby file is left after host leave --standby" lacks standby -- h2 ls /var/lib/millrace-host
-host crash h1 h2 # faster than a shutdown

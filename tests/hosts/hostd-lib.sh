@@ -1,4 +1,4 @@
-# A host with millrace-hostd alone, and calls to it as the daemon's user; sourced after lib.sh.
+# A host with millrace-hostd alone, and calls to it as the daemon's user.
 
 units=$MILLRACE_REPOSITORY/units
 data=/var/lib/millrace-data
@@ -108,7 +108,7 @@ subscriber() {
 said() { h1 cat /run/said | jq -Rc --arg member "$1" 'fromjson? | select(.type == "signal" and .member == $member) | .payload.data'; }
 
 # Sends a batch as user millrace and waits for the end of its job: succeeds when all steps did.
-apply_once() { # STEP...
+batch_once() { # STEP...
         local steps job
         steps=$(IFS=,; echo "$*")
         job=$(call millrace Apply "{\"version\":${protocol:-7},\"steps\":[$steps]}" | jq -r '.data[0]') && [ -n "$job" ] || return 1
@@ -120,8 +120,8 @@ apply_once() { # STEP...
 ended() { said JobDone | jq -e --arg job "$1" 'select(.[0] == $job)' >/dev/null; }
 
 # Like the daemon, it waits for a slow stop, and then sends the remaining steps.
-apply() { # STEP...
-        while apply_once "$@"; do
+batch() { # STEP...
+        while batch_once "$@"; do
                 jq -e .stopping "$scratch/outcome" >/dev/null || return 0
                 shift "$(jq .done "$scratch/outcome")"
                 wait_for 120 "the stop" observes '[.instances[], .host.origins[]? | select(.state == "stopping" or .stopping)] | length' 0 || return
@@ -130,13 +130,13 @@ apply() { # STEP...
 }
 
 ends_early() { # DONE STEP...: a slow stop ends the batch after so many steps
-        apply_once "${@:2}" && same "$1 true" "$(jq -r '"\(.done) \(.stopping)"' "$scratch/outcome")"
+        batch_once "${@:2}" && same "$1 true" "$(jq -r '"\(.done) \(.stopping)"' "$scratch/outcome")"
 }
 
-apply_fails() { # KIND TEXT STEP...
+batch_fails() { # KIND TEXT STEP...
         local kind=$1 text=$2
         shift 2
-        ! apply "$@" || return 1
+        ! batch "$@" || return 1
         same "$kind" "$(jq -r .error.kind "$scratch/outcome")" || return 1
         jq -r .error.message "$scratch/outcome" | contains "$text"
 }

@@ -1,5 +1,7 @@
 #!/bin/bash
 # A slow deletion or mkfs does not keep a batch open, because no other cluster acts meanwhile. Both still come to their end.
+# Only a blank device is formatted.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
@@ -8,11 +10,12 @@ claim() { # NAME CLASS
                 size: 1000000, identity: {cluster: "default/a", cluster_id: $id, role: "kafka", node_id: 0, quorum: "zookeeper"}}'
 }
 
-truncate -s 400M "$scratch/disk" && loop=$(losetup -f --show "$scratch/disk") || bail "there are no loop devices"
-at_exit 'losetup -d "$loop"'
-MILLRACE_DEVICES=$loop fresh
+new_loop() { truncate -s 400M "$scratch/$1" && losetup -f --show "$scratch/$1"; } # NAME
+used=$(new_loop used) && at_exit 'losetup -d "$used"' && loop=$(new_loop blank) && at_exit 'losetup -d "$loop"' || bail "there are no loop devices"
+set_up "a used disk" mkfs.ext4 -q "$used"
+MILLRACE_DEVICES="$used $loop" fresh
 program "$MILLRACE_BUILD/millrace-disk"
-echo "storage_classes: [{name: directory, path: $data}, {name: disks, path: /var/lib/millrace-disks, devices: [$loop]}]" \
+echo "storage_classes: [{name: directory, path: $data}, {name: disks, path: /var/lib/millrace-disks, devices: [$used, $loop]}]" \
         >>"$root/etc/millrace/hostd.yaml"
 ${CC:-cc} -shared -fPIC -D_GNU_SOURCE -o "$root/usr/lib/slow-unlink.so" "$MILLRACE_REPOSITORY/tests/stack/slow-unlink.c" || bail "slow-unlink.c"
 printf '%s\n' '[Service]' Environment=LD_PRELOAD=/usr/lib/slow-unlink.so |
@@ -22,24 +25,26 @@ printf '%s\n' '#!/bin/sh' 'while [ -e /opt/fake/slow ]; do sleep .1; done' 'exec
 h1 systemctl daemon-reload
 listen
 
-must "a claim is created" apply "$(claim data-a-0 directory)"
+must "a claim is created" batch "$(claim data-a-0 directory)"
 h1 touch /opt/fake/slow "$data/data-a-0/data/huge"
-check "a batch ends during a slow deletion" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}"
+check "a batch ends during a slow deletion" batch "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}"
 check "that deletion is still under way" says huge h1 find "$data"
 h1 rm /opt/fake/slow
 check "the deletion ends without another batch" wait_for 30 "the deletion" prints_nothing h1 ls -A "$data"
 
 h1 touch /opt/fake/slow
-check "a batch ends during a slow mkfs, and says why" apply_fails transient "still being formatted" "$(claim data-a-1 disks)"
+check "a batch ends during a slow mkfs, and says why" batch_fails transient "still being formatted" "$(claim data-a-1 disks)"
 h1 rm /opt/fake/slow
-check "the repeated step creates the claim" wait_for 30 "the claim" apply "$(claim data-a-1 disks)"
+check "the repeated step creates the claim" wait_for 30 "the claim" batch "$(claim data-a-1 disks)"
 check "the claim has the formatted disk" says xfs h1 findmnt /var/lib/millrace-disks/data-a-1
+check "a second claim finds no blank disk" wait_for 30 "the refusal" batch_fails transient "$used holds ext4" "$(claim data-a-2 disks)"
+check "the used disk keeps its file system" prints ext4 blkid -p -o value -s TYPE "$used"
 
 purge="{\"op\":\"claim.remove\",\"claim\":\"data-a-1\",\"cluster_id\":\"$id\",\"purge\":true}"
 h1 touch /opt/fake/slow /var/lib/millrace-disks/data-a-1/data/huge
-check "a batch ends during the slow purge of a disk, and says why" apply_fails transient "still being deleted" "$purge"
+check "a batch ends during the slow purge of a disk, and says why" batch_fails transient "still being deleted" "$purge"
 h1 rm /opt/fake/slow
-check "the repeated step removes the claim" wait_for 30 "the removal" apply "$purge"
+check "the repeated step removes the claim" wait_for 30 "the removal" batch "$purge"
 check "the purged disk is released" lacks data-a-1 -- h1 findmnt -l
 
 sed -i 's/devices:/device:/' "$root/etc/millrace/hostd.yaml"

@@ -2,6 +2,7 @@
 # What the package asks of systemd, journald and logind: a flood of logs, 'systemctl isolate', the power key's setting, and the order
 # of a boot and a shutdown. No JVM runs. The disk is a loop device, and its initiator a unit that is ordered as nbd's is.
 # Before systemd 255, the checks for needless repairs cannot fail.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
@@ -9,12 +10,12 @@ where=/var/lib/millrace-disks/data-a-1
 mount=$(systemd-escape --path --suffix=mount "$where")
 
 verb() { echo "{\"op\":\"$1\",\"instance\":\"a-$2\",\"class\":\"kafka\"${3:-}}"; } # OP N [MEMBERS]
-unit() { # N ORDER [MEMBERS]
+unit_step() { # N ORDER [MEMBERS]
         verb unit.write "$1" ",\"properties\":$(jq -nc "{software: \"kafka\", version: \"3.9.1\", main_class: \"kafka.Kafka\",
                 fingerprint: \"f\", arguments: [\"910$1\"], ready_ports: [910$1], order: $2, ${3:-}}")"
 }
-runs() { apply "$(unit "$@")" "$(verb start "$1")" && comes_to ".instances[\"a-$1\"].state" running; }
-pids() { h1 systemctl show -P MainPID kafka@a-0 kafka@a-1 | xargs; }
+runs() { batch "$(unit_step "$@")" "$(verb start "$1")" && comes_to ".instances[\"a-$1\"].state" running; }
+node_pids() { h1 systemctl show -P MainPID kafka@a-0 kafka@a-1 | xargs; }
 mount_id() { h1 findmnt -n -o ID --mountpoint "$where" && property "$mount" ActiveEnterTimestampMonotonic; }
 dropins() { observe '[.instances[].dropin] | unique | join(" ")'; }
 logged() { h1 journalctl -q -o cat "$@"; }
@@ -48,12 +49,12 @@ for _ in range(20 if sys.argv[-1] == "9100" and os.path.exists("/opt/fake/late")
 
 test_links() {
         local before
-        before=$(pids)
+        before=$(node_pids)
         h1 sh -c 'kill $(cat /run/subscriber) $(cat /run/monitor)'
         check "the host changes to multi-user.target" h1 systemctl isolate multi-user.target
-        check "'systemctl isolate' stops no new node" same "$before" "$(pids)"
+        check "'systemctl isolate' stops no new node" same "$before" "$(node_pids)"
         listen
-        check "a node stops for good" eval 'runs 3 1 && apply_once "$(verb stop 3 ,\"lasting\":true)"'
+        check "a node stops for good" eval 'runs 3 1 && batch_once "$(verb stop 3 ,\"lasting\":true)"'
         check "systemd knows that it is disabled" lacks kafka@a-3 -- property multi-user.target Wants
         check "the other nodes need no repair" same intact "$(dropins)"
         h1 systemctl enable -q --no-reload millraced && h1 systemctl disable -q --no-reload millraced
@@ -66,9 +67,9 @@ test_links() {
 
 test_flood() {
         check "journald has its default limits" lacks '^RateLimit' -- h1 systemd-analyze cat-config systemd/journald.conf
-        apply "$(unit 2 1)" "$(verb start 2)" >/dev/null
+        batch "$(unit_step 2 1)" "$(verb start 2)" >/dev/null
         check "a crash after a flood of logs has its cause" comes_to '.instances["a-2"].message | contains("the last words")' true 30
-        apply "$(verb unit.remove 2)" >/dev/null
+        batch "$(verb unit.remove 2)" >/dev/null
         check "journald has dropped no line" lacks Suppressed -- logged -u systemd-journald
 }
 
@@ -104,11 +105,11 @@ test_order() {
         h1 systemctl enable -q --now initiator
         h1 sh -c 'kill $(cat /run/subscriber)'
         must "a disk is mounted as by an earlier release" former_mount
-        before="$(pids) $(mount_id)"
+        before="$(node_pids) $(mount_id)"
         h1 systemctl start millrace-hostd
         check "hostd orders that mount after the network" wait_for 5 "the reload" says network-online.target property "$mount" After
         check "the early boot does not wait for it" lacks local-fs.target -- property "$mount" Before
-        check "nothing was mounted or started again" same "$before" "$(pids) $(mount_id)"
+        check "nothing was mounted or started again" same "$before" "$(node_pids) $(mount_id)"
 
         touch "$root/opt/fake/late"
         h1 systemctl add-wants -q multi-user.target millrace-hostd.service
@@ -138,7 +139,7 @@ java_roles
 config
 echo "storage_classes: [{name: disks, path: /var/lib/millrace-disks, devices: [$loop]}]" >>"$root/etc/millrace/hostd.yaml"
 listen
-must "a claim gets a disk" wait_for 15 "the disk" apply "$(jq -nc "{op: \"claim.create\", claim: \"data-a-1\", class: \"kafka\",
+must "a claim gets a disk" wait_for 15 "the disk" batch "$(jq -nc "{op: \"claim.create\", claim: \"data-a-1\", class: \"kafka\",
         storage_class: \"disks\", identity: {cluster: \"default/a\", cluster_id: \"$id\", role: \"kafka\", node_id: 1}}")"
 check "a new mount comes after the network" says network-online.target property "$mount" After
 check "so does the wait for its device" says network-online.target property \

@@ -1,6 +1,7 @@
 #!/bin/bash
 # millrace-hostd on a real host: everything a daemon asks of it, and everything a hostile one may try.
 # MILLRACE_HOSTD and MILLRACE_LAUNCH name the programs under test.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
@@ -19,7 +20,7 @@ properties() { # N MORE
                 \"directories\":[\"$data/data-a-$1/data/log\"],\"settings\":{\"a\":\"b\"},
                 \"arguments\":[\"/etc/millrace/nodes/a-$1/server.properties\",\"$((9100 + $1))\"],\"ready_ports\":[$((9100 + $1))]$2}"
 }
-unit() { echo "{\"op\":\"unit.write\",\"instance\":\"a-$1\",\"class\":\"kafka\",\"properties\":$(properties "$1" "${2:-}")}"; }
+unit_step() { echo "{\"op\":\"unit.write\",\"instance\":\"a-$1\",\"class\":\"kafka\",\"properties\":$(properties "$1" "${2:-}")}"; }
 verb() { echo "{\"op\":\"$1\",\"instance\":\"a-$2\",\"class\":\"kafka\"}"; }
 
 reloads() { h1 journalctl -b --no-pager -o cat _PID=1 | grep -c '^Reloading\.'; }
@@ -55,7 +56,7 @@ test_calls() {
 test_first_node() {
         local before
         before=$(reloads)
-        check "one batch creates and starts a node" apply "$(claim 0)" "$(file 0 'a=b\n')" "$(unit 0)" "$(verb start 0)" '{"op":"distribution.ensure","software":"kafka","version":"3.9.1"}'
+        check "one batch creates and starts a node" batch "$(claim 0)" "$(file 0 'a=b\n')" "$(unit_step 0)" "$(verb start 0)" '{"op":"distribution.ensure","software":"kafka","version":"3.9.1"}'
         check "the first node runs" comes_to '.instances["a-0"].state' running
         check "creating a node reloads systemd once" same $((before + 1)) "$(reloads)"
         check "Observe reports a node's class, unit, drop-in and process" observes '.instances["a-0"] | [.class, .enabled, .dropin, .restarts, .unit.settings.a, .running.fingerprint, (.pid > 0), (.since > 0)] | map(tostring) | join(" ")' \
@@ -67,8 +68,9 @@ test_first_node() {
         check "a node's file has owner root:kafka and mode 640" same "root:kafka 640" "$(mode_of /etc/millrace/nodes/a-0/server.properties)"
         check "user nobody cannot read a node's file" refuses "Permission denied" as nobody cat /etc/millrace/nodes/a-0/server.properties
         check "systemd-analyze accepts a node's unit and drop-in" h1 systemd-analyze verify --man=no kafka@a-0.service
-        check "a node sees its own claim, and not another node's" eval 'apply "$(claim 9)" && h1 nsenter -t "$(node_pid 0)" -m ls '"$data"' | grep -qx data-a-0 && lacks -x data-a-9 -- h1 nsenter -t "$(node_pid 0)" -m ls "$data"'
-        check "repeating a batch does not restart the node" eval 'p=$(node_pid 0); apply "$(claim 0)" "$(file 0 "a=b\n")" "$(unit 0)" "$(verb start 0)" && same "$p" "$(node_pid 0)"'
+        check "a node sees its own claim, and not another node's" eval 'batch "$(claim 9)" && h1 nsenter -t "$(node_pid 0)" -m ls '"$data"' | grep -qx data-a-0 && lacks -x data-a-9 -- h1 nsenter -t "$(node_pid 0)" -m ls "$data"'
+        check "repeating a batch does not restart the node" eval 'p=$(node_pid 0); batch "$(claim 0)" "$(file 0 "a=b\n")" "$(unit_step 0)" "$(verb start 0)" && same "$p" "$(node_pid 0)"'
+        check "a node's environment has only PATH, LANG and TZ" lacks -zvE '^(PATH|LANG|TZ)=' -- h1 cat "/proc/$(node_pid 0)/environ"
         check "a node's unit is enabled for boot" h1 test -L /etc/systemd/system/multi-user.target.wants/kafka@a-0.service
 }
 
@@ -76,21 +78,21 @@ test_changes() {
         local pid before
         pid=$(node_pid 0)
         before=$(reloads)
-        check "hostd accepts new memory and CPU limits for a running node" apply "$(unit 0 ',"memory_limit":134217728,"cpu_limit":1500')"
+        check "hostd accepts new memory and CPU limits for a running node" batch "$(unit_step 0 ',"memory_limit":134217728,"cpu_limit":1500')"
         check "systemd gets the new memory limit without a restart of the node" eval 'same 134217728 "$(h1 systemctl show -P MemoryMax kafka@a-0)" && same "$pid" "$(node_pid 0)"'
         check "the running node's cgroup has the new memory limit" eval '[ "$(h1 cat "/sys/fs/cgroup/memory$(h1 systemctl show -P ControlGroup kafka@a-0)/memory.limit_in_bytes")" = 134217728 ]'
         check "a change of limits reloads systemd once" same $((before + 1)) "$(reloads)"
-        check "a batch that changes several running units reloads systemd once" eval 'b=$(reloads); apply "$(claim 1)" "$(unit 1)" "$(verb start 1)" "$(unit 0)" "$(unit 1 ",\"memory_limit\":100000000")" && same $((b + 1)) "$(reloads)"'
+        check "a batch that changes several running units reloads systemd once" eval 'b=$(reloads); batch "$(claim 1)" "$(unit_step 1)" "$(verb start 1)" "$(unit_step 0)" "$(unit_step 1 ",\"memory_limit\":100000000")" && same $((b + 1)) "$(reloads)"'
         forget
-        check "a restart replaces the node's process" eval 'apply "$(unit 0 ",\"stop_timeout_sec\":20")" "$(verb restart 0)" && comes_to ".instances[\"a-0\"].state" running && [ "$(node_pid 0)" != "$pid" ]'
+        check "a restart replaces the node's process" eval 'batch "$(unit_step 0 ",\"stop_timeout_sec\":20")" "$(verb restart 0)" && comes_to ".instances[\"a-0\"].state" running && [ "$(node_pid 0)" != "$pid" ]'
         check "hostd signals Changed after a unit is rewritten and restarted" changed a-0
         forget
         h1 systemctl stop kafka@a-0
         check "hostd signals Changed when a node is stopped by hand" wait_for 5 Changed changed a-0
         check "Observe reports a node that was stopped by hand as stopped" observes '.instances["a-0"] | [.state, .pid, .running] | map(tostring) | join(" ")' "stopped 0 null"
-        check "a stop returns when the node is down" eval 'apply "$(verb start 0)" && comes_to ".instances[\"a-0\"].state" running && apply "$(verb stop 0)" && observes ".instances[\"a-0\"].state" stopped'
-        check "stopping a stopped node succeeds" apply "$(verb stop 0)"
-        apply "$(verb start 0)" >/dev/null
+        check "a stop returns when the node is down" eval 'batch "$(verb start 0)" && comes_to ".instances[\"a-0\"].state" running && batch "$(verb stop 0)" && observes ".instances[\"a-0\"].state" stopped'
+        check "stopping a stopped node succeeds" batch "$(verb stop 0)"
+        batch "$(verb start 0)" >/dev/null
         comes_to '.instances["a-0"].state' running >/dev/null
         h1 sh -c 'mv /opt/fake/bin/java /opt/fake/bin/java.away'
         h1 systemctl kill -s KILL kafka@a-0
@@ -106,14 +108,14 @@ test_cause() {
         printf '%s\n' '#!/bin/sh' 'echo "2026-12-24 08:00:00,123 ERROR cannot log in with hunter2 (a.B) [main]"' 'exit 1' \
                 >"$root/opt/fake/bin/java"
         chmod +x "$root/opt/fake/bin/java"
-        apply "$(file 0 'a=b\nthe.password=hunter2\n')" >/dev/null
+        batch "$(file 0 'a=b\nthe.password=hunter2\n')" >/dev/null
         h1 systemctl kill -s KILL kafka@a-0
         check "a failing node's message has its last logged error, without the password" \
                 comes_to '.instances["a-0"].message | contains("cannot log in with …")' true 60
         check "a failing node's message says that it waits before the next start" comes_to '.instances["a-0"].message | contains("waiting before the next start")' true 60
         check "Observe reports no running configuration for a failing node" observes '.instances["a-0"].running' null
         h1 mv /opt/fake/bin/java.away /opt/fake/bin/java
-        apply "$(file 0 'a=b\n')" >/dev/null
+        batch "$(file 0 'a=b\n')" >/dev/null
         check "a failing node runs again once its java is fixed" comes_to '.instances["a-0"].state' running 60
 }
 
@@ -121,7 +123,7 @@ test_cause() {
 foreign_dropin_stays() { # FOLDER
         h1 sh -c "mkdir -p $1; printf '[Service]\nNice=1\n' >$1/override.conf"
         observes '.instances["a-0"].dropin | IN("intact", "unread")' true &&
-                apply "$(unit 0 ',"stop_timeout_sec":20')" &&
+                batch "$(unit_step 0 ',"stop_timeout_sec":20')" &&
                 observes '.instances["a-0"].dropin' intact &&
                 observes '.instances["a-0"].state' running && h1 test -s "$1/override.conf"
 }
@@ -134,7 +136,7 @@ test_drift() {
         check "Observe reports an edited drop-in" observes '.instances["a-0"].dropin' edited
         h1 rm -r "${dropin%/*}"
         check "Observe reports a removed drop-in as missing" observes '.instances["a-0"].dropin' missing
-        check "unit.write restores a removed drop-in" eval 'apply "$(unit 0 ",\"stop_timeout_sec\":20")" && observes ".instances[\"a-0\"].dropin" intact'
+        check "unit.write restores a removed drop-in" eval 'batch "$(unit_step 0 ",\"stop_timeout_sec\":20")" && observes ".instances[\"a-0\"].dropin" intact'
         forget
         h1 sh -c "echo c=d >>$node/server.properties"
         check "hostd signals Changed when a node's file is edited" wait_for 5 Changed changed a-0
@@ -149,26 +151,26 @@ test_drift() {
         check "Observe reports a masked node as held" observes '.instances["a-0"].state' held
         check "Observe lists a masked unit as masked, intact and enabled" observes '[.host.masked[], (.instances["a-0"] | .dropin, .enabled)] | map(tostring) | join(" ")' \
                 "a-0 intact true"
-        check "hostd refuses to start a masked node, and suggests systemctl unmask" apply_fails denied "systemctl unmask" "$(verb start 0)"
-        check "unit.write succeeds for a masked node" apply "$(unit 0)"
+        check "hostd refuses to start a masked node, and suggests systemctl unmask" batch_fails denied "systemctl unmask" "$(verb start 0)"
+        check "unit.write succeeds for a masked node" batch "$(unit_step 0)"
         h1 systemctl unmask --runtime kafka@a-0
-        check "a node starts once it is unmasked" eval 'apply "$(verb start 0)" && comes_to ".instances[\"a-0\"].state" running'
+        check "a node starts once it is unmasked" eval 'batch "$(verb start 0)" && comes_to ".instances[\"a-0\"].state" running'
         h1 systemctl disable kafka@a-0
         check "Observe reports a disabled unit" observes '.instances["a-0"].enabled' false
-        check "unit.write enables a disabled unit again" eval 'apply "$(unit 0)" && observes ".instances[\"a-0\"].enabled" true'
+        check "unit.write enables a disabled unit again" eval 'batch "$(unit_step 0)" && observes ".instances[\"a-0\"].enabled" true'
 }
 
 test_failures() {
-        check "claim.create refuses another cluster's claim, and names both clusters" apply_fails invalid "holds data of cluster default/a (id $id), not of default/a (id other); move it away" "$(claim 0 other)"
-        check "a batch stops at the first failure, and reports which step failed" eval '! apply "$(file 0 x)" "$(claim 0 other)" "$(file 0 y)"; same "1 steps[1]" "$(jq -r "[.done, .error.path] | map(tostring) | join(\" \")" "$scratch/outcome")" && same x "$(h1 cat /etc/millrace/nodes/a-0/server.properties)"'
-        check "unit.write is refused when the claim does not exist" apply_fails invalid "create it first" "$(unit 5)"
-        check "claim.remove is refused with another cluster id" apply_fails invalid "is not removed" '{"op":"claim.remove","claim":"data-a-0","cluster_id":"other"}'
+        check "claim.create refuses another cluster's claim, and names both clusters" batch_fails invalid "holds data of cluster default/a (id $id), not of default/a (id other); move it away" "$(claim 0 other)"
+        check "a batch stops at the first failure, and reports which step failed" eval '! batch "$(file 0 x)" "$(claim 0 other)" "$(file 0 y)"; same "1 steps[1]" "$(jq -r "[.done, .error.path] | map(tostring) | join(\" \")" "$scratch/outcome")" && same x "$(h1 cat /etc/millrace/nodes/a-0/server.properties)"'
+        check "unit.write is refused when the claim does not exist" batch_fails invalid "create it first" "$(unit_step 5)"
+        check "claim.remove is refused with another cluster id" batch_fails invalid "is not removed" '{"op":"claim.remove","claim":"data-a-0","cluster_id":"other"}'
         h1 sh -c 'mkdir /run/tiny && mount -t tmpfs -o size=32k,mode=755 tiny /run/tiny && mount --bind /run/tiny /etc/millrace/nodes && systemctl restart millrace-hostd'
-        check "a write to a full disk fails as transient, and names the path" apply_fails transient "/etc/millrace/nodes/a-0/server.properties: No space left on device; the disk is full" "$(file 0 "$(printf 'x%.0s' {1..60000})")"
+        check "a write to a full disk fails as transient, and names the path" batch_fails transient "/etc/millrace/nodes/a-0/server.properties: No space left on device; the disk is full" "$(file 0 "$(printf 'x%.0s' {1..60000})")"
         h1 sh -c 'mount -o remount,ro /run/tiny; mount -o remount,ro,bind /etc/millrace/nodes; systemctl restart millrace-hostd'
-        check "a write to a read-only file system fails as transient" apply_fails transient "read-only" "$(file 0 x)"
+        check "a write to a read-only file system fails as transient" batch_fails transient "read-only" "$(file 0 x)"
         h1 sh -c 'umount /etc/millrace/nodes && umount /run/tiny && systemctl restart millrace-hostd'
-        check "file.write succeeds once the file system is writable again" apply "$(file 0 'a=b\n')"
+        check "file.write succeeds once the file system is writable again" batch "$(file 0 'a=b\n')"
 }
 
 # A client that has taken over user millrace. What it may not: any file of others, any program of its own as root.
@@ -221,14 +223,14 @@ files() (
 test_planted() {
         h1 sh -c 'mkdir -p /root/precious && echo precious >/root/precious/file && chmod 755 /root/precious &&
                 head -c 4000000 /dev/urandom >/root/precious/large && cp /run/kafka/a-0/manifest.json /root/precious/'
-        apply "$(claim 7)" >/dev/null
+        batch "$(claim 7)" >/dev/null
         as kafka sh -c "cd $data/data-a-7/data && ln -s /root/precious evil && ln -s /root/precious/file file && mkfifo pipe &&
                 for i in \$(seq 200); do mkdir d && cd -P d || exit; done; ln -s /root/precious deep"
         check "Observe reports a small size for a claim that contains symlinks" observes '.claims["data-a-7"].used < 3000000' true
         check "user kafka can neither move a claim's data directory nor add a symlink beside it" refuses "Permission denied" as kafka sh -c "mv $data/data-a-7/data $data/data-a-7/away || ln -s /root $data/data-a-7/x"
-        check "claim.remove succeeds for a claim that contains symlinks" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-7\",\"cluster_id\":\"$id\"}"
+        check "claim.remove succeeds for a claim that contains symlinks" batch "{\"op\":\"claim.remove\",\"claim\":\"data-a-7\",\"cluster_id\":\"$id\"}"
         check "a removed claim is set aside" observes '.host.aside[0].claim' data-a-7
-        check "claim.purge succeeds for a claim that was set aside" apply "$(call millrace Observe | jq -c '.data[0] | fromjson | .host.aside[0] | {op: "claim.purge", storage_class, aside: .name}')"
+        check "claim.purge succeeds for a claim that was set aside" batch "$(call millrace Observe | jq -c '.data[0] | fromjson | .host.aside[0] | {op: "claim.purge", storage_class, aside: .name}')"
         check "the removed claim leaves no directory" prints_nothing h1 find "$data" -maxdepth 1 \( -name data-a-7 -o -name ".*" \) ! -name .millrace-reserve
         check "purging a claim leaves the target of its symlinks intact" same precious "$(h1 cat /root/precious/file)"
         # Both hold a valid manifest, so only the guard keeps them from being read.
@@ -240,26 +242,22 @@ test_planted() {
 }
 
 test_end() {
-        local n steps=() pss t
+        local n steps=() pss
         for n in 2 3 4 5; do
-                steps+=("$(claim "$n")" "$(file "$n" 'a=b\n')" "$(unit "$n")" "$(verb start "$n")")
+                steps+=("$(claim "$n")" "$(file "$n" 'a=b\n')" "$(unit_step "$n")" "$(verb start "$n")")
         done
-        check "one batch creates and starts four more nodes" apply "${steps[@]}"
+        check "one batch creates and starts four more nodes" batch "${steps[@]}"
         check "all six nodes run" eval 'wait_for 60 "six nodes" observes "[.instances[] | select(.state == \"running\")] | length" 6'
         for _ in {1..30}; do call millrace Observe >/dev/null; done
         pss=$(h1 awk '/^Pss:/ {print $2}' "/proc/$(hostd_pid)/smaps_rollup")
         check "hostd's memory stays below 6 MiB with six nodes ($pss KiB)" test "$pss" -lt 6144
-        t=$(h1 bash -c "t=\$(date +%s%N); u=\$(awk '{print \$14 + \$15 + \$16 + \$17}' /proc/$(hostd_pid)/stat)
-                for i in {1..50}; do busctl call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe >/dev/null; done
-                echo \$((\$(awk '{print \$14 + \$15 + \$16 + \$17}' /proc/$(hostd_pid)/stat) - u)) | awk '{print \$1 * 10 / 50}'")
-        note "CPU time of an observation of six nodes: $t ms"
-        check "unit.remove succeeds for a node" apply '{"op":"unit.remove","instance":"a-0","class":"kafka"}'
+        check "unit.remove succeeds for a node" batch '{"op":"unit.remove","instance":"a-0","class":"kafka"}'
         check "a removed node is stopped, and its files and drop-in are gone" eval 'h1 test ! -e /etc/millrace/nodes/a-0 && h1 test ! -e /etc/systemd/system/kafka@a-0.service.d/50-millrace.conf && differs active "$(h1 systemctl is-active kafka@a-0)"'
         check "a removed node's claim stays" observes '.claims["data-a-0"].identity.cluster_id' "$id"
         check "Observe no longer lists a removed node" observes '.instances | has("a-0")' false
-        check "removing a node twice succeeds" apply '{"op":"unit.remove","instance":"a-0","class":"kafka"}'
-        check "claim.remove with the right cluster id purges the claim" eval 'apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}" && h1 test ! -e '"$data"'/data-a-0'
-        check "removing a claim twice succeeds" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\"}"
+        check "removing a node twice succeeds" batch '{"op":"unit.remove","instance":"a-0","class":"kafka"}'
+        check "claim.remove with the right cluster id purges the claim" eval 'batch "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\",\"purge\":true}" && h1 test ! -e '"$data"'/data-a-0'
+        check "removing a claim twice succeeds" batch "{\"op\":\"claim.remove\",\"claim\":\"data-a-0\",\"cluster_id\":\"$id\"}"
 }
 
 # Six nodes stay while the service goes: stopping it stops none of them.

@@ -1,6 +1,7 @@
 #!/bin/bash
 # A node cannot read another node's files, with user namespaces or with Landlock. It starts with neither, and millctl check says so.
 # Each attempt is a command that the node's own process runs.
+# level: ci
 export MILLRACE_OWN_USERS=yes
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
@@ -44,7 +45,7 @@ fresh
 program "$MILLRACE_BUILD/millctl"
 obedient_java
 listen
-check "two nodes start" eval 'apply "$(node 0)" "$(node 1)" && start' || bail "there are no nodes"
+check "two nodes start" eval 'batch "$(node 0)" "$(node 1)" && start' || bail "there are no nodes"
 check "a node's start raises the default of vm.max_map_count" prints 1048576 maps_after_start 65530
 check "a node's start keeps a higher vm.max_map_count" prints 2147483647 maps_after_start 2147483647
 check "a node reads only its own key" prints "key of 0" keys_seen
@@ -56,7 +57,7 @@ check "millctl check says that the nodes are isolated" finds "^OK .*isolated"
 
 h1 sh -c 'groupadd -f docker && usermod -aG docker,adm kafka && install -m 0640 -g docker /etc/hostname /srv/docker && install -m 0640 -g adm /etc/hostname /srv/adm'
 check "a new root-equivalent group of the nodes' user outdates the drop-in" observes '.instances["a-0"].dropin' edited
-check "the nodes start with the new drop-in" eval 'apply "$(node 0)" "$(node 1)" && start'
+check "the nodes start with the new drop-in" eval 'batch "$(node 0)" "$(node 1)" && start'
 check "a node keeps only the harmless groups of its user" prints /srv/adm inside 'grep -ls . /srv/docker /srv/adm'
 h1 sh -c 'cp /bin/sleep /srv/java && systemd-run -q -u own -p Type=exec -p User=kafka /srv/java infinity'
 check "millctl check names a foreign service of the nodes' user" finds "^WARN .*own.service runs as kafka"

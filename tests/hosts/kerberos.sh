@@ -1,6 +1,8 @@
 #!/bin/bash
 # The Kerberos recipe of kerberos.md, with Debian's KDC and kcat. Then a hand-made broker with such a listener is adopted.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
+. "$worlds/manual.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
 # Only the test host gets the packages.
@@ -16,36 +18,31 @@ kdc_install() {
         h1 sh -ec 'DEBIAN_FRONTEND=noninteractive dpkg -i --force-unsafe-io --no-triggers /srv/*.deb
                 kdb5_util create -s -P master; kadmin.local addprinc -pw wonder alice; systemctl restart krb5-kdc'
 }
-recipe() { sed -n "/checked: $1 /,/^\`\`\`\$/p" "$MILLRACE_REPOSITORY/packaging/doc/kerberos.md" | sed '1,2d; $d'; }
 # Each call gives the principal a new key.
-store_keytab() { h1 env -C /root sh -c "$(recipe keytab | sed "s/broker-0.kafka.example.com/$fqdn/; s/^kadmin/&.local/")"; }
+store_keytab() { h1 env -C /root sh -c "$(manual_block kerberos keytab | sed "s/broker-0.kafka.example.com/$fqdn/; s/^kadmin/&.local/")"; }
 cluster() {
         example kraft-single-node | sed '/^    listeners:/,/tls: true/d'
-        recipe kerberos | sed '1,/^  kafka:/d; /name: tls,/d'
-        recipe kerberos-pool | sed '1,/^spec:/d; s/^/  /' | sed 's/^    jvmOptions:/&\n      -Xmx: 256m\n      -XX: {TieredStopAtLevel: 1}/'
+        manual_block kerberos kerberos | sed '1,/^  kafka:/d; /name: tls,/d'
+        manual_block kerberos kerberos-pool | sed '1,/^spec:/d; s/^/  /' | sed 's/^    jvmOptions:/&\n      -Xmx: 256m\n      -XX: {TieredStopAtLevel: 1}/'
 }
-client() { h1 timeout 120 kcat -b "$fqdn:$port" -X sasl.kerberos.min.time.before.relogin=0 "${security[@]}" "$@"; }
+as_alice() { h1 timeout 120 kcat -b "$fqdn:$port" -X sasl.kerberos.min.time.before.relogin=0 "${security[@]}" "$@"; }
 # It gets fresh tickets.
-is_served() { h1 kinit alice <<<wonder && seq 100 | client -P -t "$1" && prints "$(seq 100)" client -C -t "$1" -e -q; } # TOPIC
-is_ready() { ctl wait kafka/my-cluster --for=condition=Ready --timeout=4m; }
-status_says() { ctl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; }
-pid() { property kafka@$node MainPID; }
-has_restarted() { [ "$(pid)" != 0 ] && [ "$(pid)" != "$before" ]; }
-explain() { ctl get kafka -o yaml; h1 journalctl -u 'kafka*' -n 40 --no-pager; }
+is_served() { h1 kinit alice <<<wonder && seq 100 | as_alice -P -t "$1" && prints "$(seq 100)" as_alice -C -t "$1" -e -q; } # TOPIC
+serves() { ctl wait kafka/my-cluster --for=condition=Ready --timeout=4m; }
 
 node=my-cluster-dual-role-0 fqdn=h1.millrace.test port=9097
 security=(-X security.protocol=SASL_SSL -X ssl.ca.location=/root/ca/ca.crt)
-MILLRACE_VERSIONS=4.3.1 host_with_package h1
+world_up
 root=$(root_of h1)
 sed -i "s/^address: .*/address: $fqdn/" "$root/etc/millrace/hostd.yaml"
 set_up "the KDC" kdc_install
 mkdir -p "$root/mnt/other" "$root/root/ca"
 
 must "the recipe stores a keytab" store_keytab
-must "the recipe's cluster gets ready" eval 'apply cluster && is_ready && ctl secret get my-cluster-cluster-ca-cert -o /root/ca'
-check "a client without a ticket cannot log in" contains "No Kerberos credentials" < <(client -L 2>&1)
+must "the recipe's cluster gets ready" eval 'apply cluster && serves && ctl secret get my-cluster-cluster-ca-cert -o /root/ca'
+check "a client without a ticket cannot log in" contains "No Kerberos credentials" < <(as_alice -L 2>&1)
 check "a client with a ticket writes and reads" is_served first
-before=$(pid)
+before=$(property kafka@$node MainPID)
 check "the broker still sees the rest of /mnt" h1 test -d "/proc/$before/root/mnt/other"
 check "the host's /mnt has no keytab" prints_nothing h1 find /mnt -name keytab
 
@@ -53,11 +50,11 @@ must "a new key is stored" store_keytab
 check "the new keytab reaches the node" wait_for 10 "the keytab" h1 cmp /root/0.keytab /etc/millrace/nodes/$node/secret_kerberos-0_keytab
 check "a ticket for the new key works" is_served second
 must "the Secret is deleted" ctl delete secret kerberos-0
-check "the missing Secret gives a warning" wait_for 10 "the warning" status_says "needs the Secret kerberos-0"
-check "the cluster stays ready and serves" eval 'is_ready && is_served third'
-check "neither change restarts the broker" prints "$before" pid
+check "the missing Secret gives a warning" warns "needs the Secret kerberos-0"
+check "the cluster stays ready and serves" eval 'serves && is_served third'
+check "neither change restarts the broker" prints "$before" property kafka@$node MainPID
 must "a change that needs a restart is applied" eval 'cluster | sed s/256m/260m/ | ctl apply -f -'
-check "the missing Secret blocks no restart" eval 'wait_for 30 "the restart" has_restarted && is_ready && is_served fourth'
+check "the missing Secret blocks no restart" eval 'wait_for 30 "the restart" started_anew kafka@$node "$before" && serves && is_served fourth'
 must "the cluster is deleted" eval 'cluster | ctl delete -f - && wait_for 30 "the removal" h1 test ! -e /etc/millrace/nodes/$node'
 
 # A node sees a home directory only if the adoption has found a file in it.

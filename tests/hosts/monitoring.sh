@@ -1,6 +1,7 @@
 #!/bin/bash
 # Debian's Prometheus, with the shipped configuration and rules, finds real brokers on three hosts by discovery. Every query of
 # the dashboard returns data. A killed broker fires an alert that names it, and a lost host shows in the metrics.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 
 shipped=/usr/share/millrace/monitoring
@@ -13,33 +14,11 @@ data:
   rules: |
     includeObjectNames: ["kafka.server:type=ReplicaManager,name=LeaderCount"]
     rules: [{pattern: ".*Value", name: kafka_server_replicamanager_leadercount}]
----
-apiVersion: kafka.strimzi.io/v1
-kind: KafkaNodePool
-metadata: {name: dual, labels: {strimzi.io/cluster: my-cluster}}
-spec:
-  replicas: 3
-  roles: [controller, broker]
-  jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}
-  storage: {type: persistent-claim, size: 1Gi}
----
-apiVersion: kafka.strimzi.io/v1
-kind: Kafka
-metadata: {name: my-cluster}
-spec:
-  kafka:
-    version: 4.3.1
-    listeners: [{name: plain, port: 9092, type: internal, tls: false}]
-    config: {log.cleaner.dedupe.buffer.size: 4194304}
-    metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: metrics, key: rules}}}
 END
-        topic strict "partitions: 2, replicas: 3, config: {min.insync.replicas: 3}"
-        topic spare "partitions: 4, replicas: 3, config: {min.insync.replicas: 2}"
-        topic single "partitions: 3, replicas: 1, config: {min.insync.replicas: 1}"
-}
-topic() { # NAME SPEC
-        printf '%s\n' --- 'apiVersion: kafka.strimzi.io/v1' 'kind: KafkaTopic' \
-                "metadata: {name: $1, labels: {strimzi.io/cluster: my-cluster}}" "spec: {$2}"
+        cluster_combined 3 "metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: metrics, key: rules}}}"
+        resource KafkaTopic strict "partitions: 2, replicas: 3, config: {min.insync.replicas: 3}"
+        resource KafkaTopic spare "partitions: 4, replicas: 3, config: {min.insync.replicas: 2}"
+        resource KafkaTopic single "partitions: 3, replicas: 1, config: {min.insync.replicas: 1}"
 }
 prometheus_start() {
         cp "$programs/prometheus" "$(root_of h1)/usr/local/bin/" &&
@@ -48,14 +27,14 @@ prometheus_start() {
                         --storage.tsdb.path /var/tmp/prometheus --web.listen-address 127.0.0.1:9900
 }
 query() { h1 curl -sf http://127.0.0.1:9900/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result[]'; }
-holds() { wait_for 120 "$1" query "$1"; } # QUERY
+comes_true() { wait_for 120 "$1" query "$1"; } # QUERY
 dashboard_has_data() {
         local queries one
         mapfile -t queries < <(h1 cat $shipped/dashboard.json | jq -r '.panels[].targets[].expr,
                 (.templating.list[].query | capture("label_values\\((?<series>.*), (?<name>\\w+)\\)") | "count by (\(.name)) (\(.series))")' |
                 sed 's/\$namespace/default/g; s/\$cluster/my-cluster/g')
         [ ${#queries[@]} -gt 20 ] || return
-        for one in "${queries[@]}"; do holds "$one" || return; done
+        for one in "${queries[@]}"; do comes_true "$one" || return; done
 }
 fires() { h1 curl -sf http://127.0.0.1:9900/api/v1/alerts | jq -r '.data.alerts[] | select(.state == "firing") | .annotations.summary' | contains "$1"; }
 # Kafka decides how many partitions of the topic "single" are on the lost host.
@@ -73,16 +52,16 @@ programs=$("$MILLRACE_REPOSITORY/tests/stack/prometheus") || bail "there is no P
 hosts_fresh h1 h2 h3
 printf 'http: {address: 127.0.0.1, port: 8085}\n' >>"$(root_of h1)/etc/millrace/millraced.yaml"
 check "the daemon restarts with its TCP port" h1 systemctl restart millraced
-check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
-check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"
-check "the cluster becomes ready" settled 400 || bail "there is no cluster"
+must "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c
+must "the cluster is applied" apply cluster
+must "the cluster becomes ready" settled 400
 check "Prometheus starts" prometheus_start
 check "the topics exist" ctl wait kafkatopic strict spare single --timeout 120s
 check "a backup is made" h1 sh -c 'echo a-long-passphrase-for-tests >/root/pass && chmod 600 /root/pass &&
         millctl backup /root/backup --passphrase-file /root/pass'
 check "promtool accepts the daemon's metrics" prints_nothing format_problems
-check "one job scrapes a node on each host" holds 'count(count by (node_name) (up{job="millrace-nodes"} == 1)) == 3' || bail "nothing is scraped"
-check "the nodes' series have the labels of Strimzi's queries" holds 'count(kafka_server_replicamanager_leadercount{namespace="default",
+must "one job scrapes a node on each host" comes_true 'count(count by (node_name) (up{job="millrace-nodes"} == 1)) == 3'
+check "the nodes' series have the labels of Strimzi's queries" comes_true 'count(kafka_server_replicamanager_leadercount{namespace="default",
         strimzi_io_cluster="my-cluster", strimzi_io_kind="Kafka", strimzi_io_name="my-cluster-kafka", container="kafka",
         kubernetes_pod_name=~"my-cluster-dual-[012]"}) == 3'
 check "every query of the dashboard returns data" dashboard_has_data
@@ -96,7 +75,7 @@ victim=$(own describe | jq -r '.nodes[] | select(.host == "h3") | .name')
 check "a broker is killed" on h3 systemctl kill -s KILL "kafka@$victim"
 check "an alert fires and names the killed broker" wait_for 120 "the alert" fires "Node $victim of Kafka default/my-cluster exited"
 host crash h3
-check "MillraceHostDown is raised for the crashed host" holds 'ALERTS{alertname="MillraceHostDown", host="h3"}'
-check "MillraceNodeDown is raised for the node on the crashed host" holds "ALERTS{alertname=\"MillraceNodeDown\", node=\"$victim\"}"
-check "MillraceScrapeFailed is raised for the node on the crashed host" holds "ALERTS{alertname=\"MillraceScrapeFailed\", node=\"$victim\"}"
+check "MillraceHostDown is raised for the crashed host" comes_true 'ALERTS{alertname="MillraceHostDown", host="h3"}'
+check "MillraceNodeDown is raised for the node on the crashed host" comes_true "ALERTS{alertname=\"MillraceNodeDown\", node=\"$victim\"}"
+check "MillraceScrapeFailed is raised for the node on the crashed host" comes_true "ALERTS{alertname=\"MillraceScrapeFailed\", node=\"$victim\"}"
 check "the counts of partitions agree with kcat" wait_for 120 "the counts" counts_partitions

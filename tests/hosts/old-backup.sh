@@ -1,43 +1,34 @@
 #!/bin/bash
 # An old backup is restored with the commands of restore.md. It shortens no retention, brings back no user or ACL, and removes
 # nothing newer. Only a consent makes it change Kafka.
-export MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 
-user() { # NAME OPERATIONS
-        tenant KafkaUser "$1" "authentication: {type: scram-sha-512},
+scram_user() { # NAME OPERATIONS
+        resource KafkaUser "$1" "authentication: {type: scram-sha-512},
           authorization: {type: simple, acls: [{resource: {type: topic, name: orders}, operations: [$2]}]}"
 }
 access() { ctl kafka acls && ctl kafka users; }
 
 world_up
-check "a cluster that prunes users is applied" ctl apply -f - <<-YAML
-	apiVersion: kafka.strimzi.io/v1
-	kind: Kafka
-	metadata: {name: my-cluster, annotations: {millrace.io/stray-users: prune}}
-	spec:
-	  kafka:
-	    version: 4.3.1
-	    listeners: [{name: plain, port: 9092, type: internal, tls: false}]
-	    authorization: {type: simple, superUsers: [ANONYMOUS]}
-	    config: {log.retention.check.interval.ms: 1000}
-	$(pool 1)
-	$(topic orders 60000; topic logs 60000; user ann "Read, Write"; user bob Read; user unchanged Read)
-YAML
-check "the cluster becomes ready" settled 200 || bail "there is no cluster"
+must "a cluster that prunes users is applied" ctl apply -f - < <(
+        one_node "millrace.io/stray-users: prune" "authorization: {type: simple, superUsers: [ANONYMOUS]}"
+        retained orders 60000; retained logs 60000; scram_user ann "Read, Write"; scram_user bob Read; scram_user unchanged Read)
+must "the cluster becomes ready" settled 200
+find_bootstrap
 check "the topics and users become ready" ctl wait kafkatopic/{orders,logs} kafkauser/{ann,bob,unchanged}
 h1 sh -c 'umask 077; echo correct horse >/root/passphrase'
 check "the manual's backup works" typed backup h1
 
 # --- changes after the backup
 
-topic orders -1 >"$(root_of h1)/root/orders.yaml"
-{ topic orders -1; topic logs -1; topic newer -1; user ann Read; user carol Read; } >"$scratch/later"
+retained orders -1 >"$(root_of h1)/root/orders.yaml"
+{ retained orders -1; retained logs -1; retained newer -1; scram_user ann Read; scram_user carol Read; } >"$scratch/later"
 check "retention grows, an ACL is revoked, a topic and a user are added" ctl apply -f - <"$scratch/later"
 check "a user is deleted" ctl delete kafkauser bob
 check "the topics and users changed after the backup become ready" ctl wait kafkatopic/{orders,logs,newer} kafkauser/{ann,carol}
-for name in orders logs newer; do check "$name gets messages" fill h1 "$name"; done
+for name in orders logs newer; do check "$name gets messages" fill "$name" 100; done
 access=$(access)
 check "the user added after the backup has access" contains carol <<<"$access"
 pids=$(all_pids)
@@ -55,9 +46,9 @@ code=$(ctl review | awk '/^To carry out all/ {print $NF}')
 
 check "the manual's commands for consent work" typed consent h1
 check "the accepted retention is set" wait_for 30 "the retention" retention_is logs 60000
-check "the accepted retention deletes the messages of the topic logs" wait_for 90 "the retention" holds h1 logs 0
-check "the corrected topic has its messages" holds h1 orders 100
-check "the topic created after the backup has its messages" holds h1 newer 100
+check "the accepted retention deletes the messages of the topic logs" wait_for 90 "the retention" holds logs 0
+check "the corrected topic has its messages" holds orders 100
+check "the topic created after the backup has its messages" holds newer 100
 check "the code of earlier plans is refused" refuses "is not the code" ctl review accept "$code"
 check "users and ACLs are unchanged after the consent to the retention" same "$access" "$(access)"
 check "the current review code is accepted" same "KafkaUser/default/ann accepted" "$(ctl review accept "$(ctl review | awk 'END {print $NF}')")"
@@ -68,11 +59,7 @@ check "no node was restarted" kept_running "$pids"
 # --- a CA's key was replaced after the backup
 
 check "clients get no time for a new CA" ctl annotate kafka my-cluster millrace.io/ca-grace-period=0
-check "a new key of the cluster CA is requested" ctl apply -f - <<-YAML
-	apiVersion: v1
-	kind: Secret
-	metadata: {name: my-cluster-cluster-ca, annotations: {strimzi.io/force-replace: "true"}}
-YAML
+check "a new key of the cluster CA is requested" replace_key my-cluster-cluster-ca
 check "the wait for the new key warns of another CA" eval 'ctl wait kafka/my-cluster --for=condition=Ready --timeout 8m 2>&1 | contains "another CA: my-cluster-cluster-ca gets a new key"'
 h1 systemctl stop millraced
 check "the backup is restored again" ctl restore /root/millrace.backup --passphrase-file /root/passphrase

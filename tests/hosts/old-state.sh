@@ -1,13 +1,12 @@
 #!/bin/bash
 # The daemon's state comes back from a copy, first on a single host and then as a snapshot of a control host. The review opens,
 # messages stay, and a deleted user stays out. The standby keeps its newer copy, and takes over with the new key of a CA.
-export MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 
 kept=/var/lib/millrace-host
-user() { tenant KafkaUser "$1" "authentication: {type: scram-sha-512}"; } # NAME
 secret() { api "/api/v1/namespaces/default/secrets/$1" | jq -er --arg key "$2" '.data[$key] | @base64d'; } # NAME KEY
 serial_of() { jq -e .serial "$(root_of "$1")$kept/serial.json"; } # HOST
 copy_digest() { on h2 sha256sum "$kept/standby.$1" | cut -d' ' -f1; } # NAME
@@ -23,31 +22,21 @@ is_calm() {
 }
 
 hosts_fresh h1 h2
-must "a cluster is applied" ctl apply -f - <<-YAML
-	apiVersion: kafka.strimzi.io/v1
-	kind: Kafka
-	metadata: {name: my-cluster, annotations: {millrace.io/topic-sync: one-way, millrace.io/ca-grace-period: "0"}}
-	spec:
-	  kafka:
-	    version: 4.3.1
-	    listeners:
-	    - {name: plain, port: 9092, type: internal, tls: false}
-	    - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}
-	    config: {log.retention.check.interval.ms: 1000, log.initial.task.delay.ms: 1000}
-	$(pool 1)
-	$(topic orders 1000; user bob)
-YAML
+listeners="$plain_listener, {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}"
+must "a cluster is applied" ctl apply -f - < <(one_node "millrace.io/topic-sync: one-way, millrace.io/ca-grace-period: '0'"
+        retained orders 1000; user bob scram-sha-512)
 must "the cluster becomes ready" settled 200
+find_bootstrap
 must "the topic and the user become ready" ctl wait kafkatopic/orders kafkauser/bob
 check "Kafka has the user's password" says bob ctl kafka users
 
 # --- a single host
 
 must "the state folder is copied" save /var/lib/millrace
-check "the retention grows" ctl apply -f - < <(topic orders -1)
+check "the retention grows" ctl apply -f - < <(retained orders -1)
 check "the user is deleted" ctl delete kafkauser bob
 check "the topic becomes ready" ctl wait kafkatopic/orders
-check "the topic gets messages" fill h1 orders
+check "the topic gets messages" fill orders 100
 check "the daemon is killed" h1 systemctl kill -s KILL millraced
 check "the cluster settles after the crash" eval 'wait_for 60 "the daemon" ctl get kafka && settled 60'
 check "a restart and a crash open no review" reviews 0
@@ -60,9 +49,9 @@ check "the review has the deleted user" says "# KafkaUser/default/bob" ctl revie
 h1 systemctl restart millraced
 check "the review outlasts a restart" says "retention.ms: -1 → 1000" ctl review --timeout 2m
 check "the retention stays" retention_is orders -1
-check "the messages stay" holds h1 orders 100
+check "the messages stay" holds orders 100
 check "the deleted user stays out" lacks bob -- ctl kafka users
-check "the present specs are applied again" eval 'ctl apply -f - < <(topic orders -1) && ctl delete kafkauser bob && ctl wait kafkatopic/orders'
+check "the present specs are applied again" eval 'ctl apply -f - < <(retained orders -1) && ctl delete kafkauser bob && ctl wait kafkatopic/orders'
 check "that ends the review" same "Nothing waits for a review." "$(ctl review)"
 check "no node was restarted" same "$pids" "$(pids_on h1)"
 
@@ -75,11 +64,7 @@ check "the first term opens no review" reviews 1
 must "the snapshot is taken" save /var/lib/millrace $kept/serial.json
 must "the cluster settles before the change" settled 60
 old=$(secret my-cluster-clients-ca-cert ca.crt)
-check "a new key of the clients CA is requested" ctl apply -f - <<-YAML
-	apiVersion: v1
-	kind: Secret
-	metadata: {name: my-cluster-clients-ca, annotations: {strimzi.io/force-replace: "true"}}
-YAML
+check "a new key of the clients CA is requested" replace_key my-cluster-clients-ca
 check "the CA is replaced" wait_for 120 "the CA" eval 'differs "$old" "$(secret my-cluster-clients-ca-cert ca.crt)"'
 check "the cluster settles with the new CA" settled 200
 check "the serial comes to rest" wait_for 60 "rest" is_calm
@@ -108,4 +93,4 @@ check "the new control host has the new CA" same "$new" "$(secret my-cluster-cli
 check "the take-over does not count as an old state" reviews 0
 check "the former control host gets the serial of the new term" wait_for 30 "the serial" eval 'same "$(cat "$(root_of h2)$kept/serial.json")" "$(cat "$(root_of h1)$kept/serial.json")"'
 check "no node was restarted by the old state or the take-over" same "$pids" "$(pids_on h1)"
-check "the topic still has its messages" holds h1 orders 100
+check "the topic still has its messages" holds orders 100

@@ -1,4 +1,4 @@
-# Kafka as people install it by hand, for the tests of adoption; sourced after lib.sh.
+# Kafka as people install it by hand, for the tests of adoption.
 #
 #   own_install h1 3.6.2                     the user, and /opt/kafka with jars and scripts
 #   own_zookeeper h1 11 LINE...              zookeeper.service with this myid; "" for a standalone server

@@ -2,6 +2,7 @@
 # Three hosts with real Kafka. millctl host patch reboots each of them under load, and is resumed after failures. With one host down,
 # the others are not ok to stop and refuse to reboot.
 # wait never answers from an old status, and plan names a frozen broker and a lost quorum.
+# level: gate-hosts
 # patience: 1800
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
@@ -19,7 +20,7 @@ inhibited() { wait_for 30 "the inhibitor" has_lock "$@"; }
 uninhibited() { wait_for 30 "the inhibitors to go" eval 'has_no_lock h1 && has_no_lock h2 && has_no_lock h3'; }
 ready() { ctl wait kafka/my-cluster --timeout 10m; }
 boot_ids() { local name; for name in h1 h2 h3; do on "$name" cat /proc/sys/kernel/random/boot_id; done; }
-in_sync() { on client kcat -L -J -m 20 -b "$1:9092" -t load | jq '[.topics[].partitions[].isrs | length] | min'; } # HOST
+in_sync() { bootstrap=h1:9092 partitions load '[.[].isrs | length] | min'; }
 signal() { on "$1" kill "-$2" "$(pids_on "$1")"; } # HOST SIGNAL
 
 # Each host gets a dnf that records the in-sync replicas, as a client sees them. It fails while /root/broken exists.
@@ -38,12 +39,9 @@ rebooted() { paste <(echo "$before") <(boot_ids) | awk '$1 != $2 {print "h" NR}'
 in_maintenance() { ctl get hosts -o json | jq -r '.items[] | select(.spec.maintenance) | .metadata.name' | xargs; }
 has_patched_itself() { h1 journalctl -b -u millrace-patch --no-pager | contains "h1: patched"; }
 
-sed '/^---$/{N;N;/KafkaUser/Q}; /name: \(tls\|mtls\|scram\|outside\)/d' "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" >"$spec"
-hosts_fresh h1 h2 h3
-check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
-check "the cluster is applied" ctl apply -f - <"$spec"
-check "the cluster becomes ready" ready || bail "there is no cluster"
-check "a producer starts" load_begin h1 h2 h3
+world_up
+cluster_up combined 3
+must "a producer starts" load_begin
 check "a host of a healthy cluster is ok to stop" exits 0 "h2 is ok to stop" ctl host ok-to-stop h2 --wait
 check "no host of a healthy cluster inhibits shutdown" uninhibited
 
@@ -76,7 +74,7 @@ install -D /dev/stdin "$(root_of h1)/etc/systemd/system/millrace-hostd.service.d
 host boot h1 &
 booting=$!
 check "millctl wait succeeds after a reboot of the control host" wait_for 60 "the daemon" ready
-check "all replicas are in sync when millctl wait returns" same 3 "$(in_sync h1)"
+check "all replicas are in sync when millctl wait returns" same 3 "$(in_sync)"
 wait "$booting"
 rm -r "$(root_of h1)/etc/systemd/system/millrace-hostd.service.d"
 
@@ -103,20 +101,18 @@ on h3 systemctl stop lock
 patch --resume 2>&1 | tee "$scratch/patch" | sed 's/^/# /'
 check "a resumed patch reaches the control host" contains "h1: rebooting" <"$scratch/patch"
 check "the control host finishes its turn after its boot" wait_for 600 "millrace-patch.service" has_patched_itself
-check "all replicas are in sync at the end of the patch" same 3 "$(in_sync h1)"
+check "all replicas are in sync at the end of the patch" same 3 "$(in_sync)"
 check "every host has rebooted, and none is in maintenance" same "h1 h2 h3; " "$(rebooted); $(in_maintenance)"
 check "each host was patched once, with two replicas in sync" same "2 2 2" "$(for name in h1 h2 h3; do on "$name" cat /root/in-sync; done | xargs)"
 check "there is nothing to resume after a patch" exits 1 "no patch is unfinished" patch --resume
-note_gap "the patch day"
-load_end
+load_stop
 
 # --- what only a probe can see
 
 signal h3 STOP
-check "Kafka drops a frozen broker from the in-sync replicas" wait_for 60 "the replicas" eval 'same 2 "$(in_sync h1)"'
+check "Kafka drops a frozen broker from the in-sync replicas" wait_for 60 "the replicas" eval 'same 2 "$(in_sync)"'
 check "millctl wait does not report Ready with a frozen broker" exits 3 "timed out" ctl wait kafka/my-cluster --timeout 0
 check "plan names the frozen broker" wait_for 60 "the plan" exits 0 "waits    $(nodes_on h3) is not ready" ctl plan
 host crash h2 h3
 check "plan names a lost quorum" wait_for 60 "the plan" exits 0 "waits    the quorum needs 2 of 3 voters" ctl plan
 check "a cluster without a quorum is not merely Degraded" prints_nothing condition Degraded
-host crash h1

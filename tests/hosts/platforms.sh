@@ -1,9 +1,11 @@
 #!/bin/bash
 # One daemon, as a service of a host with the rights of packaging/kubernetes and a kubeconfig, serves that host and a cluster:
 # each has resources of its own and is put right, also while the API server of the other is away.
+# level: gate-hosts
+KAFKA_VERSION=3.9.1 quorum=zookeeper
 . "$(dirname "$0")/../worlds/one-host.sh"
 
-export MILLRACE_VERSIONS=3.9.1 MILLRACE_KUBE_ADDRESS=10.77.0.1
+export MILLRACE_KUBE_ADDRESS=10.77.0.1
 kube=$MILLRACE_REPOSITORY/tests/stack/kube
 within=(ip netns exec "millrace_$MILLRACE_STACK")
 
@@ -43,7 +45,6 @@ set_is_there() { kubectl get -n kafka statefulset my-cluster-dual-role-0; }
 set_has() { kubectl get -n kafka statefulset my-cluster-dual-role-0 -o json | jq -e "$1"; } # FILTER
 edited() { h1 sh -c 'echo "# edited" >>/etc/millrace/nodes/my-cluster-kafka-0/server.properties'; }
 repaired() { lacks "^# edited" -- h1 cat /etc/millrace/nodes/my-cluster-kafka-0/server.properties; }
-pids() { h1 systemctl show -P MainPID kafka@my-cluster-kafka-0 zookeeper@my-cluster-zookeeper-0; }
 kinds() { "$@" get kafka -A -o json | jq -c '[.items[].metadata | .namespace + "/" + .name]'; }
 
 check "the CRDs are applied" crds
@@ -59,7 +60,7 @@ check "the Kubernetes platform's socket lists only the cluster on Kubernetes" sa
 check "the Kafka resource on Kubernetes gets status conditions" wait_for 20 "the status" eval "kubectl get -n kafka kafka my-cluster -o json | jq -e '.status.conditions'"
 check "the daemon runs as the user millrace" same millrace "$(h1 ps -o user= -p "$(h1 systemctl show -P MainPID millraced)")"
 check "the daemon's journal has no forbidden request" lacks -i forbidden -- h1 journalctl -q -u millraced -o cat
-before=$(pids)
+before=$(all_pids)
 
 check "server.properties is edited on the host" edited
 check "the StatefulSet's image is edited on Kubernetes" kubectl patch -n kafka statefulset my-cluster-dual-role-0 --type=json -p '[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "other"}]'
@@ -82,7 +83,7 @@ check "the daemon's process survives the outage of the API server" same "$daemon
 check "the daemon's unit restarts" h1 systemctl restart millraced
 check "the host's plan is empty after the daemon's restart" wait_for 30 "the plan" eval 'ctl plan kafka my-cluster | contains "Nothing to do"'
 check "the restarted daemon lists the cluster on Kubernetes" wait_for 30 "the other" eval '[ "$(kinds other)" = "[\"kafka/my-cluster\"]" ]'
-check "the host's broker and ZooKeeper were never restarted" same "$before" "$(pids)"
+check "the host's broker and ZooKeeper were never restarted" same "$before" "$(all_pids)"
 
 setting "- {name: typo, platform: kubernetes, state: \":memory:\", platform_config: {namespace_selektor: a=b}}"
 check "a typo in the settings of a platform is found before a reload" h1 sh -c 'millraced --check 2>&1 | grep -F "platforms[1].platform_config.namespace_selektor: there is no such field; did you mean namespace_selector?"'

@@ -1,8 +1,11 @@
 #!/bin/bash
 # The example plugin is built against the installed development package, by the manual's commands, and runs a real producer.
+# level: gate-hosts
+KAFKA_VERSION=4.3.2
 . "$(dirname "$0")/../worlds/one-host.sh"
+. "$worlds/manual.sh"
 
-export MILLRACE_VERSIONS=4.3.2 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")}
+export MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")}
 plugin=/usr/lib/millrace/plugins/heartbeat.so
 
 heartbeat() { # FIELDS
@@ -20,11 +23,11 @@ check "the development package installs" h1 dpkg -i /var/tmp/dev.deb
 check "each installed header compiles alone" h1 sh -ec \
         'for h in /usr/include/millrace/*; do cc -fsyntax-only -xc -include $h $(pkg-config --cflags millrace) /dev/null; done'
 check "the manual's commands build the example platform, which then plans" says my-cluster-kafka-2 h1 sh -ec "cd /var/tmp
-$(sed -n '/checked: platform/,/^```$/p' "$MILLRACE_REPOSITORY/packaging/doc/reference/plugin-details.md" | sed '1,2d; $d')"
-check "a single-node KRaft cluster becomes ready" settled 300 || bail "there is no cluster"
+$(manual_block reference/plugin-details platform)"
+must "a single-node KRaft cluster becomes ready" settled 300
 
 check "the manual's commands build and start the example plugin" h1 sh -ec "cd /var/tmp
-$(sed -n '/checked: plugin/,/^```$/p' "$MILLRACE_REPOSITORY/packaging/doc/plugins.md" | sed '1,2d; $d')" || bail "there is no plugin"
+$(manual_block plugins plugin)" || bail "there is no plugin"
 check "the example plugin's messages reach Kafka" wait_for 120 "messages" has_messages heartbeat
 check "apply names the invalid field of a Heartbeat" contains spec.rate < <(heartbeat "rate: 0" | ctl apply -f - 2>&1)
 check "the Kubernetes plan of a Heartbeat has a StatefulSet" contains StatefulSet < <(heartbeat "" | ctl plan --platform kubernetes -o manifests -f -)
@@ -39,8 +42,7 @@ check "the plugin's producer did not restart while the plugin was refused" same 
 
 check "a changed Heartbeat is accepted" ctl apply -f - < <(heartbeat "topic: other")
 check "the plugin's producer writes to the new topic" wait_for 120 "messages" has_messages other
-check "the manual's Heartbeat with a KafkaAccess is accepted" ctl apply -f - < <(sed -n '/checked: access/,/^```$/p' \
-        "$MILLRACE_REPOSITORY/packaging/doc/plugins.md" | sed '1,2d; $d')
+check "the manual's Heartbeat with a KafkaAccess is accepted" apply manual_block plugins access
 check "the producer writes with the Secret of the KafkaAccess" wait_for 120 "messages" has_messages signed
 check "that producer uses the listener with passwords" says "pid=$(producer_pid)," h1 ss -Htnp dport 9095
 check "the Heartbeat is deleted" ctl delete heartbeat pulse

@@ -1,7 +1,8 @@
 #!/bin/bash
 # The control host h1 is behind a proxy, and the other hosts have no way out. All get Kafka, here small archives with its layout.
 # h1 and h3 have the newest OpenSSH.
-export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
+# level: gate-hosts
+export MILLRACE_CLASSES=no
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/proxy.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A node on another host, behind firewalld: its ports, its log, an upgrade under it, and the guards of remove and replace.
-export MILLRACE_VERSIONS=4.3.1
+# A node on another host, behind firewalld: its ports, its log, an upgrade under it, a bundle of its logs, and the guards of remove and replace.
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 
 h2() { on h2 "$@"; }
@@ -21,12 +21,12 @@ firewalld_install() { # HOST
 }
 
 hosts_fresh h1 h2 h3
-check "firewalld runs on h2" firewalld_install h2 || bail "there is no firewall to test"
+must "firewalld runs on h2" firewalld_install h2
 h2 sh -c 'firewall-cmd -q --permanent --add-port=9093/tcp && firewall-cmd -q --add-port=9093/tcp'
-check "the host h2 is added" h1 millctl host add root@h2 || bail "nothing more works"
+must "the host h2 is added" h1 millctl host add root@h2
 h1 millctl host add root@h1 >/dev/null && h1 millctl host drain h1 >/dev/null
 example kraft-single-node | sed "s|size: .*|size: 1Gi|" | h1 millctl apply -f - >/dev/null
-check "the cluster becomes ready through the firewall" h1 millctl wait kafka/my-cluster --timeout 10m || bail "there is no cluster"
+must "the cluster becomes ready through the firewall" h1 millctl wait kafka/my-cluster --timeout 10m
 check "the cluster's node is placed on h2" same "default/$node" "$(host_field h1 h2 '.status.nodes[]')"
 
 # --- firewalld
@@ -67,6 +67,18 @@ h2 systemctl kill --signal=KILL "kafka@$node"
 check "the report of a killed remote node suggests millctl logs" wait_for 10 "the advice" \
         eval 'h1 journalctl -u millraced | contains "see: millctl logs $node" || says "see: millctl logs $node" on h1 millctl describe kafka my-cluster'
 check "the cluster is ready again after its remote node was killed" h1 millctl wait kafka/my-cluster --timeout 10m
+
+# --- a bundle
+
+bundled() { h1 tar -xzOf /root/bundle.tgz "$1"; } # FILE
+must "a Secret has a word that Kafka logs" h1 sh -c 'echo KafkaRaftServer | millctl create secret generic word --from-file=a=-'
+must "the node has logged that word" says KafkaRaftServer ctl logs "$node"
+must "a log has the end of a key" h1 systemd-run -q --wait -u millrace-key sh -c 'seq -f body%g 2; echo "-----END EC PRIVATE" "KEY-----"; sleep 1'
+must "the daemon logs after that" h1 systemctl reload millraced
+must "a bundle is made" ctl bundle /root/bundle.tgz
+check "the bundle has the log of the remote node" says "Kafka Server started" bundled "logs/default/$node.log"
+check "the Secret's word is masked in the node's log" lacks KafkaRaftServer -- bundled "logs/default/$node.log"
+check "the rest of a cut key is masked" lacks body2 -- bundled logs/millrace.log
 
 # --- upgrade, remove, replace
 

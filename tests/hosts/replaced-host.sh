@@ -1,7 +1,7 @@
 #!/bin/bash
 # A voter's host is reinstalled and replaced under its address, and then a backup from before is restored. No advice cuts the live
 # host off, and host add tells it from its clone. The end shows the faults of a host's key file and of a package's removal.
-export MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
@@ -18,9 +18,10 @@ clone_h3() {
 
 hosts_fresh h1 h2 h3
 must "three hosts are added" ctl host add root@h1 root@h2 root@h3
-must "a cluster is applied" ctl apply -f - < <(plain_cluster 3 && topic orders -1 3)
+must "a cluster is applied" ctl apply -f - < <(cluster_combined 3 && retained orders -1 3)
 must "the cluster becomes ready" settled 300
-must "the topic gets messages" eval 'ctl wait kafkatopic/orders && fill h1 orders'
+find_bootstrap
+must "the topic gets messages" eval 'ctl wait kafkatopic/orders && fill orders 100'
 node=$(nodes_on h3)
 h1 sh -c 'umask 077; echo correct horse >/root/passphrase'
 must "the manual's backup works" typed backup h1
@@ -28,7 +29,7 @@ must "the manual's backup works" typed backup h1
 # --- the replacement
 
 host crash h3
-must "h3 is offline" becomes h3 Offline
+must "h3 is offline" host_becomes h3 Offline
 host_fresh h3
 must "the reinstalled machine replaces h3" wait_for 60 "the brokers to notice" ctl host replace h3 root@h3
 must "the node moves to the successor" wait_for 60 "the node" eval 'same "$node" "$(nodes_on h3-2)"'
@@ -44,7 +45,7 @@ h1 systemctl stop millraced
 must "a clone of the successor boots, and gets its own machine id and host key" clone_h3
 must "the backup from before the replacement is restored" ctl restore /root/millrace.backup --passphrase-file /root/passphrase
 h1 systemctl start millraced
-must "the restored h3 is offline" becomes h3 Offline
+must "the restored h3 is offline" host_becomes h3 Offline
 check "the clone is refused while its original is no Host" refuses "power it off" add_twin
 check "the successor is added again" says "h3-2: ready" ctl host add root@h3
 check "its node is found" wait_for 60 "the node" eval 'same "$node" "$(nodes_on h3-2)"'
@@ -55,15 +56,15 @@ check "the replaced host is removed again" eval 'wait_for 30 "its nodes to go" h
 check "the review ends without a decision" wait_for 90 "the review" says "Nothing waits for a review" ctl review || ctl review
 check "the cluster settles after the restore" settles 120
 check "no node has restarted for the restore" same "$pids" "$(pids_on h1 h2 h3)"
-check "the topic has its messages" holds h3 orders 100
+check "the topic has its messages" holds orders 100
 
 # --- host leave
 
 check "host leave names the node that it cuts off" says "cuts off the nodes default/$node;" on h3 millctl host leave
-check "the daemon has lost the host that left" becomes h3-2 Offline
+check "the daemon has lost the host that left" host_becomes h3-2 Offline
 check "host add undoes host leave" eval 'ctl host add root@h3 && settles 120'
 check "host leave on the control host warns of nothing" same "No other host can manage this one now." "$(h1 millctl host leave 2>&1)"
-check "the daemon still manages the node of its own host" eval 'ctl apply -f - < <(topic later -1 3) && ctl wait kafkatopic/later && settles 120'
+check "the daemon still manages the node of its own host" eval 'ctl apply -f - < <(retained later -1 3) && ctl wait kafkatopic/later && settles 120'
 check "no node has restarted for host leave" same "$pids" "$(pids_on h1 h2 h3)"
 
 # --- the file with the daemon's key
@@ -74,7 +75,7 @@ check "millctl check fails for a key that only root can read" says "FAIL  $keys"
 on h2 loginctl terminate-user millrace-remote
 check "sshd refuses that key indeed" wait_for 30 "the refusal" host_is_down h1 h2 "refuses the ssh key"
 on h2 chmod 0644 $keys
-check "the host returns with the advised mode" becomes h2 Online
+check "the host returns with the advised mode" host_becomes h2 Online
 
 # --- a removal of the package that fails
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # The method Sign of millrace-hostd, with real helpers of certmonger and real Vault, and the sandbox of their unit.
-export MILLRACE_VERSIONS=4.3.1 MILLRACE_START=no
+# level: gate-hosts
+export MILLRACE_START=no
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/issuers.sh"
 

@@ -1,12 +1,12 @@
 #!/bin/bash
 # A listener without a login admits only Hosts, also one that is added later, and also after a boot without the daemon. Connect's REST
 # API admits no account but root, neither on its worker's host nor on the control host. Nor does JMX without a password.
-export MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
-. "$(dirname "$0")/../stack/tenants.sh"
-. "$(dirname "$0")/../stack/workers.sh"
+. "$worlds/connect.sh"
 
-client() { with_etc "$(root_of h1)/etc/hosts" nsenter "--net=/run/netns/millrace_$MILLRACE_STACK" "$@"; }
+# The specs stay as they are written here.
+outside_clients=
 h2() { on h2 "$@"; }
 connects() { "$1" timeout 3 bash -c "exec 3<>/dev/tcp/h1/$2"; } # h1|h2|client PORT
 is_rejected() { refuses "Connection refused" connects "$@"; }
@@ -17,7 +17,6 @@ kafka_with() { # PEERS
         secured_kafka a 4.3.1 | sed "s|type: internal, tls: false|&${1:+, networkPolicyPeers: [$1]}|; s|kafka: {version|kafka: {jmxOptions: {}, version|"
 }
 jmx_rejects() { refuses "Connection refused" h1 setpriv --reuid "$1" bash -c 'exec 3<>/dev/tcp/127.0.0.1/9999'; } # ACCOUNT
-explain() { ctl plan; h1 journalctl -u millrace-peers -u millrace-hostd -n 20 --no-pager; }
 
 hosts_fresh h1 h2
 h1 mv /usr/sbin/nft /usr/sbin/nft.away

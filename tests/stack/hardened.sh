@@ -1,10 +1,10 @@
-# Hosts with dbus-broker, and with the settings of CIS and the STIG for RHEL 9 that a container can have; sourced after lib.sh
-# and several.sh. Missing are SELinux, auditd, fapolicyd, FIPS mode and the sysctls of the whole kernel.
+# Hosts with dbus-broker, and with the settings of CIS and the STIG for RHEL 9 that a container can have.
+# Missing are SELinux, auditd, fapolicyd, FIPS mode and the sysctls of the whole kernel.
 #
 # Root cannot log in. The user admin can, and needs a password for sudo.
 
 # Root's commands have the umask of both profiles.
-on() { host exec "$1" sh -c 'umask 077; exec "$@"' sh "${@:2}"; } # HOST CMD...
+root_umask=077
 
 # Installed on this machine, dbus-broker would replace its bus and that of all other hosts.
 hardened_packages=$MILLRACE_TEST_CACHE/hardened-$(. /etc/os-release && echo "$VERSION_ID")

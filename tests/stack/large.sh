@@ -1,10 +1,10 @@
-# The production example on three hosts with a real disk, under the load of Load.java; sourced after lib.sh.
+# The production example on three hosts with a real disk, under the load of Load.java.
 # It has 3,000 partitions with three replicas, as many groups, and 1 GB that grows by 6 MB a second.
-. "$MILLRACE_REPOSITORY/tests/stack/cluster.sh"
-. "$MILLRACE_REPOSITORY/tests/stack/several.sh"
-. "$MILLRACE_REPOSITORY/tests/stack/several-cluster.sh"
+KAFKA_VERSION=4.3.2
+. "$(dirname "${BASH_SOURCE[0]}")/../worlds/three-hosts.sh"
+. "$worlds/../stack/several-cluster.sh"
 
-export MILLRACE_VERSIONS=4.3.2
+spec=$scratch/spec.yaml
 partitions=3000
 
 load() { on client curl -sS --fail-with-body --max-time 900 "http://127.0.0.1:8080/$1"; } # VERB
@@ -50,7 +50,7 @@ client_up() {
         printf '%s\n' "bootstrap.servers=$(status "listeners[0].bootstrapServers")" security.protocol=SSL ssl.{key,trust}store.type=PEM \
                 ssl.keystore.location=/root/load/user.pem ssl.truststore.location=/root/load/ca.crt \
                 default.api.timeout.ms=300000 buffer.memory=268435456 >"$(root_of client)/root/load/properties"
-        on client systemd-run -q -u load java -Xmx1g -XX:+UseSerialGC -cp "$MILLRACE_TEST_CACHE/dist/kafka-$MILLRACE_VERSIONS/libs/*" \
+        on client systemd-run -q -u load java -Xmx1g -XX:+UseSerialGC -cp "$MILLRACE_TEST_CACHE/dist/kafka-$release/libs/*" \
                 "$MILLRACE_REPOSITORY/tests/stack/Load.java" /root/load/properties "$partitions"
         wait_for 60 "the client" prints 3 load brokers
 }

@@ -23,9 +23,12 @@ cleanups=()
 
 host() { "$MILLRACE_REPOSITORY/tests/stack/host" "$@"; }
 producer() { "$MILLRACE_REPOSITORY/tests/stack/producer" "$@"; }
-on() { host exec "$@"; } # HOST CMD...
+# With $root_umask, commands have that umask.
+on() { # HOST CMD...
+        if [ -n "${root_umask:-}" ]; then host exec "$1" sh -c 'umask "$0"; exec "$@"' "$root_umask" "${@:2}"; else host exec "$@"; fi
+}
 root_of() { host root "$1"; }
-h1() { on h1 "$@"; }
+h1() { on "${brain:-h1}" "$@"; } # CMD...: on the control host. A script sets $brain when another host has taken over
 mark() { mark=$(h1 date +%s.%N); } # the time from which later checks read the journal
 # A script whose clients run on no Host sets outside_clients=yes. As a user would, "ctl" then names their networks in the specs
 # on its standard input.

@@ -1,9 +1,6 @@
 #!/bin/bash
 # A large cluster under load is rolled, loses a broker's process, has a host patched, and moves data to a new broker.
-# No write fails, nothing is lost, and leaders return. The log has the times, and what the daemon used.
-# alone: seven nodes and their load take both processors
-# patience: 3000
-. "$(dirname "$0")/../worlds/one-host.sh"
+# No write fails, nothing is lost, and leaders return. The log has the times, and what the daemon used. It needs an idle machine.
 . "$(dirname "$0")/../stack/large.sh"
 
 daemon() { h1 cat "/proc/$(property millraced MainPID)/$1"; } # FILE
@@ -20,7 +17,6 @@ patch_host() { # HOST
                 host poweroff "$1" && host boot "$1" && ctl host undrain "$1" && ready
 }
 
-throttle() { ctl annotate kafka my-cluster "millrace.io/replication-throttle=$1"; } # RATE
 add_broker() { sed -i '0,/replicas: 3/s//replicas: 4/' "$spec" && apply_spec && ready; }
 replicas_on() { load replicas | grep -oP "\b$1=\K\d+"; } # BROKER
 

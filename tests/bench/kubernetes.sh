@@ -8,7 +8,7 @@
 set -uo pipefail
 MILLRACE_STACK=${MILLRACE_STACK:-bench}
 export MILLRACE_KUBE_AUDIT=yes
-. "$(dirname "$0")/../cluster/lib.sh"
+. "$(dirname "$0")/../worlds/api-server.sh"
 server_prepare
 bench=$MILLRACE_REPOSITORY/tests/bench
 . "$bench/lib.sh"
@@ -36,7 +36,6 @@ begin() { # [REQUESTS-A-SECOND]: of the controllers
         "$kube/kube" manage "$MILLRACE_STACK" "$@" || die "the controllers do not start"
         until_managed
         daemon_config "$directory/daemon.conf" "namespaces: [default], lease: {namespace: default, identity: bench}"
-        sed -i "s|^state:.*|state: ':memory:'|" "$scratch/millraced.yaml"
 }
 load() { "$bench/kubernetes-load" "$directory" "$@"; }
 are_gone() { prints_nothing kubectl get "$1" -A -o name >/dev/null; } # KIND
@@ -205,9 +204,10 @@ thousand() {
         sleep 5
         told "(k) RssAnon, 500" "$half" MiB
         figure_against "(k) RssAnon, 1,000" "$(anonymous)" MiB "$half" 2 1
-        kill -0 "$daemon" || die "the daemon has ended"
+        kill -0 "$(daemon_pid)" || die "the daemon has ended"
 }
 
+# shellcheck disable=SC2048 # the default is three words
 for n in ${*:-1 10 50}; do
         case $n in
         1) many_and_idle 1 3.79 110 0.65 150 250 8; is_quick || { starts 1 ""; changes; } ;;

@@ -1,13 +1,12 @@
 #!/bin/bash
 # A KafkaAccess gets its Secret with the rights of an installation, and only with its user's consent. Foreign Secrets and the
 # resources of Strimzi's clusters stay unchanged. Without its CRD or its rights, everything else goes on.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
-. "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 
 server_up
 
-soon() { wait_for 40 "$*" "$@"; }
 access() { # NAMESPACE NAME SPEC
         printf '%s\n' --- "{apiVersion: access.strimzi.io/v1alpha1, kind: KafkaAccess, metadata: {name: $2}, spec: {$3}}" | kubectl -n "$1" apply -f -
 }
@@ -27,25 +26,24 @@ cluster() { # NAMESPACE
 ours="kafka: {name: c, namespace: kafka}"
 ann="user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, name: ann, namespace: kafka}"
 consent() { kubectl -n kafka annotate --overwrite kafkauser ann "millrace.io/access-namespaces$1"; } # =LIST|-
-field() { kubectl -n "$1" get "$2" -o json | jq -er "$3"; }                                          # NAMESPACE OBJECT FILTER
-value() { field "$1" "secret/$2" ".data[\"$3\"] | @base64d"; }                                       # NAMESPACE SECRET KEY
-status_says() { field web "kafkaaccess/$1" '.status.conditions[] | select(.type == "Ready") | "\(.status) \(.reason) \(.message)"' | contains "$2"; }
+query() { kubectl -n "$1" get "$2" -o json | jq -er "$3"; } # NAMESPACE OBJECT FILTER
+status_says() { query web "kafkaaccess/$1" '.status.conditions[] | select(.type == "Ready") | "\(.status) \(.reason) \(.message)"' | contains "$2"; }
+value() { secret_entry "$2" "$3" -n "$1"; } # NAMESPACE SECRET KEY
 is_copied() { same "$(value kafka ann password)" "$(value web "$1" password)"; } # SECRET
 is_gone() { prints_nothing kubectl -n web get secret "$1" --ignore-not-found -o name; }
-version() { field "$1" "$2" .metadata.resourceVersion; } # NAMESPACE OBJECT
+version() { query "$1" "$2" .metadata.resourceVersion; } # NAMESPACE OBJECT
 # As Strimzi's Access Operator makes it.
 strimzis_secret() { # NAME
         kubectl -n web create -f - <<<"{apiVersion: v1, kind: Secret, type: servicebinding.io/kafka, stringData: {bootstrap.servers: old, password: old},
                 metadata: {name: $1, labels: {app.kubernetes.io/managed-by: kafka-access-operator}, ownerReferences: [{kind: KafkaAccess, name: $1,
-                        apiVersion: access.strimzi.io/v1alpha1, uid: $(field web "kafkaaccess/$1" .metadata.uid), controller: false}]}}"
+                        apiVersion: access.strimzi.io/v1alpha1, uid: $(query web "kafkaaccess/$1" .metadata.uid), controller: false}]}}"
 }
 
 # --- an installation of an earlier release, with a Role in each namespace. Only one of them has the new rights.
 
 for name in kafka web; do kubectl create namespace $name >/dev/null; done
-"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 earlier_rights() {
-        give daemon && kubectl -n web create rolebinding daemon --clusterrole=millrace --user=daemon &&
+        grant_installed_rights && kubectl -n web create rolebinding daemon --clusterrole=millrace --user=daemon &&
                 jq '.items[] | select(.metadata.name == "millrace") | .metadata.name = "earlier" |
                         del(.rules[] | select(.apiGroups == ["access.strimzi.io"]))' "$scratch/rights" | kubectl create -f - &&
                 kubectl create clusterrolebinding earlier --clusterrole=earlier --user=daemon && kubectl delete clusterrolebinding daemon
@@ -70,9 +68,9 @@ check "a user's credentials are refused without its consent" eval 'access web ap
         {labels: {app.kubernetes.io/part-of: shop}, annotations: {reload: \"true\"}}}}" && soon status_says app "False NotShared" && soon is_gone app'
 check "a user's credentials are copied with its consent" eval 'consent =web && soon is_copied app && soon status_says app True'
 check "the Secret has the cluster's CA" same "$(value kafka c-cluster-ca-cert ca.crt)" "$(value web app ssl.truststore.crt)"
-check "the Secret has its type, the template and its owner" prints "servicebinding.io/kafka shop true KafkaAccess" field web secret/app \
+check "the Secret has its type, the template and its owner" prints "servicebinding.io/kafka shop true KafkaAccess" query web secret/app \
         '"\(.type) \(.metadata.labels["app.kubernetes.io/part-of"]) \(.metadata.annotations.reload) \(.metadata.ownerReferences[].kind)"'
-check "the status names the Secret" prints app field web kafkaaccess/app .status.binding.name
+check "the status names the Secret" prints app query web kafkaaccess/app .status.binding.name
 before=$(value web app password)
 has_new_password() { differs "$before" "$(value web app password)"; }
 check "a new password is copied" eval 'kubectl -n kafka delete secret ann && soon has_new_password && soon is_copied app'
@@ -87,7 +85,7 @@ untouched() { version web secret/mine && version web kafkaaccess/strimzis && ver
 before=$(untouched)
 check "a daemon without state starts" eval 'restart_without_state && access web later "$ours" && soon status_says later True'
 check "a new daemon changes no Secret, foreign or its own, nor Strimzi's KafkaAccess" same "$before" "$(untouched)"
-check "the KafkaAccess for Strimzi's cluster has no status and no Secret" eval 'prints true field web kafkaaccess/strimzis ".status == null" && is_gone strimzis'
+check "the KafkaAccess for Strimzi's cluster has no status and no Secret" eval 'prints true query web kafkaaccess/strimzis ".status == null" && is_gone strimzis'
 
 check "the copied Secret is deleted if the consent ended while the daemon was down" eval 'daemon_down && consent - && access web moved "$ours, $ann" &&
         strimzis_secret moved && restart_without_state && soon is_gone app'
@@ -114,7 +112,7 @@ check "a renamed Secret leaves no copy" eval 'access web app "$ours, $ann, secre
 check "a deleted KafkaAccess takes its Secret along" eval 'kubectl -n web delete kafkaaccess later taken && soon is_gone later'
 check "another user is refused" eval 'kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, spec: {},
         metadata: {name: wrong, namespace: kafka, labels: {strimzi.io/cluster: c}, annotations: {millrace.io/username: \"*\"}}}" &&
-        soon prints InvalidResource field kafka kafkauser/wrong ".status.conditions[] | select(.type == \"Ready\").reason"'
+        soon prints InvalidResource query kafka kafkauser/wrong ".status.conditions[] | select(.type == \"Ready\").reason"'
 # Kafka does not run here, so the finalizer would stay.
 check "a deleted user takes its copies along, although another user is refused" eval 'remove -n kafka kafkauser ann && { kubectl -n kafka patch kafkauser ann --type=merge \
         -p "{\"metadata\": {\"finalizers\": null}}" || true; } && soon is_gone other && soon is_gone moved'

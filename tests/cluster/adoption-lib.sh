@@ -1,11 +1,10 @@
 # What the tests of an adoption from Strimzi share; sourced after strimzi-lib.sh.
-annotation() { kubectl get "${adopted:-kafka/my-cluster}" -o json | jq -r --arg key "$1" '.metadata.annotations[$key] // empty'; } # KEY
+annotation() { kubectl get kafka/my-cluster -o json | jq -r --arg key "$1" '.metadata.annotations[$key] // empty'; } # KEY
 adoption() { annotation millrace.io/adoption-status | jq -r ".status | $1"; }                                        # FILTER
 reaches() { wait_for "${2:-30}" "the phase $1" prints "$1" adoption .procedure.phase || { adoption .conditions && false; }; } # PHASE [SECONDS]
 reports() { wait_for "${2:-30}" "'$1'" eval "adoption . | contains '$1'" || { adoption .conditions && false; }; }    # TEXT [SECONDS]
 ends() { wait_for "${1:-30}" "the end of the adoption" prints_nothing annotation millrace.io/adoption-status; }      # [SECONDS]
 set_pause() { kubectl annotate kafka my-cluster "strimzi.io/pause-reconciliation$1"; }                               # =true|-
-crash_without_state() { kill -KILL "$daemon" && { wait "$daemon"; daemon=; } && restart_without_state; }
 listed() { kubectl get strimzipodsets -o json | jq -r '[.items[].spec.pods[].metadata.name] | sort | join(" ")'; }
 # Nothing is left that could disturb Strimzi, or a deletion.
 is_released() {

@@ -1,8 +1,8 @@
 #!/bin/bash
 # The checks, the preparation and both ends of an adoption from Strimzi, with this script as Strimzi. No node runs, so none may be
 # taken. pods-adopt.sh moves real ones.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
-. "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/adoption-lib.sh"
 
@@ -69,8 +69,7 @@ resume_in() { # PHASE
 
 check "a cluster is created as Strimzi would leave it" make_cluster || bail "there is no cluster"
 credentials >"$scratch/credentials"
-"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
-check "the daemon starts without the Role for adoptions" eval 'give daemon && drop_rights && daemon_config "$directory/daemon.conf" && daemon_up'
+check "the daemon starts without the Role for adoptions" eval 'grant_installed_rights && drop_rights && daemon_config "$directory/daemon.conf" && daemon_up'
 check "the daemon leaves Strimzi's cluster alone, and logs no missing right" eval 'gets_event my-cluster OtherOperator "leaves it alone" &&
         lacks -iE "forbidden|strimzipodsets|deployments" -- cat "$scratch/log"'
 check "a take-over names the missing Role" eval 'request kafka/my-cluster =stopped && gets_event my-cluster TakeOverWaits "$missing"'
@@ -89,7 +88,7 @@ check "no object changes until Strimzi has confirmed its pause" eval 'request ka
 check "the pod set is narrowed before nodes move" eval 'confirm_pause && reaches Moving && is_narrow' || bail "$(tail -n 20 "$scratch/log")"
 check "the claims get Strimzi's cluster id, quorum and file owner" wait_for 30 "the claims" prints "3 $cluster_id kraft-static 1001:0" identities
 check "the port of Strimzi's agent stays open" eval 'kubectl get networkpolicies -o "jsonpath={..port}" | contains 8443'
-check "the adoption record survives Strimzi's status update and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && crash_without_state &&
+check "the adoption record survives Strimzi's status update and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && kill_daemon &&
         wait_for 30 "the progress" eval "millctl describe kafka my-cluster | contains \"0 of 3 nodes adopted\"" && prints "$since" adoption .procedure.since'
 check "a running daemon writes a deleted adoption record again" eval 'kubectl annotate kafka my-cluster millrace.io/adoption-status- && reaches Moving &&
         prints "$since" adoption .procedure.since'
@@ -98,7 +97,7 @@ check "a stopped node starts with Strimzi's image and user" eval 'stop_node my-c
         kubectl get sts -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
 check "millrace gives up the node it took when Strimzi resumes" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && wake_up &&
         is_withdrawn my-cluster-dual-2'
-check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && crash_without_state &&
+check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && kill_daemon &&
         set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
 check "Strimzi must confirm its pause again after the pause was briefly removed" eval 'set_pause - && set_pause =true && confirm_again'
 check "Secrets that Strimzi took back stay with it until it confirms a new pause" eval 'set_pause - && confirmation_ends && reclaim_secrets &&

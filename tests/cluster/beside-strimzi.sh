@@ -3,8 +3,9 @@
 # request. It checks that first, resumes it after a crash, gives way to a Strimzi that wakes up, and hands the cluster back. It
 # works with the CRDs of either Strimzi generation, keeps the fields of a status that they drop, and both can be applied again
 # after ours.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
-. "$(dirname "$0")/daemons-lib.sh"
+. "$worlds/manual.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 
 server_up
@@ -22,12 +23,12 @@ own_cluster() { # NAMESPACE
                 kubectl -n "$1" apply -f - && wait_for 30 "its node" eval "kubectl -n $1 get sts -o name | grep ."
 }
 nothing_changed() { own_cluster "own-$tests_run" && versions | diff "$scratch/versions" -; }
-topic() { # NAMESPACE NAME
+add_topic() { # NAMESPACE NAME
         echo "{apiVersion: kafka.strimzi.io/$served, kind: KafkaTopic, spec: {}, metadata: {name: $2, labels: {strimzi.io/cluster: my-cluster}}}" |
                 sed '1i ---' | kubectl -n "$1" apply -f -
 }
 watches_apps() {
-        kubectl create namespace apps && topic apps remote &&
+        kubectl create namespace apps && add_topic apps remote &&
                 kubectl patch kafka my-cluster --type=merge -p '{"spec": {"entityOperator": {"topicOperator": {"watchedNamespace": "apps"}}}}'
 }
 is_managed() { millctl get "$@"; }
@@ -37,18 +38,17 @@ served=v1
 check "the CRDs of Strimzi 1.x are installed" strimzi_crds v1
 check "Strimzi runs Kafka and Connect" eval 'strimzi kafka v1 "$scratch" && strimzi connect v1 && strimzi bridge v1 && watches_apps && remember' || bail "no cluster"
 credentials >"$scratch/credentials"
-"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
-check "the daemon starts with the rights of its installation" eval 'give daemon && daemon_config "$directory/daemon.conf" && daemon_up'
+check "the daemon starts with the rights of its installation" eval 'grant_installed_rights && daemon_config "$directory/daemon.conf" && daemon_up'
 check "with only v1 served, the daemon runs a new cluster" own_cluster own || bail "$(tail -n 5 "$scratch/log")"
 check "Strimzi's Kafka gets an event" gets_event my-cluster OtherOperator "Strimzi made its Pod my-cluster-dual-0"
 check "Strimzi's Connect gets an event" gets_event my-connect OtherOperator "Strimzi made its Pod my-connect-connect-0"
 check "no object of Strimzi's clusters changed, and none was added" nothing_changed
-check "a topic is added to Strimzi's cluster and another is deleted" eval 'topic default new && remove kafkatopic orders && remember'
+check "a topic is added to Strimzi's cluster and another is deleted" eval 'add_topic default new && remove kafkatopic orders && remember'
 check "the daemon leaves Strimzi's added and deleted topics unchanged" nothing_changed
 
 # --- the check, while Strimzi runs
 
-inspect() { request kafka/my-cluster - && request kafka/my-cluster =inspect; }
+inspect() { request kafka/my-cluster - && follow_manual strimzi-take-over inspect; }
 pause() { kubectl annotate kafka my-cluster "strimzi.io/pause-reconciliation$1" && strimzi wake v1 "$scratch"; } # =true|-
 set_spec() { kubectl patch kafka my-cluster --type=merge -p "{\"spec\": {\"kafka\": {$1}}}"; }
 drop_rights() {
@@ -85,7 +85,7 @@ reads() { # ID EXIT-CODE MESSAGE
 }
 reads_again() { kubectl delete pod "data-0-my-cluster-dual-$1-reader" && reads "$@"; }
 data() { echo "{\"prepared\": true, \"cluster_id\": \"${2:-$cluster_id}\", \"quorum\": \"kraft-$1\"}"; } # QUORUM [CLUSTER-ID]
-status_says() { wait_for 30 "the status" eval "kubectl get kafka my-cluster -o 'jsonpath={.status.conditions}' | contains '$1'"; }
+status_says() { soon status_has kafka/my-cluster "$1"; }
 identities() { kubectl get pvc -o json | jq -r '.items[].metadata.annotations["millrace.io/identity"] // empty | fromjson | "\(.cluster_id) \(.quorum)"' | uniq -c | xargs; }
 nothing_starts() { status_says "$1" && prints_nothing identities && prints_nothing labelled sts; }
 
@@ -109,7 +109,7 @@ refuse() { # RESOURCE OPERATION
 is_refused() { wait_for 30 "the policy" refuses " now" eval "kubectl --as=daemon $*"; } # KUBECTL-ARGUMENT...
 allow() { kubectl delete "validatingadmissionpolicybinding/refused-$1"; }
 is_in() { wait_for 30 "the phase $1" prints "$1" saved .procedure.phase kafka/my-cluster && status_says "no $2 now"; } # PHASE REFUSED
-crash() { kill -KILL "$daemon" && { wait "$daemon"; daemon=; } && allow "$1" && restart_without_state; }               # REFUSED
+crash() { daemon_kill && allow "$1" && restart_daemon; } # REFUSED
 labelled() { kubectl get "$1" -l app.kubernetes.io/managed-by=millrace,strimzi.io/cluster=my-cluster -o name; }
 
 check "Connect, a mirror and a bridge are taken over, each on its own request" eval 'request kafkaconnect/my-connect =stopped &&
@@ -166,11 +166,11 @@ collect() {
 nodes_go() { wait_for 30 "the end of the nodes" eval 'collect && prints_nothing labelled sts'; }
 has_nodes() { same "$1" "$(kubectl get sts -l strimzi.io/cluster=my-cluster -o json | jq '[.items[] | select(.metadata.deletionTimestamp | not)] | length')"; }
 reads_all() { reads 0 0 "$(data static)" && reads 2 0 "$(data static)" && reads 5 0 "$(data static)"; }
-takes_again() { kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped && reads_all && wait_for 30 "the nodes" has_nodes 3; }
+takes_again() { kubectl delete pods --all && follow_manual strimzi-take-over take-over && reads_all && wait_for 30 "the nodes" has_nodes 3; }
 
 check "the cluster and both users have millrace's finalizers" wait_for 30 "the finalizers" \
         prints "millrace.io/cluster-scoped millrace.io/user millrace.io/user" finalizers
-check "a request to hand back stops no node without an approval" eval 'request kafka/my-cluster =undo &&
+check "a request to hand back stops no node without an approval" eval 'follow_manual strimzi-go-back hand-back &&
         gets_event my-cluster TakeOverWaits "all nodes stop" && has_nodes 3 && is_managed kafkauser ann'
 check "an approved hand-back begins by stopping the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&
         is_refused annotate --overwrite service my-cluster-kafka-brokers "probe=\$RANDOM" && approve kafka my-cluster && is_in Stopping statefulsets'
@@ -189,7 +189,7 @@ check "Connect stays with Strimzi when its Services get another managed-by label
 
 # --- Strimzi wakes up
 
-alerts() { wait_for 30 "the metric" eval "curl -sSf --unix-socket '$scratch/api.sock' http://localhost/metrics | grep '^millrace_resource_warnings.*TwoOperators'"; }
+alerts() { wait_for 30 "the metric" eval "metrics | grep '^millrace_resource_warnings.*TwoOperators'"; }
 wakes() { kubectl delete "$binding" && strimzi wake v1 "$scratch"; }
 fails_on_binding() { refuses roleRef strimzi wake v1 "$scratch"; }
 
@@ -213,8 +213,8 @@ check "a user and the cluster can be deleted after the hand-back" kubectl delete
 
 own=(-n own kafka/my-cluster)
 node=my-cluster-dual-role-0
-ctl() { millctl "$@" -n own; }
-daemon_has() { wait_for 30 "$1" eval "same '$2' \"\$(ctl get kafka my-cluster -o json | jq -r '.status | $1')\""; } # FILTER VALUE
+own_ctl() { millctl "$@" -n own; }
+daemon_has() { wait_for 30 "$1" eval "same '$2' \"\$(own_ctl get kafka my-cluster -o json | jq -r '.status | $1')\""; } # FILTER VALUE
 map_has() { wait_for 30 "$1" eval "same '$2' \"\$(saved '$1' ${own[*]})\""; }                                   # FILTER VALUE
 condition_says() { wait_for 30 "the condition" eval "saved_condition ${own[*]} | grep '$1'"; }
 own_map() { kubectl -n own "$1" configmap "$(map_of "${own[@]}")" "${@:2}"; } # VERB ARGUMENT...
@@ -225,14 +225,14 @@ begin_procedure() {
                 http://localhost/apis/kafka.strimzi.io/v1/namespaces/own/kafkas/my-cluster/status
 }
 
-check "a procedure and a hold are saved in a ConfigMap" eval 'begin_procedure && ctl hold $node && map_has .procedure.phase Moving &&
+check "a procedure and a hold are saved in a ConfigMap" eval 'begin_procedure && own_ctl hold $node && map_has .procedure.phase Moving &&
         map_has ".requests[0].action" hold'
 check "with Strimzi's CRDs, the status has neither the procedure nor the hold" prints_nothing kubectl get "${own[@]}" -o 'jsonpath={.status.procedure}{.status.requests}'
 check "a daemon that lost its state recovers the procedure and the hold" eval 'restart_without_state && daemon_has .procedure.phase Moving && daemon_has ".requests[0].action" hold'
 check "no healthy topic or user has a status ConfigMap" lacks "^configmap/\(ann\|my-user\|new\)-status-" -- kubectl get configmaps -o name
 own_map get -o json | jq '{data}' >"$scratch/old-data"
 check "a deleted status ConfigMap is written again" eval 'own_map delete && map_has .procedure.phase Moving'
-check "a cancelled procedure and a released hold leave the status ConfigMap" eval 'kubectl annotate "${own[@]}" millrace.io/procedure=cancel && ctl release $node &&
+check "a cancelled procedure and a released hold leave the status ConfigMap" eval 'kubectl annotate "${own[@]}" millrace.io/procedure=cancel && own_ctl release $node &&
         map_has "[.procedure, .requests] | tojson" "[null,null]" && kubectl annotate "${own[@]}" millrace.io/procedure-'
 check "an old copy of the status ConfigMap restores neither procedure nor hold" eval 'daemon_down &&
         own_map patch --type=json -p "$(jq -c "[{op: \"add\", path: \"/data\", value: .data}]" "$scratch/old-data")" &&
@@ -240,10 +240,10 @@ check "an old copy of the status ConfigMap restores neither procedure nor hold" 
 check "a user's ConfigMap with the status ConfigMap's name is reported" eval 'daemon_down && own_map delete && own_map create --from-literal=mine=1 &&
         restart_without_state && condition_says "^False.*millrace did not make that ConfigMap"'
 check "a user's ConfigMap with the status ConfigMap's name is not overwritten" same '{"mine":"1"}' "$(own_map get -o 'jsonpath={.data}')"
-check "the status fields are saved once the user's ConfigMap is deleted" eval 'own_map delete && ctl hold $node && condition_says ^True && map_has ".requests[0].action" hold'
+check "the status fields are saved once the user's ConfigMap is deleted" eval 'own_map delete && own_ctl hold $node && condition_says ^True && map_has ".requests[0].action" hold'
 check "the status ConfigMap is owned by its Kafka" same "$(kubectl get "${own[@]}" -o 'jsonpath={.metadata.uid}')" "$(own_map get -o 'jsonpath={..ownerReferences[0].uid}')"
 # The API server needs a moment to use a new schema, and the next change of the status then shows it.
-moves_into_status() { begin_procedure && ctl release $node && ctl hold $node && kubectl get "${own[@]}" -o 'jsonpath={.status.requests}' | contains hold; }
+moves_into_status() { begin_procedure && own_ctl release $node && own_ctl hold $node && kubectl get "${own[@]}" -o 'jsonpath={.status.requests}' | contains hold; }
 check "with millrace's CRDs, the saved fields move into the status" eval 'our_crds && restart_without_state && daemon_has ".requests[0].action" hold &&
         wait_for 30 "the status" moves_into_status'
 check "with millrace's CRDs, the status ConfigMap and StatusSaved are removed" wait_for 30 "their end" eval 'is_absent own_map get && prints_nothing saved_condition "${own[@]}"'

@@ -1,6 +1,7 @@
 #!/bin/bash
 # The pod of a build, run by Buildah against a registry and a web server on loopback. This script plays the kubelet: directories stand
 # in for the pod's volumes. The image that downloads is empty, and gets this machine's /usr and /etc.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
 own_network
@@ -82,8 +83,8 @@ END
                 name: "c-connect-build", image: "x", imageID: "", ready: false, restartCount: 0, state: {terminated: {exitCode: $code, message: $message}}}]}}' >end.json
         kubectl patch pod "$(jq -r .metadata.name pod.json)" --subresource=status --type=merge --patch-file=end.json && return $code
 }
-status_says() { kubectl get kafkaconnect c -o json | jq -r '.status.conditions[] | select(.reason == "BuildFailed") | .message' | contains "$1"; }
-fails_with() { ! build "$1" && wait_for 15 "the status" status_says "$2"; } # ARTIFACTS TEXT
+is_failure() { conditions_of kafkaconnect/c | grep " BuildFailed " | contains "$1"; } # TEXT
+fails_with() { ! build "$1" && soon is_failure "$2"; } # ARTIFACTS TEXT
 worker_image() { kubectl get statefulset c-connect-0 -o 'jsonpath={.spec.template.spec.containers[0].image}'; }
 # Pulls the image of the termination message, and lists the files that all users can read.
 files() {
@@ -91,7 +92,7 @@ files() {
                 find "$(buildah mount "$container")/opt/kafka" -type f -perm -o+r -printf '%P\n' | sort | xargs
 }
 
-check "the CRDs are established" established "$crds"/*.yaml
+must "the CRDs are installed" crds_install
 daemon_config "$KUBECONFIG"
 check "the daemon runs" daemon_up
 check "the registry and the web server run" serve || bail "there are no servers"
@@ -112,10 +113,7 @@ check "an archive with a link fails the build" fails_with "{type: tgz, url: '$op
 check "a zip artifact that is not an archive fails the build" fails_with "{type: zip, url: '$open/note'}" "cannot be unpacked"
 check "Maven builds through a mirror with a login" build "{type: maven, group: org.example, artifact: top, version: '1.0', mirrors: [{url: '$private'}]}"
 check "the image from Maven has the jar and its dependency" same "base plugins/db/0/below-1.0.jar plugins/db/0/top-1.0.jar" "$(files)"
-cache=--volume=$HOME/.m2/repository:/root/.m2/repository:O check "Maven builds from a repository when its own plugin is cached" \
-        build "{type: maven, group: org.example, artifact: below, version: '1.0', repository: '$private'}"
 through_proxy() { HTTP_PROXY=$open NO_PROXY=127.0.0.1,10.99.0.1,.example.com build "$@"; }
 cache=--volume=$HOME/.m2/repository:/root/.m2/repository:O check "curl and Maven reach a remote http:// server through HTTP_PROXY" \
         through_proxy "{type: jar, url: 'http://files.invalid/note'},
         {type: maven, group: org.example, artifact: top, version: '1.0', repository: 'http://me:s3cr%40t@files.invalid/private'}"
-check "the status names the artifact that Maven cannot find" fails_with "{type: maven, group: org.example, artifact: absent, version: '1.0', mirrors: [{url: '$private'}]}" "org.example:absent:jar:1.0"

@@ -1,27 +1,22 @@
 #!/bin/bash
 # spec.build on Kubernetes and OpenShift, with the daemon's installed rights. This script plays the kubelet and OpenShift's build
 # controller: it writes the status of what the daemon creates. buildah.sh runs a build's pod for real.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
+control_plane_up builds
 packaging=$MILLRACE_REPOSITORY/packaging
-"$kube/kube" manage "$MILLRACE_STACK" || bail "the controllers do not start"
-established "$crds"/*.yaml $(third_party_crds builds) >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }
+daemon_state=:memory:
 kubectl create namespace millrace >/dev/null
 
 k() { kubectl -n millrace "$@"; }
 has() { k get "$1" -o json | jq -e "$2"; } # OBJECT CONDITION
-soon() { wait_for 15 "$1" "$@"; }
 digest() { printf 'sha256:%064d' "$1"; } # NUMBER
 
 install_for() { # PLATFORM [MORE-OF-PLATFORM-CONFIG]
-        local token
         kubectl apply --server-side --force-conflicts -k "$packaging/$1/namespaced" && k delete deployment millrace &&
-                token=$(k create token millrace) || return
-        kubectl config view --raw -o json | jq --arg token "$token" '.users[0].user = {token: $token}' >"$scratch/kubeconfig"
-        daemon_config "$scratch/kubeconfig" "namespaces: [millrace]${2:+, $2}"
-        sed -i -e "s/^platform: .*/platform: $1/" -e 's/^state: .*/state: ":memory:"/' "$scratch/millraced.yaml"
-        daemon_up
+                account_config millrace -n millrace >"$scratch/kubeconfig" &&
+                platform=$1 daemon_config "$scratch/kubeconfig" "namespaces: [millrace]${2:+, $2}" && daemon_up
 }
 
 connect() { # ARTIFACT [FIELDS]; with $output
@@ -32,20 +27,18 @@ END
 }
 jar() { echo "{type: jar, url: 'https://${2:+$2@}example.com/$1.jar', sha512sum: ab}"; } # NAME [LOGIN]
 
-status_says() { has kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
+status_says() { status_has kafkaconnect/c "$1" -n millrace; }
 runs() { k get "$run_kind" -l app.kubernetes.io/name=kafka-connect-build -o name; }
 # Sets $run to the only build, which is not the former one.
 next_run() { found=$(runs) && [ "$(wc -w <<<"$found")" = 1 ] && [ "$(uid_of "-n millrace $found")" != "${run_uid:-}" ] && run=$found && run_uid=$(uid_of "-n millrace $run"); }
 no_run() { prints_nothing runs; }
 set_status() { k patch "$1" --subresource=status --type=merge -p "{\"status\": $2}"; } # OBJECT STATUS
-worker=pod/c-connect-0-0
+worker="pod/c-connect-0-0"
 worker_has() { has $worker ".spec.containers[0].image == \"$1\""; } # IMAGE
-worker_runs() { set_status $worker '{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}'; }
+worker_runs() { pod_runs c-connect-0-0 -n millrace; }
 rolls_to() { soon worker_has "$1" && worker_runs && soon no_run; } # IMAGE
 state() { k get $worker statefulset/c-connect-0 configmap/c-connect-0 -o json | jq -c '.items[] | [.metadata.uid, .spec, .data]' | sha256sum; }
-# A change of the spec that is in the status shows that a pass has run.
-is_planned() { has kafkaconnect/c '.status.observedGeneration == .metadata.generation'; }
-restart() { daemon_down && k patch kafkaconnect c --subresource=status --type=merge -p '{"status": {"observedGeneration": 0}}' && daemon_up && soon is_planned; }
+restart() { restart_daemon && another_pass; }
 all_gone() { prints_nothing k get "$1,secrets,serviceaccounts" -l app.kubernetes.io/instance=c -o name; } # KINDS
 
 # --- Kubernetes
@@ -94,13 +87,11 @@ check "a build result without a digest is a failure" soon status_says "it report
 connect "$(jar one)" "$templates" >/dev/null
 check "the former spec needs no build and no restart" eval 'soon no_run && soon is_absent k get secret c-connect-build-logins && same "$before" "$(state)"'
 
-for n in 2 3; do
-        k annotate kafkaconnect c strimzi.io/force-rebuild=true >/dev/null
-        check "force-rebuild starts a new build pod" soon next_run
-        check "the force-rebuild annotation is removed" soon has kafkaconnect/c '.metadata.annotations["strimzi.io/force-rebuild"] == null'
-        pod_ends 0 "$image@$(digest $n)" >/dev/null
-        check "the worker rolls to the new digest" rolls_to "$image@$(digest $n)"
-done
+k annotate kafkaconnect c strimzi.io/force-rebuild=true >/dev/null
+check "force-rebuild starts a new build pod" soon next_run
+check "the force-rebuild annotation is removed" soon has kafkaconnect/c '.metadata.annotations["strimzi.io/force-rebuild"] == null'
+pod_ends 0 "$image@$(digest 3)" >/dev/null
+check "the worker rolls to the new digest" rolls_to "$image@$(digest 3)"
 
 connect "$(jar one)" "plugins: [{name: oci, artifacts: [{type: image, reference: 'example.com/plugin:1'}]}]," >/dev/null
 check "spec.plugins gives a pod with an image volume" soon has $worker 'any(.spec.volumes[]; .image.reference == "example.com/plugin:1")'
@@ -117,15 +108,13 @@ daemon_down
 # --- OpenShift
 
 run_kind=builds
-image=image-registry.openshift-image-registry.svc:5000/millrace/connect
+image="image-registry.openshift-image-registry.svc:5000/millrace/connect"
 output="type: imagestream, image: connect"
 templates="template: {buildConfig: {pullSecret: pull, metadata: {labels: {a: b}}}},"
 build_ends() { set_status "$run" "{\"phase\": \"Complete\", \"outputDockerImageReference\": \"$image:latest\", \"output\": {\"to\": {\"imageDigest\": \"$(digest "$1")\"}}}"; }
 
 kubectl apply --server-side -f "$kube/restricted-v2.yaml" >/dev/null
-kubectl label namespace millrace scc=restricted-v2 pod-security.kubernetes.io/enforce=restricted >/dev/null
-kubectl annotate namespace millrace openshift.io/sa.scc.uid-range=1000680000/10000 \
-        openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15 >/dev/null
+set_up "the project" make_project millrace pod-security.kubernetes.io/enforce=restricted
 check "the daemon runs with the rights for OpenShift" install_for openshift "image_pull_secrets: [global]"
 check "the rights for OpenShift include Docker builds" same yes "$(k auth can-i create builds.build.openshift.io --subresource=docker --as=system:serviceaccount:millrace:millrace 2>/dev/null)"
 connect "$(jar one me:s3cret)" "$templates" >/dev/null

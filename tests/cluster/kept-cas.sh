@@ -1,12 +1,12 @@
 #!/bin/bash
 # A deleted cluster keeps its CAs as long as it keeps its claims, against a real API server and its garbage collector.
 # Each cluster is named after its case.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
+control_plane_up
 files=$scratch/resources.d
 
-soon() { wait_for 20 "$*" "$@"; }
 cluster() { # NAME [STORAGE] [MORE-OF-SPEC]
         echo "---
 {apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: $1, labels: {strimzi.io/cluster: $1}},
@@ -22,7 +22,6 @@ put_user() { # NAME CLUSTER [MORE-OF-SPEC]
 }
 is_held() { jsonpath "kafkauser/$1" '{.metadata.finalizers}' | contains millrace.io/user; } # NAME
 create() { cluster "$@" | kubectl apply -f -; }
-value() { kubectl get secret "$1" -o json | jq -er --arg key "$2" '.data[$key] | @base64d'; } # SECRET KEY
 secrets() { kubectl get secret "$1"-{cluster,clients}-ca{,-cert} --ignore-not-found "${@:2}"; } # NAME OPTION...
 keys() { secrets "$1" -o json | jq -ec '[.items[].data] | select(length == 4)'; }               # NAME
 has_no_cas() { prints_nothing secrets "$1" -o name; }
@@ -35,8 +34,8 @@ has_new_cas() { # NAME
         for name in cluster clients; do lacks -F "$(jsonpath "secret/$1-$name-ca" '{.data.ca\.key}')" -- echo "${first[$1]}" || return; done
 }
 delete_claims() { kubectl delete pvc -l "strimzi.io/cluster=$1" --timeout=60s; }
-is_signed_by() { value "$2" "$3" | openssl verify -CAfile "$scratch/$1.crt"; } # CA SECRET KEY
-lasts() { value "$1" "$2" | openssl x509 -noout -checkend $((($3 - 1) * 86400)) && ! value "$1" "$2" | openssl x509 -noout -checkend $((($3 + 1) * 86400)); } # SECRET KEY DAYS
+is_signed_by() { secret_entry "$2" "$3" | openssl verify -CAfile "$scratch/$1.crt"; } # CA SECRET KEY
+lasts() { secret_entry "$1" "$2" | openssl x509 -noout -checkend $((($3 - 1) * 86400)) && ! secret_entry "$1" "$2" | openssl x509 -noout -checkend $((($3 + 1) * 86400)); } # SECRET KEY DAYS
 is_planned() { millctl plan kafka "$1" >"$scratch/plan" && lacks -E 'secret.*-ca' -i -- cat "$scratch/plan"; }
 # The owners that an earlier release wrote.
 as_before() {
@@ -47,8 +46,6 @@ as_before() {
 }
 are_shared() { secrets "$1" -o json | jq -e '[.items[].metadata.ownerReferences | length] == [3, 3, 3, 3]'; }
 
-must "the CRDs are installed" established "$crds"/*.yaml
-must "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
 daemon_config "$KUBECONFIG"
 echo "file_grace_seconds: 0" >>"$scratch/millraced.yaml"
 cluster filed >"$files/filed.yaml"
@@ -66,9 +63,9 @@ for name in plain paused earlier unseen hasty filed deleting ephemeral explicit;
         must "the cluster $name gets its CAs" soon has_nodes $name
         first[$name]=$(keys $name)
 done
-must "the user gets a certificate" soon value ann user.crt
-user=$(value ann user.crt)
-for name in cluster clients; do value "plain-$name-ca-cert" ca.crt >"$scratch/$name.crt"; done
+must "the user gets a certificate" soon secret_entry ann user.crt
+user=$(secret_entry ann user.crt)
+for name in cluster clients; do secret_entry "plain-$name-ca-cert" ca.crt >"$scratch/$name.crt"; done
 check "the CAs last ten years" eval 'lasts plain-cluster-ca-cert ca.crt 3650 && lasts plain-clients-ca-cert ca.crt 3650'
 check "the certificates of a node and a user last a year" eval 'lasts plain-plain-0 plain-plain-0.crt 365 && lasts ann user.crt 365'
 check "no step on a CA is left" eval 'soon are_shared plain && soon is_planned plain && soon is_planned filed'
@@ -105,11 +102,11 @@ check "a cluster that replaces another and its claims at once gets new CAs" eval
 check "a cluster that is deleted without a daemon leaves its CAs" eval 'daemon_down; kubectl delete kafka unseen --cascade=foreground --timeout=90s && keys unseen'
 check "the CAs go with their claims without a daemon" eval 'delete_claims paused && soon has_no_cas paused'
 check "the state file gives a new cluster no old CA" eval 'create paused && daemon_up && has_new_cas paused'
-must "the daemon restarts without its state, as in a pod" eval 'daemon_down; rm "$scratch"/state.db* && daemon_up'
+must "the daemon restarts without its state, as in a pod" restart_without_state
 for name in plain unseen; do check "the cluster $name returns with its CAs" eval "create $name && has_first_cas $name"; done
 check "the first ca.crt accepts a node's new certificate" is_signed_by cluster plain-plain-0 plain-plain-0.crt
-value plain-trustbundle clients-ca.crt >"$scratch/trusted.crt"
-check "the nodes trust the user's first certificate" eval 'same "$user" "$(value ann user.crt)" && is_signed_by trusted ann user.crt'
+secret_entry plain-trustbundle clients-ca.crt >"$scratch/trusted.crt"
+check "the nodes trust the user's first certificate" eval 'same "$user" "$(secret_entry ann user.crt)" && is_signed_by trusted ann user.crt'
 check "the name of a deleted user still waits for an approval" eval 'put_user bob plain "authorization: {type: simple, acls: [{resource: {type: cluster}, operations: [Describe]}]}" &&
         soon prints RevokedCertificate jsonpath kafkauser/bob "{.status.approvals[0].reason}"'
 check "a deleted CA of the returned cluster comes back" eval 'soon are_shared plain && kubectl delete secret plain-cluster-ca && has_first_cas plain'

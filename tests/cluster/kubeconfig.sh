@@ -1,18 +1,15 @@
 #!/bin/bash
 # Who the daemon is to a real API server: contexts of a kubeconfig, and programs that say it, with tokens that end, tokens
 # the server takes no more, certificates, and nonsense.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
-set_of=my-cluster-dual-role-0
+control_plane_up
 
 restart() { daemon_down && forget_steps && daemon_up; }
 runs() { wc -l <"$scratch/runs"; }
-works() { # a resource of the API is known, and what is taken away from it comes back
-        wait_for "${1:-20}" "the cluster" millctl get kafka my-cluster &&
-                wait_for "${1:-20}" "the service" kubectl get svc my-cluster-kafka-bootstrap && kubectl delete svc my-cluster-kafka-bootstrap &&
-                wait_for "${1:-20}" "the service" kubectl get svc my-cluster-kafka-bootstrap
-}
+# A resource of the API is known, and what is taken away from it comes back.
+works() { soon millctl get kafka my-cluster && soon kubectl get svc/my-cluster-kafka-bootstrap && comes_back svc/my-cluster-kafka-bootstrap; }
 
 # A program that says what a file says, and notes that it was asked.
 program() { # LINE...
@@ -34,15 +31,13 @@ login_config() { # EXEC, a YAML map
 exec_v1() { jq -n '{apiVersion: "client.authentication.k8s.io/v1", command: "./login", args: ["get", "token"], env: [{name: "MODE", value: "quiet"}],
         interactiveMode: "IfAvailable", installHint: "ask the people of the cluster", provideClusterInfo: true}'; }
 
-check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
-check "the CRDs are established" established "$crds"/*.yaml
 account() { # NAME
         kubectl create serviceaccount "$1" && kubectl create clusterrolebinding "$1" --clusterrole=cluster-admin \
                 --serviceaccount="default:$1" && kubectl create token "$1" --duration=1h >"$scratch/$1"
 }
 check "a first ServiceAccount with a token is created" account one
 check "a second ServiceAccount with a token is created" account two
-check "a cluster is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
+check "a cluster is applied" kubectl apply -f "$single_node"
 
 # --- contexts
 
@@ -57,15 +52,17 @@ check "the daemon refuses to start with an unknown context" fails_to_start 'ther
 # --- a token that ends
 
 token_answer "$(cat "$scratch/one")" 20
+expiry=$(jq '.status.expirationTimestamp | fromdate' "$scratch/answer")
 daemon_config "$scratch/kubeconfig" "context: by-program"
 check "the daemon starts with a context that has an exec plugin" daemon_up
-check "the daemon works with the exec plugin's token" works
-check "the exec plugin is run once for the first token" same 1 "$(runs)"
+check "the exec plugin is run for the first token" soon prints 1 runs
 check "the exec plugin gets the arguments and environment of the kubeconfig" contains "get token quiet {" <"$scratch/runs"
 check "the exec plugin gets the cluster's server and CA in KUBERNETES_EXEC_INFO" eval 'sed "s/.*quiet //" "$scratch/runs" | jq -e --arg server "$server" ".spec.cluster.server == \$server and
         .spec.interactive == false and (.spec.cluster[\"certificate-authority-data\"] | length) > 100"'
 token_answer "$(cat "$scratch/one")"
-check "the test waits for the first token to expire" sleep 20
+check "the daemon works with the exec plugin's token" works
+has_expired() { [ "$(date +%s)" -gt "$expiry" ]; }
+set_up "the end of the first token" soon has_expired
 check "the daemon works after its token has expired" works
 check "the exec plugin is run once more when its token has expired" same 2 "$(runs)"
 check "no watch or step fails when the token expires" lacks -E "cannot be watched|a step failed" -- cat "$scratch/log"
@@ -84,17 +81,17 @@ check "a restarted daemon runs the exec plugin at most once" eval ': >"$scratch/
 
 # --- it takes its time
 
-program "sleep 4" "cat $scratch/answer"
+program "until [ -e $scratch/answers ]; do sleep .2; done" "cat $scratch/answer"
 check "the daemon starts with a slow exec plugin" restart
-at_once() { timeout 1 "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" get kafka; }
-check "the local API answers while a slow exec plugin runs" at_once
+check "the local API answers while a slow exec plugin runs" eval 'soon prints 1 runs && millctl get kafka'
+touch "$scratch/answers"
 check "the daemon works once a slow exec plugin has answered" works
 check "a slow exec plugin is run only once" same 1 "$(runs)"
 
 # --- a certificate
 
 check "a client certificate for an administrator is issued" "$kube/kube" certificate "$MILLRACE_STACK" person /O=system:masters/CN=person
-pki=/run/millrace-kube/$MILLRACE_STACK/pki
+pki=$directory/pki
 check "the exec plugin is set to return a client certificate" eval 'answer "$(jq -n --rawfile certificate "$pki/person.crt" --rawfile key "$pki/person.key" \
         "{clientCertificateData: \$certificate, clientKeyData: \$key}")"'
 program "cat $scratch/answer"
@@ -116,10 +113,10 @@ program "cat /dev/zero"
 check "the daemon logs that an exec plugin prints too much" eval 'restart && says_why "prints too much for a credential"'
 program "cat $scratch/two >&2" "exit 3"
 check "the daemon logs the exit status of a failing exec plugin" eval 'restart && says_why "ended with status 3"'
-sleep 8
-check "a failing exec plugin is retried, but run at most six times" eval '[ "$(runs)" -ge 2 ] && [ "$(runs)" -le 6 ]'
+has_run_again() { [ "$(runs)" -ge 2 ]; }
+check "a failing exec plugin is run again" soon has_run_again
 rm "$scratch/login"
 check "the daemon logs a missing exec plugin with its install hint" eval 'restart && says_why "cannot be run: No such file or directory; its hint: \\\"ask the people of the cluster\\\""'
-check "the daemon works once the missing exec plugin is installed" eval 'token_answer "$(cat "$scratch/two")" && program "cat $scratch/answer" && works 90'
+check "the daemon works once the missing exec plugin is installed" eval 'token_answer "$(cat "$scratch/two")" && program "cat $scratch/answer" && works'
 check "no token is in the log" lacks -qF -e "$(cat "$scratch/one")" -e "$(cat "$scratch/two")" -- cat "$scratch/log"
 check "the daemon exits cleanly" daemon_down

@@ -1,23 +1,16 @@
 #!/bin/bash
 # A node's next pod can start: a failed pod follows its set, every quota is judged before an eviction, and the pod keeps its SCC.
 # The API server and its controllers are real. This script plays the kubelet, and SCC admission is imitated.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
-established "$crds"/*.yaml >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }
-"$kube/kube" manage "$MILLRACE_STACK" || bail "the controllers do not start"
+control_plane_up
+platform=openshift
 
 k() { kubectl -n shop "$@"; }
 has() { k get "$1" -o json | jq -e "$2"; } # OBJECT CONDITION
-soon() { wait_for 60 "$*" "$@"; }
-make_project() {
-        kubectl apply --server-side -f "$kube/restricted-v2.yaml" && kubectl create namespace shop && kubectl label namespace shop scc=restricted-v2 &&
-                kubectl annotate namespace shop openshift.io/sa.scc.uid-range=1000680000/10000 \
-                        openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15
-}
 with_launcher() { # IMAGE
-        daemon_down && daemon_config "$KUBECONFIG" "namespaces: [shop], launcher_image: $1" &&
-                sed -i "s/^platform: .*/platform: openshift/" "$scratch/millraced.yaml" && daemon_up
+        daemon_down && daemon_config "$KUBECONFIG" "namespaces: [shop], launcher_image: '$1'" && daemon_up
 }
 connect() { # MEMORY [POD-TEMPLATE]
         k apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c},
@@ -25,13 +18,13 @@ connect() { # MEMORY [POD-TEMPLATE]
 }
 set=statefulset/c-connect-0 worker=pod/c-connect-0-0
 set_status() { k patch $worker --subresource=status --type=merge -p "{\"status\": {$1}}"; }
-is_settled() { millctl plan kafkaconnect c -n shop | contains "Nothing to do"; }
-worker_runs() { set_status '"phase": "Running", "initContainerStatuses": null, "conditions": [{"type": "Ready", "status": "True"}]'; }
+has_no_plan() { millctl plan kafkaconnect c -n shop | contains "Nothing to do"; }
+worker_runs() { pod_runs c-connect-0-0 -n shop; }
+status_says() { status_has kafkaconnect/c "$1" -n shop; }
 launcher_fails() {
         set_status '"conditions": [], "initContainerStatuses": [{"name": "launcher", "image": "x", "imageID": "", "ready": false, "restartCount": 0,
                 "state": {"waiting": {"reason": "ImagePullBackOff", "message": "'"$1"'"}}}]'
 }
-status_says() { k get kafkaconnect c -o json | jq -r '.status.conditions[]?.message' | contains "$1"; }
 remember() { uid=$(uid_of "-n shop $worker"); }
 is_same_pod() { prints "$uid" uid_of "-n shop $worker"; }
 is_replaced() { soon is_another "-n shop $worker" "$uid" && remember; }
@@ -44,7 +37,8 @@ is_admitted_as() { # SCC, for a pod that names none
 runs_under() { has $worker ".metadata.annotations[\"openshift.io/scc\"] == \"$1\""; }
 is_pinned_to() { has $set ".spec.template.metadata.annotations[\"openshift.io/required-scc\"] == \"$1\""; }
 
-must "a project has SCC admission" eval 'make_project && soon is_admitted_as restricted-v2'
+must "a project has SCC admission" eval 'kubectl apply --server-side -f "$kube/restricted-v2.yaml" && make_project shop &&
+        soon is_admitted_as restricted-v2'
 must "a worker gets its pod" eval 'with_launcher example.com/wrong:1 && connect 1Gi && soon k get $worker && remember'
 
 # --- a wrong launcher
@@ -57,10 +51,10 @@ check "the corrected launcher reaches the pod" eval 'with_launcher example.com/r
 # --- the SCC
 
 is_rolled_out() { has $set '.status.observedGeneration == .metadata.generation and .status.updatedReplicas == 1'; }
-check "the set is pinned to the SCC of its running pod, without a restart" eval 'worker_runs && soon is_pinned_to restricted-v2 && soon is_settled && soon is_rolled_out && is_same_pod'
+check "the set is pinned to the SCC of its running pod, without a restart" eval 'worker_runs && soon is_pinned_to restricted-v2 && soon has_no_plan && soon is_rolled_out && is_same_pod'
 check "admission refuses the pin on a running pod" refuses "invalid change" k annotate $worker openshift.io/required-scc=restricted-v2
 check "a running pod gets a newer launcher only when it fails" eval 'with_launcher example.com/right:2 && soon has $set ".spec | tostring | contains(\"right:2\")" &&
-        soon is_rolled_out && is_same_pod && launcher_fails third && is_replaced && has_launcher example.com/right:2 && worker_runs && soon is_settled'
+        soon is_rolled_out && is_same_pod && launcher_fails third && is_replaced && has_launcher example.com/right:2 && worker_runs && soon has_no_plan'
 must "an SCC with a priority arrives" eval 'kubectl annotate namespace shop scc/anyuid=true && soon is_admitted_as anyuid'
 check "a pod that is deleted without the daemon keeps its SCC" eval 'daemon_down && k delete $worker && is_replaced && runs_under restricted-v2'
 check "a pod that the daemon evicts keeps its SCC" eval 'daemon_up && worker_runs && connect 1100Mi && is_replaced && runs_under restricted-v2 && worker_runs'
@@ -70,7 +64,7 @@ check "a worker keeps running if the SCC that the user names refuses its next po
         metadata: {annotations: {openshift.io/required-scc: restricted-v2}}" && soon status_says "next pod is not admitted" && is_same_pod'
 check "the worker restarts without its own user" eval 'connect 1100Mi && is_replaced && worker_runs && soon is_pinned_to anyuid'
 check "a deleted pod returns after its pinned SCC was withdrawn" eval 'kubectl annotate namespace shop scc/anyuid- && soon is_admitted_as restricted-v2 &&
-        k delete $worker && is_replaced && runs_under restricted-v2 && worker_runs && soon is_settled'
+        k delete $worker && is_replaced && runs_under restricted-v2 && worker_runs && soon has_no_plan'
 
 # --- two full quotas
 

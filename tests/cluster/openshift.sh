@@ -1,23 +1,20 @@
 #!/bin/bash
 # The installation for OpenShift, on an API server with its published types: rights for routes and no more, pods that fit into what
-# restricted-v2 of OpenShift allows, objects for its console; and the daemon at work with these rights.
+# restricted-v2 of OpenShift allows, objects for its console; and the daemon at work with these rights. routes.sh has the
+# changes of Routes, and pods-openshift.sh has real clients.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
 packaging=$MILLRACE_REPOSITORY/packaging
 account=system:serviceaccount:millrace:millrace
 
-check "the CRDs are established" established "$crds"/*.yaml $(third_party_crds routing console)
+# shellcheck disable=SC2046 # a list of files
+must "the CRDs are installed" established "$crds" $(third_party_crds routing console)
 check "the restricted-v2 policies for pods are applied" kubectl apply --server-side --validate=strict -f "$kube/restricted-v2.yaml"
 check "the policy for the hosts of Routes is applied" kubectl apply --server-side --validate=strict -f "$kube/routes.yaml"
 
-# A project, as OpenShift makes them.
-project() { # NAME
-        kubectl create namespace "$1" && kubectl label namespace "$1" scc=restricted-v2 pod-security.kubernetes.io/enforce=restricted &&
-                kubectl annotate namespace "$1" openshift.io/sa.scc.uid-range=1000680000/10000 \
-                        openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15
-}
-check "the project millrace is created" project millrace
+check "the project millrace is created" make_project millrace pod-security.kubernetes.io/enforce=restricted
 check "the namespaced installation for OpenShift is applied" kubectl apply --server-side --validate=strict -k "$packaging/openshift/namespaced"
 
 # --- pods
@@ -41,7 +38,7 @@ nodes_of() { # PLATFORM SPEC
 
 kubectl -n millrace get deployment/millrace -o json | pods >"$scratch/daemon.json"
 jq '.spec.securityContext.runAsUser = 1000' "$scratch/daemon.json" >"$scratch/foreign.json"
-check "a pod with a user outside the project's range is refused" wait_for 30 "the policy" refuses "runAsUser must be in the range" assigned "$scratch/foreign.json"
+check "a pod with a user outside the project's range is refused" soon refuses "runAsUser must be in the range" assigned "$scratch/foreign.json"
 check "a pod with a hostPath volume is refused" eval 'jq ".spec.volumes += [{name: \"a\", hostPath: {path: \"/\"}}]" "$scratch/daemon.json" >"$scratch/foreign.json" &&
         refuses "restricted volume type" assigned "$scratch/foreign.json"'
 check "the daemon's pod is admitted" assigned "$scratch/daemon.json"
@@ -64,11 +61,6 @@ check "the daemon may not create RoleBindings" same no "$(may create rolebinding
 
 # --- at work with them
 
-kubeconfig() {
-        local token
-        token=$(kubectl -n millrace create token millrace) || return
-        kubectl config view --raw -o json | jq --arg token "$token" '.users[0].user = {token: $token}' >"$scratch/kubeconfig"
-}
 configure() {
         kubectl -n millrace get configmap millrace-settings -o json | jq -r '.data["millraced.yaml"]' |
                 sed -e "s|lease: .*|lease: {name: millrace, namespace: millrace, identity: here}|" -e "/^platform_config:/a\\  kubeconfig: $scratch/kubeconfig" \
@@ -81,13 +73,13 @@ route() { # NAME PATH
 }
 # Its pod is told where it is; here it is a process.
 export STRIMZI_NAMESPACE=millrace
-check "a kubeconfig is written with a token of the daemon's ServiceAccount" kubeconfig
+check "a kubeconfig is written with a token of the daemon's ServiceAccount" eval 'account_config millrace -n millrace >"$scratch/kubeconfig"'
 check "the installed settings name the platform openshift" eval 'configure && contains "platform: openshift" <"$scratch/millraced.yaml"'
-check "a new Route gets a generated host" wait_for 30 "the policy" eval 'kubectl create --dry-run=server -o "jsonpath={.spec.host}" -f - <<<"{apiVersion: \
+check "a new Route gets a generated host" soon eval 'kubectl create --dry-run=server -o "jsonpath={.spec.host}" -f - <<<"{apiVersion: \
         route.openshift.io/v1, kind: Route, metadata: {name: web}, spec: {to: {kind: Service, name: web}}}" | contains web-default.apps.example.com'
 check "the daemon starts" daemon_up
 check "a cluster with route listeners is applied" kubectl -n millrace apply -f "$MILLRACE_REPOSITORY/tests/golden/parity/listener-route.yaml"
-check "the bootstrap Route gets the custom host of the spec" wait_for 20 "the route" eval 'same rboot.example.com "$(route my-cluster-kafka-rth-bootstrap "{.spec.host}")"'
+check "the bootstrap Route gets the custom host of the spec" soon eval 'same rboot.example.com "$(route my-cluster-kafka-rth-bootstrap "{.spec.host}")"'
 # What the router would say.
 admit() { # [END-OF-NAME]
         local name
@@ -101,16 +93,16 @@ is_told() { admit && kubectl -n millrace get configmap my-cluster-mixed-0 -o jso
 check "the bootstrap Route has TLS passthrough" eval 'same passthrough "$(route my-cluster-kafka-rth-bootstrap "{.spec.tls.termination}")"'
 made() { kubectl -n millrace get statefulsets -l strimzi.io/pool-name=mixed -o 'jsonpath={.items[*].metadata.name}'; }
 first_made() { admit "bootstrap|-0" && same my-cluster-mixed-0 "$(made)"; }
-check "only the node whose Routes are admitted gets a StatefulSet" wait_for 20 "the set" first_made
+check "only the node whose Routes are admitted gets a StatefulSet" soon first_made
 check "the daemon restarts with its state only in memory" eval 'contains "state: \":memory:\"" <"$scratch/millraced.yaml" && daemon_down && daemon_up'
-check "a node advertises the host that the router chose" wait_for 20 "the configuration" is_told my-cluster-mixed-rt-0-millrace.apps.example.com:443
+check "a node advertises the host that the router chose" soon is_told my-cluster-mixed-rt-0-millrace.apps.example.com:443
 all_made() { same "my-cluster-mixed-0 my-cluster-mixed-1 my-cluster-mixed-2" "$(made)"; }
-check "the other nodes get StatefulSets once their Routes are admitted" wait_for 20 "the sets" all_made
+check "the other nodes get StatefulSets once their Routes are admitted" soon all_made
 founders() { kubectl -n millrace get configmap "my-cluster-mixed-$1" -o json | jq -r .data.launch | grep -A 1 -- " --initial-controllers"; } # ID
 check "the first and the last node have the same initial controllers" eval 'founders 0 | contains ",2@" && same "$(founders 0)" "$(founders 2)"'
 status_of() { kubectl -n millrace get kafka my-cluster -o json | jq -c ".status$1"; } # FILTER
 is_in_status() { kubectl -n millrace get kafka my-cluster -o json | jq -e '.status.listeners[] | select(.name == "rth") | .bootstrapServers == "rboot.example.com:443"'; }
-check "the status has the bootstrap address of the route listener" wait_for 20 "the status" is_in_status
+check "the status has the bootstrap address of the route listener" soon is_in_status
 refuse() { # ROUTE
         kubectl -n millrace get route "$1" -o json | jq '{status: {ingress: [{host: .spec.host, routerName: "default", conditions: [{type: "Admitted",
                 status: "False", reason: "HostAlreadyClaimed", message: "elsewhere"}]}]}}' >"$scratch/refused" &&
@@ -124,53 +116,28 @@ properties() { kubectl -n millrace get configmap my-cluster-mixed-0 -o json | jq
 before=$(properties)
 for route in my-cluster-kafka-rth-bootstrap my-cluster-mixed-rt-0; do
         check "a Route is marked as refused by the router" refuse "$route"
-        check "the status quotes the router's reason for refusing a Route" wait_for 10 "the status" is_warned "$route"
+        check "the status quotes the router's reason for refusing a Route" soon is_warned "$route"
 done
 check "the status lacks the bootstrap address while its Route is refused" lacks -F '"bootstrapServers":"rboot.example.com:443"' -- status_of .listeners
 check "a node keeps its configuration when its Route is refused" same "$before" "$(properties)"
-check "the bootstrap address returns to the status once its Route is admitted" eval 'admit && wait_for 10 "the status" is_in_status'
+check "the bootstrap address returns to the status once its Route is admitted" eval 'admit && soon is_in_status'
 check "the warning about a refused Route ends once the Route is admitted" lacks "route my-cluster-kafka-rth-bootstrap does not lead to" -- status_of .conditions
 
-# routes.sh and optional-kinds.sh have more cases.
-status_says() { kubectl -n millrace get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
-edit() { sed "$1" "$MILLRACE_REPOSITORY/tests/golden/parity/listener-route.yaml" | kubectl -n millrace apply -f -; } # SED
-keeps_host() { same "$before" "$(properties)" && same rb0.example.com "$(route my-cluster-mixed-rth-0 "{.spec.host}")"; }
-check "a broker gets another host in the spec" edit s/rb0.example/taken.example/
-check "the broker keeps its old host until a router answers" eval 'wait_for 10 "the status" status_says "waits for a router to admit taken.example.com" && keeps_host'
-check "the broker keeps its old host when the router refuses the new one" eval 'refuse my-cluster-mixed-rth-0-spare && wait_for 10 "the status" status_says "clients stay on rb0.example.com: HostAlreadyClaimed" && keeps_host'
-check "a Route whose host is removed from the spec gets a generated one" eval 'edit /rboot.example/d && wait_for 20 "the host" \
-        eval "route my-cluster-kafka-rth-bootstrap {.spec.host} | contains my-cluster-kafka-rth-bootstrap-millrace.apps.example.com"'
-# The aggregator answers 503 for a group whose Service does not exist.
-routes_down() {
-        kubectl patch apiservice v1.route.openshift.io --type=merge -p '{"metadata": {"labels": {"kube-aggregator.kubernetes.io/automanaged": null}},
-                "spec": {"service": {"namespace": "millrace", "name": "missing"}, "insecureSkipTLSVerify": true}}' &&
-                wait_for 10 "the outage" eval 'contains 503 < <(api GET /apis/route.openshift.io/v1/routes 2>&1)'
-}
-routes_up() { kubectl delete apiservice v1.route.openshift.io && wait_for 20 "Routes" api GET /apis/route.openshift.io/v1/routes; }
-check "the API server of Routes goes down" eval 'daemon_down && routes_down'
-check "a new daemon restores a deleted Service while the Route API is down" eval 'kubectl -n millrace delete service my-cluster-kafka-bootstrap && daemon_up &&
-        wait_for 10 "the Service" kubectl -n millrace get service my-cluster-kafka-bootstrap'
-check "the status says that Routes cannot be watched" wait_for 10 "the status" status_says "routes cannot be watched: the API server answers 503"
-check "the broker keeps its hosts while the Route API is down" same "$before" "$(properties)"
-check "the warning is cleared when the Route API is back" eval 'routes_up && wait_for 20 "the status" lacks "cannot be watched" -- status_of .conditions'
-
-check "a node's pod security context names no user" wait_for 20 "the set" eval 'kubectl -n millrace get statefulset my-cluster-mixed-0 -o json >"$scratch/set" &&
+check "a node's pod security context names no user" soon eval 'kubectl -n millrace get statefulset my-cluster-mixed-0 -o json >"$scratch/set" &&
         jq -e ".spec.template.spec.securityContext == {fsGroupChangePolicy: \"OnRootMismatch\", runAsNonRoot: true, seccompProfile: {type: \"RuntimeDefault\"}}" "$scratch/set"'
-secret_value() { kubectl -n millrace get secret "$1" -o json | jq -er --arg key "$2" '.data[$key] | @base64d'; } # NAME KEY
-is_signed() { openssl verify -CAfile <(secret_value my-cluster-clients-ca-cert ca.crt) <(secret_value ann user.crt); }
+is_signed() { openssl verify -CAfile <(secret_entry my-cluster-clients-ca-cert ca.crt -n millrace) <(secret_entry ann user.crt -n millrace); }
 check "a KafkaUser with TLS authentication is applied" kubectl -n millrace apply -f - <<<'{"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaUser",
         "metadata": {"name": "ann", "labels": {"strimzi.io/cluster": "my-cluster"}}, "spec": {"authentication": {"type": "tls"}}}'
-check "the KafkaUser gets a certificate signed by the clients CA" wait_for 20 "its Secret" is_signed
+check "the KafkaUser gets a certificate signed by the clients CA" soon is_signed
 check "the Secret of a deleted KafkaUser is removed" eval 'kubectl -n millrace delete kafkauser ann --wait=false &&
-        wait_for 20 "the Secret to go" is_absent kubectl -n millrace get secret ann'
-sleep 1
+        soon is_absent kubectl -n millrace get secret ann'
 check "the daemon's log has no forbidden request" lacks forbidden -- cat "$scratch/log"
 without_routes() {
         kubectl -n millrace get role millrace -o json | jq 'del(.rules[] | select(.apiGroups == ["route.openshift.io"]))' | kubectl replace -f -
 }
 check "the daemon's rights for Routes are revoked" without_routes
 check "the bootstrap Route is deleted" kubectl -n millrace delete route my-cluster-kafka-rth-bootstrap
-check "the daemon logs that access to Routes is forbidden" wait_for 20 "the log" eval 'grep forbidden "$scratch/log" | contains "routes"'
+check "the daemon logs that access to Routes is forbidden" soon eval 'grep forbidden "$scratch/log" | contains "routes"'
 
 # --- for the console
 
@@ -188,13 +155,3 @@ check "the console objects include YAML samples" test -s "$scratch/samples"
 while IFS= read -r sample; do
         check "$(jq -r .metadata.name <<<"$sample") is one of the examples" is_example "$sample"
 done <"$scratch/samples"
-
-# --- all of it as one file
-
-one_file() { # what its first lines say
-        file=$("$packaging/build" --openshift "$scratch" | tail -n 1) && same 1 "$(grep -v '^#' "$file" | grep -c 'millrace/millraced:')" &&
-                sed -i 's|registry.invalid/millrace/millraced:[0-9.]*$|registry.example.com/millraced:mine|' "$file" && kubectl apply -f "$file"
-}
-images() { kubectl -n millrace get deployment millrace -o json | jq -r '.spec.template.spec.containers[0] | .image, (.env[] | select(.name == "MILLRACE_LAUNCHER_IMAGE") | .value)'; }
-check "the single install file names the image once and can be applied" one_file
-check "the daemon and the launcher use the image set in the install file" same "$(printf 'registry.example.com/millraced:mine\n%.0s' 1 2)" "$(images)"

@@ -1,9 +1,10 @@
 #!/bin/bash
 # What leads clients to brokers from outside, on an API server that says of it what clouds, controllers of ingresses and gateways say:
 # load balancers, ingresses and TLS routes are made, brokers and the status tell where they are, and what is taken away comes back.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
+world_up
 
 cluster() {
         cat <<-YAML
@@ -33,15 +34,10 @@ cluster() {
 	YAML
 }
 
-check "the CRDs are established" established "$crds"/*.yaml
-check "the Kubernetes controllers run" "$kube/kube" manage "$MILLRACE_STACK"
-daemon_config "$KUBECONFIG"
-check "the daemon starts" daemon_up
 check "a cluster with loadbalancer, ingress and tlsroute listeners is applied" eval 'cluster | kubectl apply -f -'
 
 # The daemon looked for routes when it began, and there were none.
-is_missed() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "does not know the kind TLSRoute (gateway.networking.k8s.io/v1)"; }
-check "the status says that the API server lacks the kind TLSRoute" wait_for 20 "the status" is_missed
+check "the status says that the API server lacks the kind TLSRoute" soon status_has kafka/my-cluster "does not know the kind TLSRoute"
 # As Gateway API was before 1.5.
 older() { # FILE
         kubectl patch --local -f "$1" --type=json -o yaml -p '[{"op": "replace", "path": "/spec/versions/0/served", "value": false},
@@ -56,7 +52,9 @@ for name in $balancers; do
         check "the Service $name is created with type LoadBalancer" wait_for 20 "the service" is_balancer "$name"
 done
 set_of=my-cluster-both-0
-check "a broker gets no StatefulSet before its load balancer has an address" eval 'sleep 2; is_absent kubectl get "sts/$set_of"'
+waits_for_address() { kubectl get tlsroute/my-cluster-both-gate-0 && status_has kafka/my-cluster my-cluster-both-lb-0; }
+check "a broker gets no StatefulSet before its load balancer has an address" eval 'soon waits_for_address && another_pass &&
+        is_absent kubectl get "sts/$set_of"'
 
 # As a cloud says it.
 assign() { # SERVICE ADDRESS
@@ -70,13 +68,13 @@ all_assigned() {
         done
 }
 advertised() { kubectl get "cm/$set_of" -o json | jq -r '.data["server.properties"]' | sed -n 's/^advertised.listeners=//p' | tr , '\n' | grep -oE '[^/]*$'; }
-tells() { advertised | grep -qxF "$1" || { advertised; return 1; }; } # ADDRESS
+advertises() { advertised | grep -qxF "$1" || { advertised; return 1; }; } # ADDRESS
 in_status() { same "$2" "$(kubectl get kafka my-cluster -o json | jq -r --arg name "$1" '.status.listeners[] | select(.name == $name) | .bootstrapServers')"; } # LISTENER ADDRESS
 check "the load balancers are given addresses" all_assigned
 check "a broker gets its StatefulSet once the load balancers have addresses" wait_for 20 "the set" kubectl get "sts/$set_of"
-check "a broker advertises the address of its load balancer" tells 192.0.2.2:9094
-check "a broker advertises the host of its Ingress" tells in-0.example.com:443
-check "a broker advertises the host of its TLSRoute" tells gate-0.example.com:443
+check "a broker advertises the address of its load balancer" advertises 192.0.2.2:9094
+check "a broker advertises the host of its Ingress" advertises in-0.example.com:443
+check "a broker advertises the host of its TLSRoute" advertises gate-0.example.com:443
 check "the status has the bootstrap address of the loadbalancer listener" wait_for 20 "the status" in_status lb 192.0.2.1:9094
 check "the status has the bootstrap address of the ingress listener" in_status in in.example.com:443
 check "the status has the bootstrap address of the tlsroute listener" in_status gate gate.example.com:443
@@ -91,11 +89,6 @@ check "a broker's TLSRoute leads to its Service" same "gateway gate-0.example.co
 
 # --- what is taken away comes back
 
-comes_back() { # OBJECT
-        local was
-        was=$(uid_of "$1")
-        remove "$1" && wait_for 45 "another" is_another "$1" "$was"
-}
 for object in ingress/my-cluster-both-in-0 tlsroute/my-cluster-both-gate-0 service/my-cluster-both-in-0 service/my-cluster-both-lb-0; do
         check "a deleted $object is created again" comes_back "$object"
 done
@@ -106,7 +99,7 @@ kubectl api-resources >/dev/null # kubectl has cached the former version
 check "a deleted TLSRoute is created again after the upgrade to v1" comes_back tlsroute/my-cluster-both-gate-0
 check "a recreated load balancer is given another address" assign my-cluster-both-lb-0 192.0.2.9
 # A pod that cannot run is replaced at once, when it would run with something else.
-check "a broker advertises the new address of its load balancer" eval 'pod_fails $set_of-0 && wait_for 60 "the configuration" tells 192.0.2.9:9094'
+check "a broker advertises the new address of its load balancer" eval 'pod_fails $set_of-0 && wait_for 60 "the configuration" advertises 192.0.2.9:9094'
 
 # --- they go with their listeners
 

@@ -1,12 +1,11 @@
 #!/bin/bash
 # Secrets that users wrote. A copy from before 0.5 follows its password, and a newer one needs consent, also with a CRD that prunes the
 # status. A pause keeps no copy of a CA's key. A mounted Secret with a name like a CA's may be missing for a while.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
-. "$(dirname "$0")/strimzi-lib.sh"
 
 server_up
 
-soon() { wait_for 20 "$*" "$@"; }
 put() { printf '%s\n' --- "$1" | kubectl apply -f -; }
 secret() { put "{apiVersion: v1, kind: Secret, metadata: {name: $1, annotations: {${3-}}}, stringData: {k: $2}}"; } # NAME VALUE [ANNOTATION]
 shared="millrace.io/access-namespaces: web"
@@ -28,8 +27,7 @@ prune() {
         kubectl get crd kafkaaccesses.access.strimzi.io -o json | jq 'del(.spec.versions[].schema.openAPIV3Schema.properties.status |
                 .["x-kubernetes-preserve-unknown-fields"], .properties.sourceWithoutConsent)' | kubectl replace -f -
 }
-password() { kubectl -n "$1" get secret "$2" -o json | jq -er '.data.password | @base64d'; } # NAMESPACE NAME
-status_says() { kubectl get "${@:2}" -o 'jsonpath={.status}' | contains "$1"; }                     # TEXT OBJECT...
+password() { secret_entry "$2" password -n "$1"; } # NAMESPACE NAME
 is_gone() { prints_nothing kubectl -n web get secret "$1" --ignore-not-found -o name; }
 mounted() { kubectl get sts c-p-0 -o "jsonpath={.spec.template.spec.volumes[?(@.name==\"$1\")].secret.secretName}"; }
 # Release 0.4.0 kept no record in the status, and no source in the user's Secret.
@@ -54,9 +52,9 @@ check "the pod's template keeps that Secret" prints remote-cluster-ca mounted v
 
 check "a new copy ends if its consent ended while the daemon was down" eval 'secret remote-cluster-ca crt && daemon_down && make_old &&
         secret db one && restart_without_state && soon is_gone new'
-check "an old copy follows a password that changed while the daemon was down" eval 'soon status_says "older than that rule" -n web kafkaaccess old &&
+check "an old copy follows a password that changed while the daemon was down" eval 'soon status_has kafkaaccess/old "older than that rule" -n web &&
         daemon_down && secret db two && restart_without_state && soon prints two password web old'
 check "an old copy follows a password that changed during the upgrade" eval 'daemon_down && make_old && secret db three &&
         restart_without_state && soon prints three password web old'
 check "paused resources lose their copies of a CA's key" eval 'daemon_down && pause_with_key default kafkauser ann && pause_with_key web kafkaaccess old &&
-        restart_without_state && soon is_gone old && soon prints three password default ann && soon status_says "give that CA a new key" kafkauser ann'
+        restart_without_state && soon is_gone old && soon prints three password default ann && soon status_has kafkauser/ann "give that CA a new key"'

@@ -1,16 +1,19 @@
 #!/bin/bash
 # Every way to install the daemon into a cluster has the same objects: kustomize, Helm's chart and the bundle of the Operator
 # Lifecycle Manager; and a real API server takes all of them with strict validation.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
 packaging=$MILLRACE_REPOSITORY/packaging
 chart=$packaging/helm/millrace
+own_network
 downloading "$MILLRACE_REPOSITORY/tests/stack/packaging/build" >"$scratch/programs" || bail "the validators do not build"
 server_up
 PATH=$(cat "$scratch/programs"):$PATH
 export HELM_CACHE_HOME=$scratch/helm HELM_CONFIG_HOME=$scratch/helm HELM_DATA_HOME=$scratch/helm
 
-check "millrace's CRDs are established" established "$crds"/*.yaml
+must "the CRDs are installed" crds_install
+# shellcheck disable=SC2046 # a list of files
 check "the third-party CRDs for routing and operators are established" established $(third_party_crds routing operators)
 check "the namespace millrace is created" kubectl create namespace millrace
 
@@ -160,12 +163,12 @@ check "a second build of the chart's archive has the same bytes" eval 'before=$a
 check "the archive renders the same objects as the chart's directory" eval 'diff <(helm template millrace "$archive" --namespace millrace --include-crds) <(rendered --include-crds)'
 kubectl delete -f "$crds" >"$scratch/deleted" 2>&1
 check "Helm installs the chart's archive" helm install millrace "$archive" --namespace millrace
-check "the CRDs are established after helm install" established "$crds"/*.yaml
+check "the CRDs are established after helm install" established "$crds"
 check "the Helm release has all nine objects" eval 'same 9 "$(release)"'
 check "Helm refuses a second release in the same namespace" refuses "invalid ownership metadata" helm install other "$archive" --namespace millrace
 check "Helm upgrades the release" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
 check "helm uninstall removes the release's objects" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
-check "the CRDs are established after helm uninstall" established "$crds"/*.yaml
+check "the CRDs are established after helm uninstall" established "$crds"
 
 # --- what pods need outlasts the daemon
 
@@ -259,7 +262,7 @@ is_whole() { # PLATFORM
 # As its first lines say, on a cluster that has nothing yet.
 installs() {
         kubectl delete --ignore-not-found -f "$crds" && sed -i 's|registry.invalid/millrace/millraced:[0-9.]*$|registry.example.com/millraced:mine|' "$file" &&
-                kubectl apply -f "$file" && established "$crds"/*.yaml
+                kubectl apply -f "$file" && established "$crds"
 }
 for platform in openshift kubernetes; do
         check "$platform: the single-file manifest is built" one_file "$platform" "one-$platform"

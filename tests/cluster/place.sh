@@ -1,6 +1,7 @@
 #!/bin/bash
 # millrace-place learns labels and addresses of a machine from a real API server, as the account of a pod that has the
 # right to read machines and no other, and says what is missing when it has not.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
@@ -19,7 +20,7 @@ machine() {
 token() {
         kubectl create serviceaccount my-cluster-kafka && mkdir "$account/..data" || return
         kubectl create token my-cluster-kafka >"$account/..data/token" && ln -s ..data/token "$account/token"
-        cp "/run/millrace-kube/$MILLRACE_STACK/pki/ca.crt" "$account/ca.crt"
+        cp "$directory/pki/ca.crt" "$account/ca.crt"
 }
 
 place() { # WHAT...

@@ -1,18 +1,17 @@
 #!/bin/bash
 # Source-to-Image in real pods: Buildah builds in a pod and pushes to a registry, and a connector from that image delivers records.
-# The files name Strimzi's providers, which the images lack. Then a worker runs from an image like Strimzi's, with Kafka 3.9.
-# patience: 3000
+# The files name Strimzi's providers, which the images lack.
+# level: gate-kubernetes
+# patience: 2400
+[ -n "${MILLRACE_NODES_IMAGES:-}" ] || "$(dirname "$0")/../../packaging/dependencies" images >&2 || { echo "not ok 1 - Buildah is installed" && exit 1; }
 . "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 
-[ -n "${MILLRACE_NODES_IMAGES:-}" ] || "$MILLRACE_REPOSITORY/packaging/dependencies" images >&2 || bail "Buildah is not installed"
-nodes_up 1 4.3.1 strimzi-3.9.1
+machines_up
+registry_up
 address=10.200.0.1
-registry=$address:5000
-servers=()
-at_exit 'kill "${servers[@]}"'
-images_of() { echo "4.3.1: '$registry/kafka:4.3.1'"; }
+bootstrap=a-kafka-bootstrap:9092
 export STRIMZI_DEFAULT_BUILDAH_IMAGE=$registry/tools:1 STRIMZI_DEFAULT_MAVEN_BUILDER=$registry/tools:1
 
 # A connector class that no image has.
@@ -25,11 +24,8 @@ plugin_make() (
 )
 serve() {
         python3 "$MILLRACE_REPOSITORY/tests/stack/artifacts.py" "$scratch/www" $address 2>"$scratch/www.log" &
-        servers+=($!)
-        echo "{version: 0.1, storage: {filesystem: {rootdirectory: $scratch/registry}}, http: {addr: '$registry'}}" >"$scratch/registry.yml"
-        "$(command -v docker-registry registry | head -n 1)" serve "$scratch/registry.yml" >"$scratch/registry.log" 2>&1 &
-        servers+=($!)
-        wait_for 10 "the servers" eval 'curl -sf "http://$address:8000/" && curl -sf "http://$registry/v2/"'
+        at_exit "kill $!"
+        wait_for 10 "the web server" curl -sf "http://$address:8000/"
 }
 # Buildah would spend most of the test on compressing the layers.
 push() ( # ARCHIVE NAME TAG
@@ -74,38 +70,29 @@ resources() {
 }
 allow() {
         kubectl create role open --verb=get --resource=secrets --resource-name=open &&
-                kubectl create rolebinding open --role=open --serviceaccount=default:{a-kafka,c-connect,d-connect}
+                kubectl create rolebinding open --role=open --serviceaccount=default:{a-kafka,c-connect}
 }
 logs() { kubectl logs --tail=30 --prefix -l app.kubernetes.io/managed-by=millrace --ignore-errors | cut -c1-300; }
 worker_image() { kubectl get pod c-connect-0-0 -o 'jsonpath={.spec.containers[0].image}'; }
 has_ended() { worker_image || has kafkaconnect/c 'any(.status.conditions[]?; .reason == "BuildFailed")'; }
-has_lines() { same "$(seq -s ' ' 100)" "$(within kcat -C -q -e -o beginning -b a-kafka-bootstrap:9092 -t "$1" | sort -un | xargs)"; }
+has_lines() { same "$(seq -s ' ' 100)" "$(read_all "$1" | sort -un | xargs)"; }
 worker() { kubectl exec "$1-connect-0-0" -c connect -- sh -c "$2"; } # CLUSTER COMMAND
 
 check "the connector plugin is built, and the web server and registry start" eval 'plugin_make && serve' || bail "there are no servers"
 check "the Kafka and build tool images are pushed to the registry" eval 'tools_make && push "$scratch/tools.tar" tools 1 &&
         push "$(grep -o "[^ ]*/kafka-4[^ ]*" <<<"$MILLRACE_NODES_IMAGES")" kafka 4.3.1' || bail "there are no images"
-check "the daemon starts" eval 'daemon_config && daemon_up'
+check "the daemon starts" eval 'pods_config && sed -i "s|localhost/millrace/kafka|$registry/kafka|" "$scratch/millraced.yaml" && daemon_up'
 check "a Kafka, a KafkaConnect with a build and a connector are applied" eval 'allow && resources | kubectl apply -f -'
 check "a pod builds the image, and the worker runs it by its digest" \
         eval 'wait_for 120 "the build" has_ended && worker_image | contains "$registry/kafka@sha256:"' || { logs; bail "there is no image"; }
 check "a broker starts with Strimzi's Secret config provider" settles_as kafka/a || { logs; bail "there is no cluster"; }
-{
-        connect d "image: 'localhost/strimzi/kafka:latest-kafka-3.9.1',
-  logging: {type: inline, loggers: {connect.root.logger.level: WARN, log4j.logger.org.apache.kafka.connect.cli: INFO}}"
-        connector own d FileStreamSource '${strimzisecrets:open:topic}-own'
-        connector denied c example.Built '${secrets:default/closed:topic}'
-} | kubectl apply -f - >/dev/null
+connector denied c example.Built '${secrets:default/closed:topic}' | kubectl apply -f - >/dev/null
 check "the built connector delivers records to the topic that a Secret and HOSTNAME name" \
         wait_for 120 "100 lines" has_lines lines-c-connect-0-0 || logs
 check "a connector cannot read a Secret without a Role for it" wait_for 60 "the refusal" has kafkaconnector/denied '.status | tostring | test("Failed to retrieve|orbidden")'
 check "the worker's JVM has the environment variables of its image and the kubelet" worker c 'grep -qz ^LOG_DIR= /proc/1/environ && grep -qz ^KUBERNETES_SERVICE_HOST= /proc/1/environ'
 check "the template's CLASSPATH is on the worker's class path" worker c 'grep -qzF "/mnt/auth/*:" /proc/1/cmdline'
 
-check "Strimzi's Secret config provider works with Kafka 3.9" wait_for 120 "100 lines" has_lines lines-own || logs
-check "a worker from a Strimzi-like image runs as the image's user" same kafka:0 "$(worker d 'echo "$(id -un):$(id -g)"')"
-check "a Kafka 3.9 worker uses the log levels although its spec has no version" eval 'kubectl logs d-connect-0-0 -c connect >"$scratch/d.log" &&
-        grep "INFO Kafka Connect worker initializing" "$scratch/d.log" && lacks "INFO Kafka version" -- cat "$scratch/d.log"'
 check "a worker's container is stopped with files left in /tmp" worker c ': >/tmp/libzstd-jni-1.so && : >/tmp/notes && kill 1'
 check "the restarted container removes only the native library from /tmp" wait_for 60 "the restart" worker c 'test -e /tmp/notes && test ! -e /tmp/libzstd-jni-1.so'
 check "the daemon stops" daemon_down

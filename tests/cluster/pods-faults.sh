@@ -1,100 +1,86 @@
 #!/bin/bash
-# While a producer in a pod counts what is acknowledged, three brokers on three nodes lose pods, sets, Services and Secrets, find
-# what they are made of edited, are rolled, get an image that nobody has, and lose a node: all of it comes back, one broker at a time, and no message is lost.
-. "$(dirname "$0")/../worlds/pods.sh"
+# Three nodes on three machines meet each real fault once, under a load that counts. No write fails, and no message is lost.
+# The simulator has the combinations.
+# level: gate-kubernetes
+# patience: 2400
+export MILLRACE_KUBE_AUDIT=yes
+. "$(dirname "$0")/../worlds/three-machines.sh"
 
-nodes_up 3 4.3.1
+pod_of() { echo "pod/my-cluster-dual-$1-0"; } # ID
+on_machine() { kubectl get pods -l strimzi.io/cluster=my-cluster --field-selector "spec.nodeName=node$1" -o name; } # NUMBER
+recovers() { wait_for 120 "the pods" are_ready 3 && settled && partitions_get load '[.[].isrs | length] | min' 3 && load_goes_on; }
+set_kafka() { merge kafka/my-cluster "{\"spec\": {\"kafka\": {$1}}}"; } # FIELDS
 
-brokers_up
+world_up
+cluster_up spread
+check "each machine has one node" prints "node1 node2 node3" eval 'jsonpath pods "{..nodeName}" -l strimzi.io/cluster=my-cluster | xargs -n 1 | sort | xargs'
+must "the load starts" eval 'new_topic load 3 3 && load_start load'
 
-# --- what is taken away comes back
+# --- others delete and edit what the nodes are made of
 
-for object in pod/my-cluster-dual-0-0 statefulset/my-cluster-dual-1 service/my-cluster-kafka-brokers service/$bootstrap \
-        secret/my-cluster-dual-2 secret/my-cluster-cluster-ca-cert; do
-        survives "a deleted $object is recreated" replaced "$object" remove "$object"
-done
+damaged=(service/my-cluster-kafka-{bootstrap,brokers} configmap/my-cluster-dual-1 secret/my-cluster-{dual-2,cluster-ca-cert} pdb/my-cluster-kafka)
+image_of_set() { jsonpath sts/my-cluster-dual-0 '{.spec.template.spec.containers[0].image}'; }
+before=$(processes)
+check "deleted Services, files, Secrets and the budget come back" eval 'kubectl delete "${damaged[@]}" && wait_for 60 "the objects" kubectl get "${damaged[@]}"'
+check "an edited StatefulSet is restored" eval 'kubectl set image sts/my-cluster-dual-0 kafka=other &&
+        wait_for 60 "the image" prints "localhost/millrace/kafka:$release" image_of_set'
+check "the cluster recovers from the damage without a restart" eval 'recovers && still_run "$before"'
 
-# --- what others change is put right, and no broker is touched for it
+# --- the API server is away
 
-patch() { kubectl patch "$1" --type=json -p "[{\"op\": \"replace\", \"path\": \"$2\", \"value\": \"$3\"}]"; } # OBJECT PATH VALUE
-value() { kubectl get "$1" -o json | jq -r --arg path "$2" 'getpath($path[1:] | split("/") | map(gsub("~1"; "/") | if test("^[0-9]+$") then tonumber else . end))'; }
-edited() { # OBJECT PATH [VALUE]
-        local was
-        was=$(value "$1" "$2") && patch "$1" "$2" "${3:-b3RoZXI=}" && wait_for 30 "the former value" eval "same '$was' \"\$(value '$1' '$2')\""
+must "the API server goes away" "$kube/kube" away "$MILLRACE_STACK"
+check "writes go on while the daemon misses the API server" eval 'wait_for 30 "the log" is_logged "cannot be reached" && load_goes_on'
+must "the API server comes back" "$kube/kube" back "$MILLRACE_STACK"
+check "the cluster recovers from the outage without a restart" eval 'recovers && still_run "$before"'
+
+# --- a pod and a StatefulSet are deleted
+
+check "a deleted pod comes back without the daemon" eval 'daemon_kill && replaced "$(pod_of 0)" kubectl delete "$(pod_of 0)" &&
+        wait_for 120 "the pods" are_ready 3 && load_goes_on'
+must "the next daemon finds the cluster settled" eval 'daemon_up && recovers'
+check "a deleted StatefulSet comes back" eval 'replaced sts/my-cluster-dual-1 remove sts/my-cluster-dual-1 && recovers'
+
+# --- the daemon dies in a roll
+
+# The pods that the daemon has evicted or deleted.
+stopped_pods() {
+        jq -r 'select(.objectRef.resource == "pods" and .responseStatus.code < 300 and (.requestURI | contains("dryRun") | not) and
+                (.objectRef.subresource == "eviction" or (.verb == "delete" and (.userAgent // "" | startswith("millrace"))))).objectRef.name' \
+                "$directory/audit.log" | tail -n "+$((earlier + 1))"
 }
-harms_no_pod "an edited StatefulSet is restored" edited statefulset/my-cluster-dual-0 /spec/template/spec/containers/0/image
-harms_no_pod "an edited Service is restored" edited service/$bootstrap /spec/selector/strimzi.io~1cluster other
-harms_no_pod "an edited Secret is restored" edited secret/my-cluster-dual-2 /data/my-cluster-dual-2.crt
-harms_no_pod "an edited ConfigMap is restored" edited configmap/my-cluster-dual-1 /data/server.properties
-
-harms_no_pod "a pod's removed strimzi.io/cluster label is restored" eval 'kubectl label pod/my-cluster-dual-1-0 strimzi.io/cluster- &&
-        wait_for 30 "the label" eval "kubectl get pods -l strimzi.io/cluster=my-cluster -o name | grep -x pod/my-cluster-dual-1-0"'
-
-# --- a namespace goes, with a cluster in it
-
-other() { kubectl -n other "$@"; }
-other_runs() { other wait --for=condition=Ready kafka/my-cluster --timeout=2s; }
-made_elsewhere() {
-        kubectl create namespace other && example kraft-single-node | sed 's/size: .*/size: 1Gi/' >"$scratch/other.yaml" &&
-                other apply -f "$scratch/other.yaml" && wait_for 150 "the other cluster" other_runs
-}
-goes_and_comes() {
-        local id
-        made_elsewhere && id=$(other get pvc -o json | jq -r '.items[0].metadata.uid') &&
-                other delete kafka my-cluster --cascade=foreground --timeout=90s && kubectl delete namespace other --timeout=120s &&
-                made_elsewhere && [ "$id" != "$(other get pvc -o json | jq -r '.items[0].metadata.uid')" ] &&
-                kubectl delete namespace other --wait=false
-}
-harms_no_pod "another namespace with a cluster is deleted and recreated" goes_and_comes
-
-# --- a roll
-
-all_replaced() { roll_begin 400 && roll_end; }
-survives "a roll replaces all broker pods" all_replaced
-check "a roll: no write waits for a session timeout" is_gentle
+earlier=0
+earlier=$(stopped_pods | wc -l) before=$(processes)
+must "the daemon is killed after the first stop of a roll" eval 'set_kafka "\"config\": {\"queued.max.requests\": 400}" &&
+        wait_for 120 "the first stop" slowly says my-cluster stopped_pods && kill_daemon'
+must "the next daemon ends the roll" eval 'wait_for 240 "the roll" has_restarted "$before" && recovers'
+check "each node has restarted once" prints "$(printf 'my-cluster-dual-%s-0\n' 0 1 2)" eval 'stopped_pods | sort'
 
 # --- an image that nobody has
 
-# Whoever needs it is told of; the others run on with what they have.
-stuck() { same 1 "$(kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq '[.items[] | select(any(.status.containerStatuses[]?; .state.waiting.reason | IN("ErrImagePull", "ImagePullBackOff")))] | length')"; }
-is_told() { condition Ready | contains "ImagePull" || condition Warning | contains "ImagePull"; }
-check "a spec with an image that does not exist is applied" change 's/^    version: 4.3.1/&\n    image: localhost\/nobody\/has:1/'
-check "one broker's pod fails to pull the missing image" wait_for 90 "the pod" stuck
-check "a condition reports the failed image pull" wait_for 30 "the condition" is_told
-sleep 15
-check "the missing image stops only one broker, and two stay ready" eval 'stuck && are_ready 2'
-check "writes are acknowledged while one broker cannot pull its image" goes_on
-survives "the missing image is removed from the spec" change '/localhost.nobody/d'
-check "the return to a valid image: no write waits for a session timeout" is_gentle
+pulling() { kubectl get pods -o json | jq '[.items[].status.containerStatuses[]?.state.waiting.reason | select(IN("ErrImagePull", "ImagePullBackOff"))] | length'; }
+must "one pod fails to pull a missing image" eval 'set_kafka "\"image\": \"localhost/nobody/has:1\"" && wait_for 90 "the pod" prints 1 pulling'
+check "the status names the failed pull" wait_for 60 "the status" says ImagePull status conditions
+check "the two other nodes keep serving" eval 'another_pass && load_goes_on && prints 1 pulling && are_ready 2'
+must "the cluster recovers when the image leaves the spec" eval 'set_kafka "\"image\": null" && recovers'
 
-# --- a disk that is lost, and one that is given up
+# --- a claim is deleted
 
-claim=$(kubectl get pod my-cluster-dual-2-0 -o json | jq -r '[.spec.volumes[].persistentVolumeClaim.claimName | values][0]')
-lost() { remove "pvc/$claim" && remove pod/my-cluster-dual-2-0 && wait_for 60 "the status" is_missed_disk; }
-is_missed_disk() { condition Ready | contains "the disk of a known node is empty"; }
-check "the Ready condition reports an empty disk after a broker's claim is deleted" lost
-check "a broker whose claim is deleted gets no new one by itself" eval 'sleep 10; is_gone "pvc/$claim" && are_ready 2'
-check "writes are acknowledged while a broker has no disk" goes_on
-survives "millctl start-empty accepts the broker that lost its claim" millctl start-empty --yes my-cluster-dual-2
-check "the Ready condition reports an empty disk after a second loss of the claim" lost
-check "the Ready condition advises the delete-pod-and-pvc annotation" eval 'condition Ready | contains "StatefulSet my-cluster-dual-2 with strimzi.io/delete-pod-and-pvc=true"'
-survives "the StatefulSet without a claim is annotated with delete-pod-and-pvc" kubectl annotate statefulset my-cluster-dual-2 strimzi.io/delete-pod-and-pvc=true
+lost=pvc/data-my-cluster-dual-2
+check "the status reports the empty disk of a known node" eval 'remove "$lost" "$(pod_of 2)" && ready_says "the disk of a known node is empty"'
+check "that node gets no new claim by itself, and writes go on" eval 'another_pass && load_goes_on && is_gone "$lost" && are_ready 2'
+must "start-empty lets the node copy its data again" eval 'millctl start-empty --yes my-cluster-dual-2 && recovers'
 
-claim=${claim/dual-2/dual-1}
-survives "delete-pod-and-pvc on a pod replaces its claim" replaced "pvc/$claim" \
-        kubectl annotate pod my-cluster-dual-1-0 strimzi.io/delete-pod-and-pvc=true
-check "delete-pod-and-pvc on a pod: no write waits for a session timeout" is_gentle
+# --- a machine is cut off, and another loses its power. The first machine has the DNS and the way to the Services.
 
-# --- a node without power
+check "Kubernetes misses a machine that is cut off" eval 'node cut 2 && wait_for 40 "the machine" is_missed node2'
+check "writes go on with two nodes" eval 'wait_for 60 "the pods" are_ready 2 && partitions_get load "[.[].isrs | length] | max" 2 && load_goes_on'
+must "the cluster recovers when the machine is connected again" eval 'node mend 2 && recovers'
 
-victim=$(node_with_broker)
-power_lost() { node kill "${victim#node}" && wait_for 40 "the node to be missed" is_missed "$victim"; }
-power_back() { node start "${victim#node}"; }
-line=$(wc -l <"$scratch/acks")
-check "$victim loses power" power_lost
-check "two broker pods are ready after a node loses power" wait_for 60 "the pods" are_ready 2
-check "writes are acknowledged while a node has no power" goes_on
-note "$victim without power: longest gap $(gap "$line") s"
-survives "the node that lost power is started again" power_back
+before=$(uid_of "$(on_machine 1)")
+check "Kubernetes misses a machine without power" eval 'node kill 3 && wait_for 40 "the machine" is_missed node3'
+check "writes go on without that machine" eval 'wait_for 60 "the pods" are_ready 2 && load_goes_on'
+must "the cluster recovers when the power is back" eval 'node start 3 && wait_for 120 "the machine" kubectl wait --for=condition=Ready node/node3 --timeout=10s && recovers'
+check "the node of another machine was left alone" prints "$before" uid_of "$(on_machine 1)"
 
-brokers_down
+load_stop
+check "the daemon ends cleanly" daemon_down

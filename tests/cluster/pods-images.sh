@@ -2,6 +2,7 @@
 # The images of Kafka 3 and 4: made from their description, and java in them runs the
 # release they are named after, also by a script of the release and with the agent of Prometheus; there is a shell and tar, and
 # nothing else. The last image also gets its class-data archive, and the launcher starts java with it. It needs root.
+# level: gate-kubernetes
 . "$(dirname "$0")/../stack/lib.sh"
 
 # Maven has the jars of a release, and not its scripts. This one does as they do.
@@ -58,7 +59,7 @@ has_agent() { # VERSION
 # The JRE and the shell with what they are linked with, the jars, the scripts, and who runs them.
 nothing_else() {
         [ -d "$scratch/root/opt/kafka/libs" ] || return
-        lacks -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin)|opt/prometheus|usr/bin|lib|lib64)/|^\./etc/(passwd|group)$' -- env -C "$scratch/root" find . -type f
+        lacks -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin)|opt/prometheus|usr/bin|lib|lib64)/|^\./(etc/(passwd|group)|opt/kafka/kafka\.jsa)$' -- env -C "$scratch/root" find . -type f
 }
 has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' org.apache.zookeeper.Version | grep '^3\.'; }
 
@@ -77,7 +78,10 @@ done
 [ "$(id -u)" = 0 ] || bail "chroot needs root"
 for version in 3.9.1 4.3.1; do
         last=$version
-        check "$version: the Kafka image is built" image_make "$version" --no-archive && check "$version: java in the image runs Kafka $version" runs_kafka "$version"
+        options=()
+        [[ $version != 3.* ]] || options=(--no-archive)
+        check "$version: the Kafka image is built" image_make "$version" "${options[@]}" &&
+                check "$version: java in the image runs Kafka $version" runs_kafka "$version"
         check "$version: the image has no unexpected files" nothing_else
         check "$version: a script like those of the release runs in the image" is_script "$version"
         check "$version: tar copies a file out of the image" is_copied
@@ -104,7 +108,7 @@ archive_make() {
 }
 damage() { dd if=/dev/zero of="$root/opt/kafka/kafka.jsa" bs=1M seek=1 count=50 conv=notrunc status=none; }
 
-check "an image with a class-data archive is built" eval 'image_make "$last" && runs_kafka "$last" && cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"'
+cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"
 jar=$root/opt/kafka/libs/kafka-clients-$last.jar
 check "a node takes Kafka's classes from the class-data archive" loads_from "shared objects file"
 check "a node takes Kafka's classes from the archive that the Containerfile makes" eval 'archive_make && loads_from "shared objects file"'

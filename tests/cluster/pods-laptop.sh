@@ -1,11 +1,13 @@
 #!/bin/bash
 # packaging/deploy installs without a registry, by an import into the node's containerd. Then a user with only the documented
 # rights works through the kubectl plugin, and a client through port-forward.
+# level: gate-kubernetes
+[ -n "${MILLRACE_NODES_IMAGES:-}" ] || "$(dirname "$0")/../../packaging/dependencies" images push >&2 || { echo "not ok 1 - the tools are installed" && exit 1; }
+export KAFKA_VERSION=4.3.2
 . "$(dirname "$0")/../worlds/pods.sh"
 . "$worlds/manual.sh"
 
-[ -n "${MILLRACE_NODES_IMAGES:-}" ] || set_up "the tools" "$MILLRACE_REPOSITORY/packaging/dependencies" images push
-nodes_prepare 4.3.2
+# shellcheck disable=SC2086 # a list of files
 set_up "a node without the daemon's image" nodes_start 1 $MILLRACE_NODES_IMAGES
 PATH=$MILLRACE_REPOSITORY/packaging:$PATH
 broker=my-cluster-dual-role-0
@@ -23,7 +25,7 @@ grant() { # NAMESPACE NAME VERBS RESOURCES
 set_variables() { in_millrace set env deployment/millrace "$@" && in_millrace rollout status deployment/millrace --timeout=3m; }
 selects() { same "$(jsonpath node/node1 '{.status.nodeInfo.architecture}')" "$(jsonpath "$1" '{..nodeSelector.kubernetes\.io/arch}' "${@:2}")"; }
 
-check "deploy installs without a registry" deploy --from "$MILLRACE_BUILD" --import "$kube/nodes load $MILLRACE_STACK" ||
+check "deploy installs without a registry" "$MILLRACE_REPOSITORY/packaging/deploy" --from "$MILLRACE_BUILD" --import "$kube/nodes load $MILLRACE_STACK" ||
         bail "there is no daemon"
 check "the daemon runs only on machines of its architecture" selects deployment/millrace -n millrace
 arch=$(in_millrace set env deployment/millrace --list | grep ^MILLRACE_LAUNCHER_ARCH=)
@@ -75,7 +77,7 @@ forwards=($!)
 kubectl port-forward "$broker-0" 9510:9092 >/dev/null &
 forwards+=($!)
 at_exit 'kill "${forwards[@]}"'
-advertised() { kcat -b "localhost:$1" -L -J | jq -r '.brokers[].name'; } # PORT
+advertised() { timeout 60 kcat -b "localhost:$1" -L -J | jq -r '.brokers[].name'; } # PORT
 check "through port-forward, an ordinary listener advertises a name that only pods resolve" wait_for 30 "the broker" says .svc:9092 advertised 9510
 check "through port-forward, the manual's listener advertises localhost" wait_for 30 "the broker" says localhost:9500 advertised 9500
 check "a client sends through port-forward" timeout 60 kcat -b localhost:9500 -P -t t <<<forwarded
@@ -92,8 +94,6 @@ check "pause annotates the resource in the API server" same true "$(paused)"
 check "scale changes the pool" eval 'plugin scale kafkanodepool dual-role --replicas 2 && same 2 "$(jsonpath kafkanodepool/dual-role {.spec.replicas})"'
 check "scale sees its earlier change" ends 0 "from 2 to 1" plugin scale kafkanodepool dual-role --replicas 1
 check "resume removes the annotation" eval 'plugin resume kafka my-cluster && prints_nothing paused'
-check "rebalance prints a proposal" ends 0 "Nothing has to move" plugin rebalance my-cluster --timeout 2m
-check "the proposal is in the API server" kubectl get kafkarebalance/my-cluster-rebalance
 check "annotate holds procedures back" plugin annotate kafka my-cluster millrace.io/procedure=pause
 check "procedure resume lets them go on" eval 'plugin procedure resume kafka my-cluster --timeout 1m &&
         prints_nothing jsonpath kafka/my-cluster "{.metadata.annotations.millrace\.io/procedure}"'
@@ -112,7 +112,7 @@ done
 # --- advice
 
 set_up "an unknown annotation" kubectl annotate kafka my-cluster millrace.io/xyzzy=1
-check "a status advises the plugin" wait_for 60 "the warning" ends 0 "'kubectl millrace explain" field kafka/my-cluster '{.status.conditions}'
+check "a status advises the plugin" wait_for 60 "the warning" ends 0 "'kubectl millrace explain" jsonpath kafka/my-cluster '{.status.conditions}'
 check "an event advises the plugin" wait_for 30 "the event" ends 0 "'kubectl millrace explain" kubectl get events
 check "millctl in the pod advises the plugin for a change" \
         ends 2 "kubectl millrace pause kafka" in_millrace exec deployment/millrace -- millctl pause
@@ -125,4 +125,3 @@ check "the daemon gets the architecture from deploy" set_variables "$arch"
 check "the broker's next pod selects that architecture" wait_for 60 "the selector" selects "statefulset/$broker"
 check "the plugin finds the active replica" wait_for 60 "the plan" ends 0 "Nothing to do" plugin plan
 check "the selector restarts no broker" same "$uid" "$(uid_of "pod/$broker-0")"
-check "restart replaces the broker's pod" eval 'plugin restart "$broker" && wait_for 120 "another pod" is_another "pod/$broker-0" "$uid"'

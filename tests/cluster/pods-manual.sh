@@ -1,11 +1,13 @@
 #!/bin/bash
 # Runs the commands of kubernetes-start.md, from the installation to a client in a pod. Then real pods get each fault of
 # pod-errors.md, and kubectl must show the words that the page quotes.
+# level: gate-kubernetes
+[ -n "${MILLRACE_NODES_IMAGES:-}" ] || "$(dirname "$0")/../../packaging/dependencies" images push >&2 || { echo "not ok 1 - the tools are installed" && exit 1; }
+export KAFKA_VERSION=4.3.2
 . "$(dirname "$0")/../worlds/pods.sh"
 . "$(dirname "$0")/../stack/pages.sh"
 
-[ -n "${MILLRACE_NODES_IMAGES:-}" ] || set_up "the tools" "$MILLRACE_REPOSITORY/packaging/dependencies" images push
-nodes_prepare 4.3.2
+# shellcheck disable=SC2086 # a list of files
 set_up "a node without the daemon's image" nodes_start 1 $MILLRACE_NODES_IMAGES
 registry_up
 set_up "the default image of Kafka" node exec 1 ctr -n k8s.io images tag localhost/millrace/kafka:4.3.2 docker.io/apache/kafka:4.3.2
@@ -28,7 +30,7 @@ follow() { follow_page "$1" "$scratch" kubernetes-start bash -c 'as_reader "$0"'
 
 follow first-pods || bail "the rest needs the page's installation"
 check "secret get writes the user's files on this machine" eval 'kubectl millrace secret get shop -o "$scratch/secret" &&
-        field secret/shop "{.data.password}" | base64 -d | cmp - "$scratch/secret/password"'
+        secret_entry shop password | cmp - "$scratch/secret/password"'
 follow first-pods-back
 check "the page leaves no pod and no claim" wait_for 30 "their end" prints_nothing kubectl get pods,pvc -o name
 

@@ -9,7 +9,7 @@ export KAFKA_VERSION=4.3.2
 plugin() { "$MILLRACE_REPOSITORY/packaging/kubectl-millrace" "$@"; }
 each() { kubectl get "$1" -l app.kubernetes.io/managed-by=millrace -o json | jq -r ".items[] | $2" | sort | uniq -c | xargs; } # KIND FILTER
 may() { kubectl auth can-i "$@" --as=system:serviceaccount:millrace:millrace; }
-daemon_pod() { in_millrace get pods -o name "$@"; }
+daemon_pod() { in_millrace get pods -o name; }
 
 # What is copied, and the libraries that Containerfile.daemon asks for by name. The base has what these need in turn.
 image_bytes() {

@@ -2,33 +2,24 @@
 # What OpenShift's projects do to an installation and its nodes: the rights of a project administrator, image streams, and projects
 # without SCC admission. The API server and its controllers are real. This script plays the kubelet, and tests/stack/kube has the
 # imitations of OpenShift's roles and admission.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
+control_plane_up routing builds streams
 packaging=$MILLRACE_REPOSITORY/packaging
-# shellcheck disable=SC2046 # a list of files
-established "$crds"/*.yaml $(third_party_crds routing builds streams) >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }
-"$kube/kube" manage "$MILLRACE_STACK" || bail "the controllers do not start"
+platform=openshift daemon_state=:memory:
 check "OpenShift's roles and admission are imitated" kubectl apply --server-side -f "$kube/project-admin.yaml" -f "$kube/restricted-v2.yaml" -f "$kube/image-policy.yaml"
 
 project=shop
 k() { kubectl -n "$project" "$@"; }
 has() { k get "$1" -o json | jq -e "$2"; } # OBJECT CONDITION
-soon() { wait_for 20 "$1" "$@"; }
-make_project() { # [LABEL...]
-        { [ "$project" = default ] || kubectl create namespace "$project"; } && kubectl label namespace "$project" scc=restricted-v2 "$@" &&
-                kubectl annotate namespace "$project" openshift.io/sa.scc.uid-range=1000680000/10000 \
-                        openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15
-}
-start_daemon() { # KUBECONFIG [MORE-OF-PLATFORM-CONFIG]
-        daemon_config "$@" && sed -i -e "s/^platform: .*/platform: openshift/" -e 's/^state: .*/state: ":memory:"/' "$scratch/millraced.yaml" && daemon_up
-}
+start_daemon() { daemon_config "$@" && daemon_up; } # KUBECONFIG [MORE-OF-PLATFORM-CONFIG]
 connect() { # FIELDS [OPTION...]
         k apply -f - "${@:2}" <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c}, spec: {replicas: 1, bootstrapServers: 'k:9092', $1}}"
 }
 set=statefulset/c-connect-0 worker=pod/c-connect-0-0
-worker_runs() { k patch $worker --subresource=status --type=merge -p '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'; }
-is_settled() { millctl plan kafkaconnect c -n "$project" | contains "Nothing to do"; }
+worker_runs() { pod_runs c-connect-0-0 -n "$project"; }
+has_no_plan() { millctl plan kafkaconnect c -n "$project" | contains "Nothing to do"; }
 
 # --- a project administrator installs
 
@@ -42,11 +33,11 @@ grant() {
         sed -n '/^oc apply .*installer/,/^```/{/^```/!p}' "$packaging/doc/openshift.md" | sed 's/^oc /kubectl /' >"$scratch/grant" &&
                 [ -s "$scratch/grant" ] && (cd "$MILLRACE_REPOSITORY" && bash -e "$scratch/grant")
 }
-check "a project is created with the user ann as its administrator" eval 'make_project && overlay && k create rolebinding admin --clusterrole=admin --user=ann'
+check "a project is created with the user ann as its administrator" eval 'make_project "$project" && overlay && k create rolebinding admin --clusterrole=admin --user=ann'
 check "OpenShift's role admin lets the project administrator create Routes" soon k auth can-i create routes.route.openshift.io --as=ann
 check "the role admin alone cannot grant the daemon's rights" refuses "not currently held" ann_installs
 check "a cluster administrator binds the shipped ClusterRole" grant
-check "the project administrator installs millrace once the ClusterRole is bound" wait_for 10 "the installation" ann_installs || { ann_installs; kubectl apply --server-side -k "$scratch/overlay"; } >&2
+check "the project administrator installs millrace once the ClusterRole is bound" soon ann_installs || { ann_installs; kubectl apply --server-side -k "$scratch/overlay"; } >&2
 check "the project administrator may create a KafkaConnect" connect "" --as=ann --dry-run=server
 check "the project administrator may not create a Kafka in another project" same no "$(kubectl auth can-i create kafkas.kafka.strimzi.io -n default --as=ann | cut -d' ' -f1)"
 
@@ -64,18 +55,12 @@ is_resolved() {
         k create --dry-run=server -o json -f - <<<'{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a}, spec: {selector: {matchLabels: {a: b}},
                 template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: "connect:1"}]}}}}' | contains "connect@$(digest 1)"
 }
-rolls_to() { soon has $worker ".spec.containers[0].image == \"$repository/connect@$(digest "$1")\"" && worker_runs && soon is_settled; } # NUMBER
+rolls_to() { soon has $worker ".spec.containers[0].image == \"$repository/connect@$(digest "$1")\"" && worker_runs && soon has_no_plan; } # NUMBER
 state() { k get $worker $set -o json | jq -c '.items[].metadata | [.uid, .generation]'; }
-# The status shows that the new daemon has run a pass.
-restart() {
-        daemon_down && forget_steps && k patch kafkaconnect c --subresource=status --type=merge -p '{"status": {"observedGeneration": 0}}' &&
-                daemon_up && soon has kafkaconnect/c '.status.observedGeneration == .metadata.generation' && soon is_settled
-}
-account() {
-        kubectl config view --raw -o json | jq --arg token "$(k create token millrace)" '.users[0].user = {token: $token}' >"$scratch/kubeconfig"
-}
+restart() { restart_daemon && another_pass && soon has_no_plan; }
 check "admission resolves the tag of a stream" eval 'push connect 1 && push launcher 7 && soon is_resolved'
-check "the daemon runs with its installed rights" eval 'account && start_daemon "$scratch/kubeconfig" "namespaces: [shop], launcher_image: \"launcher:1\""'
+check "the daemon runs with its installed rights" eval 'account_config millrace -n shop >"$scratch/kubeconfig" &&
+        start_daemon "$scratch/kubeconfig" "namespaces: [shop], launcher_image: \"launcher:1\""'
 check "a worker gets the image of the tag" eval 'connect "image: \"connect:1\"" && rolls_to 1'
 check "a worker's pod has the project's fsGroup and the policy OnRootMismatch" has $worker '.spec.securityContext | .fsGroup == 1000680000 and .fsGroupChangePolicy == "OnRootMismatch"'
 check "a restarted daemon writes nothing for a worker with an image stream" eval 'restart && same 0 "$(steps)"'
@@ -92,9 +77,9 @@ daemon_down
 has_user() { has $worker '.spec.securityContext | .runAsUser == 1000 and .fsGroup == 1000'; }
 check "the daemon runs for two more projects" start_daemon "$KUBECONFIG" "namespaces: [default, system]"
 project=default
-check "a worker in the project default gets the user that it has on Kubernetes" eval 'make_project && connect "" && soon k get $worker && has_user'
+check "a worker in the project default gets the user that it has on Kubernetes" eval 'make_project "$project" && connect "" && soon k get $worker && has_user'
 project=system
-check "a worker's pod is created in a project whose run level turns admission off" eval 'make_project openshift.io/run-level=0 && connect "" && soon k get $worker'
+check "a worker's pod is created in a project whose run level turns admission off" eval 'make_project "$project" openshift.io/run-level=0 && connect "" && soon k get $worker'
 worker_fails() {
         k patch $worker --subresource=status --type=merge -p '{"status": {"containerStatuses": [{"name": "connect", "image": "x", "imageID": "",
                 "ready": false, "restartCount": 0, "state": {"waiting": {"reason": "CreateContainerConfigError"}}}]}}'

@@ -1,24 +1,23 @@
 #!/bin/bash
 # Creating never overwrites, against a real API server: a restore while the daemon runs, in several orders and with the commands
 # of the manual; objects that have a wanted name; and new credentials after a leak.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
-example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml
+world_up
 node=my-cluster-dual-role-0
 ns=kafka
 
 k() { kubectl -n "$ns" "$@"; }
-soon() { wait_for 90 "$*" "$@"; }
 enter() { ns=$1; kubectl create namespace "$ns" >/dev/null; }
-status_says() { k get "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].message}' | contains "$2"; } # RESOURCE TEXT
+status_says() { conditions_of "$1" -n "$ns" | grep "^Ready " | contains "$2"; } # RESOURCE TEXT
 value() { k get secret "$1" -o json | jq -er --arg key "$2" '.data[$key]'; } # SECRET KEY
 has_changed() { differs "$3" "$(value "$1" "$2")"; } # SECRET KEY VALUE
 is_answered() { k get "$1" -o json | jq -e --arg key "$2" '.metadata.annotations[$key] == null'; } # OBJECT ANNOTATION
 versions() { k get "$@" -o 'jsonpath={..metadata.resourceVersion}'; }
 credentials() { k get secret ann bob my-cluster-{cluster,clients}-ca{,-cert} -o json | jq -c '.items[].data' | sha256sum; }
 manual() { (cd "$scratch" && "$MILLRACE_REPOSITORY/tests/stack/manual.py" "$1" "$MILLRACE_REPOSITORY"/packaging/doc/{backups,restore-kubernetes}.md -- sh -c); }
-user() { # NAME TYPE
+add_user() { # NAME TYPE
         k apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: $1, labels: {strimzi.io/cluster: my-cluster}},
                 spec: {authentication: {type: $2}, quotas: {producerByteRate: 1000}}}"
 }
@@ -41,21 +40,13 @@ have_finalizers() { k get kafkausers -o json | jq -e '[.items[].metadata.finaliz
 have_no_owners() { k get secret ann bob -o json | jq -e '[.items[].metadata.ownerReferences] | any | not'; }
 is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
-        remove_users --all && k delete secret ann bob --ignore-not-found && k delete -f "$example" &&
+        remove_users --all && k delete secret ann bob --ignore-not-found && k delete -f "$single_node" &&
                 soon is_absent millctl get kafka my-cluster -n "$ns" && k delete secret my-cluster-{cluster,clients}-ca{,-cert} &&
                 soon eval 'prints_nothing k get secrets,sts -o name'
 }
-bind_claim() {
-        kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},
-                spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /nonexistent}}}"
-}
 
-check "the CRDs are installed" established "$crds"/*.yaml
-check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
-daemon_config "$KUBECONFIG"
-check "the daemon starts" daemon_up
 enter kafka
-check "a cluster and two users get their Secrets" eval 'bind_claim && k apply -f "$example" && user ann scram-sha-512 && user bob tls &&
+check "a cluster and two users get their Secrets" eval 'add_volume disk 100Gi && k apply -f "$single_node" && add_user ann scram-sha-512 && add_user bob tls &&
         soon is_complete && k wait pvc --all --for=jsonpath={.status.phase}=Bound --timeout=90s' || bail "there is no cluster"
 check "the users get their finalizers" soon have_finalizers
 saved=$(credentials)
@@ -66,7 +57,7 @@ k get pvc,secrets,kafkanodepools,kafkas,kafkausers -o json >"$scratch/all.json"
 for propagation in background foreground; do
         check "the Secrets lose their owners" eval 'k annotate kafkauser ann bob millrace.io/confirm-deletion=false && soon have_no_owners'
         check "the users are deleted in the $propagation" k delete kafkauser ann bob --cascade=$propagation --timeout=60s
-        check "the users return with the same password and certificate" eval 'user ann scram-sha-512 && user bob tls && is_restored && soon have_finalizers'
+        check "the users return with the same password and certificate" eval 'add_user ann scram-sha-512 && add_user bob tls && is_restored && soon have_finalizers'
 done
 
 # --- the commands of the manual
@@ -125,7 +116,7 @@ check "the state file brings the CA back" soon eval 'same "$authority" "$(value 
 
 for name in billing web; do k create secret generic $name --from-literal=password=of-a-database >/dev/null; done
 before=$(versions secret billing web)
-check "two KafkaUsers with the names of unrelated Secrets are applied" eval 'user billing scram-sha-512 && user web tls'
+check "two KafkaUsers with the names of unrelated Secrets are applied" eval 'add_user billing scram-sha-512 && add_user web tls'
 for name in billing web; do
         check "the user $name is refused because an unrelated Secret has its name" soon status_says kafkauser/$name "the Secret $name exists and does not belong to this resource"
 done
@@ -133,7 +124,7 @@ check "a user's refusal warns that a Secret handed over is overwritten and delet
 check "refused users can be deleted" remove_users billing web
 check "the unrelated Secrets were never written" same "$before" "$(versions secret billing web)"
 check "a Secret that is handed over keeps its password" eval 'k annotate secret billing "millrace.io/resource=KafkaUser/$ns/billing" &&
-        user billing scram-sha-512 && soon value billing sasl.jaas.config && value billing sasl.jaas.config | base64 -d | contains of-a-database'
+        add_user billing scram-sha-512 && soon value billing sasl.jaas.config && value billing sasl.jaas.config | base64 -d | contains of-a-database'
 
 enter taken
 k create serviceaccount my-cluster-kafka >/dev/null
@@ -142,7 +133,7 @@ k create configmap "$node" --from-literal=a=b >/dev/null
 declare -A version=()
 objects=(ServiceAccount/my-cluster-kafka Service/my-cluster-kafka-bootstrap "ConfigMap/$node")
 for object in "${objects[@]}"; do version[$object]=$(versions "$object"); done
-check "a cluster is applied whose object names are already taken" k apply -f "$example"
+check "a cluster is applied whose object names are already taken" k apply -f "$single_node"
 for object in "${objects[@]}"; do
         check "the Kafka's status names the unrelated $object" soon status_says kafka/my-cluster "the ${object/\// } exists and does not belong"
         check "the unrelated $object was not written" same "${version[$object]}" "$(versions "$object")"

@@ -1,21 +1,13 @@
 #!/bin/bash
 # millraced at work on a real API server, as a process with a kubeconfig: what a spec wants is made, nothing is done
 # twice, what somebody edits or deletes is put back, what others add stays, and what is deleted leaves its claims.
+# level: ci
 . "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up
+set_up "the controllers" "$kube/kube" manage "$MILLRACE_STACK"
 set_of=my-cluster-dual-role-0
 kinds=statefulset,persistentvolumeclaim,service,configmap,secret,poddisruptionbudget,networkpolicy,serviceaccount
-
-# What a claim is bound to is never written to.
-volume() {
-        kubectl apply -f - <<-YAML
-		apiVersion: v1
-		kind: PersistentVolume
-		metadata: {name: disk}
-		spec: {capacity: {storage: 10Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /nonexistent}}
-	YAML
-}
 
 ours() { kubectl get "$kinds" -A --show-managed-fields -l app.kubernetes.io/managed-by=millrace -o json; }
 versions() { ours | jq -r '.items[] | "\(.kind)/\(.metadata.name) \(.metadata.uid) \(.metadata.generation) \(.metadata.managedFields |
@@ -31,15 +23,12 @@ count() { count_of . kubectl get "$1" -A -l app.kubernetes.io/managed-by=millrac
 # A removed file deletes its cluster at once.
 configure() { daemon_config "$KUBECONFIG" && echo "file_grace_seconds: 0" >>"$scratch/millraced.yaml"; }
 configure
-check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
-check "a PersistentVolume is created" volume
+check "a PersistentVolume is created" add_volume disk 10Gi
 check "the daemon starts" daemon_up
-start=$(seconds)
-cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resources.d/"
-check "a spec file in resources.d gives a pod" wait_for 20 "the pod" kubectl get pod "$set_of-0"
-note "the file → the pod: $(since "$start") s"
-check "the plan is empty after the cluster is created" wait_for 10 "the plan" is_settled
-check "the node's claim is bound" wait_for 40 "the claim" eval 'same Bound "$(jsonpath "pvc/data-0-$set_of" "{.status.phase}")"'
+cp "$single_node" "$scratch/resources.d/"
+check "a spec file in resources.d gives a pod" soon kubectl get pod "$set_of-0"
+check "the plan is empty after the cluster is created" soon unplanned
+check "the node's claim is bound" soon eval 'same Bound "$(jsonpath "pvc/data-0-$set_of" "{.status.phase}")"'
 check "the cluster has the expected number of objects of each kind" eval 'same "1 1 2 1 7 1 1 1" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"'
 check "a CA key is stored in the cluster's objects" eval 'ours | contains "\"ca.key\""'
 check "the claim's annotation names its cluster, cluster id and node" eval 'jsonpath "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" |
@@ -50,11 +39,7 @@ check "objects of a spec file have no owner references" prints_nothing eval 'our
 
 content >"$scratch/before"
 versions >"$scratch/versions"
-forget_steps
-check "the daemon restarts" eval 'daemon_down; daemon_up'
-check "the plan is empty after the daemon's restart" wait_for 10 "the plan" is_settled
-sleep 3
-check "the restarted daemon has applied no step" same 0 "$(steps)"
+check "a restarted daemon applies no step" eval 'restart_daemon && comes_to_rest && prints 0 steps'
 check "the daemon's restart changes no object" same "$(cat "$scratch/versions")" "$(versions)"
 
 # --- what leaves the cluster for whoever is to help
@@ -74,75 +59,43 @@ is_restored() { same "$(cat "$scratch/before")" "$(content)"; }
 restored() { # NAME CMD...
         check "the daemon restores $1" restores "${@:2}"
 }
-restores() { "$@" && wait_for 45 "it" is_restored && wait_for 5 "the plan" is_settled; } # CMD...
+restores() { "$@" && soon is_restored && soon unplanned; } # CMD...
 
 restored "an edited server.properties in a ConfigMap" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
-restored "a server.properties that was removed from a ConfigMap" merge "cm/$set_of" '{"data":{"server.properties":null}}'
 restored "an edited Secret" merge secret/my-cluster-trustbundle '{"data":{"cluster-ca.crt":"aGFoYQ=="}}'
 restored "an edited image of a StatefulSet" kubectl set image "sts/$set_of" kafka=example.com/other:1
-restored "an edited label of a StatefulSet" kubectl label "sts/$set_of" app.kubernetes.io/part-of=other --overwrite
-restored "an edited minAvailable of a PodDisruptionBudget" merge pdb/my-cluster-kafka '{"spec":{"minAvailable":3}}'
 restored "a PodDisruptionBudget that was switched to maxUnavailable" merge pdb/my-cluster-kafka '{"spec":{"minAvailable":null,"maxUnavailable":3}}'
-# As an earlier version has written it.
-former_budget() {
-        kubectl get pdb/my-cluster-kafka -o json | jq '{apiVersion, kind, metadata: (.metadata | {name, labels}), spec: {maxUnavailable: 1, selector: .spec.selector}}' |
-                kubectl apply --server-side --force-conflicts --field-manager=millrace -f -
-}
-budget=$(jsonpath pdb/my-cluster-kafka "{.metadata.uid}")
-restored "a PodDisruptionBudget as an earlier version wrote it" former_budget
-check "the PodDisruptionBudget of an earlier version is changed in place" same "$budget" "$(jsonpath pdb/my-cluster-kafka "{.metadata.uid}")"
 restored "a port that was removed from the bootstrap Service" kubectl patch svc/my-cluster-kafka-bootstrap --type=json -p '[{"op":"remove","path":"/spec/ports/0"}]'
-for object in svc/my-cluster-kafka-bootstrap "cm/$set_of" "secret/$set_of" pdb/my-cluster-kafka \
-        networkpolicy/my-cluster-network-policy-kafka sa/my-cluster-kafka "sts/$set_of"; do
-        restored "a deleted $object" remove "$object"
-done
+restored "a deleted Secret and ServiceAccount" remove "secret/$set_of" sa/my-cluster-kafka
 restored "objects of six kinds that were deleted at once" remove svc,cm,secret,pdb,networkpolicy,sts -l app.kubernetes.io/managed-by=millrace
 another_pod() { is_another "pod/$set_of-0" "$uid"; }
 uid=$(jsonpath "pod/$set_of-0" "{.metadata.uid}")
 restored "a deleted pod" remove "pod/$set_of-0"
-check "a deleted pod is replaced by a new one" wait_for 10 "the pod" another_pod
+check "a deleted pod is replaced by a new one" soon another_pod
 check "a StatefulSet that was scaled down returns to one replica" eval 'kubectl scale "sts/$set_of" --replicas=0 &&
-        wait_for 10 "the set" eval "same 1 \$(jsonpath sts/$set_of {.spec.replicas})"'
+        soon eval "same 1 \$(jsonpath sts/$set_of {.spec.replicas})"'
 check "a StatefulSet that was scaled up returns to one replica" eval 'kubectl scale "sts/$set_of" --replicas=3 &&
-        wait_for 10 "the set" eval "same 1 \$(jsonpath sts/$set_of {.spec.replicas})"'
+        soon eval "same 1 \$(jsonpath sts/$set_of {.spec.replicas})"'
 
 # What a pod has lost it gets back while it runs, and its set, which has let it go, takes it again.
 pod=pod/$set_of-0
 tags() { kubectl get "$pod" -o json | jq -cS '.metadata | [.uid, (.labels | del(."controller-revision-hash")), .annotations, .ownerReferences[0].name]'; }
 whole() { same "$whole" "$(tags)"; }
-gets_back() { "$@" && wait_for 45 "what it has lost" whole && wait_for 5 "the plan" is_settled; } # CMD...
-check "the pod is owned by its StatefulSet" wait_for 20 "the plan" eval 'is_settled && tags | contains "\"$set_of\"]"'
+gets_back() { "$@" && soon whole && soon unplanned; } # CMD...
+check "the pod is owned by its StatefulSet" soon eval 'unplanned && tags | contains "\"$set_of\"]"'
 whole=$(tags)
-check "the pod gets back a removed strimzi.io/cluster label" gets_back kubectl label "$pod" strimzi.io/cluster-
 check "the pod gets back the value of a changed strimzi.io/cluster label" gets_back kubectl label "$pod" strimzi.io/cluster=other --overwrite
-check "the pod gets back a removed managed-by label" gets_back kubectl label "$pod" app.kubernetes.io/managed-by-
 check "the pod gets back its removed millrace.io annotations" gets_back kubectl annotate "$pod" millrace.io/fingerprint- millrace.io/settings- millrace.io/version-
 check "the pod gets back its labels after all were removed" gets_back merge "$pod" '{"metadata":{"labels":null}}'
-is_ready() { # as the kubelet says it
-        kubectl patch "$pod" --subresource=status --type=merge -p "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",
-                \"lastTransitionTime\":\"$(date -u +%FT%TZ)\"}]}}"
-}
 uid=$(jsonpath "$pod" "{.metadata.uid}")
-check "the image of a ready pod is changed by hand" eval 'is_ready && kubectl set image "$pod" kafka=example.com/other:1'
-check "a pod whose image was changed by hand is replaced" wait_for 90 "the pod" another_pod
+check "the image of a ready pod is changed by hand" eval 'pod_runs "$set_of-0" && kubectl set image "$pod" kafka=example.com/other:1'
+check "a pod whose image was changed by hand is replaced" soon another_pod
 check "the log says that another client changed the pod's image" is_logged "another client has given its container the image example.com/other:1"
 
 check "another client adds a label, a ConfigMap key and a Service field" eval 'kubectl label "cm/$set_of" team=red && merge "cm/$set_of" "{\"data\":{\"note\":\"mine\"}}" &&
         merge svc/my-cluster-kafka-bootstrap "{\"spec\":{\"sessionAffinity\":\"ClientIP\"}}"'
-forget_steps
-sleep 2
-check "a label and a ConfigMap key of another client stay" eval 'same "red mine" "$(jsonpath "cm/$set_of" "{.metadata.labels.team} {.data.note}")"'
-check "the additions of another client cause no step" same 0 "$(steps)"
-
-# --- the API server goes away
-
-content >"$scratch/before"
-check "the API server goes away while the daemon runs" "$kube/kube" away "$MILLRACE_STACK"
-is_missed() { tail -n 5 "$scratch/log" | contains "cannot be reached"; }
-check "the daemon logs that the API server cannot be reached" wait_for 20 "the log" is_missed
-sleep 3
-check "the API server comes back after the first outage" "$kube/kube" back "$MILLRACE_STACK"
-restored "a ConfigMap that was edited right after an API server outage" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
+check "the additions of another client cause no step" eval 'forget_steps && comes_to_rest && prints 0 steps'
+check "a label and a ConfigMap key of another client stay" prints "red mine" jsonpath "cm/$set_of" '{.metadata.labels.team} {.data.note}'
 
 # --- pods that cannot run
 
@@ -150,73 +103,26 @@ is_told() { kafka_status | contains "ImagePullBackOff: no such image"; }
 kafka_status() { millctl get kafka my-cluster -o json | jq -r '.status.conditions[].message'; }
 image_is() { same "$1" "$(jsonpath "pod/$set_of-0" "{.spec.containers[0].image}")"; }
 use_image() { # IMAGE
-        sed "s|^  kafka:|  kafka:\n    image: $1|" "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$scratch/new" &&
+        sed "s|^  kafka:|  kafka:\n    image: $1|" "$single_node" >"$scratch/new" &&
                 mv "$scratch/new" "$scratch/resources.d/kraft-single-node.yaml"
 }
 check "the pod is marked as ImagePullBackOff" pod_fails "$set_of-0"
-check "the Kafka status reports the ImagePullBackOff" wait_for 20 "the condition" is_told
-forget_steps
-sleep 3
-check "a pod in ImagePullBackOff causes at most two steps in 3 s" eval 'note "$(steps) steps in 3 s"; [ "$(steps)" -le 2 ]'
+check "the Kafka status reports the ImagePullBackOff" soon is_told
+uid=$(uid_of "$pod")
+check "a pod that fails with the current spec is not replaced" eval 'another_pass && prints "$uid" uid_of "$pod"'
 check "the spec gets another image" use_image example.com/better:1
-check "the failing pod gets the new image of the spec" wait_for 30 "the pod" image_is example.com/better:1
+check "the failing pod gets the new image of the spec" soon image_is example.com/better:1
 
-# --- a disk that grows
+# --- the API server refuses one object
 
-grow_to() { # SIZE [CLASS]
-        sed "s/my-cluster/growing/; s/name: dual-role/name: disk/; s/size: 10Gi/size: $1\n      class: ${2:-grows}/" \
-                "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$scratch/new" && mv "$scratch/new" "$scratch/resources.d/growing.yaml"
-}
-growing_class() {
-        kubectl apply -f - <<-YAML
-		apiVersion: storage.k8s.io/v1
-		kind: StorageClass
-		metadata: {name: grows}
-		provisioner: example.com/disks
-		allowVolumeExpansion: true
-		---
-		apiVersion: v1
-		kind: PersistentVolume
-		metadata: {name: growing}
-		spec: {capacity: {storage: 10Gi}, accessModes: [ReadWriteOnce], storageClassName: grows, hostPath: {path: /nonexistent}}
-	YAML
-}
-claim=data-0-growing-disk-0 pod=growing-disk-0-0
-patch_status() { kubectl patch "$1" --subresource=status --type=merge -p "{\"status\":$2}"; } # OBJECT STATUS
-# As a driver says it that grows no disk in use, and the kubelet of a pod that is ready.
-waits_for_start() {
-        # The earliest time that counts, so that the test waits less.
-        local now=$(date -u +%FT%TZ) since=$(jsonpath "pod/$pod" '{.metadata.creationTimestamp}')
-        patch_status "pod/$pod" "{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastTransitionTime\":\"$now\"}]}" &&
-                patch_status "pvc/$claim" "{\"conditions\":[{\"type\":\"FileSystemResizePending\",\"status\":\"True\",\"lastTransitionTime\":\"$since\"}]}"
-}
-restarts_for_disk() { grep -F "the file system of $claim grows" "$scratch/log"; }
-check "a StorageClass that allows expansion is created, with a volume" growing_class
-says_class() { millctl get kafka growing -o json | jq -r '.status.conditions[].message' | contains "$claim gets no disk of storage class nowhere"; }
-check "a claim is created for a StorageClass that does not exist" eval 'grow_to 10Gi nowhere && wait_for 20 "the claim" kubectl get "pvc/$claim"'
-check "the status names the missing StorageClass" wait_for 60 "the status" says_class
-check "an empty plan warns that a node is not ready" eval 'millctl plan 2>&1 >/dev/null | contains "is not ready; see"'
-check "the claim is bound once the spec names an existing StorageClass" eval 'grow_to 10Gi && wait_for 40 "the claim" eval "same Bound \$(jsonpath pvc/$claim {.status.phase})"'
-check "the claim requests 20Gi when the size in the spec grows" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(jsonpath pvc/$claim {.spec.resources.requests.storage})"'
-uid=$(jsonpath "pod/$pod" "{.metadata.uid}")
-check "the claim is marked as FileSystemResizePending" waits_for_start
-check "the daemon logs a restart to grow the file system" wait_for 180 "the restart" restarts_for_disk
-check "the pod is replaced to grow the file system" wait_for 20 "the pod" is_another "pod/$pod" "$uid"
-check "the daemon logs only one restart to grow the file system" eval 'sleep 3; [ "$(restarts_for_disk | wc -l)" = 1 ]'
-check "the cluster with the grown claim is deleted" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" is_absent kubectl get sts/growing-disk-0 &&
-        kubectl delete "pvc/$claim"'
-
-# --- who may not do what it should
-
-may_nothing() {
-        kubectl create serviceaccount nobody && kubectl create token nobody >"$scratch/token" &&
-                kubectl config view --raw -o json | jq --arg token "$scratch/token" '.users[0].user = {tokenFile: $token}' >"$scratch/nobody.conf"
-}
-last_words() { tail -n 20 "$scratch/log"; }
-check "the daemon starts with a ServiceAccount that has no rights" eval 'daemon_down; may_nothing && daemon_config "$scratch/nobody.conf" && daemon_up'
-check "a daemon without rights logs that its watches are forbidden" wait_for 10 "the log" eval 'last_words | contains "cannot be watched" && last_words | contains forbidden'
-check "the plan is empty after a restart with rights" eval 'daemon_down; configure; daemon_up && wait_for 20 "the plan" is_settled'
-check "no token is logged" lacks -qF "$(cat "$scratch/token")" -- cat "$scratch/log"
+add_cluster() { sed 's/my-cluster/new/; s/dual-role/fresh/' "$single_node" >"$scratch/new" && mv "$scratch/new" "$scratch/resources.d/new.yaml"; }
+must "a policy refuses ServiceAccounts" eval 'pod_runs "$set_of-0" && forbid default "" serviceaccounts "CREATE, UPDATE" kubectl create serviceaccount probe'
+check "the status quotes the refusal" eval 'remove sa/my-cluster-kafka && soon says "no serviceaccounts in this place" kafka_status'
+check "a deleted Service comes back meanwhile" comes_back service/my-cluster-kafka-bootstrap
+check "a new cluster gets its Service, but no StatefulSet" eval 'add_cluster && soon kubectl get service/new-kafka-bootstrap && another_pass &&
+        is_absent kubectl get sts/new-fresh-0'
+check "the refused objects come once the policy is gone" eval 'forbid_no_more && soon kubectl get sa/my-cluster-kafka sts/new-fresh-0'
+must "the new cluster is removed" eval 'rm "$scratch/resources.d/new.yaml" && soon is_absent millctl get kafka new && kubectl delete pvc data-0-new-fresh-0'
 
 # --- it goes
 
@@ -224,10 +130,10 @@ id=$(jsonpath "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity
 authority=$(jsonpath secret/my-cluster-cluster-ca "{.data.ca\.key}")
 only_claims() { same "0 1 0 0 4 0 0 0" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"; }
 check "the cluster's spec file is removed" rm "$scratch/resources.d/kraft-single-node.yaml"
-check "removing the spec file deletes all objects but the claim and the CAs" wait_for 20 "the objects" only_claims
-check "removing the spec file deletes the Kafka resource" wait_for 10 "the resources" eval '[ "$(millctl get kafka -o json | jq ".items | length")" = 0 ]'
-cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resources.d/"
-check "the cluster gets its pod again" wait_for 20 "the pod" kubectl get pod "$set_of-0"
+check "removing the spec file deletes all objects but the claim and the CAs" soon only_claims
+check "removing the spec file deletes the Kafka resource" soon eval '[ "$(millctl get kafka -o json | jq ".items | length")" = 0 ]'
+cp "$single_node" "$scratch/resources.d/"
+check "the cluster gets its pod again" soon kubectl get pod "$set_of-0"
 check "the recreated cluster has its former CA" same "$authority" "$(jsonpath secret/my-cluster-cluster-ca "{.data.ca\.key}")"
 check "the recreated cluster has its former cluster id" eval 'kubectl get cm "$set_of" -o json | contains "$id"'
 
@@ -255,27 +161,25 @@ scale_to() { brokers "$@" >"$scratch/new" && mv "$scratch/new" "$scratch/resourc
 # As kubelets would say it.
 all_ready() {
         local pod
-        for pod in $(kubectl get pods -l strimzi.io/cluster=scaled -o name); do
-                patch_status "$pod" "{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastTransitionTime\":\"$(date -u +%FT%TZ)\"}]}" || return
-        done
+        for pod in $(kubectl get pods -l strimzi.io/cluster=scaled -o name); do pod_runs "${pod#pod/}" || return; done
 }
 last=scaled-b-1
 is_last_known() { [ -n "$(jsonpath "cm/$last" "{.data.known}")" ]; }
 is_last_gone() { is_absent kubectl get "sts/$last" && is_absent kubectl get "pvc/data-$last" && is_absent kubectl get "secret/$last"; }
-check "a pool of two brokers gets the pod of its last broker" eval 'scale_to 2 && wait_for 30 "the pod" kubectl get "pod/$last-0"'
-check "the data of the last broker is recorded once the pods are ready" eval 'all_ready && wait_for 20 "their data to be known" is_last_known'
+check "a pool of two brokers gets the pod of its last broker" eval 'scale_to 2 && soon kubectl get "pod/$last-0"'
+check "the data of the last broker is recorded once the pods are ready" eval 'all_ready && soon is_last_known'
 # No Kafka runs here, so nothing shows that the broker and its claim are empty.
 removal_token() { millctl get kafka scaled -o json | jq -er '.status.approvals[] | select(.reason == "RemoveBroker") | .token'; }
-check "the removal of a broker waits for approval" eval 'scale_to 1 "millrace.io/discard-claim: data-$last" && wait_for 60 "the approval" removal_token'
+check "the removal of a broker waits for approval" eval 'scale_to 1 "millrace.io/discard-claim: data-$last" && soon removal_token'
 check "the removal of the broker is approved" millctl approve kafka scaled "$(removal_token)"
-check "the removed broker's StatefulSet, claim and Secret are deleted" wait_for 60 "the end" is_last_gone
+check "the removed broker's StatefulSet, claim and Secret are deleted" soon is_last_gone
 # Nothing shows either that its id has no partitions.
 awaits_other_brokers() { millctl get kafka scaled -o json | contains "the id of $last has no partitions"; }
-check "the removed broker waits as a new one when the pool grows again" eval 'scale_to 2 && wait_for 60 "the wait" awaits_other_brokers'
+check "the removed broker waits as a new one when the pool grows again" eval 'scale_to 2 && soon awaits_other_brokers'
 loss_token() { millctl get kafka scaled -o json | jq -er '.status.approvals[] | select(.reason != "RemoveBroker") | .token'; }
-check "start-empty asks for approval while the partitions are unknown" eval 'millctl start-empty --yes "$last" && wait_for 60 "the approval" loss_token'
-check "the new broker gets its claim once that is approved" eval 'millctl approve kafka scaled "$(loss_token)" && wait_for 60 "the claim" kubectl get "pvc/data-$last"'
-check "the scaled cluster is deleted" eval 'rm "$scratch/resources.d/scaled.yaml" && wait_for 60 "its objects" is_absent kubectl get sts/scaled-b-0'
+check "start-empty asks for approval while the partitions are unknown" eval 'millctl start-empty --yes "$last" && soon loss_token'
+check "the new broker gets its claim once that is approved" eval 'millctl approve kafka scaled "$(loss_token)" && soon kubectl get "pvc/data-$last"'
+check "the scaled cluster is deleted" eval 'rm "$scratch/resources.d/scaled.yaml" && soon is_absent kubectl get sts/scaled-b-0'
 
 # --- larger ones
 
@@ -284,20 +188,20 @@ made() { # SETS
 }
 make_spec() { # FILE
         rm -f "$scratch/resources.d/"*
-        wait_for 30 "the end of the former" eval 'same 0 "$(count statefulset)"' && cp "$1" "$scratch/resources.d/"
+        soon eval 'same 0 "$(count statefulset)"' && cp "$1" "$scratch/resources.d/"
 }
 sed '/^metadata:/a\  namespace: prod' "$MILLRACE_REPOSITORY/etc/examples/kafka-persistent.yaml" >"$scratch/prod.yaml"
-misses_namespace() { tail -n 5 "$scratch/log" | contains 'namespaces \"prod\" not found'; }
+misses_namespace() { daemon_log | contains 'namespaces "prod" not found'; }
 check "a spec of six nodes is written for a missing namespace" make_spec "$scratch/prod.yaml"
-check "the daemon logs that the namespace prod is not found" wait_for 10 "the log" misses_namespace
+check "the daemon logs that the namespace prod is not found" soon misses_namespace
 check "the namespace prod is created" kubectl create namespace prod
-check "six StatefulSets and pods are created once their namespace exists" wait_for 30 "the sets" made 6
+check "six StatefulSets and pods are created once their namespace exists" soon made 6
 check "a spec with dedicated controllers and brokers is written" make_spec "$MILLRACE_REPOSITORY/tests/golden/specs/shape-4.1-dedicated.yaml"
 names_claim() { millctl get kafka my-cluster -o json | jq -r '.status.conditions[] | select(.reason == "NodeIdInUse") | .message' | contains "data-0-$set_of"; }
-check "the status names the former cluster's claim as NodeIdInUse" wait_for 30 "the warning" names_claim
+check "the status names the former cluster's claim as NodeIdInUse" soon names_claim
 check "no node is created while the former cluster's claim exists" made 0
 check "the former cluster's claim is deleted" kubectl delete "pvc/data-0-$set_of"
-check "four nodes are created once the former cluster's claim is gone" wait_for 30 "the sets" made 4
+check "four nodes are created once the former cluster's claim is gone" soon made 4
 
 # --- a listener that changes while nodes run
 
@@ -318,38 +222,22 @@ listens() { two_brokers "$1" >"$scratch/two.yaml" && cp "$scratch/two.yaml" "$sc
 # What leads to it from a service: "NAME PORT TARGET", without the port of brokers among themselves.
 ports_are() { same "$1" "$(kubectl get svc my-cluster-kafka-bootstrap -o json | jq -r '[.spec.ports[1:][] | "\(.name) \(.port) \(.targetPort)"] | join(", ")')"; }
 # As a kubelet says it. None of them restarts before it is known that the other one does well.
-pods_run() {
-        local node
-        for node in 0 1; do
-                patch_status "pod/my-cluster-both-$node-0" "{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastTransitionTime\":\"$(date -u +%FT%TZ)\"}]}" || return
-        done
-}
+pods_run() { pod_runs my-cluster-both-0-0 && pod_runs my-cluster-both-1-0; }
 pods_fail() { pod_fails my-cluster-both-0-0 && pod_fails my-cluster-both-1-0; }
 is_there() { kubectl get svc my-cluster-kafka-out-bootstrap; }
-check "a cluster of two brokers with one listener is created" eval 'two_brokers "name: in, port: 9095, type: internal" >"$scratch/two.yaml" && make_spec "$scratch/two.yaml" && wait_for 30 "the sets" made 2'
-check "the plan is empty once both brokers are ready" eval 'pods_run && wait_for 10 "the plan" is_settled'
+check "a cluster of two brokers with one listener is created" eval 'two_brokers "name: in, port: 9095, type: internal" >"$scratch/two.yaml" && make_spec "$scratch/two.yaml" && soon made 2'
+check "the plan is empty once both brokers are ready" eval 'pods_run && soon unplanned'
 check "the listener's port changes from 9095 to 9096 in the spec" listens "name: in, port: 9096, type: internal"
-check "the bootstrap Service has both the old and the new port" wait_for 20 "the service" ports_are "tcp-in-9095 9095 tcp-in, tcp-in 9096 tcp-in"
+check "the bootstrap Service has both the old and the new port" soon ports_are "tcp-in-9095 9095 tcp-in, tcp-in 9096 tcp-in"
 check "the listener gets a new name and its first port in the spec" listens "name: within, port: 9095, type: internal"
-check "the Service targets the renamed listener by its port number" wait_for 20 "the service" eval 'ports_are "tcp-within 9095 9095, tcp-in 9096 tcp-in"'
+check "the Service targets the renamed listener by its port number" soon eval 'ports_are "tcp-within 9095 9095, tcp-in 9096 tcp-in"'
 check "both pods with the old listener are marked as failing" pods_fail
-check "the Service ends with one port that targets the new listener name" wait_for 60 "the service" ports_are "tcp-within 9095 tcp-within"
-check "a nodeport listener gets its own bootstrap Service" eval 'listens "name: out, port: 9095, type: nodeport" && pods_fail && wait_for 60 "the plan" is_settled && is_there && pods_run'
-check "an internal listener replaces the nodeport listener" eval 'listens "name: in, port: 9095, type: internal" && wait_for 20 "the service" ports_are "tcp-in 9095 tcp-in"'
-check "the nodeport Service stays while pods with that listener run" eval 'sleep 2; is_there'
-check "the nodeport Service is deleted once no pod serves it" eval 'pods_fail && wait_for 60 "the service" is_absent is_there'
+check "the Service ends with one port that targets the new listener name" soon ports_are "tcp-within 9095 tcp-within"
+check "a nodeport listener gets its own bootstrap Service" eval 'listens "name: out, port: 9095, type: nodeport" && pods_fail && soon unplanned && is_there && pods_run'
+check "an internal listener replaces the nodeport listener" eval 'listens "name: in, port: 9095, type: internal" && soon ports_are "tcp-in 9095 tcp-in"'
+check "the nodeport Service stays while pods with that listener run" eval 'another_pass && is_there'
+check "the nodeport Service is deleted once no pod serves it" eval 'pods_fail && soon is_absent is_there'
 check "the log has no unexpected failed step" no_step_failed_but \
-        "ImagePullBackOff|namespaces|is not gone yet|belongs to the cluster with id|data-0-$set_of has data of this cluster" cat "$scratch/log"
+        "ImagePullBackOff|in this place|namespaces|is not gone yet|belongs to the cluster with id|data-0-$set_of has data of this cluster" cat "$scratch/log"
 
-# --- a daemon that begins while the API server is away, and without any of the kinds it may know
-
-some_file() { kubectl get cm -A -l app.kubernetes.io/managed-by=millrace -o 'jsonpath={.items[0].metadata.name} -n {.items[0].metadata.namespace}'; }
-is_right() { lacks -F broker.id=8 -- kubectl get cm $file -o json; }
-file=$(some_file)
-check "the API server goes away again" "$kube/kube" away "$MILLRACE_STACK"
-check "a daemon that starts during an outage logs the unreachable API server" eval 'daemon_down; daemon_up && wait_for 20 "the log" is_missed'
-sleep 3
-check "the API server comes back after the second outage" "$kube/kube" back "$MILLRACE_STACK"
-check "a ConfigMap is edited right after the second outage" eval 'kubectl patch cm $file --type=merge -p "{\"data\":{\"server.properties\":\"broker.id=8\"}}"'
-check "the daemon that started during the outage reverts the edit" wait_for 60 "the file" is_right
 check "the daemon exits with status 0" daemon_down

@@ -1,4 +1,4 @@
-# What the tests beside Strimzi share; sourced after lib.sh or nodes-lib.sh.
+# What the tests beside Strimzi share.
 cluster_id=U3RyaW16aU1hZGVUaGlzMQ
 
 strimzi() { "$MILLRACE_REPOSITORY/tests/cluster/strimzi.py" "$@"; }
@@ -18,7 +18,6 @@ saved() { # FILTER RESOURCE...
         kubectl get configmap "$(map_of "${@:2}")" -n "$(kubectl get "${@:2}" -o 'jsonpath={.metadata.namespace}')" -o json |
                 jq -r --arg key "$(saved_condition "${@:2}" | cut -d' ' -f2)" ".data[\$key] | fromjson | $1"
 }
-restart_without_state() { daemon_down && rm -f "$scratch"/state.db* && daemon_up; }
 
 has_event() { kubectl get events --field-selector "involvedObject.name=$1,reason=$2" -o 'jsonpath={..message}' | contains "$3"; } # NAME REASON TEXT
 gets_event() { wait_for 30 "the event $2" has_event "$@"; }

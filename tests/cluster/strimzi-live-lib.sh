@@ -1,16 +1,14 @@
-# A cluster that an imitation of Strimzi runs in real pods, and its clients; sourced after nodes-lib.sh and strimzi-lib.sh.
+# A cluster that an imitation of Strimzi runs in real pods, and its clients; sourced after strimzi-lib.sh.
 #
-# SHAPE                  image for nodes_up   nodes
+# SHAPE                  image                nodes
 # 1.2                    strimzi-4.3.1        my-cluster-dual-{0,2,5}
 # 0.45-kraft             strimzi-3.9.1        the same
 # 0.45-zookeeper-pools   strimzi-3.9.1        the same as brokers, and my-cluster-zookeeper-{0,1,2}
 # 0.45-zookeeper         strimzi-3.9.1        my-cluster-{kafka,zookeeper}-{0,1,2}
 operator=(python3 -B "$MILLRACE_REPOSITORY/tests/cluster/strimzi_operator.py")
 
-kafka_of() { if [ "$1" = 1.2 ]; then echo 4.3.1; else echo 3.9.1; fi; } # SHAPE
-
 strimzi_operator_up() { # SHAPE
-        strimzi_api=v1beta2 strimzi_kafka=$(kafka_of "$1")
+        strimzi_api=v1beta2 strimzi_kafka=$release
         [ "$1" != 1.2 ] || strimzi_api=v1
         # A CRD cannot drop a version that it has stored.
         [ "$1" = 1.2 ] || kubectl delete crd --all || return
@@ -47,7 +45,7 @@ counter_up() {
 		  containers:
 		  - name: counter
 		    image: localhost/strimzi/kafka:latest-kafka-$strimzi_kafka
-		    command: [java, -Xmx128m, -XX:TieredStopAtLevel=1, -XX:+UseSerialGC, -cp, "/counter:/opt/kafka/libs/*", Counter, $bootstrap]
+		    command: [java, -Xmx128m, -XX:TieredStopAtLevel=1, -XX:+UseSerialGC, -cp, "/counter:/opt/kafka/libs/*", Counter, my-cluster-kafka-bootstrap]
 		    startupProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, failureThreshold: 300}
 		    volumeMounts: [{name: counter, mountPath: /counter}]
 		  volumes: [{name: counter, configMap: {name: counter}}]

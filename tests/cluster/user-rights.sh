@@ -1,17 +1,14 @@
 #!/bin/bash
 # What the roles view, edit, admin and millrace-team may do, in each kind of installation. The API server aggregates them for
 # real. Like MicroShift, it has Routes but no builds, and its role admin has no rights for builds.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
+control_plane_up routing
 packaging=$MILLRACE_REPOSITORY/packaging
 export HELM_CACHE_HOME=$scratch/helm HELM_CONFIG_HOME=$scratch/helm HELM_DATA_HOME=$scratch/helm
-# shellcheck disable=SC2046 # a list of files
-set_up "the definitions" established "$crds"/*.yaml $("$kube/types" routing)
-set_up "the controllers" "$kube/kube" manage "$MILLRACE_STACK"
 set_up "two namespaces" eval 'kubectl create namespace shop && kubectl create namespace millrace'
 k() { kubectl -n shop "$@"; }
-soon() { wait_for 20 "$1" "$@"; }
 for role in view edit admin; do
         set_up "the user $role" k create rolebinding $role --clusterrole=$role --user=$role
 done
@@ -20,7 +17,7 @@ kinds=$(basename -s .yaml "$crds"/*.yaml | paste -sd,)
 reads() { k get "$kinds" "--as=$1"; } # USER
 # Each CRD is in the answer, so a new kind cannot be left out.
 creates_all() { same "$kinds" "$(k auth can-i --list "--as=$1" | awk '/strimzi.io .*create/ {print $1}' | LC_ALL=C sort | paste -sd,)"; } # USER
-writes() { k apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "--as=$1" "${@:2}"; } # USER [OPTION...]
+writes() { k apply -f "$single_node" "--as=$1" "${@:2}"; } # USER [OPTION...]
 chart() { helm template millrace "$packaging/helm/millrace" --namespace millrace "$@"; }
 roles_in() { "$@" | sed -En 's/^  name: millrace-(view|edit|team)$/\1/p' | sort | xargs; } # CMD...
 
@@ -79,10 +76,10 @@ echo "{resources: [../packaging/openshift/namespaced], namespace: shop}" >"$scra
 must "millrace-installer is bound" eval 'kubectl apply -f "$packaging/openshift/installer.yaml" &&
         k create rolebinding installer --clusterrole=millrace-installer --user=admin'
 check "an administrator without rights for builds installs the daemon" soon kubectl --as=admin apply --server-side -k "$scratch/overlay"
-daemon_config "$KUBECONFIG" "namespaces: [shop]" && sed -i "s/^platform: .*/platform: openshift/" "$scratch/millraced.yaml"
+platform=openshift daemon_config "$KUBECONFIG" "namespaces: [shop]"
 must "the daemon starts" daemon_up
 k apply -f - >/dev/null <<'END'
 {apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c}, spec: {replicas: 1, bootstrapServers: "k:9092", build: {
   output: {type: docker, image: "example.com/connect:1"}, plugins: [{name: db, artifacts: [{type: jar, url: "https://example.com/a.jar"}]}]}}}
 END
-check "without builds, the status says what to do instead" soon says "replace spec.build with spec.image" field kafkaconnect/c '{.status.conditions}' -n shop
+check "without builds, the status says what to do instead" soon status_has kafkaconnect/c "replace spec.build with spec.image" -n shop

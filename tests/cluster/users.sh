@@ -1,12 +1,12 @@
 #!/bin/bash
 # Users on a real broker, under Strimzi's CRDs and without a state file: long names, rights that are removed while no daemon runs, and
 # Secrets that outlast a declined deletion.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
-. "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
-in_kafka() { "$MILLRACE_BUILD/millctl" kafka "$1" list --bootstrap-server "$plain" -o json; } # acls|users
+in_kafka() { "$MILLRACE_BUILD/millctl" kafka "$1" list --bootstrap-server "$bootstrap" -o json; } # acls|users
 loses() { wait_for 20 "the revocation" lacks "$2" -- in_kafka "$1"; }                         # acls|users NAME
 # Lets a spec through that the daemon cannot decode.
 drop_rules() { kubectl get crd kafkausers.kafka.strimzi.io -o json | jq 'del(.. | objects | .["x-kubernetes-validations"])' | kubectl replace -f -; }
@@ -15,10 +15,9 @@ password="authentication: {type: scram-sha-512}"
 long=$(printf 'u%053d-%07d-%0190d' 0 0 0)
 
 server_up
-at_exit broker_down
-broker_up 4.3.1
+broker_up
 daemon_config "$KUBECONFIG"
-echo "standalone: {bootstrap_servers: '$plain'}" >>"$scratch/millraced.yaml"
+echo "standalone: {bootstrap_servers: '$bootstrap'}" >>"$scratch/millraced.yaml"
 must "a daemon starts under Strimzi's CRDs" eval 'strimzi_crds v1 && drop_rules && daemon_up'
 for who in annie bobby carol david; do
         must "the user $who gets a password and a right" eval 'put KafkaUser $who "$password, $(may Read)" && says $who in_kafka acls && says $who in_kafka users'
@@ -27,7 +26,7 @@ check "users with names of 56, 65 and 253 characters become ready" \
         eval 'put KafkaUser "${long:0:56}" "$password" && put KafkaUser "${long:0:65}" "$password" && put KafkaUser "$long" "$password"'
 check "a refused Secret shows the field" \
         eval 'tenant KafkaUser wordy "$password, template: {secret: {metadata: {annotations: {a: $(printf "x%0300000d" 0)}}}}" | kubectl create -f - &&
-        wait_for 20 "the refusal" says metadata.annotations field kafkauser/wordy "{.status}"'
+        soon status_has kafkauser/wordy metadata.annotations'
 
 must "rights are removed while no daemon runs" eval 'daemon_down && write KafkaUser annie "$password" && write KafkaUser bobby "$(may Read)" &&
         write KafkaUser carol "authentication: {type: scram-sha-512, validityDays: 5}" && write KafkaUser david "$password" &&
@@ -50,9 +49,9 @@ have_owners() { kubectl get secret "${pruned[@]}" -o json | jq -e --argjson n "$
 # A busy daemon gets the events of users and Secrets together, and may handle the Secrets first.
 delete_while_busy() { # PROPAGATION
         local r=0
-        kill -STOP "$daemon" || return
-        kubectl annotate --overwrite secret p1 "touched=$1" && kubectl delete kafkauser "${pruned[@]}" --cascade="$1" --wait=false && is_collected || r=$?
-        kill -CONT "$daemon" && return "$r"
+        kill -STOP "$(daemon_pid)" || return
+        kubectl annotate --overwrite secret p1 "touched=$1" && kubectl delete kafkauser "${pruned[@]}" --cascade="$1" --wait=false && garbage_is_collected || r=$?
+        kill -CONT "$(daemon_pid)" && return "$r"
 }
 prune() { # PROPAGATION
         delete_while_busy "$1" && unready kafkauser/p1 confirm-deletion && unready kafkauser/p6 confirm-deletion
@@ -63,13 +62,7 @@ share_owner() {
         kubectl get secret p1 -o json | jq '{apiVersion, kind, metadata: .metadata | {name, ownerReferences}}' |
                 kubectl apply --server-side --field-manager=former-operator -f -
 }
-# The garbage collector has caught up when an object goes whose owner was deleted later.
-is_collected() {
-        kubectl create configmap owner && kubectl get configmap owner -o json | jq '{apiVersion, kind, metadata: {name: "dependent",
-                ownerReferences: [{apiVersion, kind, name: "owner", uid: .metadata.uid}]}}' | kubectl create -f - &&
-                kubectl delete configmap owner && goes configmap/dependent
-}
-keeps_passwords() { is_collected && same "$saved" "$(passwords)"; }
+keeps_passwords() { garbage_is_collected && same "$saved" "$(passwords)"; }
 
 must "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
 must "six users get their passwords" put_pruned

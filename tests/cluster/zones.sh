@@ -1,15 +1,13 @@
 #!/bin/bash
 # With a rack, each role spreads over the zones, and a quorum in one zone or on one machine gets a warning.
 # The API server, its controllers and the scheduler are real. This script plays the kubelets.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
-server_up
-established "$crds"/*.yaml >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }
-MILLRACE_KUBE_CONTROLLERS='*,-nodelifecycle' "$kube/kube" manage "$MILLRACE_STACK" || bail "the controllers do not start"
+MILLRACE_KUBE_CONTROLLERS='*,-nodelifecycle' control_plane_up
 "$kube/kube" schedule "$MILLRACE_STACK" || bail "the scheduler does not start"
 
 zone=topology.kubernetes.io/zone controllers=strimzi.io/controller-role=true brokers=strimzi.io/broker-role=true
-soon() { wait_for 60 "$*" "$@"; }
 
 # The first letter of a machine is its zone. Those in a are many and large, so the scheduler would prefer them.
 machines() {
@@ -20,7 +18,7 @@ machines() {
                         status: {capacity: ({pods: "99"} + if $name < "b" then {cpu: "256", memory: "1Ti"} else {cpu: "32", memory: "128Gi"} end)}}'
         done | kubectl create -f - && kubectl taint nodes --all node.kubernetes.io/not-ready-
 }
-pool() { # NAME ROLES [POD-TEMPLATE]
+three() { # NAME ROLES [POD-TEMPLATE]
         echo "---
         {apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: $1, labels: {strimzi.io/cluster: c}},
          spec: {replicas: 3, roles: [$2], storage: {type: ephemeral}, resources: {requests: {cpu: 1, memory: 2Gi}}, template: {pod: {${3:-}}}}}"
@@ -41,22 +39,22 @@ planned() { # NAMESPACE: creates the sets of the spec on the standard input
                 sed '/^  namespace: /d; /^  ownerReferences:/,/^    uid: /d' | kubectl -n "$1" create -f -
 }
 must "three zones have machines" machines
-must "the sets of separate roles are valid" planned split < <(kafka; pool brokers broker; pool voters controller)
+must "the sets of separate roles are valid" planned split < <(kafka; three brokers broker; three voters controller)
 check "each zone gets one controller" soon prints abc zones_of split $controllers
 check "each zone gets one broker" soon prints abc zones_of split $brokers
-must "the sets of mixed roles are valid" planned mixed < <(kafka; pool brokers broker; pool dual "broker, controller")
+must "the sets of mixed roles are valid" planned mixed < <(kafka; three brokers broker; three dual "broker, controller")
 check "each zone gets one of the brokers that vote" soon prints abc zones_of mixed $controllers
 three="replicas: 3, storage: {type: ephemeral}, resources: {requests: {cpu: 1, memory: 2Gi}}"
 must "the sets of a cluster with ZooKeeper are valid" planned old < <(kafka "version: 3.9.1, $three" "zookeeper: {$three}")
 check "each zone gets one member of ZooKeeper" soon prints abc zones_of old strimzi.io/name=c-zookeeper
 own="topologySpreadConstraints: [{topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {strimzi.io/name: c-kafka}}}]"
-must "the sets with a user's constraints are valid" planned own < <(kafka; pool brokers broker; pool voters controller "$own")
+must "the sets with a user's constraints are valid" planned own < <(kafka; three brokers broker; three voters controller "$own")
 check "a user's constraints replace the spread over zones" soon prints aaa zones_of own $controllers
 
 # --- the warning
 
-warnings() { jsonpath kafka/c '{range .status.conditions[*]}{.reason}: {.message}{"\n"}{end}'; }
-runs() { kubectl patch "pod/c-voters-$1-0" --subresource=status --type=merge -p '{"status": {"phase": "Running", "containerStatuses": null, "conditions": [{"type": "Ready", "status": "True"}]}}'; }
+warnings() { conditions_of kafka/c; }
+runs() { pod_runs "c-voters-$1-0"; } # ID
 machine_of() { jsonpath "pod/c-voters-$1-0" '{.spec.nodeName}' | grep .; }
 # From 1.35 on, Kubernetes adds this label.
 starts() { soon machine_of "$1" && kubectl label --overwrite "pod/c-voters-$1-0" "$zone=$(machine_of "$1" | cut -c1)" && runs "$1"; } # ID
@@ -64,10 +62,10 @@ restarts() { kubectl delete "pod/c-voters-$1-0" --force && starts "$1"; } # ID
 
 daemon_config "$KUBECONFIG" "namespaces: [default]"
 must "a cluster starts while only one machine has room" eval 'kubectl cordon a{2..6} b1 c1 && daemon_up &&
-        { pool brokers broker; pool voters controller; kafka; } | kubectl apply -f - && starts 3 && starts 4 && starts 5'
-check "a warning names the machine of the quorum" soon says "SharedHost: the loss of one host can stop it: a1 has 3 of 3 voters" warnings
+        { three brokers broker; three voters controller; kafka; } | kubectl apply -f - && starts 3 && starts 4 && starts 5'
+check "a warning names the machine of the quorum" soon says "SharedHost the loss of one host can stop it: a1 has 3 of 3 voters" warnings
 must "two voters move within the zone" eval 'kubectl uncordon a2 a3 && restarts 3 && restarts 4'
-check "a warning names the zone of the quorum" soon says "SharedZone: the loss of one zone can stop it: zone a has 3 of 3 voters" warnings
+check "a warning names the zone of the quorum" soon says "SharedZone the loss of one zone can stop it: zone a has 3 of 3 voters" warnings
 must "the other zones get room" kubectl uncordon b1 c1
 check "the warning stays while a zone has the majority" eval 'restarts 3 && soon says "zone a has 2 of 3 voters; make room for c-voters-4" warnings'
 check "the advised restart ends the warning" eval 'restarts 4 && soon lacks Shared -- warnings && prints abc zones_of default $controllers'

@@ -14,6 +14,7 @@ world_up() {
 }
 
 # The world without its daemon. A script that needs no controllers calls server_up and crds_install instead.
+# shellcheck disable=SC2120 # scripts pass arguments
 control_plane_up() { # [GROUP...]: of third_party_crds
         daemon_kill
         "$kube/kube" down "$MILLRACE_STACK"

@@ -70,21 +70,25 @@ daemon_config() { # KUBECONFIG [MORE-OF-PLATFORM-CONFIG]
                 "socket: $scratch/api.sock" "state: '${daemon_state:-$scratch/state.db}'" >"$scratch/millraced.yaml"
 }
 
-# Its id is in a file, because a scenario may start a daemon that the next one kills.
 daemon_up() {
         local skew=() dns=()
         [ ! -e "$scratch/skew.so" ] || skew=("LD_PRELOAD=$scratch/skew.so" "MILLRACE_SKEW=$scratch/skew")
         # As in a pod, it asks the cluster's DNS.
         [ ! -e "$scratch/resolv.conf" ] ||
                 dns=(unshare --mount --propagation slave sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$scratch/resolv.conf")
-        rm -f "$scratch"/{api.sock,daemon.status}
+        rm -f "$scratch/api.sock"
+        daemon_run "${dns[@]}" env "${skew[@]}" "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml"
+        wait_for 60 "the daemon" test -S "$scratch/api.sock" -a -s "$scratch/daemon.pid"
+}
+# Its id is in a file, because a scenario may start a daemon that the next one kills.
+daemon_run() { # CMD...
+        rm -f "$scratch"/daemon.{pid,status}
         ({
-                "${dns[@]}" env "${skew[@]}" "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" &
+                "$@" &
                 echo $! >"$scratch/daemon.pid"
                 wait $! 2>/dev/null
                 echo $? >"$scratch/daemon.status"
         } >>"$scratch/log" 2>&1 </dev/null &)
-        wait_for 60 "the daemon" test -S "$scratch/api.sock"
 }
 daemon_pid() { cat "$scratch/daemon.pid"; }
 daemon_status() { wait_for 30 "the daemon's end" test -s "$scratch/daemon.status" && rm "$scratch/daemon.pid" && cat "$scratch/daemon.status"; }

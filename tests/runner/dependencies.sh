@@ -1,6 +1,6 @@
 #!/bin/bash
 # Installers wait for each other and for another apt. The real apt and dpkg work on a root and a repository in $scratch.
-# level: short
+# level: ci
 [ -n "${MILLRACE_OWN_MOUNTS:-}" ] || MILLRACE_OWN_MOUNTS=yes exec unshare --mount "$0"
 . "$(dirname "$0")/../stack/lib.sh"
 

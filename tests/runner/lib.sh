@@ -24,8 +24,9 @@ green() { ends_with 0 "$@"; }
 red() { ends_with 1 "$@"; }
 
 git init -q -b main "$copy"
-copy_files .gitignore tests/{run,runner/{lists,programs,schedule,select}.sh,lint/tap.sh,stack/lib.sh}
-for file in packaging/{dependencies,build} tests/stack/{host,distribution,programs,earlier}; do
+copy_files .gitignore tests/{run,runner/{{levels,prepare,programs,schedule,select}.sh,programs,inputs.py},lint/tap.sh,stack/lib.sh}
+for file in packaging/dependencies tests/stack/{host,distribution,programs,earlier}; do
         stub "$file" true
 done
+stub packaging/build 'mkdir -p build/package && : >build/package/ninja.log'
 stub bin/dpkg-query 'echo dpkg'

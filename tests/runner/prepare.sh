@@ -11,7 +11,7 @@ needs_of() { # JOB
         sim/* | analysis/tidy*) echo simulator ;;
         */programs | golden/fips) echo programs ;;
         hosts/upgrade*) echo package earlier ;;
-        cluster/pods-upgrade) echo package kubernetes nodes earlier ;;
+        cluster/pods-upgrades) echo package kubernetes nodes earlier ;;
         cluster/pods* | journeys/*pods*) echo package kubernetes nodes ;;
         hosts/* | journeys/* | vm/*) echo package ;;
         cluster/* | analysis/scripts | analysis/self-test) echo product kubernetes ;;

@@ -1,6 +1,6 @@
 #!/bin/bash
 # tests/run passes only when every selected test ran and passed.
-# level: short
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 stub bin/ninja true
@@ -13,8 +13,7 @@ is_red() { red "$1" tests/run cluster/case; } # TEXT
 
 check "a passing script passes" green "1 passed, 0 failed, 0 skipped" tests/run cluster
 check "a script that is not started within the time limit fails the run" red "cluster/good: not started within" MILLRACE_MINUTES=0 tests/run cluster
-check "a filter that matches nothing fails" red "no job matches" MILLRACE_TESTS=typo tests/run cluster
-check "an unknown suite or job fails the run" red "no suite or job 'typo'" tests/run cluster typo
+check "an unknown suite or job fails the run" red "no level, suite or job 'typo'" tests/run cluster typo
 check "a run that skips everything fails" red "no test ran" MILLRACE_SKIP=. tests/run cluster
 check "an error in the runner fails" red "the run stopped early" MILLRACE_LANES=1x tests/run cluster
 
@@ -71,8 +70,9 @@ program() { # RESULT LINE...
         jq -cn --arg result "$1" '{name: "a", $result, stdout: ($ARGS.positional | join("\n")),
                 stderr: ("trace\n" * 100 + "[   LINE   ] --- a-test.c:7: error\n[  FAILED  ] two")}' \
                 --args '[==========] Running 2 test(s).' '[       OK ] one' "${@:2}" >"$scratch/log"
-        stub bin/meson "mkdir -p build/meson-logs; cp $scratch/log build/meson-logs/unit-programs-sh.json"
+        stub bin/meson "mkdir -p build/meson-logs; cp $scratch/log build/meson-logs/\$MILLRACE_STACK-sh.json"
 }
+copy_files tests/unit/programs.sh
 stub bin/meson '[ "$1" = setup ] || exit 125'
 check "meson that dies before its log fails" red "unit/programs: ended with status" tests/run unit
 program OK '# SKIP it needs root' '[  SKIPPED ] two'
@@ -84,5 +84,5 @@ check "a program's failure has its file and line" red "a-test.c:7" tests/run uni
 check "a program's failure counts once" contains "1 passed, 1 failed" <"$scratch/output"
 program FAIL '[       OK ] two'
 check "a program that fails after its tests fails" red "ended with FAIL" tests/run unit
-stub bin/ninja false
+stub packaging/build false
 check "a failed build fails its jobs" red "cluster/good: not started" tests/run cluster

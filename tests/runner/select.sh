@@ -11,7 +11,7 @@ jobs_for() { # FILE
         done <<-'MAP'
 		.                                               lint/{words,version}
 		.*\.[ch]$                                       changed/format analysis/tidy lint/sizes
-		.*\.(sh|py)$|(.*/)?[^./]+$                      lint/scripts analysis/scripts
+		.*\.(sh|py)$|(.*/)?[^./]+$                      lint/{levels,scripts,verbs} analysis/scripts
 		.*\.md$|packaging/man/                          golden/{manual,annotations}
 		.*meson\.build$                                 lint/{meson,installed}
 		(daemon|plugins|platforms)/.*\.([ch]|txt)$      lint/{facts,layers,purity,reasons,state,texts}

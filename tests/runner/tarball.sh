@@ -1,6 +1,6 @@
 #!/bin/bash
 # Without git's history, the runner works, lints see the same files, and a job that needs an earlier release says so.
-# level: short
+# level: ci
 . "$(dirname "$0")/lib.sh"
 
 stub bin/ninja true
@@ -20,6 +20,6 @@ for copy in "$scratch/shallow" "$copy/tarball"; do
         check_prefix="${copy##*/}: "
         check "a run passes" green "1 passed, 0 failed" tests/run lint
         check "lints see the files that git tracks" diff "$scratch/tracked" "$copy/build-logs/files"
-        check "an earlier release asks for a full clone" ends_with 77 "use a full clone" "MILLRACE_UPGRADE_FROM=$first" tests/stack/earlier
+        check "an earlier release asks for a full clone" ends_with 77 "use a full clone" tests/stack/earlier "$first"
 done
-check "results do not get the commit of a repository around the sources" lacks -E "[0-9a-f]{40}" -- cut -f5 "$copy/build-logs/results.tsv"
+check "results do not get the commit of a repository around the sources" lacks -E "[0-9a-f]{40}" -- cut -f6 "$copy/build-logs/results.tsv"

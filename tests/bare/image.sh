@@ -1,6 +1,6 @@
 #!/bin/bash
 # Buildah compiles the daemon's image from the clone, by Containerfile.source. debootstrap makes the base, so no registry is needed.
-# Arguments go to "buildah build": --build-arg CFLAGS=-O0 saves minutes. MILLRACE_KEEP=yes keeps the images.
+# It does not optimize, which saves minutes. MILLRACE_KEEP=yes keeps the images.
 # patience: 3600
 # level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
@@ -22,7 +22,7 @@ run() { buildah run -v "$PWD/etc/examples:/specs:ro" --workingdir /specs daemon 
 
 set_up Buildah packaging/dependencies buildah
 set_up "the base image" make_base
-must "the image builds from the clone" buildah build --pull-never --build-arg BASE=localhost/base "$@" \
+must "the image builds from the clone" buildah build --pull-never --build-arg BASE=localhost/base --build-arg CFLAGS=-O0 \
         -f packaging/container/Containerfile.source -t localhost/millraced .
 must "a container is made of the image" buildah from --pull-never --name daemon localhost/millraced
 check "the image starts the daemon, as a user that runAsNonRoot accepts" prints "[/usr/bin/millraced] 1000:1000" \

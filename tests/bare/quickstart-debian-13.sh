@@ -3,4 +3,4 @@
 # alone: the quickstart's host has a fixed name
 # patience: 7200
 # level: gate-code
-MILLRACE_DEBIAN=trixie exec "$(dirname "$0")/quickstart.sh" --tests
+MILLRACE_DEBIAN=trixie exec "$(dirname "$0")/quickstart.sh"

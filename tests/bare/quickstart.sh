@@ -1,8 +1,9 @@
 #!/bin/bash
-# packaging/quickstart on a machine that has nothing: Debian as debootstrap makes it, in namespaces of its own, where the
-# first process is not systemd. It fetches packages and, where the cache has none, Kafka, so it takes some minutes.
-# MILLRACE_DEBIAN names the release (default: bookworm). With --tests, the README's second command follows.
+# Both commands of the README on a machine that has nothing: Debian as debootstrap makes it, in namespaces of its own, where
+# the first process is not systemd. It fetches packages and, where the cache has none, Kafka, so it takes some minutes.
+# MILLRACE_DEBIAN names the release (default: bookworm).
 # MILLRACE_KEEP=yes keeps the machine's files.
+# patience: 3600
 # alone: the quickstart's host has a fixed name
 # level: gate-code
 . "$(dirname "$0")/../stack/lib.sh"
@@ -43,7 +44,9 @@ inside() { # SCRIPT: in the bare machine
 session() {
         inside '
                 packaging/quickstart; echo "first: $?"
+                touch /tmp/first
                 packaging/quickstart; echo "second: $?"
+                echo "compiled again: $(find build -name "*.o" -newer /tmp/first | wc -l)"
                 packaging/quickstart enter millctl wait kafka/my-cluster --timeout=30s; echo "enter: $?"
                 packaging/quickstart enter millctl check
                 topic=$(packaging/quickstart enter millctl kafka topics | grep -om 1 "^quickstart-[0-9]*")
@@ -61,15 +64,18 @@ check "quickstart says that it boots a host" has_line '^booting a systemd host '
 check "quickstart says that it installs its dependencies" has_line '^installing dependencies '
 check "quickstart says that it reads its messages back" has_line '^reading them back, and comparing '
 check "the second run of quickstart succeeds" has_line '^second: 0$'
+check "the second run compiles nothing" has_line '^compiled again: 0$'
 check "millctl check accepts the distribution's Java" has_line '^OK    Java '
 check "millctl reads the messages" has_line '^message 1000$'
 check "quickstart enter runs millctl and finds the cluster ready" has_line '^enter: 0$'
 check "quickstart remove succeeds" has_line '^remove: 0$'
 check "quickstart enter fails after quickstart remove" eval 'has_line "its host is not up" && has_line "^removed: 1$"'
 
-[ "${1:-}" = --tests ] || exit 0
 # The shell stays the first process, which reaps orphans.
-inside 'tests/run; echo "tests: $?"' 2>&1 </dev/null | tee "$scratch/said" | sed -u 's/^/# /'
+inside 'tests/run; echo "tests: $?"
+        echo "compiled again: $(find build -path build/tests -prune -o -path build/packaging -prune -o -name "*.o" -newer /tmp/first -print | wc -l)"' \
+        2>&1 </dev/null | tee "$scratch/said" | sed -u 's/^/# /'
 check "tests/run passes" has_line '^tests: 0$'
+check "tests/run uses the programs that the quickstart has compiled" has_line '^compiled again: 0$'
 check "tests/run has run a real cluster" has_line '^passed  journeys/tenants '
 check "tests/run skips only the formatter and what needs the history" lacks -P '^skipped: (?!lint/format|.*: it needs a full clone$)' -- cat "$scratch/said"

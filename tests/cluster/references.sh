@@ -1,22 +1,19 @@
 #!/bin/bash
 # Release 0.4.0 copies the key of a CA, and passwords whose Secrets do not consent. After the upgrade the key's copies are gone, the
 # passwords keep following, and new copies need consent. A KafkaAccess also gets a JAAS line and the CA of an own certificate.
-# MILLRACE_EARLIER_BUILD names an existing build directory of that release.
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
-. "$(dirname "$0")/strimzi-lib.sh"
 
-earlier=${MILLRACE_EARLIER_BUILD:-$(MILLRACE_UPGRADE_FROM=6d374270 "$(dirname "$0")/../stack/earlier")/build/package/meson} ||
-        bail "release 0.4.0 cannot be built"
+earlier=$("$worlds/../stack/earlier" 6d374270)/programs || bail "release 0.4.0 cannot be built"
 server_up
 
-soon() { wait_for 20 "$*" "$@"; }
 put() { printf '%s\n' --- "$1" | kubectl apply -f -; }
 secret() { put "{apiVersion: v1, kind: Secret, metadata: {name: $1}, stringData: {password: $2}}"; }
 access() { # NAME [USER]
         put "{apiVersion: access.strimzi.io/v1alpha1, kind: KafkaAccess, metadata: {name: $1, namespace: web}, spec: {kafka: {name: c,
                 namespace: default}${2:+, user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, name: $2, namespace: default\}}}}"
 }
-user() { # NAME SECRET KEY
+login() { # NAME SECRET KEY
         put "{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser,
                 metadata: {name: $1, labels: {strimzi.io/cluster: c}, annotations: {millrace.io/access-namespaces: web}},
                 spec: {authentication: {type: scram-sha-512, password: {valueFrom: {secretKeyRef: {name: $2, key: $3}}}}}}"
@@ -47,24 +44,24 @@ versions() { kubectl -n web get secret "$@" -o 'jsonpath={..resourceVersion}'; }
 check "the CRDs are installed" eval 'established "$crds"/kafka*.yaml && kubectl create namespace web'
 start_earlier() { daemon_config "$KUBECONFIG" && MILLRACE_BUILD=$earlier MILLRACE_PLUGINS=$earlier daemon_up; }
 check "release 0.4.0 creates a cluster" eval 'start_earlier && cluster && soon prints c-clients-ca mounted' || bail "$(tail -n 5 "$scratch/log")"
-check "release 0.4.0 copies the key of the CA" eval 'user eve c-cluster-ca ca.key && access eve eve &&
+check "release 0.4.0 copies the key of the CA" eval 'login eve c-cluster-ca ca.key && access eve eve &&
         soon prints "default/c-cluster-ca default/eve web/eve" holders'
-check "release 0.4.0 copies passwords without consent" eval 'secret db one && secret till one && user ann db password && user till till password &&
+check "release 0.4.0 copies passwords without consent" eval 'secret db one && secret till one && login ann db password && login till till password &&
         access ann ann && access till till && access own && soon prints one copy ann && soon prints one copy till'
 before=$(versions ann)
 
 check "the daemon is upgraded" restart_without_state
 check "only the CA's Secret has its key" soon prints default/c-cluster-ca holders
-check "the user's status advises a new key" soon status_says "give that CA a new key" kafkauser eve
+check "the user's status advises a new key" soon status_says "give that CA a new key" kafkalogin eve
 check "the pod's template loses the mounted key, with a warning" eval 'soon prints millrace-withheld mounted && soon status_says AuthorityKey kafka c'
-check "a new user with the key of a CA is refused" eval 'user bob c-clients-ca ca.key && soon status_says "holds the key of a CA" kafkauser bob'
+check "a new user with the key of a CA is refused" eval 'login bob c-clients-ca ca.key && soon status_says "holds the key of a CA" kafkalogin bob'
 check "an old copy stays unchanged, with a warning" eval 'soon status_says "older than that rule" -n web kafkaaccess ann && prints "$before" versions ann'
 check "a password in a Secret with the user's name gets a JAAS line" soon eval 'copy till sasl.jaas.config | contains "password=\"one\";"'
 check "the trust store has the CA of an own certificate" soon prints "$(cat "$scratch/ca.crt")" copy own ssl.truststore.crt
 check "old copies follow passwords that change while the daemon is down" eval 'soon status_says "older than that rule" -n web kafkaaccess till &&
         daemon_down && secret db two && secret till two && restart_without_state && soon prints two copy ann && soon prints two copy till'
 check "a new copy of the same Secret needs consent" eval 'access new ann && soon is_withheld new'
-check "an old copy ends with a changed reference" eval 'secret next three && user ann next password && soon is_withheld ann'
+check "an old copy ends with a changed reference" eval 'secret next three && login ann next password && soon is_withheld ann'
 check "the Secret's consent allows the copy" eval 'kubectl annotate secret next millrace.io/access-namespaces=web && soon prints three copy ann'
 before=$(versions ann till own)
 check "a daemon without state changes no copy" eval 'restart_without_state && access last ann && soon prints three copy last &&

@@ -70,7 +70,7 @@ offers() { # FOLDER HEADER...
         done | sort -u
 }
 
-release=67dc0242
+release=$(tests/stack/earlier --list | tail -n 1)
 name="each header of the release $release still offers all that it did, or the major version is new"
 if git --git-dir=.git archive -o "$scratch/old.tar" "$release" daemon/sdk 2>/dev/null; then
         tar -xf "$scratch/old.tar" -C "$scratch"

@@ -1,53 +1,54 @@
 #!/bin/bash
-# packaging/quickstart on a machine whose first process is systemd, from a clone of its own: from nothing to messages
-# that come back, and a second time, which restarts nothing.
-# What it needs is installed there already, as it is on this machine.
-# alone: it compiles the package and runs three nodes
-# The stack "quickstart" is that of packaging/quickstart itself.
+# packaging/quickstart on a machine whose first process is systemd. A rerun keeps the cluster or the data that it finds. It gets the
+# tests' package in place of a build; bare/quickstart compiles one.
 # level: gate-code
+# The stack "quickstart" is that of packaging/quickstart itself.
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart}
 . "$(dirname "$0")/../worlds/one-host.sh"
 
-units="millraced kafka@my-cluster-kafka-{0,1,2}"
-pids() { h1 bash -c "systemctl show -P MainPID $units"; }
+package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
+set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 3.9.1 4.3.2
 
 # The clone and the cache of this machine are read-only there.
-clone() {
+fresh_host() {
         local root
-        root=$(root_of h1)
-        mkdir -p "$root/root/millrace" "$root/root/cache/dist"
-        tar -C "$MILLRACE_REPOSITORY" --exclude='./build*' --exclude=./.git -cf - . | tar -C "$root/root/millrace" -xf -
-        cp -r "$MILLRACE_TEST_CACHE/dist/kafka-4.3.2" "$root/root/cache/dist/"
+        hosts_remove
+        set_up "the host" host up h1
+        root=$(root_of h1)/root
+        mkdir -p "$root/millrace" "$root/cache/dist"
+        tar -C "$MILLRACE_REPOSITORY" -cf - packaging etc tests/stack | tar -C "$root/millrace" -xf -
+        cp "$package" "$root/millrace.deb"
+        printf '#!/bin/sh\necho /root/millrace.deb\n' >"$root/millrace/packaging/build"
+        cp -r "$MILLRACE_TEST_CACHE"/dist/kafka-{3.9.1,4.3.2} "$root/cache/dist/"
 }
+quickstart() { h1 env MILLRACE_TEST_CACHE=/root/cache /root/millrace/packaging/quickstart "$@" >"$scratch/said" 2>&1 || { cat "$scratch/said" && false; }; }
+said() { contains "$1" <"$scratch/said"; }                  # TEXT
+suggested() { h1 sh -c "$(grep "$1" "$scratch/said")" 2>&1; } # REGEX: runs that line
+runs() { is kafka/my-cluster '.status | "\(.kafkaMetadataState) \(.kafkaVersion)"' "$1"; }
 
-quickstart() {
-        local start=$SECONDS status=0
-        h1 env MILLRACE_TEST_CACHE=/root/cache /root/millrace/packaging/quickstart "$@" >"$scratch/said" 2>&1 || status=$?
-        took=$((SECONDS - start))
-        cat "$scratch/said"
-        return "$status"
-}
-
-compiled_at() { h1 stat -c %y /root/millrace/build/millraced; }
-
-set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 4.3.2
-host up h1 || bail "the host does not boot"
-clone
-check "the first run of the quickstart succeeds" quickstart || bail "there is no cluster"
-note "$took s"
-check "the quickstart says that it starts three KRaft nodes" contains "starting 3 nodes of Kafka with KRaft" <"$scratch/said"
+fresh_host
+must "the quickstart succeeds without arguments" quickstart
+check "the quickstart runs KRaft on the default release" runs "KRaft 4.3.2"
+check "the cluster has no warning about its release" lacks_warning VulnerableRelease
 check "the quickstart's output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
-check "the quickstart says that it reads its messages back and compares them" contains "reading them back, and comparing" <"$scratch/said"
-check "the quickstart suggests millctl describe" contains "millctl describe kafka my-cluster" <"$scratch/said"
-check "the quickstart says how to open the console" contains "packaging/quickstart console" <"$scratch/said"
+check "the quickstart says how to open the console" said "packaging/quickstart console"
 check "the quickstart does not open the console's port" lacks -w 9089 -- h1 ss -ltn
-check "the Kafka command that the quickstart suggests works" contains "Topic: quickstart-" < <(h1 sh -c "$(grep kafka-topics.sh "$scratch/said")")
-check "the millctl command that the quickstart suggests reads the messages" contains "message 1000" < <(h1 sh -c "$(grep 'kafka consume' "$scratch/said")")
-check "the quickstart's cluster is ready" h1 millctl wait kafka/my-cluster --timeout=30s
-check "only root can read the quickstart's credentials" same "700" "$(h1 stat -c %a /root/my-user)"
-before=$(pids) compiled=$(compiled_at) || bail "there is no build"
-check "a second run of the quickstart succeeds" quickstart
-note "$took s"
-check "a second run of the quickstart does not rebuild the daemon" same "$compiled" "$(compiled_at)"
-check "a second run of the quickstart restarts neither the daemon nor a node" same "$before" "$(pids)"
-check "quickstart enter says that there is nothing to enter on a systemd host" contains "nothing to enter" < <(quickstart enter)
+check "the Kafka command that it suggests prints its answer first" eval 'suggested kafka-topics.sh | sed -n 1p | contains "Topic: quickstart-"'
+check "the millctl command that it suggests reads the messages" says "message 1000" suggested 'kafka consume'
+check "only root can read the quickstart's credentials" prints 700 h1 stat -c %a /root/my-user
+check "the user changes the spec" settle eval 'sed "/^  kafka:/a\    config: {message.max.bytes: 999999}" "$MILLRACE_REPOSITORY/etc/examples/kraft-persistent.yaml" |
+        h1 millctl apply -f -'
+before=$(processes) daemon=$(property millraced MainPID)
+check "a rerun that asks for ZooKeeper says that it keeps the cluster" eval 'quickstart zookeeper && said "is kept"'
+check "a rerun restarts no node" still_run "$before"
+check "a rerun does not restart the daemon" same "$daemon" "$(property millraced MainPID)"
+check "a rerun keeps the user's change of the spec" is kafka/my-cluster '.spec.kafka.config["message.max.bytes"]' 999999
+check "quickstart enter says that there is nothing to enter on a systemd host" refuses "nothing to enter" quickstart enter
+
+fresh_host
+must "the quickstart for ZooKeeper succeeds" quickstart zookeeper
+check "the quickstart for ZooKeeper runs Kafka 3.9.1 with ZooKeeper" runs "ZooKeeper 3.9.1"
+written=$(grep -o 'quickstart-[0-9]*' "$scratch/said")
+check "the ZooKeeper cluster is deleted" ctl delete kafka my-cluster
+check "a rerun without arguments starts ZooKeeper on the retained data" eval 'quickstart && runs "ZooKeeper 3.9.1"'
+check "the first run's messages survive the deletion and the rerun" says "message 1000" ctl kafka consume "$written" --from -1

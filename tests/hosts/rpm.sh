@@ -4,10 +4,10 @@
 # that names, by rpm's own means, the libraries which this host has. The quickstart does there what it does on RHEL.
 # patience: 3600
 # level: gate-code
+KAFKA_VERSION=3.9.1
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/package.sh"
 
-export MILLRACE_VERSIONS=3.9.1
 nodes=$(echo {zookeeper@my-cluster-zookeeper,kafka@my-cluster-kafka}-{0,1,2})
 
 rpmlint_clean() {
@@ -30,7 +30,7 @@ without_dpkg() { # CMD...
 # Both packages bring the same files, but for what each distribution wants of a package.
 same_files() {
         local deb own='^/usr/share/(doc/millrace/(changelog.gz|copyright)|licenses/.*|lintian/.*)$'
-        deb=$("$MILLRACE_REPOSITORY/packaging/build" --deb "$scratch/deb") || return
+        deb=$("$MILLRACE_REPOSITORY/packaging/build" --deb --from "$MILLRACE_BUILD" "$scratch/deb") || return
         diff <(dpkg-deb --fsys-tarfile "$deb" | tar -t | sed -n 's|^\.\(/.*[^/]\)$|\1|p' | grep -vE "$own" | sort) \
                 <(rpm -qp --qf '[%{FILEMODES:perms} %{FILENAMES}\n]' "$package" | sed -n 's/^-[^ ]* //p' | grep -vE "$own" | sort)
 }
@@ -118,7 +118,7 @@ active_daemon() { wait_for 15 "millraced" h1 systemctl -q is-active millraced; }
 
 # --- the package by itself
 
-package=$("$MILLRACE_REPOSITORY/packaging/build" --rpm) || bail "the package does not build"
+package=$("$MILLRACE_REPOSITORY/packaging/build" --rpm --from "$MILLRACE_BUILD" "$scratch/rpm") || bail "the package does not build"
 check "a build without dpkg gives the same RPM, byte for byte" without_dpkg same_bytes rpm
 check "rpmlint reports no error or warning beyond its configured exceptions" rpmlint_clean
 check "the RPM has the same files as the DEB" same_files

@@ -1,8 +1,9 @@
 #!/bin/bash
 # Release 0.3 trusted the root of an own chain, and ignored ca2.crt. An upgrade keeps that for a cluster and a Connect, and restarts
 # nothing. After the approvals, a sibling CA's client is refused and the partner's is admitted. Brokers keep a listener's good pair.
-MILLRACE_VERSIONS=4.3.1
+# level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
+. "$worlds/../stack/upgrades.sh"
 . "$(dirname "$0")/../stack/workers.sh"
 
 certificate() { # NAME ISSUER IS-CA [DAYS]
@@ -47,7 +48,6 @@ logs_in() { # CLIENT PORT
 }
 is_refused() { { logs_in "$@" || true; } | contains "alert"; }
 both_ready() { settled 400 && ctl wait kafkaconnect/c --timeout=400s; }
-processes() { pids kafka@my-cluster-dual-0 connect@c-connect-0; }
 approval() { ctl get "$1" "$2" -o json | jq -er ".status.approvals[] | select(.reason == \"TrustChange\") | .$3"; } # KIND NAME FIELD
 lists() { approval "$1" "$2" loss | contains "$3"; }
 approve() { ctl approve "$1" "$2" "$(approval "$1" "$2" token)"; }
@@ -55,22 +55,15 @@ worker_trusts() { same "$1" "$(h1 sh -c 'cat /etc/millrace/nodes/c-connect-0/tru
 shows() { h1 sh -c 'openssl s_client -connect h1:9094 </dev/null 2>/dev/null' | openssl x509 -noout -subject | contains "$1"; }
 sends() { ctl kafka topics create greetings && h1 sh -c 'echo hello | millctl kafka produce greetings'; }
 
-earlier=$(MILLRACE_UPGRADE_FROM=1377447d "$MILLRACE_REPOSITORY/tests/stack/earlier")
-case $? in
-0) ;;
-77) echo "ok - an earlier package # SKIP it needs a full clone" && exit 0 ;;
-*) bail "the earlier package does not build" ;;
-esac
-package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
-MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/millrace_*.deb) host_with_package h1
+earlier_build 1377447d
+earlier_on_hosts world_up
 pki=$(root_of h1)/root/pki
 set_up "the certificates" make_certificates
 check "the earlier release runs a cluster and a Connect with a chain" eval 'apply_cluster && both_ready' || bail "there is no cluster"
 check "the earlier release admits a sibling CA's client" logs_in stranger 9093
 before=$(processes)
 
-cp "$package" "$(root_of h1)/var/tmp/this.deb"
-check "the host is upgraded" h1 dpkg --force-confold -i /var/tmp/this.deb
+check "the host is upgraded" upgrade_host
 check "the cluster's approval lists the dropped root CA" wait_for 120 "the approval" lists kafka my-cluster "my-cluster-clients-ca drops CN=root"
 check "the cluster's approval lists the added partner CA" lists kafka my-cluster "my-cluster-clients-ca adds CN=partner"
 check "the Connect's approval lists the dropped root CA" wait_for 120 "the approval" lists kafkaconnect c "drops CN=root"

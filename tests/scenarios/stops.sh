@@ -1,6 +1,6 @@
-# A frozen broker is restarted as its livenessProbe says, and no other. Deleting the cluster does not wait for a stop timeout. On a
-# host, a broker that starts or is unreachable is left alone, and a cluster without a quorum is deleted too.
-# worlds: one-host pods
+# A frozen broker is restarted as its livenessProbe says, and no other. Deleting the cluster does not wait for a stop timeout. A
+# broker that starts or is unreachable is left alone, and a cluster without a quorum is deleted too.
+# worlds: one-host
 # needs: combined 3
 # leaves: changed
 
@@ -8,9 +8,8 @@ probe='livenessProbe: {initialDelaySeconds: 0, timeoutSeconds: 1, periodSeconds:
 unit=kafka@my-cluster-dual-0.service
 freeze() { frozen=$(processes_of dual-0) && signal_node STOP my-cluster-dual-0; }
 logged() { count_of "$1" h1 journalctl --no-pager -o cat --since "@$mark"; } # REGEX
-containers() { kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -r "[.items[].status.containerStatuses[]] | $1"; } # FILTER
 
-test_probe_on_a_host() {
+test_probe() {
         must "the restarted broker is frozen again before it has recovered its logs" eval 'wait_for 30 Java \
                 h1 sh -c "grep -x java /proc/\$(systemctl show -P MainPID $unit)/comm" && freeze && is_state $unit activating'
         check "the log says why the broker was restarted, with the threshold of the spec" same 1 "$(logged '^ERROR the node hangs.* after 2 failed')"
@@ -24,51 +23,33 @@ test_probe_on_a_host() {
         check "an event tells of the frozen broker's restart" tells "Warning * the node hangs*"
 }
 
-delete_on_a_host() { # WHICH
+is_deleted() { # WHICH
         mark
         must "a cluster $1 is deleted, and leaves no node" eval 'delete cluster_combined 3 && prints_nothing nodes'
         check "no node of a cluster $1 runs into its stop timeout" same 0 "$(logged "stop-sigterm' timed out\|Timed out waiting for the controller")"
 }
 
-test_deletion_on_a_host() {
+test_deletion() {
         must "a topic takes messages" eval 'ctl kafka topics create kept -p 1 -r 3 && partitions_get kept ".[0].isrs | length" 3 && fill kept 100'
-        delete_on_a_host "with a quorum"
+        is_deleted "with a quorum"
         check "a majority of the deleted nodes has shut down cleanly" test "$(logged 'BrokerServer.*shut down completed')" -ge 2
         cluster_up combined 3
         check "a deleted cluster that is applied again has its messages" wait_for 60 "the messages" holds kept 100
         must "the cluster is paused" annotate kafka my-cluster strimzi.io/pause-reconciliation=true
         h1 sh -c 'systemctl stop --no-block "$@"; systemctl kill -s KILL "$@"' - kafka@my-cluster-dual-{1,2}
-        delete_on_a_host "without a quorum"
+        is_deleted "without a quorum"
         check "the deleted node that waited for the quorum was killed" same 1 "$(logged "$unit is killed")"
 }
 
 before=$(processes)
 must "the cluster takes a strict livenessProbe" settle apply cluster_combined 3 "$probe"
 check "a change of the livenessProbe restarts no node" still_run "$before"
-if on_hosts; then
-        mark
-else
-        must "new pods get the strict probe, and become ready" eval 'kubectl delete pods -l strimzi.io/cluster=my-cluster --grace-period=1 &&
-                wait_for 200 "the pods" are_ready 3 && same "2 2 2" "$(kubectl get pods -o "jsonpath={..livenessProbe.failureThreshold}")"'
-        check "a strict probe restarts no broker while it starts" same 0 "$(containers 'map(.restartCount) | add')"
-fi
+mark
 
 others=$(processes_of 'dual-[12]')
 must "a frozen broker is restarted" eval 'freeze && wait_for 60 "a restart" has_restarted "$frozen"'
-if on_hosts; then
-        test_probe_on_a_host
-else
-        check "the pod says why its broker was restarted" eval 'containers ".[0].lastState.terminated.message" | contains "the node hangs"'
-        must "the restarted pod becomes ready" wait_for 120 "the pods" are_ready 3
-fi
+test_probe
 must "the cluster settles after the frozen broker's restart" settled
 check "the brokers that were not frozen kept running" still_run "$others"
 
-if on_hosts; then
-        test_deletion_on_a_host
-else
-        must "the cluster is deleted" kubectl delete kafka/my-cluster kafkanodepool/dual --wait=false
-        check "no pod of a deleted cluster is given minutes to stop" wait_for 10 "the pods" are_in_a_hurry
-        check "the pods of a deleted cluster go" pods_go
-        check "the claims of a deleted cluster can be deleted" kubectl delete pvc --all --timeout=120s
-fi
+test_deletion

@@ -1,5 +1,5 @@
 # Two teams share the cluster of the manual's example. Each has only its own role, and Kafka's Java clients show what its users can do.
-# worlds: one-host installed
+# worlds: one-host
 # needs: nothing
 # leaves: changed
 # releases: 4.3.2
@@ -15,7 +15,7 @@ is_unharmed() {
 
 # --- the owner sets up two teams
 
-! on_hosts || must "the API is on the network" configure millraced "api: {names: [h1]}"
+must "the API is on the network" configure millraced "api: {names: [h1]}"
 must "the owner and the teams get their roles" eval 'admit kafka edit && admit shop && admit billing'
 must "the example's cluster is applied" cluster
 # Java starts while the node does.
@@ -178,11 +178,8 @@ check "the approval deletes no topic" gets "$topics" auditor topics
 
 check "a deleted user's certificate has no rights" eval 'as billing delete --timeout 2m kafkauser billing.app && soon $no_topic billing.app write billing.invoices late'
 
-if on_hosts; then
-        must "the cluster gets a super user, and opens what has no ACL" \
-                cluster 's/^    authorization:/&\n      superUsers: [CN=root]/; s/^    config:/&\n      allow.everyone.if.no.acl.found: true/'
-        check "the ACLs of a group without any say that everyone may use it" wait_for 90 "the restart" says "User:* no-acl free" listed --group free
-        check "the ACLs of a group include the owner's super user" wait_for 90 "the list" says "User:CN=root super-user" listed --group shop.readers
-        check "a group with an ACL is not open to everyone" wait_for 90 "the list" lacks no-acl -- listed --group shop.readers
-fi
-[ "$world" != installed ] || check "the daemon has never crashed" daemon_never_crashed
+must "the cluster gets a super user, and opens what has no ACL" \
+        cluster 's/^    authorization:/&\n      superUsers: [CN=root]/; s/^    config:/&\n      allow.everyone.if.no.acl.found: true/'
+check "the ACLs of a group without any say that everyone may use it" wait_for 90 "the restart" says "User:* no-acl free" listed --group free
+check "the ACLs of a group include the owner's super user" wait_for 90 "the list" says "User:CN=root super-user" listed --group shop.readers
+check "a group with an ACL is not open to everyone" wait_for 90 "the list" lacks no-acl -- listed --group shop.readers

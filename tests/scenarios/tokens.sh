@@ -1,13 +1,11 @@
 # Clients with OAuth tokens. One listener checks them with the keys of an authorization server, and one asks that server. The name in
-# a token decides what a client may do. A host needs extra jars for that. A pod gets them from the daemon's image, as it gets
-# Prometheus' agent and Strimzi's providers, so its own image has only Apache's jars.
-# worlds: one-host pods
+# a token decides what a client may do. A host needs extra jars for that.
+# worlds: one-host
 # needs: nothing
 # leaves: changed
 . "$worlds/../stack/extras.sh"
 
-sso=$scratch/sso server=10.200.0.1
-! on_hosts || server=10.77.0.1
+sso=$scratch/sso server=10.77.0.1
 oauth="type: oauth, enablePlain: true, validIssuerUri: 'https://h1:8443', userNameClaim: preferred_username,
         tlsTrustedCertificates: [{secretName: sso, certificate: ca.crt}]"
 listeners="{name: keys, port: 9095, type: internal, tls: false, authentication: {$oauth,
@@ -17,9 +15,9 @@ listeners="{name: keys, port: 9095, type: internal, tls: false, authentication: 
 
 cluster_tokens() { # SECRET-OF-THE-BROKER
         echo ---
-        jq -cn --arg secret "$1" --rawfile ca "$sso/tls.crt" '{apiVersion: "v1", kind: "Secret", metadata: {name: "sso"}, stringData: {$secret, "ca.crt": $ca, partitions: "3"}}'
+        jq -cn --arg secret "$1" --rawfile ca "$sso/tls.crt" '{apiVersion: "v1", kind: "Secret", metadata: {name: "sso"}, stringData: {$secret, "ca.crt": $ca}}'
         pool dual 1 "controller, broker"
-        kafka_resource "${placeholders:-}" "authorization: {type: simple, superUsers: [writer]}${bare:-}"
+        kafka_resource "" "authorization: {type: simple, superUsers: [writer]}"
 }
 ask_server() { client curl -sf --noproxy '*' --cacert "$sso/tls.crt" "https://$server:8443/$1" "${@:2}"; } # TARGET OPTION...
 server_starts() {
@@ -48,44 +46,24 @@ oauth.ssl.truststore.location=\"$sso/tls.crt\" oauth.ssl.truststore.type=\"PEM\"
 }
 
 must "an authorization server runs" server_starts
-if on_hosts; then
-        set_up "the jars for OAuth" extras_fetch oauth
-        must "a cluster with OAuth listeners is applied" apply cluster_tokens knock
-        check "describe names the jar that OAuth lacks" wait_for 60 "the message" \
-                outputs "put the jar kafka-oauth-server and those it needs into its libs or extras" ctl describe kafka my-cluster
-        check "no node starts without the jars for OAuth" is_state kafka@my-cluster-dual-0 inactive
-        extras_use
-else
-        placeholders="message.max.bytes: '\${strimzienv:LIMIT}', num.partitions: '\${strimzisecrets:default/sso:partitions}'"
-        bare=", image: 'localhost/bare:$release', template: {kafkaContainer: {env: [{name: LIMIT, value: '50000'}]}},
-                metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: metrics, key: rules}}}"
-        set_up "an image with only Apache's jars" eval 'node load "$("$kube/images" "bare-$release" | tail -n 1)"'
-        kubectl create role sso --verb=get --resource=secrets --resource-name=sso >/dev/null
-        kubectl create rolebinding sso --role=sso --serviceaccount=default:my-cluster-kafka >/dev/null
-        kubectl create configmap metrics >/dev/null \
-                --from-literal='rules={includeObjectNames: ["kafka.server:type=ReplicaManager,name=LeaderCount"], rules: [{pattern: ".*Value", name: kafka_leaders}]}'
-fi
+set_up "the jars for OAuth" extras_fetch oauth
+must "a cluster with OAuth listeners is applied" apply cluster_tokens knock
+check "describe names the jar that OAuth lacks" wait_for 60 "the message" \
+        outputs "put the jar kafka-oauth-server and those it needs into its libs or extras" ctl describe kafka my-cluster
+check "no node starts without the jars for OAuth" is_state kafka@my-cluster-dual-0 inactive
+extras_use
 cluster_up tokens knock
 
 check "an OAuth client with a valid secret writes and reads" eval 'writes writer pen 40000 && as writer pen -C -q -e | contains 0000'
 check "an OAuth client with a wrong secret is refused" is_refused "Authentication failed" writer pencil
 check "a known OAuth client without ACLs is refused" is_refused "authorization failed" stranger stone
 check "a listener with introspection accepts a token" writes_with_a_token
-if on_hosts; then
-        check "a Java client logs in with a token that it fetched" eval 'topics_by_bearer | contains demo'
-else
-        check "the broker's image has no jar for OAuth or Prometheus" \
-                prints_nothing kubectl exec my-cluster-dual-0-0 -c kafka -- find /opt -name 'kafka-oauth*' -o -name 'jmx_prometheus*'
-        check "the broker serves metrics with the daemon's agent" \
-                contains kafka_leaders < <(curl -sf --noproxy '*' "http://$(kubectl get pod my-cluster-dual-0-0 -o 'jsonpath={.status.podIP}'):9404/metrics")
-        check "the broker takes an option from an environment variable" is_refused "too large" writer pen 60000
-        check "the broker takes an option from a Secret" contains "with 3 partitions" < <(as writer pen -L)
-fi
+check "a Java client logs in with a token that it fetched" eval 'topics_by_bearer | contains demo'
 
 before=$(processes)
-! on_hosts || mark
+mark
 sed -i 's/^kafka .*/kafka again/' "$sso/clients"
 check "the broker restarts for its new client secret" eval 'apply cluster_tokens again && wait_for 120 "the broker" has_restarted "$before"'
 check "the broker checks tokens with its new client secret" eval 'settles && writes_with_a_token'
-! on_hosts || check "an event names the client secret as the cause of the restart" tells "Normal Restarted my-cluster-dual-0: *oauth-asked-9096.secret*"
-! on_hosts || check "no client secret is in the journal" lacks -E "knock|oauth.client.secret=.?again" -- h1 journalctl -q -o cat
+check "an event names the client secret as the cause of the restart" tells "Normal Restarted my-cluster-dual-0: *oauth-asked-9096.secret*"
+check "no client secret is in the journal" lacks -E "knock|oauth.client.secret=.?again" -- h1 journalctl -q -o cat

@@ -10,16 +10,7 @@ explain() { millctl describe -n kafka kafka shared; grep -v $'^\tat ' "$scratch/
 # --- resources. The owner's namespace is kafka
 
 as() { client "$program" --kubeconfig "$scratch/$1.conf" --cache-dir "$scratch/cache" -n "$@"; } # NAMESPACE ARGUMENT...
-admit() { # NAMESPACE
-        if on_hosts; then
-                ctl kubeconfig "$1" --role "${2:-team}" -n "$1" -o - >"$scratch/$1.conf"
-        elif [ "$1" = kafka ]; then
-                kubectl create namespace kafka && cp "$KUBECONFIG" "$scratch/kafka.conf"
-        else
-                kubectl create namespace "$1" && kubectl create rolebinding kafka -n "$1" --clusterrole millrace-team --group "$1" &&
-                        "$kube/kube" certificate "$MILLRACE_STACK" "$1" "/O=$1/CN=someone" && cp "$directory/$1.conf" "$scratch"
-        fi
-}
+admit() { ctl kubeconfig "$1" --role "${2:-team}" -n "$1" -o - >"$scratch/$1.conf"; } # NAMESPACE [ROLE]
 cluster() { # [SED-SCRIPT]
         with_config <"$files/cluster.yaml" | sed -e "s/^  roles:.*/&\n  $jvm/; s/^    config:/&\n      ${small_options//, /\\n      }\n      transaction.state.log.num.partitions: 1/" \
                 -e "s/^    config:/&\n      share.coordinator.state.topic.num.partitions: 1/" \

@@ -3,7 +3,7 @@
 # release they are named after, also by a script of the release and with the agent of Prometheus; there is a shell and tar, and
 # nothing else. The last image also gets its class-data archive, and the launcher starts java with it. It needs root.
 # level: gate-kubernetes
-. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../worlds/kubernetes.sh"
 
 # Maven has the jars of a release, and not its scripts. This one does as they do.
 release_make() { # LIBS
@@ -61,7 +61,7 @@ nothing_else() {
         [ -d "$scratch/root/opt/kafka/libs" ] || return
         lacks -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin)|opt/prometheus|usr/bin|lib|lib64)/|^\./(etc/(passwd|group)|opt/kafka/kafka\.jsa)$' -- env -C "$scratch/root" find . -type f
 }
-has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' org.apache.zookeeper.Version | grep '^3\.'; }
+runs_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' org.apache.zookeeper.Version | grep '^3\.'; }
 
 architecture_on() { # MACHINE
         mkdir -p "$scratch/empty" && python3 -c 'import os, runpy, sys
@@ -86,7 +86,7 @@ for version in 3.9.1 4.3.1; do
         check "$version: a script like those of the release runs in the image" is_script "$version"
         check "$version: tar copies a file out of the image" is_copied
         check "$version: Kafka runs with the image's Prometheus agent" has_agent "$version"
-        [[ $version != 3.* ]] || check "$version: the image runs ZooKeeper's Version class" has_zookeeper
+        [[ $version != 3.* ]] || check "$version: the image runs ZooKeeper's Version class" runs_zookeeper
         note "$version: $(($(stat -c %s "$scratch/image.tar") / 1000000)) MB"
 done
 

@@ -30,6 +30,8 @@ check "its nodes keep their units, which are disabled" observes '[.instances["a-
 check "a final stop begins" ends_early 1 "$(verb stop 2 ',"final":true')"
 check "removed nodes that still listen are killed after their batch" eval 'node_becomes 0 failed && node_becomes 1 failed'
 check "their removal is then done" eval 'batch_once "$(verb unit.remove 0)" "$(verb unit.remove 1)" && observes ".instances | keys | join(\" \")" "a-2 a-3"'
+# hostd would give the final stop five minutes.
+must "the node of the final stop still stops, and is killed by hand" eval 'node_is 2 stopping && h1 systemctl kill -s KILL kafka@a-2 && node_becomes 2 failed'
 
 check "a node that never stopped reports no kill" was_killed 3 "running false"
 check "a restart that timed out reports the kill" eval 'batch "$(verb restart 3)" && was_killed 3 "running true"'

@@ -11,10 +11,11 @@ has_data_on() { ls "$(root_of "$1")"/var/lib/millrace-data/*/data/* >/dev/null; 
 host_is() { is "host/$1" '.status.conditions[]? | select(.type == "Ready").reason' "$2"; } # HOST STATE
 host_becomes() { wait_for "${3:-60}" "$1 to be $2" host_is "$1" "$2"; } # HOST STATE [SECONDS]
 survives_a_host() { wait_for 60 "the verdict" says "survives the loss of any one host" ctl describe kafka my-cluster; }
-# Each of these hosts has one node of each role.
+# Each of these hosts has one node of each pool, and of ZooKeeper.
 is_spread() { # HOST...
-        same "$(described --arg hosts "$*" '[(.nodes | map(.role) | unique[]) as $role | $hosts | split(" ")[] | "\($role) \(.)"] | sort[]')" \
-                "$(described '[.nodes[] | "\(.role) \(.host)"] | sort[]')"
+        local pool='(.name | sub("-[0-9]+$"; ""))'
+        same "$(described --arg hosts "$*" "[(.nodes | map($pool) | unique[]) + \" \" + (\$hosts | split(\" \")[])] | sort[]")" \
+                "$(described "[.nodes[] | $pool + \" \" + .host] | sort[]")"
 }
 
 # Only the daemon's link is cut, so the nodes of that host keep serving.

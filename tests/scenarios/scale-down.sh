@@ -24,7 +24,7 @@ must "the scale-down moves partitions" moves
 check "Kafka's own tool shows the throttles" eval 'options_of brokers | contains throttled.rate && options_of topics | contains throttled.replicas'
 must "an annotation cancels the scale-down" eval 'annotate kafka my-cluster millrace.io/procedure=cancel && status_becomes procedure.phase null'
 check "no partition moves after the scale-down is cancelled" partitions_have single "$most" 1
-check "millctl wait fails for a broker that stays after the cancellation" refuses "kafka-3 stays" millctl wait kafka my-cluster --timeout 10s
+check "millctl wait fails for a broker that stays after the cancellation" refuses "could only time out: an earlier undo" millctl wait kafka my-cluster --timeout 10s
 check "a wait for Ready names that broker" \
         eval 'millctl wait kafka my-cluster --for=condition=Ready --timeout 120s 2>&1 >/dev/null | grep "^warning: .*kafka-3 stays"'
 must "partitions move again when the cancel annotation is removed" eval 'annotate kafka my-cluster millrace.io/procedure- && moves'

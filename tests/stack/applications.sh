@@ -31,11 +31,11 @@ secret_copy() { # SECRET DIRECTORY
 application_set() { printf '%s\n' "${@:2}" >"$applications/$1.properties"; } # NAME PROPERTY...
 application_anonymous() { application_set "$1" "bootstrap.servers=$2"; }     # NAME BOOTSTRAP
 
-# The listener has no TLS.
+# The listener has no TLS. A file of properties doubles each backslash.
 application_with_password() { # USER BOOTSTRAP
         secret_copy "$1" "$applications/$1" &&
                 application_set "$1" "bootstrap.servers=$2" security.protocol=SASL_PLAINTEXT sasl.mechanism=SCRAM-SHA-512 \
-                        "sasl.jaas.config=$(<"$applications/$1/sasl.jaas.config")"
+                        "sasl.jaas.config=$(sed 's/\\/&&/g' "$applications/$1/sasl.jaas.config")"
 }
 
 application_with_certificate() { # USER BOOTSTRAP [CLUSTER]

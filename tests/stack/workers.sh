@@ -1,4 +1,4 @@
-# What tests of Connect's workers and of mirrors share, beside tenants.sh. It needs the same functions as that file.
+# What tests of Connect's workers and of mirrors share, beside tenants.sh.
 
 heap='jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1, UseSerialGC: true}}'
 # Small internal topics, and no search through all jars at each start.
@@ -49,5 +49,3 @@ file_connect() { # VERSION REPLICAS CLIENT [OPTIONS]
   template: {pod: {volumes: [{name: where, secret: {secretName: where}}]},
     connectContainer: {volumeMounts: [{name: where, mountPath: /mnt/where}]}}}"
 }
-file_source='{"connector.class": "FileStreamSource", "topic": "${strimzienv:TOPIC}", "file": "/opt/kafka/external-configuration/in/lines"}'
-file_sink='{"connector.class": "FileStreamSink", "topics": "lines", "file": "${strimzidir:/mnt/where:file}"}'

@@ -40,23 +40,6 @@ cluster_tenants() {
         resource KafkaTopic orders "partitions: 2, replicas: 1, config: {retention.ms: 7200000, min.cleanable.dirty.ratio: '0.50'}"
 }
 
-# Three combined nodes, or three brokers with ZooKeeper. The users shop and till may write to the topic orders, with a password and
-# with a certificate. Anonymous clients are super users.
-cluster_applications() { # [acls]
-        has_zookeeper || pool dual 3 "controller, broker"
-        applications_kafka "${1:+ANONYMOUS}"
-        resource KafkaTopic orders "partitions: 3, replicas: 3"
-        user shop scram-sha-512 "${1:+orders}"
-        user till tls "${1:+orders}"
-}
-applications_kafka() { # SUPER-USERS [OPTIONS]: ACLs are off without super users
-        local fields='' listeners="$plain_listener, {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}},
-                {name: scram, port: 9095, type: internal, tls: false, authentication: {type: scram-sha-512}}${new_listener:+, $new_listener}"
-        ! has_zookeeper || fields="replicas: 3, $jvm, storage: {$claim},"
-        kafka_resource "auto.create.topics.enable: false, min.insync.replicas: 2, log.retention.check.interval.ms: 1000,
-                log.initial.task.delay.ms: 0${2:+, $2}" "$fields ${1:+authorization: {type: simple, superUsers: [$1]\}}" \
-                "entityOperator: {topicOperator: {}, userOperator: {}}"
-}
 user() { # NAME AUTHENTICATION [TOPIC]
         local rules="authorization: {type: simple, acls: [{resource: {type: topic, name: ${3:-}}, operations: [Write]}]}"
         resource KafkaUser "$1" "authentication: {type: $2}${3:+, $rules}"

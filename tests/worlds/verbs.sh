@@ -45,7 +45,6 @@ status_is() { is kafka/my-cluster ".status.$1" "$2"; }                # PATH VAL
 status_becomes() { becomes kafka/my-cluster ".status.$1" "${@:2}"; }  # PATH VALUE [SECONDS]
 verdict_is() { status 'verdict | "\(.state): \(.message); \(.details // "")"' | contains "$1"; } # TEXT
 verdict_becomes() { local from=$SECONDS && wait_for 150 "the verdict" verdict_is "$1" && echo "the verdict took $((SECONDS - from)) s"; } # TEXT
-verdict_stays() { local until=$((SECONDS + $2)) && while [ "$SECONDS" -lt "$until" ]; do verdict_is "$1" && sleep 2 || return; done; } # TEXT SECONDS
 condition() { # TYPE [NAME]: prints "STATUS REASON: MESSAGE" of each condition of this type
         field "kafka/${2:-my-cluster}" ".status.conditions[]? | select(.type == \"$1\")"' | "\(.status) \(.reason): \(.message)"'
 }

@@ -9,8 +9,9 @@ applications_start() {
                 -Dlog4j2.level=OFF -cp "$MILLRACE_TEST_CACHE/dist/kafka-4.3.1/libs/*" "$MILLRACE_REPOSITORY/tests/stack/Applications.java" \
                 "$applications" <"$applications/requests" >"$applications/answers" 2>"$applications/log" &
         exec {application_requests}>"$applications/requests" {application_answers}<"$applications/answers"
-        at_exit 'kill "$(<"$applications/pid")"'
+        at_exit applications_stop
 }
+applications_stop() { [ ! -e "$applications/pid" ] || { kill "$(<"$applications/pid")" && rm "$applications/pid"; }; }
 
 # It runs in a subshell, which a broken pipe may end.
 applications_ask() ( # VERB NAME ARGUMENT...

@@ -127,7 +127,7 @@ upgrade_from() { # [COMMIT]
                 check "users of the earlier release are deleted" res delete kafkauser {my-cluster,other}-guest --timeout 240s
                 check "the deleted users cannot log in" wait_for 10 "the refusals" is_everywhere locked-out orders {my-cluster,other}-guest
                 writers_noticed_nothing "during the upgrade" {my-cluster,other}-{web,till}
-                kill "$(<"$applications/pid")"
+                applications_stop
         fi
         before=$(processes_of kafka-0)
         check "a static option is changed" apply eval 'both_clusters | sed "s/^      inter.broker.protocol/      queued.max.requests: 400\n&/"'

@@ -115,8 +115,8 @@ check "no step has failed" has_not_failed
 backup() { kubectl get "$@" -o json | jq '.items[] |= (del(.status) | .metadata |= {name, labels, annotations})'; }
 lose_all() {
         backup kafka,kafkanodepool >"$scratch/my-cluster.yaml" && backup secrets my-cluster-{cluster,clients}-ca{,-cert} >"$scratch/secrets.yaml" &&
-                kubectl delete kafka,kafkanodepool --all --timeout=300s && pods_go && kubectl delete pvc --all &&
-                wait_for 30 "the CAs" is_gone secret/my-cluster-cluster-ca && kill_daemon
+                kubectl delete kafka,kafkanodepool --all --timeout=300s && wait_for 30 "a short grace period" are_in_a_hurry && pods_go &&
+                kubectl delete pvc --all && wait_for 30 "the CAs" is_gone secret/my-cluster-cluster-ca && kill_daemon
 }
 echo "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-0-$broker},
         spec: {volumeName: volume-1, accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Gi}}}}" >"$scratch/claims.yaml"

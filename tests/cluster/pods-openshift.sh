@@ -29,7 +29,7 @@ machines_up
 must "the API server has OpenShift's types and admission" eval 'established $MILLRACE_NODES_TYPES &&
         kubectl apply --server-side --validate=strict -f "$kube/routes.yaml" -f "$kube/restricted-v2.yaml" && make_project shop'
 check "the project refuses a pod that runs as root" wait_for 30 "the policy" \
-        refuses restricted-v2 kubectl -n shop run root --image=localhost/clients:1 --dry-run=server
+        refuses restricted-v2 kubectl -n shop run root --image=localhost/pause:1 --dry-run=server
 "$kube/router" "$domain" 10.200.0.1 >"$scratch/asked" 2>"$scratch/router" &
 at_exit "kill $!"
 must "the daemon starts in a project" eval 'overlay_write && make_project millrace && daemon_up'

@@ -7,6 +7,8 @@ KAFKA_VERSION=3.9.2 quorum=zookeeper
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
+# The example asks for 200 GiB on each host. This is only a limit, and takes no memory.
+export MILLRACE_STACK_DISK=300g
 shipped=$MILLRACE_REPOSITORY/tests/golden/parity/zk-kafka-persistent.yaml
 small="s/^    config:/    $jvm\n&/"
 
@@ -14,7 +16,7 @@ recovers() { ctl wait kafka/my-cluster --timeout 10m && settles && load_goes_on;
 brokers() { processes_of 'kafka-[0-9]+'; }
 untouched() { processes | matching -cxF "$1"; } # PROCESSES: prints how many of them still run
 # Leaves out the warnings about Kafka 3, and about these hosts.
-about_fields() { condition Warning | matching -v -E '^True (DiskTooSmall|VulnerableRelease|NoStandby): '; }
+about_fields() { condition Warning | matching -v -E '^True (VulnerableRelease|NoStandby): '; }
 peers_of() { node_file "my-cluster-zookeeper-$1" zoo.cfg | sed -n 's/^server\.[0-9]*=\(h[0-9]\).*/\1/p' | sort | xargs; } # NUMBER
 # TLS 1.3 refuses a certificate only after the handshake, so the client sends something, and waits for the end.
 handshake() { h1 sh -c "echo hello | timeout 20 openssl s_client -ign_eof -connect h2:$1"; } # PORT
@@ -86,7 +88,7 @@ test_disk_and_clock() {
         echo /usr/lib/skew.so >"$root/etc/ld.so.preload"
         must "h3 boots with an empty disk, and a clock that is an hour ahead" host boot h3
         check "the plan reports the empty disk of a known node" plan_says "the disk of a known node is empty"
-        check "no node starts on the empty disk" prints_nothing running_units h3
+        check "no node has started on the empty disk" prints_nothing find "$root/var/lib/millrace-data" -name meta.properties -o -name myid
         check "millctl get hosts shows the skew" wait_for 30 "the skew" eval "ctl get hosts | grep -E '^h3 .* \+(359.|360.)s '"
         for node in $lost; do check "$node may start empty" ctl start-empty --yes "$node"; done
         must "the cluster recovers with the empty nodes" recovers

@@ -34,6 +34,10 @@ echo text >>"$copy/packaging/doc/page.md"
 check "a fix of the manual repeats the job that reads it" repeats b
 echo code >>"$copy/daemon/a.c"
 check "a fix of the product repeats all jobs" repeats a b
+echo more >>"$copy/daemon/a.c"
+check "a job passes with a variable that may narrow it" green "1 passed" MILLRACE_PAGES=one tests/run cluster/a
+check "that pass does not count for the gate" repeats a b
+check "the gate refuses such a variable" ends_with 2 "unset MILLRACE_PAGES" MILLRACE_PAGES=one tests/run gate-kubernetes
 stub build-b 'echo not ok - b'
 check "a job is run by its name, although it has passed" red "0 passed, 1 failed" tests/run cluster/b
 check "a later failure voids a pass" red "1 passed, 1 failed" tests/run gate-kubernetes

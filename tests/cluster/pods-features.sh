@@ -30,8 +30,8 @@ plain=$bootstrap
 must "a topic takes messages in plain text" eval 'new_topic orders 1 1 && round_trip'
 check "messages pass over TLS" eval 'save my-cluster-cluster-ca-cert ca.crt && bootstrap=${plain/9092/9093} round_trip "${trusting[@]}"'
 check "the broker takes each codec" eval 'for codec in gzip snappy lz4 zstd; do round_trip -z $codec -X linger.ms=200 || return; done'
-check "the broker has loaded the native codecs" has_native_codecs in_pod 'cat "/proc/$(cat /run/millrace/pid)/maps"'
-check "the broker has mapped the class-data archive of its image" in_pod 'grep -q /opt/kafka/kafka.jsa "/proc/$(cat /run/millrace/pid)/maps"'
+check "the broker has loaded the native codecs" has_native_codecs in_pod 'cat /proc/1/maps'
+check "the broker has mapped the class-data archive of its image" in_pod 'grep -q /opt/kafka/kafka.jsa /proc/1/maps'
 
 # --- the features of a pod
 
@@ -49,7 +49,7 @@ add_features() {
                 apply user my-user tls
 }
 limit() { in_pod "cat /sys/fs/cgroup/$1 2>/dev/null || cat /sys/fs/cgroup/$2" | cut -d' ' -f1; } # FILE-OF-V2 FILE-OF-V1
-java_arguments() { in_pod 'tr "\0" " " <"/proc/$(cat /run/millrace/pid)/cmdline"'; }
+java_arguments() { in_pod 'tr "\0" " " </proc/1/cmdline'; }
 scrape() { curl -sf "http://$(jsonpath "$pod" '{.status.podIP}'):9404/metrics"; }
 # As a client that is no part of Kubernetes. No certificate names the machines.
 from_outside() { # CMD...
@@ -102,9 +102,10 @@ is_signed_by_new_key() {
 
 first=$(served)
 must "the cluster's CA is renewed" settle renew my-cluster-cluster-ca-cert force-renew ca.crt
+check "that restarts nothing" still_run "$before"
+must "the node's certificate is renewed" settle renew "$broker" force-renew "$broker.crt"
 check "the broker serves a new certificate" wait_for 60 "the certificate" eval 'differs "$first" "$(served)" && serves_its_secret'
-check "the renewal restarts nothing" still_run "$before"
-check "a client with the former ca.crt goes on" passes_outside
+check "a client with the former ca.crt goes on" eval 'settled && passes_outside'
 must "the cluster's CA gets a new key" eval 'annotate kafka my-cluster millrace.io/ca-grace-period=0 && renew my-cluster-cluster-ca force-replace ca.key'
 check "the broker gets a certificate of the new key" eval 'wait_for 180 "the certificate" is_signed_by_new_key && settled && serves_its_secret'
 check "a client with the new ca.crt goes on" passes_outside

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Keys and certificates of three nodes are renewed and replaced. Nodes, clients and the daemon trust each other at every moment, nothing
-# acknowledged is lost, and only a new key of the cluster CA restarts nodes.
+# acknowledged is lost, and nodes restart only for their own certificates and for a new key of the cluster CA.
 # level: gate-hosts
 . "$(dirname "$0")/../worlds/one-host.sh"
 
@@ -111,13 +111,15 @@ test_renewal() {
 }
 
 is_renewed() { differs "$1" "$(authority cluster -serial)"; } # FORMER SERIAL
+# A CA lasts ten years by default, so these terms make it due, and the nodes' certificates too.
 test_due() {
-        local key serial
-        key=$(authority cluster -pubkey) serial=$(authority cluster -serial)
+        local key serial leaf
+        key=$(authority cluster -pubkey) serial=$(authority cluster -serial) leaf=$(shown 9093)
         check "a spec that makes the cluster CA due for renewal is applied" apply cluster_secure \
-                "clusterCa: {validityDays: 400, renewalDays: 399, certificateExpirationPolicy: renew-certificate}"
+                "clusterCa: {validityDays: 4000, renewalDays: 3999, certificateExpirationPolicy: renew-certificate}"
         check "a cluster CA that is due gets a new certificate" wait_for 60 "another certificate" is_renewed "$serial"
         calm "the cluster settles after a due cluster CA is renewed"
+        check "a broker whose certificate was due serves a new one" eval 'differs "$leaf" "$(shown 9093)" && shows my-cluster-dual-0 9093'
         check "a cluster CA that was due keeps its key" same "$key" "$(authority cluster -pubkey)"
         check "the original validity of the cluster CA is applied again" apply cluster_secure
         calm "the cluster settles with the CA's original validity"
@@ -149,7 +151,7 @@ test_cluster_key() {
 
 # Certificates of clients are due, which a change of their terms brings about, and their authority's key goes with them.
 terms() { # WINDOW
-        apply cluster_secure "clientsCa: {validityDays: 400, renewalDays: 399, certificateExpirationPolicy: replace-key}, maintenanceTimeWindows: ['$1']"
+        apply cluster_secure "clientsCa: {validityDays: 4000, renewalDays: 3999, certificateExpirationPolicy: replace-key}, maintenanceTimeWindows: ['$1']"
 }
 test_window() {
         local before user

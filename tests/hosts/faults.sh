@@ -1,6 +1,6 @@
 #!/bin/bash
 # Strimzi's first example, as it is, becomes three brokers and three members of ZooKeeper on three hosts. Each fault then meets it once,
-# under load: a bad option, a cut link in a roll, a killed node, a lost network, a lost disk, a wrong clock, and a cold start.
+# under load: a bad option, a cut link in a roll, a killed node, a lost network, a lost disk, a wrong clock, a move, and a cold start.
 # level: gate-hosts
 # patience: 2400
 KAFKA_VERSION=3.9.2 quorum=zookeeper
@@ -93,20 +93,6 @@ test_disk_and_clock() {
         for node in $lost; do check "$node may start empty" ctl start-empty --yes "$node"; done
         must "the cluster recovers with the empty nodes" recovers
         check "no node of another host has restarted" prints "$others" pids_on h1 h2
-        rm "$root/etc/ld.so.preload"
-}
-
-test_cold_start() {
-        local before
-        h1 systemctl disable -q millraced
-        host crash h1 h2 h3
-        must "all hosts lose their power, and boot without the daemon" host boot h3 h2 h1
-        check "all replicas return without the daemon" wait_for 180 "the replicas" is_in_sync load
-        check "the load goes on without the daemon" load_goes_on
-        before=$(processes)
-        h1 systemctl enable -q --now millraced
-        must "the cluster settles with the daemon" recovers
-        check "the daemon restarts no node" still_run "$before"
 }
 
 test_move() {
@@ -121,9 +107,25 @@ test_move() {
         check "the drained host is removed" ctl host remove h3
 }
 
+test_cold_start() {
+        local before
+        h1 systemctl disable -q millraced
+        host crash h1 h2 h4
+        must "all hosts lose their power, and boot without the daemon" host boot h4 h2 h1
+        check "all replicas return without the daemon" wait_for 180 "the replicas" is_in_sync load
+        check "the load goes on without the daemon" load_goes_on
+        before=$(processes)
+        h1 systemctl enable -q --now millraced
+        must "the cluster settles with the daemon" recovers
+        check "the daemon restarts no node" still_run "$before"
+}
+
 world_up
-for part in example bad_option roll nodes network disk_and_clock cold_start move; do
+for part in example bad_option roll nodes network disk_and_clock move; do
         "test_$part"
         note "$part has ended after $SECONDS s"
 done
-load_stop
+check "no write of the load has failed so far" load_never_failed
+# Then no broker knows its topics at first, and librdkafka gives up what it has queued.
+test_cold_start
+load_stop may-fail

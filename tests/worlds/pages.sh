@@ -25,10 +25,7 @@ reader_sits_down() { # NAME
 is_healthy() {
         millctl wait kafka/my-cluster kafkatopic/orders kafkauser/shop --timeout 15m && verdict_becomes Healthy
 }
-all_specs() {
-        res get kafka,kafkanodepool,kafkatopic,kafkauser,kafkaconnect,kafkamirrormaker2,kafkabridge,kafkarebalance -o json |
-                jq -cS '[.items[] | {kind, name: .metadata.name, spec}] | sort'
-}
+kafka_spec() { res get kafka my-cluster -o json | jq -cS .spec; }
 shop_specs() { res get kafkatopic orders -o json | jq -cS .spec && res get kafkauser shop -o json | jq -cS .spec; }
 
 init_up() {
@@ -39,11 +36,11 @@ init_up() {
         note "the example cluster took $((SECONDS - from)) s"
 }
 
-# A page that leaves other specs hands its kafka.yaml to the next one, so such pages come last. After a failure, the cluster is new.
+# A page that changes the Kafka for good hands its kafka.yaml to the next one, so such pages come last. After a failure, the cluster is new.
 follow_pages() { # PAGE...
-        local page from specs failed=$tests_failed handed=
+        local page name from specs failed=$tests_failed handed=
         init_up
-        specs=$(all_specs)
+        specs=$(kafka_spec)
         for page in ${MILLRACE_PAGES:-$*}; do
                 [ "$tests_failed" = "$failed" ] || { world_up && init_up && handed=; }
                 page=${page%.md} failed=$tests_failed from=$SECONDS
@@ -55,7 +52,8 @@ follow_pages() { # PAGE...
                 else
                         millctl describe kafka my-cluster 2>&1 | cut -c1-240 | sed 's/^/# /'
                 fi
-                [ "$(all_specs)" = "$specs" ] || handed=$folder/kafka.yaml
-                note "$page.md took $((SECONDS - from)) s${handed:+, and leaves other specs}"
+                res get kafkarebalance -o name | while read -r name; do res delete "$name" </dev/null; done
+                [ "$(kafka_spec)" = "$specs" ] || handed=$folder/kafka.yaml
+                note "$page.md took $((SECONDS - from)) s${handed:+, and has changed the Kafka}"
         done
 }

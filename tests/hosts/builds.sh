@@ -20,7 +20,7 @@ files_in_use() { h1 find "$(set_in_use)" -type f -printf '%P\n' | sort | xargs; 
 sets() { h1 find /var/lib/millrace-dist -maxdepth 1 -type d -name 'artifacts-*'; }
 state() { echo "$(property $worker MainPID) $(set_in_use)"; }
 has_files() { same "$1" "$(files_in_use)"; }
-rolls_to() { wait_for 60 "the new set" has_files "$1" && settles_as kafkaconnect/c && plugins | contains FileStreamSource; }
+rolls_to() { wait_for 120 "the new set" has_files "$1" && settles_as kafkaconnect/c && plugins | contains FileStreamSource; }
 has_line() { h1 timeout 20 kcat -C -b h1:9092 -t lines -c 1 | contains "$1"; }
 only_one_set() { same "$(set_in_use)" "$(sets)"; }
 

@@ -72,7 +72,6 @@ stage_upgrade() {
         check "ZooKeeper runs the new jars" runs "kafka-3.9.1/libs.*QuorumPeerMain"
 }
 
-
 stage_acls() {
         check "ZooKeeper's ACLs hold up the migration" refuses "the daemon goes on" ctl migrate kafka my-cluster --timeout 10s
         check "the status names the option skipACL" wait_for 10 "the reason" warning skipACL
@@ -86,7 +85,6 @@ stage_migrate() {
         check "ZooKeeper is gone" is_closed 2182
         check "ZooKeeper's snapshots and transaction logs stay after the migration" h1 sh -c 'ls /var/lib/zookeeper/version-2/snapshot.* /srv/zookeeper-log/version-2/log.*'
 }
-
 
 for stage in build adopt finish secure upgrade acls migrate; do
         "stage_$stage"

@@ -62,7 +62,6 @@ furnish() {
                 configs --entity-default --alter --add-config message.max.bytes=3000000,log.retention.ms=9999999999
 }
 
-
 identity() {
         h1 sh -c 'find /srv/bus/?-* /var/lib/bus-? -name meta.properties -o -path "*/by-*/partition.metadata" 2>/dev/null |
                 xargs grep -hE "^(cluster.id|directory.id|topic_id)" | sort -u' &&
@@ -142,10 +141,6 @@ stage_finish() {
                 '{ changed kafka my-cluster "del(.spec.inherited)" | ctl plan -f - 2>&1 || :; } | contains "put it back"'
         check "no node restarts when the adoption is finished" kept_running "$before"
 }
-
-
-
-
 
 stage_end() {
         check "ids, offsets, credentials, ACLs and quotas are the same as before the adoption" is_as_before identity

@@ -1,11 +1,11 @@
 #!/bin/bash
-# A spare takes the place of a host without power, under a counting client. A cut link and the spare is unused while the remedy waits for that host. The old
+# A spare takes the place of a host without power, under a counting client. A cut link and two dead hosts are left alone. The old
 # host then returns where the daemon cannot reach it, and its node must not take the id of the new one.
 # level: gate-hosts
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
-after=15
+after=30
 waits_because() { wait_for 90 "the warning" warning "the remedy replace-host waits: $1"; } # TEXT
 is_unused() { host_is h4 Spare && prints_nothing units_on h4; }
 brokers_are() { same "$1" "$(on h1 kcat -L -J -m 10 -b h1:9092 | jq -r '[.brokers[].name | split("[.:]"; "")[0]] | sort | join(" ")')"; } # HOSTS

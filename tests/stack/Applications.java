@@ -5,7 +5,6 @@ import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
-import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.quota.*;
@@ -75,17 +74,6 @@ public class Applications {
         }
     }
 
-    static String backdate(String name, String topic, int days, int messages) throws Exception {
-        long time = System.currentTimeMillis() - Duration.ofDays(days).toMillis();
-        var writes = new ArrayList<Future<?>>();
-        try (var producer = producer(name)) {
-            int partitions = producer.partitionsFor(topic).size();
-            for (int i = 0; i < messages; i++) writes.add(producer.send(new ProducerRecord<>(topic, i % partitions, time, null, "old")));
-        }
-        for (var write : writes) write.get();
-        return "";
-    }
-
     static Admin admin(String name) throws IOException {
         if (!admins.containsKey(name)) admins.put(name, Admin.create(settings(name)));
         return admins.get(name);
@@ -110,17 +98,6 @@ public class Applications {
     static String quotas(String name) throws Exception {
         var quotas = admin(name).describeClientQuotas(ClientQuotaFilter.all()).entities().get();
         return String.join(" ", quotas.entrySet().stream().map(quota -> quota.getKey().entries() + " " + new TreeMap<>(quota.getValue())).toList());
-    }
-
-    static String retention(String name, String topic) throws Exception {
-        var option = config(name, topic).get("retention.ms");
-        return Duration.ofMillis(Long.parseLong(option.value())).toDays() + " days from the "
-                + (option.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? "topic" : "brokers");
-    }
-
-    static String principals(String name) throws Exception {
-        var acls = admin(name).describeAcls(AclBindingFilter.ANY).values().get();
-        return String.join(" ", acls.stream().map(acl -> acl.entry().principal()).distinct().sorted().toList());
     }
 
     static String answer(String[] words) throws Exception {
@@ -149,12 +126,6 @@ public class Applications {
                 return options(words[1], words[2]);
             case "quotas":
                 return quotas(words[1]);
-            case "backdate":
-                return backdate(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]));
-            case "retention":
-                return retention(words[1], words[2]);
-            case "principals":
-                return principals(words[1]);
             default:
                 throw new IllegalArgumentException("there is no verb " + words[0]);
         }

@@ -1,11 +1,8 @@
 # Helpers for topics and users. The script defines what they use of these:
 #
 #   res ARGUMENT...          millctl or kubectl
-#   client COMMAND           a shell with kcat
 #   tool CLASS ARGUMENT...   one of Kafka's tools
-#   $at                      the host name of the brokers
 #   $plain                   the address of their plain listener
-#   $producer_class          the console producer of their release
 
 tenant() { # KIND NAME SPEC [ANNOTATIONS]
         printf '%s\n' --- "apiVersion: kafka.strimzi.io/v1" "kind: $1" \
@@ -21,15 +18,5 @@ goes() { wait_for 30 "$1 to go" is_absent res get "$1"; }
 secret() { res get secret "$1" -o json | jq -r --arg key "$2" '.data[$key]' | base64 -d; } # NAME KEY
 may() { echo "authorization: {type: simple, acls: [{resource: {type: topic, name: ord, patternType: prefix}, operations: [$1]}${2:+, $2}]}"; }
 
-# "PARTITIONS REPLICAS", or nothing.
-shape() { client "kcat -L -J -m 20 -b $plain" | jq -r --arg name "$1" '.topics[] | select(.topic == $name) | "\(.partitions | length) \([.partitions[].isrs | length] | min)"'; }
-has_shape() { prints "$2" shape "$1"; }
-gets_shape() { wait_for 30 "the topic $1" has_shape "$@"; }
 configs() { tool kafka.admin.ConfigCommand --bootstrap-server "$plain" "$@"; }
 topics() { tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$plain" "$@"; }
-
-as_bob() { # JAAS
-        echo by-bob | tool "$producer_class" --bootstrap-server "$at:9095" --topic orders --sync --producer-property security.protocol=SASL_PLAINTEXT \
-                --producer-property sasl.mechanism=SCRAM-SHA-512 --producer-property "sasl.jaas.config=$1" 2>&1
-}
-is_out() { { as_bob "$1" || true; } | contains "Authentication failed"; }

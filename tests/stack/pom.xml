@@ -108,17 +108,6 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Placeholders for Secrets in pods: tests/stack/kube/images takes it without what Kafka has. -->
-      <id>provider</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.strimzi</groupId>
-          <artifactId>kafka-kubernetes-config-provider</artifactId>
-          <version>1.2.2</version>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
       <!-- An application of Kafka Streams: tests/stack/teams/build takes it without what Kafka has. -->
       <id>streams</id>
       <dependencies>

@@ -25,6 +25,7 @@ approve_held() { # REGEX: of the numbers in the names
         millctl list approvals | grep -oP "to approve: millctl \Kapprove kafkauser held-$1 .*" >"$scratch/commands" || return
         while read -ra words; do millctl "${words[@]}" || return; done <"$scratch/commands"
 }
+goes_on() { put KafkaUser "later-$1" "$password"; } # NAME: the daemon has done what came before this user
 all_ready() { kubectl wait --for=condition=Ready --timeout=120s kafkauser "$@"; } # NAME...
 all_have() { kubectl get kafkausers -o json | jq -e "all(.items[]; $1)"; }   # JQ-TEST
 are_finished() { wait_for 60 "the finalizers" all_have '.metadata | .deletionTimestamp or (.finalizers | length > 0)' && wait_for 30 "the records" has_records 0; }
@@ -107,9 +108,9 @@ check "a mass deletion waits for approvals" eval 'replica two start && confirmed
 check "the listed commands approve, although the resources are gone" eval 'approve_held "1[0-5]" && millctl annotate kafkauser held-19 millrace.io/confirm-deletion=false &&
         in_kafka users held "16 17 18 19" && wait_for 30 "the records" has_waits 3'
 check "the few others still wait after a change of the leader" eval 'daemon_kill && wait_for 60 "the new leader" replica two approve_held 16 &&
-        in_kafka users held "17 18 19" && replica two another_pass && in_kafka users held "17 18 19"'
+        in_kafka users held "17 18 19" && goes_on second && in_kafka users held "17 18 19"'
 check "they still wait after a restart" eval 'replica two daemon_down && start && wait_for 60 "the daemon" approve_held 17 && in_kafka users held "18 19" &&
-        another_pass && in_kafka users held "18 19" &&
+        goes_on third && in_kafka users held "18 19" &&
         approve_held 18 && in_kafka users held 19'
 check "a declined deletion stays declined" in_kafka users finalizer "edited kept stays"
 check "the others get their finalizers later" eval 'forbid_no_more && are_finished'

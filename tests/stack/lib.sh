@@ -22,7 +22,6 @@ poll_pauses=(.2 .5 1) # wait_for goes on to the next one every five seconds
 cleanups=()
 
 host() { "$MILLRACE_REPOSITORY/tests/stack/host" "$@"; }
-producer() { "$MILLRACE_REPOSITORY/tests/stack/producer" "$@"; }
 # With $root_umask, commands have that umask.
 on() { # HOST CMD...
         if [ -n "${root_umask:-}" ]; then host exec "$1" sh -c 'umask "$0"; exec "$@"' "$root_umask" "${@:2}"; else host exec "$@"; fi

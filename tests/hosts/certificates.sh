@@ -89,10 +89,11 @@ stage() { # FROM TO REGEX...
 
 # --- the cluster
 
-cluster_secure() { # [FIELDS-OF-SPEC]
+cluster_secure() { # [FIELDS-OF-SPEC [FIELDS-OF-CLIENTS-CA]]
         local listeners="$plain_listener, {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}"
         pool dual 3 "controller, broker"
-        kafka_resource "" "" "${1:-}" | sed "s|annotations: {|&millrace.io/ca-key-type: RSA-2048, millrace.io/ca-grace-period: '0'|"
+        kafka_resource "" "" "clientsCa: {${2:-validityDays: 365}}${1:+, $1}" |
+                sed "s|annotations: {|&millrace.io/ca-key-type: RSA-2048, millrace.io/ca-grace-period: '0'|"
         user my-user tls
 }
 
@@ -150,8 +151,9 @@ test_cluster_key() {
 }
 
 # Certificates of clients are due, which a change of their terms brings about, and their authority's key goes with them.
+# With less than half of renewalDays left, they would not wait for a window.
 terms() { # WINDOW
-        apply cluster_secure "clientsCa: {validityDays: 4000, renewalDays: 3999, certificateExpirationPolicy: replace-key}, maintenanceTimeWindows: ['$1']"
+        apply cluster_secure "maintenanceTimeWindows: ['$1']" "validityDays: 400, renewalDays: 399, certificateExpirationPolicy: replace-key"
 }
 test_window() {
         local before user

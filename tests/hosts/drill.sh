@@ -54,7 +54,7 @@ check "Prometheus knows the standby" wait_for 30 "the target" query 'count(up{jo
 check "the standby's copy has the change" wait_for 30 "the copy" eval 'same Current "$(host_field h1 h2 .status.standby)"'
 h1 systemctl stop millraced
 on h3 systemctl restart millraced
-check "the restored daemon remembers the control host while that pauses" wait_for 30 "the refusal" state_says h3 "the millraced on h1 still answered"
+check "the restored daemon remembers the control host while that pauses" wait_for 30 "the refusal" state_says h3 "still answered after this restore"
 check "a pause of the control host hands nothing over" all_follow h1
 check "the restored daemon has not claimed its own machine either" on h3 test ! -e /var/lib/millrace-host/brain.json
 check "it has carried out no step" same 0 "$(brain=h3 metric steps_total)"

@@ -12,9 +12,9 @@ stub bin/meson true
 stub tests/stack/first.sh '. tests/stack/second.sh'
 stub tests/stack/second.sh true
 stub daemon/a.c ''
-stub packaging/doc/page.md ''
+stub packaging/doc/text ''
 counted a '. tests/stack/first.sh' 'echo ok - a'
-counted b '. build-b' ': packaging/doc/page.md'
+counted b '. build-b' ': packaging/doc/text'
 stub tests/cluster/other.sh '# level: gate-hosts' 'echo not ok - other'
 commit
 
@@ -30,7 +30,7 @@ check "the result names the commit" contains "on commit $(git -C "$copy" rev-par
 check "a commit that changes nothing repeats no job" repeats
 echo true >>"$copy/tests/stack/second.sh"
 check "a fix of a library repeats the job that uses it through another" repeats a
-echo text >>"$copy/packaging/doc/page.md"
+echo text >>"$copy/packaging/doc/text"
 check "a fix of the manual repeats the job that reads it" repeats b
 echo code >>"$copy/daemon/a.c"
 check "a fix of the product repeats all jobs" repeats a b

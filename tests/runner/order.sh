@@ -56,9 +56,9 @@ check "a warning in the product fails the jobs that need the package" red "hosts
 check "the object with the warning is compiled again next time" test ! -e "$copy/build/a.o"
 : >"$copy/build/package/ninja.log"
 
-stub tests/cluster/a.sh "(setsid sh -c 'ulimit -t 2; while :; do :; done' &) | cat" 'echo 5000000 >>"$MILLRACE_USAGE"' 'echo ok - a'
+stub tests/cluster/a.sh "(setsid python3 -c 'import time; all(time.process_time() < 2 for _ in iter(int, 1))' &) | cat" 'echo 100000000 >>"$MILLRACE_USAGE"' 'echo ok - a'
 check "a job with a server and a Kubernetes node passes" runs tests/run cluster/a
-check "the job's processor seconds include both" grep -P '^cluster/a\tpassed\t1\t\d+\t[67]\t' "$copy/build-logs/results.tsv"
+check "the job's processor seconds include both" grep -P '^cluster/a\tpassed\t1\t\d+\t10[2-9]\t' "$copy/build-logs/results.tsv"
 
 result() { printf '%s\t%s\t1\t%s\t%s\tcommit\tdate\tdigest\n' "$@"; } # JOB RESULT SECONDS PROCESSOR-SECONDS
 table cluster/a 60 cluster/b 600 cluster/gone 5

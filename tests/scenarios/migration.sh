@@ -1,6 +1,6 @@
 # The ZooKeeper example migrates to KRaft by the manual's commands, under a load and a consumer group. The daemon is killed during a
 # first migration, which is undone from its last reversible step. After the second, the old file is refused, and Kafka 4 follows.
-# The cluster also holds transactions, a compacted topic and tiered segments. Its three brokers have only one ZooKeeper.
+# The cluster also holds transactions, a compacted topic and tiered segments.
 # worlds: one-host
 # releases: 3.9.1 4.3.2
 # builds: tiers
@@ -13,8 +13,7 @@
 cluster_example() {
         printf '    %s\n' "authorization: {type: simple, superUsers: [ANONYMOUS]}" "${tiered_fields[@]}" >"$scratch/fields"
         printf '      %s\n' "${state_options[@]}" "log.cleaner.dedupe.buffer.size: 4194304" >"$scratch/options"
-        example kafka-persistent | sed -e '/^  zookeeper:/,/replicas/s/replicas: 3/replicas: 1/' \
-                -e "/^  kafka:/r $scratch/fields" -e "/^    config:/r $scratch/options"
+        example kafka-persistent | sed -e "/^  kafka:/r $scratch/fields" -e "/^    config:/r $scratch/options"
         resource KafkaUser ann "authentication: {type: scram-sha-512}, quotas: {producerByteRate: 1000000, requestPercentage: 50},
                 authorization: {type: simple, acls: [{resource: {type: topic, name: counted}, operations: [Read, Write]}]}"
 }

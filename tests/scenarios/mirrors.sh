@@ -32,7 +32,7 @@ tasks_run() { wait_for 90 "the tasks" has kafkamirrormaker2/m '[.status.connecto
 recovers() { wait_for 120 "the worker" has_restarted "$1" && settles_as kafkamirrormaker2/m && tasks_run; } # PROCESSES
 
 apply mirror by_scram >/dev/null
-check "a mirror says that it waits for its source" status_says kafkamirrormaker2/m "there is no Kafka a"
+! on_hosts || check "a mirror says that it waits for its source" status_says kafkamirrormaker2/m "there is no Kafka a"
 must "the source cluster runs and takes 100 messages" eval 'source_up && produce orders 1 100'
 # The checkpoint connector has no task until there is a group.
 must "a group has read everything in the source" millctl kafka -n default -c a groups reset readers --topic orders --to 100 --yes

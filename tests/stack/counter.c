@@ -97,7 +97,8 @@ int main(int argc, char **argv) {
                         if (rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(argv[i]),
                                               RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
                                               RD_KAFKA_V_VALUE(text, size), RD_KAFKA_V_END))
-                                fprintf(stderr, "failed before it was sent\n");
+                                fprintf(stderr, "failed before it was sent: %s\n",
+                                        rd_kafka_err2str(rd_kafka_last_error()));
                 rd_kafka_poll(producer, 0);
         }
         if (rd_kafka_flush(producer, 60000))

@@ -65,6 +65,7 @@ pids() { # UNIT...
         local unit
         for unit; do property "$unit" MainPID; done | tr '\n' ' '
 }
+# shellcheck disable=SC2046 # a list of units
 all_pids() { pids $(units); }
 units() { h1 systemctl list-units --plain --no-legend 'kafka@*' 'zookeeper@*' | cut -d' ' -f1 | sort; }
 no_units() { prints_nothing units; }

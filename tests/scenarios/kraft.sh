@@ -99,7 +99,7 @@ test_claim() {
 
 configure millraced "grace_seconds: 6"
 sed -e "s/version: 4.3.2/version: $release/" -e '/^  kafka:/i\  clientsCa: {generateCertificateAuthority: false}' \
-        -e "/^    config:/i\    - {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}}\n    $jvm" \
+        -e "/^      tls: true/a\    - {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}}\n    $jvm" \
         "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" | with_config >"$spec"
 resource KafkaUser my-user "authentication: {type: tls}" >>"$spec"
 must "the user brings a CA for clients" apply clients_ca

@@ -51,7 +51,7 @@ check "it refuses an edit, and names the command that takes over" refuses_edit h
 check "the control host still changes a topic" eval 'ctl apply -f - < <(retained orders -1) && ctl wait kafkatopic/orders'
 check "the control host names the restored daemon" wait_for 20 "the warning" says "h3 (restored from a backup)" h1 journalctl -u millraced -o cat
 check "Prometheus knows the standby" wait_for 30 "the target" query 'count(up{job="millrace"}) == 2'
-check "the standby's copy has the change" wait_for 30 "the copy" eval 'same Current "$(host_field h1 h2 .status.standby)"'
+check "the standby's copy has the change" copy_follows h2 kafkatopic orders
 h1 systemctl stop millraced
 on h3 systemctl restart millraced
 check "the restored daemon remembers the control host while that pauses" wait_for 30 "the refusal" state_says h3 "still answered after this restore"

@@ -10,16 +10,6 @@ copy=/var/lib/millrace-host/standby.copy
 orders=/etc/millrace/resources.d/orders.yaml
 standby_is() { same "$2" "$(host_field "$brain" "$1" .status.standby)"; } # HOST STATE
 keys() { api /api/v1/namespaces/default/secrets/ann | jq -ec .data && api /api/v1/namespaces/default/secrets/my-cluster-cluster-ca-cert | jq -ec .data; }
-saved_after() { # HOST SECONDS
-        local said
-        said=$(on "$1" millctl host standby) && said=${said##* } && [ "$(date -d "${said%.}" +%s)" -gt "$2" ]
-}
-# A change in the next second makes a copy that is certain to have all earlier ones.
-copy_follows() { # HOST
-        local second=$EPOCHSECONDS
-        until [ "$EPOCHSECONDS" -gt "$second" ]; do sleep .1; done
-        ctl annotate kafkauser ann "changed=$second" && wait_for 30 "the copy" saved_after "$1" "$second"
-}
 
 world_up
 check "a cluster is applied" ctl apply -f - < <(cluster_combined 3)
@@ -36,7 +26,7 @@ check "a Secret is applied that makes the standby copy larger than one part" ctl
         <<<"{apiVersion: v1, kind: Secret, metadata: {name: large}, data: {k: $(head -c 500000 /dev/urandom | base64 -w0)}}"
 check "the user and the topic become ready" wait_for 60 "both" ctl wait kafkauser/ann kafkatopic/orders
 check "the topic takes messages" fill orders 100
-check "the standby copy follows a change without a command" copy_follows h2
+check "the standby copy follows a change without a command" copy_follows h2 kafkauser ann
 check "only root can read the standby copy and its key" same "600 root 600 root" "$(on h2 stat -c '%a %U' $copy ${copy%.*}.key | xargs)"
 check "a host that is not a standby has no copy" on h3 test ! -e $copy
 check "the manual's commands check the standby copy" typed standby-check h2
@@ -68,7 +58,7 @@ check "the manual's commands retire the former control host's daemon" typed reti
 on h2 systemctl start millraced
 check "the cluster settles after the former control host returns" settled 200
 check "the former control host gets a current standby copy" wait_for 60 "the copy" standby_is h1 Current
-check "the former control host's standby copy follows a change" copy_follows h1
+check "the former control host's standby copy follows a change" copy_follows h1 kafkauser ann
 
 # --- back again, while the control host runs
 

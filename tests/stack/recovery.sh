@@ -14,3 +14,14 @@ one_node() { # ANNOTATIONS [FIELDS-OF-KAFKA]
         kafka_resource "log.retention.check.interval.ms: 1000, log.initial.task.delay.ms: 1000" "${2:-}" | sed "s|annotations: {|&$1|"
 }
 replace_key() { ctl apply -f - <<<"{apiVersion: v1, kind: Secret, metadata: {name: $1, annotations: {strimzi.io/force-replace: 'true'}}}"; } # SECRET
+
+saved_after() { # HOST SECONDS
+        local said
+        said=$(on "$1" millctl host standby) && said=${said##* } && [ "$(date -d "${said%.}" +%s)" -gt "$2" ]
+}
+# A change in the next second makes a copy that is certain to have all earlier ones.
+copy_follows() { # HOST KIND NAME
+        local second=$EPOCHSECONDS
+        until [ "$EPOCHSECONDS" -gt "$second" ]; do sleep .1; done
+        ctl annotate "$2" "$3" "changed=$second" && wait_for 30 "the copy" saved_after "$1" "$second"
+}

@@ -1,6 +1,5 @@
 #!/bin/bash
 # millrace-recover works with this machine's tools and with BusyBox's, which apache/kafka has. A script stands in for Java here.
-# journeys/quorum-from-outside recovers real Kafka with BusyBox's tools.
 # level: ci
 . "$(dirname "$0")/../stack/lib.sh"
 

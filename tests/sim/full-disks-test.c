@@ -1,5 +1,5 @@
-/* Volumes fill up, fail and get room again. world/volumes.c behaves as Kafka did in
- * hosts/full-disk.sh and hosts/failed-disk.sh. */
+/* Volumes fill up, fail and get room again. world/volumes.c behaves as Kafka does in
+ * hosts/full-disk.sh. */
 
 #include "tenant-cluster.h"
 

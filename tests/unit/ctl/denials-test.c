@@ -1,4 +1,4 @@
-/* The refusals in a broker's log. journeys/denied has the lines of real brokers. */
+/* The refusals in a broker's log. scenarios/denied.sh has the lines of real brokers. */
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-/* Odd lines and gaps in a broker's log. scenarios/old-clients.sh reads a real one. */
+/* Odd lines and gaps in a broker's log. */
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,5 @@
 /* Removed options and volumes leave a running broker. The broker of this test validates and
- * describes its options as Kafka 3.9.1 and 4.3.1 did; scenarios/dynamic-options.sh has a real one.
- */
+ * describes its options as Kafka 3.9.1 and 4.3.1 did. */
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -11,7 +11,8 @@ async function planEdit(frame, from, to) {
 
 const assertHidden = async (frame, secret) => assert.ok(!(await frame.locator("body").ariaSnapshot()).includes(secret));
 const retention = () => json("kafka", "topics", "list", "sales")[0].config["retention.ms"];
-const sales = milliseconds => resource("KafkaTopic", "sales", { partitions: 3, replicas: 1, config: { "retention.ms": milliseconds } });
+const sales = milliseconds =>
+  resource("KafkaTopic", "sales", { partitions: 3, replicas: 1, config: { "retention.ms": milliseconds } });
 
 export const guards = {
   async "a user without rights is told so, and administrative access opens the page"() {

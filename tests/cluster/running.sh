@@ -1,7 +1,7 @@
 #!/bin/bash
 # millraced at work on a real API server, as a process with a kubeconfig: what a spec wants is made, nothing is done
 # twice, what somebody edits or deletes is put back, what others add stays, and what is deleted leaves its claims.
-# level: ci
+# level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
 server_up

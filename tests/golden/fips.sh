@@ -1,6 +1,6 @@
 #!/bin/bash
 # Keys, certificates, PKCS#12 stores, SCRAM and backups pass their unit tests with OpenSSL's real FIPS provider.
-# level: ci
+# level: gate-code
 . "$(dirname "$0")/../lint/tap.sh"
 
 provider=$(tests/stack/fips 2>"$scratch/log") || { cat "$scratch/log" >&2 && exit 1; }

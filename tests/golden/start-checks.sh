@@ -2,7 +2,7 @@
 # A spec that cannot work gets a warning, and one that works gets none. The real jars of Kafka, of Strimzi's OAuth library and of
 # Prometheus' agent then read the same options, and must start or fail as each case says.
 # shellcheck disable=SC2016
-# level: ci
+# level: gate-code
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build

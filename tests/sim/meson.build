@@ -128,11 +128,11 @@ subdir('commits')
 subdir('slips')
 subdir('world')
 
-# These short ones reach most of the engine. CI runs them under sanitizers too, and
+# These short ones reach most of the engine.
 # "tests/run changed" takes them for any source.
 sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'existing',
   'listeners', 'preview_losses', 'teams', 'topics', 'users']
-# These simulate hours or weeks. CI runs the first list, and the gate of a release runs both.
+# These simulate hours or weeks. The gate runs them.
 sim_long = ['authorities', 'clones', 'cluster_stop', 'commits', 'guards', 'known_slips', 'limits',
   'migration', 'moves', 'relocation_status', 'rolls', 'slips', 'stops']
 sim_longest = ['acls', 'adoption', 'aside', 'before', 'drains', 'empty', 'ensemble', 'factors',

@@ -204,9 +204,6 @@ set_up() { # WHAT CMD...
 seconds() { date +%s.%N; }
 since() { awk -v a="$1" -v b="$(seconds)" 'BEGIN {printf "%.2f", b - a}'; } # START
 
-# A broker that ends without handing over its partitions is missed after seven seconds at the earliest. A busy machine causes less.
-is_no_session_timeout() { awk -v gap="$1" 'BEGIN {print "the longest gap is " gap " s"; exit gap == "" || gap >= 7}'; } # SECONDS
-
 # Polls until CMD succeeds, with a sign of life every ten seconds; what it said last is shown if it never does. SECONDS are
 # those of a fast machine that does nothing else; a slow and busy one is given several times as long, which costs nothing
 # as long as what is waited for comes.

@@ -32,7 +32,6 @@ event_says() { # LINE: type, reason, node and words of an event; * stands for an
         return 1
 }
 tells() { wait_for 180 "the event" event_says "$1" "${2:-}"; }
-tells_not() { events >/dev/null && refuses "no event" event_says "$1"; }
 # Events end with the daemon, the journal stays.
 journal_says() { h1 journalctl -u millraced --no-pager -o cat --since "@$mark" | grep -- "$1"; } # REGEX
 # A spec change is one event. The journal has the step for each object.
@@ -90,15 +89,6 @@ processors() { # UNIT
         esac
 }
 command_line() { h1 cat "/proc/$(property "$1" MainPID)/cmdline" | tr '\0' '\n'; }
-
-# Whoever ends may need the others for that, so what ends in the wrong order takes minutes.
-deleted_soon() { # WHAT: the spec in $spec
-        local from
-        from=$(seconds)
-        check "$1: the cluster is deleted within a minute and a half" ctl delete --timeout 90s -f - <"$spec"
-        check "$1: no node's unit is left after the deletion" wait_for 10 "the units to go" no_units
-        note "$1: gone after $(since "$from") s"
-}
 
 # --- clients; files of the user are in /root/USER
 

@@ -24,8 +24,6 @@ must "the daemon starts without the CRDs" daemon_up
 check "the daemon logs a missing CRD and how to install it" soon is_logged "does not know kafkas.kafka.strimzi.io; install the CRDs: kubectl apply"
 must "the daemon follows the CRDs once they are installed" eval 'crds_install && soon is_logged "Resources of kind KafkaUser are followed"'
 check "the daemon has logged the missing CRD once" prints 1 count_of "does not know kafkas" daemon_log
-# A daemon that is older than the CRDs may miss that they serve v1. The next one would then rewrite its owner references once.
-must "the daemon restarts with the CRDs in place" restart_daemon
 
 # --- from applying to status
 

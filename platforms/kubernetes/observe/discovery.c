@@ -13,8 +13,11 @@
 
 /* A server prefers this version to any alpha or beta version. */
 #define STABLE "v1"
-/* A control plane is upgraded or rolled back while the daemon runs. */
-#define RELEASE_SEC 60
+/* The control plane and the CRDs are upgraded or rolled back while the daemon runs. */
+#define REPEAT_SEC 60
+/* A server serves a new CRD before its discovery lists it: 5 s before, if there are several
+ * servers. */
+#define ESTABLISH_SEC 7
 
 typedef struct Query {
         Discovery *discovery;
@@ -122,9 +125,8 @@ static int on_later(sd_event_source *source, uint64_t usec _unused_, void *userd
         const Discovery *discovery = userdata;
 
         for (Query *query = discovery->queries; query; query = query->next)
-                if (query->note == note_release)
-                        send_request(query);
-        timer_after(source, RELEASE_SEC * SEC);
+                send_request(query);
+        timer_after(source, REPEAT_SEC * SEC);
         return 0;
 }
 
@@ -154,7 +156,7 @@ int discovery_new(const DiscoveryArgs *args, Discovery **ret, MrError *err) {
                 r = timer_add_off(args->event, &discovery->later, 0, on_later, discovery);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot set up the event loop");
-        timer_after(discovery->later, RELEASE_SEC * SEC);
+        timer_after(discovery->later, REPEAT_SEC * SEC);
         if (!mr_tree_get(args->host, KUBE_KEY(tells_labels)))
                 add_query(discovery, "/version", note_release);
         for (const MrKind *const *kind = args->kinds; kind && *kind; kind++) {
@@ -190,6 +192,7 @@ void discovery_repeat(Discovery *discovery) {
                 query->is_done = query->is_done && query->note == note_release;
         }
         send_requests(discovery);
+        timer_after(discovery->later, ESTABLISH_SEC * SEC);
 }
 
 MrTree *discovery_stored(const Discovery *discovery) {

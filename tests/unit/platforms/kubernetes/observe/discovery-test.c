@@ -80,11 +80,35 @@ static void the_features_are_those_of_the_emulated_version(void **state _unused_
         }
 }
 
+static void a_new_kind_that_is_listed_late_prefers_v1(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *host = mr_tree_new_map();
+        FakeClient fake = {};
+        Discovery *discovery;
+
+        fake_client_begin(&fake);
+        DiscoveryArgs args = {.event = fake.event,
+                              .client = fake.client,
+                              .host = host,
+                              .kinds = (const MrKind *const[]){&fish, NULL},
+                              .answered = on_answered};
+        assert_int_equal(discovery_new(&args, &discovery, NULL), 0);
+        discovery_repeat(discovery);
+        while (!discovery_is_done(discovery))
+                assert_true(sd_event_run(fake.event, 20 * SEC) > 0);
+        assert_null(mr_tree_get(host, KUBE_KEY(preferred)));
+        fake_api_answer(fake.api, (FakeAnswer){.request = GROUP, .body = FISHES});
+        while (!mr_tree_get(host, KUBE_KEY(preferred)))
+                assert_true(sd_event_run(fake.event, 20 * SEC) > 0);
+        discovery_free(discovery);
+        fake_client_end(&fake);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(only_served_kinds_prefer_v1_and_errors_are_retried),
                 cmocka_unit_test(a_missing_or_forbidden_version_is_not_waited_for),
                 cmocka_unit_test(the_features_are_those_of_the_emulated_version),
+                cmocka_unit_test(a_new_kind_that_is_listed_late_prefers_v1),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

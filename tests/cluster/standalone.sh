@@ -12,7 +12,7 @@ start() {
                 STRIMZI_RESOURCE_LABELS=strimzi.io/cluster=my-cluster STRIMZI_SECRET_PREFIX=kafka- STRIMZI_FULL_RECONCILIATION_INTERVAL_MS=1000 daemon_up
 }
 versions() { kubectl get kafkatopics,kafkausers,secrets -o 'jsonpath={.items[*].metadata.resourceVersion}'; }
-are_settled() { [ "$(metric_of resources)" -ge "$1" ] && same "$(metric_of resources)" "$(metric_of resources_settled)"; }
+are_settled() { [ "$(metric resources)" -ge "$1" ] && same "$(metric resources)" "$(metric resources_settled)"; }
 
 server_up
 broker_up
@@ -42,7 +42,7 @@ check "a KafkaUser with SCRAM becomes ready" put KafkaUser bob "authentication: 
 check "the password in a KafkaUser's Secret lets a client write and read" scram_passes tool "$scram" orders "$scratch/broker/ca.crt" bob "$(secret kafka-bob password)"
 before=$(versions)
 check "a new daemon settles" eval 'daemon_down; start && wait_for 30 "all resources" are_settled 3 && another_pass'
-check "a restarted daemon writes nothing" same "0 $before" "$(metric_of steps_total) $(versions)"
+check "a restarted daemon writes nothing" same "0 $before" "$(metric steps_total) $(versions)"
 
 for i in 1 2 3 4 5; do tenant KafkaTopic "t$i" ""; done | kubectl apply -f - >/dev/null
 check "five more KafkaTopics become ready" kubectl wait --for=condition=Ready kafkatopic/t{1..5} --timeout=120s

@@ -126,7 +126,7 @@ test_roll() {
                 'ctl pause kafka my-cluster && is kafka/my-cluster ".metadata.annotations[\"strimzi.io/pause-reconciliation\"]" true'
         must "a spec with all changes that need a restart is applied" turn "$shared"
         check "a paused cluster's plan waits" plan_says "is paused"
-        check "no node of a paused cluster restarts" eval 'two_rounds && still_run "$before"'
+        check "no node of a paused cluster restarts" eval 'another_pass && another_pass && still_run "$before"'
         must "the broker restarts when the pause ends" restarts_for "" ctl resume kafka my-cluster
         check "each node restarts once for all changes together" same "$(cut -d' ' -f1 <<<"$before")" "$(events | sed -n 's/^Normal Restarted \([^:]*\):.*/\1/p' | sort)"
         for argument in -Xmx272m -XX:+UseSerialGC "-Da.b=c d"; do

@@ -13,7 +13,7 @@ cluster_retention() { # OPTIONS [SIZE]
 retain() { apply cluster_retention "$@" 2>&1; } # as cluster_retention
 topics() { for i in $(seq "$1"); do resource KafkaTopic "t$i" "config: {retention.ms: $2}"; done; } # NUMBER RETENTION
 # The topic "brief" loses its message when Kafka has checked the retention.
-keeps_all() { two_rounds && fill brief 1 && wait_for 30 "Kafka's check" holds brief 0 && holds data 1000; }
+keeps_all() { another_pass && another_pass && fill brief 1 && wait_for 30 "Kafka's check" holds brief 0 && holds data 1000; }
 configs() { kafka_tool kafka.admin.ConfigCommand --entity-type brokers --entity-name 0 "$@"; }
 token() { status 'approvals[] | select(.reason == "RetentionOverride") | .token' | grep .; }
 

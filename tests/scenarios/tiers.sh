@@ -42,7 +42,7 @@ check "apply says that the removal of tiered storage needs an approval" outputs 
 check "the removal waits, and names the topic" warns "remote storage is on for older"
 check "millctl wait names the approval" outputs "millctl approve" millctl wait kafka my-cluster --timeout 5s
 must "the daemon is killed" kill_daemon
-check "the broker does not restart while the removal waits" eval 'two_rounds && still_run "$before"'
+check "the broker does not restart while the removal waits" eval 'another_pass && another_pass && still_run "$before"'
 check "the broker restarts on request while the removal waits" restarts_after millctl restart $broker
 check "all messages are read after that restart" all_are_read
 

@@ -14,7 +14,6 @@ setting() { # LINE...: of /etc/millrace/millraced.yaml
 # --- what the daemon says
 
 api() { h1 curl -sf --unix-socket /run/millrace/api.sock "http://localhost$1"; } # TARGET
-metric() { api /metrics | sed -n "s/^millrace_$1 //p"; }
 own() { api "/apis/millrace.io/v1/namespaces/default/kafkas/${2:-my-cluster}/$1"; } # plan|events|describe [NAME]
 
 # Events are looked for from the last mark on. Their time is in whole seconds.
@@ -47,13 +46,10 @@ step_logged() { # LINE: * stands for anything
 }
 
 # A second pass plans nothing: after another round nothing was done, nothing failed and nothing is planned.
-another_round() { [ "$(metric rounds_total)" -gt "$1" ]; }
 second_pass() {
-        local rounds before
-        rounds=$(metric rounds_total)
+        local before
         before="$(metric steps_total) $(metric failures_total)"
-        h1 systemctl reload millraced && wait_for 30 "another round" another_round "$rounds" && unplanned &&
-                same "$before" "$(metric steps_total) $(metric failures_total)"
+        another_pass && unplanned && same "$before" "$(metric steps_total) $(metric failures_total)"
 }
 
 settles() { settled "$@" && second_pass; } # [SECONDS [NAME]]

@@ -12,6 +12,7 @@ has_heard() { :; }
 annotate() { ctl annotate "$@"; }
 daemon_log() { h1 journalctl -u millraced --no-pager -o cat; }
 metrics() { api /metrics; }
+reload_daemon() { h1 systemctl reload millraced; }
 # Clients are on the bridge, so they outlive each host.
 outside_clients=yes
 client() { with_etc "$(root_of h1)/etc/hosts" nsenter "--net=/run/netns/millrace_$MILLRACE_STACK" "$@"; }
@@ -52,13 +53,6 @@ node_file() { cat "$(root_of "$(host_of "$1")")/etc/millrace/nodes/$1/$2"; }
 
 outputs() { { "${@:2}" 2>&1 || :; } | contains "$1"; } # TEXT CMD...: whether it fails or not
 plan_says() { wait_for 60 "the plan" outputs "$1" ctl plan; } # TEXT
-# What the daemon has not done after two more rounds, it has decided not to do.
-two_rounds() {
-        local rounds
-        for _ in 1 2; do
-                rounds=$(metric rounds_total) && h1 systemctl reload millraced && wait_for 30 "a round" another_round "$rounds" || return
-        done
-}
 # The file of /etc/millrace is put back when the scenario ends.
 configure() { # millraced|hostd LINE...
         local file=/etc/millrace/$1.yaml unit=${1/hostd/millrace-hostd}

@@ -103,13 +103,7 @@ daemon_clock() {
         ln -sfn -- "$1" "$scratch/skew"
 }
 
-metric_of() { metrics | awk -v name="millrace_$1" '$1 == name {print $2; found = 1} END {exit !found}'; } # NAME
-has_passed_since() { [ "$(metric_of rounds_total)" -gt "$1" ]; } # ROUNDS
-# The daemon goes through all its resources once more. A check that it does not do something comes after this.
-another_pass() {
-        local rounds
-        rounds=$(metric_of rounds_total) && kill -HUP "$(daemon_pid)" && wait_for 30 "another pass" has_passed_since "$rounds"
-}
+reload_daemon() { kill -HUP "$(daemon_pid)"; }
 
 # kubectl returns before the daemon has heard of a change.
 generations() { "$1" get kafka,kafkanodepool -o json | jq -c '[.items[] | [.kind, .metadata.name, .metadata.generation]] | sort'; } # TOOL

@@ -7,6 +7,7 @@
 #   has_heard                  the daemon has the resources as the user's tool shows them
 #   settles                    as settled. On hosts, another pass must then do nothing
 #   kill_daemon                returns when the next daemon answers. On Kubernetes, that one has no state
+#   reload_daemon              sends it SIGHUP
 #   daemon_clock SECONDS       puts only the daemon's clock so far ahead, or back if negative. The first call restarts the daemon
 #   daemon_log                 prints what the daemons have logged
 #   metrics                    prints the daemon's metrics
@@ -26,6 +27,14 @@ on_hosts() { [ -n "${machines:-}" ]; }
 has_zookeeper() { [ "$quorum" = zookeeper ]; }
 explain() { millctl describe kafka my-cluster; processes; daemon_log | tail -n 15; }
 skew_build() { ${CC:-cc} -shared -fPIC -O2 -D_GNU_SOURCE -o "$1" "$MILLRACE_REPOSITORY/tests/stack/skew.c"; } # FILE
+
+metric() { metrics | awk -v name="millrace_$1" '$1 == name {print $2; found = 1} END {exit !found}'; } # NAME
+has_passed_since() { [ "$(metric rounds_total)" -gt "$1" ]; } # ROUNDS
+# The daemon goes through all its resources once more. A check that it does not do something comes after this.
+another_pass() {
+        local rounds
+        rounds=$(metric rounds_total) && reload_daemon && wait_for 30 "another pass" has_passed_since "$rounds"
+}
 
 # --- resources
 

@@ -173,6 +173,7 @@ subdir('etc')
 subdir('packaging')
 # What the packages contain. The tests share this build, and 'ninja product' leaves their programs out.
 alias_target('product', millraced, millctl, hostd, disk, peers, signer, launcher, fetcher, placer, operand_common, plugins, generated)
-if cmocka.found()
+# The image's build has no copy of the tests.
+if cmocka.found() and import('fs').is_dir('tests')
   subdir('tests')
 endif

@@ -59,7 +59,7 @@ has_agent() { # VERSION
 # The JRE and the shell with what they are linked with, the jars, the scripts, and who runs them.
 nothing_else() {
         [ -d "$scratch/root/opt/kafka/libs" ] || return
-        lacks -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin)|opt/prometheus|usr/bin|lib|lib64)/|^\./(etc/(passwd|group)|opt/kafka/kafka\.jsa)$' -- env -C "$scratch/root" find . -type f
+        lacks -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin|classes)|opt/prometheus|usr/bin|lib|lib64)/|^\./(etc/(passwd|group)|opt/kafka/kafka\.jsa)$' -- env -C "$scratch/root" find . -type f
 }
 runs_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' org.apache.zookeeper.Version | grep '^3\.'; }
 

@@ -84,6 +84,8 @@ daemon_up() {
 daemon_run() { # CMD...
         rm -f "$scratch"/daemon.{pid,status}
         ({
+                # An interrupted script still waits for the status.
+                trap : TERM
                 "$@" &
                 echo $! >"$scratch/daemon.pid"
                 wait $! 2>/dev/null

@@ -47,10 +47,9 @@ static char *advice_for(const MrResource *resource, bool has_commands) {
 
 /* A store in memory derives the uid of a file's resource, and forgets the round with the status.
  * The time of creation is new with each start then. */
-void approvals_add_facts(MrFacts *facts, const MrResource *resource, const MrTree *stored,
-                         bool has_commands) {
-        const MrTree *metadata = mr_tree_get(stored, "metadata"),
-                     *status = mr_tree_get(stored, "status");
+void approvals_add_facts(MrFacts *facts, const MrResource *resource,                         bool has_commands) {
+        const MrTree *metadata = mr_tree_get(resource->tree, "metadata"),
+                     *status = mr_resource_status(resource);
         _cleanup_(mr_tree_freep) MrTree *fact = mr_tree_new_map();
         _cleanup_free_ char *advice = advice_for(resource, has_commands),
                             *seed = mr_strf(

@@ -23,10 +23,8 @@ typedef struct Asked {
         const char *approved_by; /* "command", "annotation" or NULL */
 } Asked;
 
-/* Gives the facts what decides on approvals. `stored` is the stored document with its status, and
- * may be NULL. With `has_commands`, messages advise millctl. */
-void approvals_add_facts(MrFacts *facts, const MrResource *resource, const MrTree *stored,
-                         bool has_commands);
+/* Gives the facts what decides on approvals. With `has_commands`, messages advise millctl. */
+void approvals_add_facts(MrFacts *facts, const MrResource *resource,                         bool has_commands);
 /* No approval about this node takes effect. */
 void approvals_add_hold(MrFacts *facts, const char *node);
 bool approvals_has_hold(const MrFacts *facts, const char *node);

@@ -42,7 +42,7 @@ bool stop_is_asked(const MrResource *resource) {
 }
 
 size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource) {
-        const MrTree *status = mr_facts_status(facts, resource);
+        const MrTree *status = mr_resource_status(resource);
 
         if (!stop_is_asked(resource) || !stop_has_begun(status))
                 return MR_STAGE_END;

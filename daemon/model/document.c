@@ -28,6 +28,13 @@ Document *document_free(Document *document) {
         return NULL;
 }
 
+void document_set_status(Document *document, MrTree *status) {
+        if (status)
+                mr_tree_set(document->tree, "status", mr_tree_share(status));
+        else
+                mr_tree_remove(document->tree, "status");
+}
+
 bool document_is_resource(const MrTree *tree) {
         return mr_tree_get_string(tree, "apiVersion") && mr_tree_get_string(tree, "kind");
 }

@@ -24,10 +24,8 @@ MrTree *facts_to_tree(const MrFacts *facts) {
         mr_tree_set_string(tree, "namespace", facts->ns);
         mr_tree_set(tree, "secrets", mr_pairs_tree(&facts->secrets));
         mr_tree_set(tree, "annotations", mr_pairs_tree(&facts->annotations));
-        MrTree *remembered = mr_tree_set(tree, "remembered", mr_pairs_tree(&facts->remembered));
-        for (size_t i = 0; i < mr_tree_size(facts->stored); i++)
-                mr_tree_set_string(remembered, mr_tree_key(facts->stored, i),
-                                   mr_facts_remembered(facts, mr_tree_key(facts->stored, i)));
+        mr_tree_set(tree, "remembered", mr_pairs_tree(&facts->remembered));
+        mr_tree_set(tree, "stored", mr_tree_copy(facts->stored));
         MrTree *nodes = mr_tree_need_list(tree, "nodes");
         for (size_t i = 0; i < facts->n_nodes; i++) {
                 MrTree *node = mr_tree_append(nodes, mr_tree_copy(facts->nodes[i].observed));
@@ -60,13 +58,15 @@ static void pairs_of_tree(MrArena *arena, const MrTree *map, MrPairs *ret) {
 MrFacts *facts_of_tree(const MrTree *tree) {
         MrFacts *facts =
                 facts_new(mr_tree_get_int(tree, "now", 0), mr_tree_get_string(tree, "platform"));
-        const MrTree *nodes = mr_tree_get(tree, "nodes"), *views = mr_tree_get(tree, "views");
+        const MrTree *nodes = mr_tree_get(tree, "nodes"), *views = mr_tree_get(tree, "views"), *stored = mr_tree_get(tree, "stored");
         const char *ns = mr_tree_get_string(tree, "namespace");
 
         facts_set_day(facts, mr_tree_get_int(tree, "day", 0));
         pairs_of_tree(facts->arena, mr_tree_get(tree, "secrets"), &facts->secrets);
         pairs_of_tree(facts->arena, mr_tree_get(tree, "annotations"), &facts->annotations);
         pairs_of_tree(facts->arena, mr_tree_get(tree, "remembered"), &facts->remembered);
+        for (size_t i = 0; i < mr_tree_size(stored); i++)
+                mr_tree_set(facts->stored, mr_tree_key(stored, i), mr_tree_copy(mr_tree_at(stored, i)));
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 facts_add_node(facts, mr_tree_get_string(mr_tree_at(nodes, i), "name"),
                                mr_tree_at(nodes, i));

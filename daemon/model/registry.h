@@ -56,6 +56,8 @@ int document_read(const Registry *registry, MrTree *take_tree, const char *sourc
                   MrError *err) _must_check_;
 /* Checks whether a new or changed document is accepted. Errors carry path, line and column. */
 int document_admit(const Registry *registry, const Document *document, MrError *err) _must_check_;
+/* Shares the status, and frees the one before. NULL removes it. */
+void document_set_status(Document *document, MrTree *status);
 Document *document_free(Document *document);
 DEFINE_CLEANUP(Document *, document_free);
 /* Refuses a section of the document whose operand is missing. */

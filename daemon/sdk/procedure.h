@@ -22,7 +22,7 @@
 #include "facts.h"
 #include "part.h"
 
-/* Fields of a status. The facts have them as stored, which is newer than the resource's tree. */
+/* Fields of a status. */
 #define MR_PROCEDURE_KEY "procedure"
 #define MR_SPECIFIED_KEY "specifiedNodes"
 

@@ -17,10 +17,14 @@ typedef struct MrResource {
         bool is_deleted;  /* desired state is "nothing"; what the spec says about deletion still
                              holds */
         const void *spec; /* struct of kind->spec */
-        /* The whole document. Another resource has its current status. The one of a pass and its
-         * members may have an earlier one, as old as their last edit. */
-        const MrTree *tree;
+        const MrTree *tree; /* the whole document */
 } MrResource;
+
+/* The status that was saved last before this pass began, or NULL. It is the only memory that a
+ * resource has of its earlier passes. */
+static inline MrTree *mr_resource_status(const MrResource *resource) {
+        return resource ? mr_tree_get(resource->tree, "status") : NULL;
+}
 
 /* Kinds that every operand may refer to are the core's own: Secret and ConfigMap, whose values
  * facts.h answers for, and StorageClass. */

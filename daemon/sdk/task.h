@@ -35,8 +35,5 @@ typedef struct MrComputation {
 const MrTree *mr_computed(const MrFacts *facts, const char *key);
 #define MR_COMPUTED_VIEW "computed"
 
-/* The stored status of a resource that can have a procedure, or of one of its tasks. It is newer
- * than that in the resource's tree. NULL: it has none. The caller frees it. */
-MrTree *mr_status_stored(const MrFacts *facts, const MrResource *resource);
 /* Whether the task made this object. */
 bool mr_task_owns(const MrResource *task, const MrTree *object);

@@ -131,7 +131,7 @@ int64_t mirrored_brokers(const MrFacts *facts, const MrResource *kafka) {
 
 /* A resource that is only in a file has no connector yet, so it gets a new one. */
 static bool is_unsynced(const MrResource *mirror, const char *connector) {
-        const MrTree *status = mr_tree_get(mirror->tree, "status");
+        const MrTree *status = mr_resource_status(mirror);
 
         if (!status)
                 return !mr_tree_find(mirror->tree, "metadata.creationTimestamp", false);

@@ -48,7 +48,7 @@ static Past past_of_claims(const char *cluster, const MrFacts *facts) {
 
 /* The status stands in for machines that do not answer, and for workers that are scaled to 0. */
 static Past past_of(const MrResource *resource, const MrFacts *facts) {
-        const MrTree *status = mr_facts_status(facts, resource);
+        const MrTree *status = mr_resource_status(resource);
         bool has_run = shows_a_run(status);
         const MrNodeFact *node;
 

@@ -80,7 +80,7 @@ static void add_release(const Choice *choice, MrPairs *releases, const char *nam
 
 /* Its keys are the releases that a node runs or would start with. */
 static MrPairs releases_in_use(const Choice *choice) {
-        const MrTree *status = mr_tree_get(choice->resource->tree, "status");
+        const MrTree *status = mr_resource_status(choice->resource);
         const MrNodeFact *node;
         MrPairs used = {};
 

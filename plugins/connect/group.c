@@ -183,7 +183,7 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
         if (workers->resource->is_deleted)
                 return 0;
         MrPairs to = names_in(workers, NULL, options);
-        const MrTree *last = mr_tree_get(mr_facts_status(workers->facts, workers->resource),
+        const MrTree *last = mr_tree_get(mr_resource_status(workers->resource),
                                          EFFECT_RECORD),
                      *told = present_settings(workers, &to) ?: last;
         MrPairs from = names_in(workers, told, options);

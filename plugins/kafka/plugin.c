@@ -140,7 +140,7 @@ static bool has_teams(const MrResource *resource) {
 
 /* A user with nothing but a certificate has no other record. */
 static bool was_served(const MrResource *tenant) {
-        const MrTree *status = mr_tree_get(tenant->tree, "status");
+        const MrTree *status = mr_resource_status(tenant);
 
         if (tenant->kind == &topic_kind)
                 return mr_tree_get(status, "topicId") || mr_tree_get(status, "sync");

@@ -63,6 +63,10 @@ static int plan_documents(Ctl *ctl, const Registry *registry, const Documents *d
                             .format = format,
                             .is_summary = !mr_streq(ctl->options.output, "wide"),
                             .host = host};
+        /* The status of an exported cluster describes nodes and data that a new one lacks. */
+        for (size_t i = 0; i < documents->n; i++)
+                if (!documents->items[i]->resource.kind->about_kind)
+                        document_set_status(documents->items[i], NULL);
         r = read_settings(platform, host, err);
         if (r >= 0 && ctl->options.before)
                 return plan_before(ctl, args, err);

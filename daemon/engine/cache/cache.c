@@ -70,7 +70,6 @@ void tracked_free(Tracked *tracked) {
         if (!tracked_is_tenant(tracked))
                 certificate_memo_free(tracked->certificates);
         document_free(tracked->document);
-        mr_tree_free(tracked->current_tree);
         mr_tree_free(tracked->followed);
         mr_tree_free(tracked->secrets);
         mr_tree_free(tracked->arrival.unwritten);
@@ -139,6 +138,15 @@ Tracked *cache_get_key(const ResourceCache *cache, const char *key) {
 Tracked *cache_get(const ResourceCache *cache, const char *kind, const char *ns, const char *name) {
         _cleanup_free_ char *key = mr_resource_key(kind, ns, name);
         return cache_get_key(cache, key);
+}
+
+void cache_give_status(const ResourceCache *cache, Document *other) {
+        const MrResource *named = &other->resource;
+        const Tracked *tracked = cache_get(cache, named->kind->name, named->ns, named->name);
+
+        document_set_status(other, tracked && tracked->document
+                                           ? mr_resource_status(&tracked->document->resource)
+                                           : NULL);
 }
 
 /* Other kinds are skipped as a whole: '0' follows the '/' of their keys. */

@@ -34,10 +34,9 @@ typedef struct Tracked {
         char *ns;
         const char *name;
         char *cluster;      /* its cluster's name; NULL: it may affect any in its namespace */
-        Document *document; /* NULL while what is stored cannot be decoded */
-        /* The document with a newer status, for other resources; see tracked_current(). */
-        MrResource current;
-        MrTree *current_tree;     /* NULL: the document has the latest status */
+        /* It has the status that was saved last, but see Engine.new_statuses. NULL while what is
+         * stored cannot be decoded. */
+        Document *document;
         const Documents *instead; /* in a preview, what replaces the stored documents */
         uint64_t arrived_usec;    /* when it appeared, or one of its members changed */
         TrackedArrival arrival;
@@ -118,6 +117,8 @@ CacheCounts cache_count(const ResourceCache *cache);
 MrTree *cache_share_followed(ResourceCache *cache, MrTree *take_names);
 Tracked *cache_get_key(const ResourceCache *cache, const char *key);
 Tracked *cache_get(const ResourceCache *cache, const char *kind, const char *ns, const char *name);
+/* Gives a proposed or earlier version of a resource the status of the cached one, or none. */
+void cache_give_status(const ResourceCache *cache, Document *other);
 /* The next member of `owner`, or NULL. Begin with a cursor of 0. */
 Tracked *cache_next_member(const ResourceCache *cache, const MrResource *owner, size_t *cursor);
 /* A member that is deleted with its owner stays until the owner is gone. The owner's parts cannot
@@ -130,11 +131,6 @@ int cache_secret(ResourceCache *cache, const char *ns, const char *name, const c
 /* Why nothing is done for a resource that has a refused spec or member, or NULL. */
 const char *cache_refusal(const ResourceCache *cache, const Tracked *tracked);
 
-/* Its document has the status as of its last edit. This has the one that was stored last, until the
- * next is. NULL without a document. */
-const MrResource *tracked_current(const Tracked *tracked);
-/* `stored` is the resource after a write of its status, or NULL after a new document. */
-void tracked_set_current(Tracked *tracked, const MrTree *stored);
 /* The nodes of its last plan. The list is empty without a plan, or for NULL. */
 const NodeStates *tracked_nodes(const Tracked *tracked);
 bool tracked_has_node(const Tracked *tracked, const char *ns, const char *node);

@@ -3,23 +3,6 @@
 #include "cache.h"
 #include "model/conditions.h"
 
-const MrResource *tracked_current(const Tracked *tracked) {
-        if (!tracked->document)
-                return NULL;
-        return tracked->current_tree ? &tracked->current : &tracked->document->resource;
-}
-
-void tracked_set_current(Tracked *tracked, const MrTree *stored) {
-        const MrTree *status = mr_tree_get(stored, "status");
-
-        tracked->current_tree = mr_tree_free(tracked->current_tree);
-        if (!status || !tracked->document)
-                return;
-        tracked->current = tracked->document->resource;
-        tracked->current.tree = tracked->current_tree = mr_tree_copy(tracked->document->tree);
-        mr_tree_set(tracked->current_tree, "status", mr_tree_copy(status));
-}
-
 const NodeStates *tracked_nodes(const Tracked *tracked) {
         static const NodeStates none;
 
@@ -65,13 +48,13 @@ bool resource_is_member(const MrResource *resource, const MrResource *owner) {
 }
 
 bool resource_is_said_seen(const MrResource *resource) {
-        const MrTree *status = mr_tree_get(resource->tree, "status");
+        const MrTree *status = mr_resource_status(resource);
 
         return mr_tree_get_int(status, "observedGeneration", -1) == resource->generation;
 }
 
 static bool has_condition(const MrResource *resource, const char *type) {
-        const MrTree *status = mr_tree_get(resource->tree, "status"),
+        const MrTree *status = mr_resource_status(resource),
                      *condition = mr_tree_element(mr_tree_get(status, "conditions"), "type", type);
 
         return mr_streq(mr_tree_get_string(condition, "status"), "True");

@@ -26,7 +26,7 @@ static System *need_system(Tenants *tenants, Tracked *cluster, const MrTenantOps
                 mr_tree_find(cluster->document->tree, "status.conditions", false);
         System *system = cluster->system = system_new(tenants, cluster, ops);
         system->down = not_running(
-                cluster, mr_effects_of_status(mr_tree_get(cluster->document->tree, "status")));
+                cluster, mr_effects_of_status(mr_resource_status(&cluster->document->resource)));
         system->is_new = ops->data_entity &&
                          !mr_tree_find(cluster->document->tree, "status." LAST_VERSION, false);
         system->strays = mr_strdup(mr_tree_get_string(
@@ -35,7 +35,7 @@ static System *need_system(Tenants *tenants, Tracked *cluster, const MrTenantOps
 }
 
 static const char *recorded_cluster(const MrResource *tenant) {
-        return mr_tree_get_string(mr_tree_get(tenant->tree, "status"), MR_TENANT_CLUSTER);
+        return mr_tree_get_string(mr_resource_status(tenant), MR_TENANT_CLUSTER);
 }
 
 static const MrTenantOps *ops_of(const Tenants *tenants, const MrResource *tenant) {

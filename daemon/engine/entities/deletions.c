@@ -73,19 +73,6 @@ static const MrTree *join_burst(Tenant *tenant) {
         return burst;
 }
 
-/* The cached document has the status of the time when its spec was stored. */
-static bool uses_now(const Tenants *tenants, const MrOperandOps *ops, const Tracked *user,
-                     const Entry *entry) {
-        _cleanup_resource_ StoreResource stored = {};
-        MrResource resource = user->document->resource;
-
-        if (!mr_tree_get(tenants->users, user->key) &&
-            store_get_key(tenants->args->store, user->key, &stored, NULL) >= 0)
-                mr_tree_set(tenants->users, user->key, TAKE(stored.tree));
-        resource.tree = mr_tree_get(tenants->users, user->key) ?: resource.tree;
-        return ops->uses(&resource, (MrEntityName){entry->kind, entry->name});
-}
-
 /* Each pass of a topic asks, so this jumps over the Secrets, which may be thousands. */
 const char *entry_user(const System *system, const Entry *entry) {
         const Tenants *tenants = system->tenants;
@@ -103,7 +90,7 @@ const char *entry_user(const System *system, const Entry *entry) {
                 const MrResource *resource = &other->document->resource;
                 const MrOperandOps *ops =
                         registry_operand_of(tenants->args->registry, resource->kind);
-                if (ops && ops->uses && uses_now(tenants, ops, other, entry) &&
+                if (ops && ops->uses && ops->uses(resource, (MrEntityName){entry->kind, entry->name}) &&
                     !is_foreign_data(own, cluster, resource, entry->name))
                         return other->key;
         }

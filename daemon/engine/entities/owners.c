@@ -62,7 +62,7 @@ static void note_rank(Tenant *tenant, const MrResource *resource) {
                 mr_tree_get_string(mr_tree_get(resource->tree, "metadata"), "creationTimestamp");
 
         (void) snprintf(tenant->created, sizeof(tenant->created), "%s", created ? created : "");
-        tenant->has_status = mr_tree_get(resource->tree, "status");
+        tenant->has_status = mr_resource_status(resource);
         tenant->is_certified =
                 mr_tree_find(resource->tree, "status." STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
         tenant->has_lost = mr_streq(resource_last_reason(resource), MR_REASON_CONFLICT);
@@ -278,7 +278,7 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                         mr_tree_set(view, "standalone", mr_tree_copy(tenants->args->standalone)),
                         "password");
         else if (!mr_streq(cluster->ns, resource->ns)) /* it comes before a namesake here */
-                facts_add_resource(facts, tracked_current(system->cluster));
+                facts_add_resource(facts, cluster);
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *key = mr_strf("%s/%s", entries[i]->kind, entries[i]->name);
                 mr_tree_set(mr_tree_need_map(view, "entities"), key,

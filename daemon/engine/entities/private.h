@@ -129,7 +129,6 @@ struct Tenants {
         List systems;
         System *standalone;
         bool has_teams, knows_teams; /* see standalone_follow_teams() */
-        MrTree *users;            /* a cache of stored resources that may use an entity, by key */
         TrackedList for_clusters; /* those that have `for_cluster` */
         size_t n_handled;         /* passes and entities since freed memory was last returned */
         size_t n_unreadable, n_importing;

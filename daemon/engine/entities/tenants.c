@@ -27,8 +27,7 @@ Tenants *tenants_new(const EngineArgs *args, const LookMeans *means, ResourceCac
                              .emitter = emitter,
                              .review = review,
                              .written = written,
-                             .userdata = userdata,
-                             .users = mr_tree_new_map()};
+                             .userdata = userdata};
         return tenants;
 }
 
@@ -36,14 +35,11 @@ void tenants_free(Tenants *tenants) {
         system_free(tenants->standalone);
         assert(tenants->systems.n + tenants->for_clusters.n + tenants->n_unreadable == 0);
         free(tenants->for_clusters.items);
-        mr_tree_free(tenants->users);
         free(tenants);
 }
 
 void tenants_cluster_written(Tenants *tenants) {
         tenants->knows_teams = false;
-        mr_tree_free(tenants->users);
-        tenants->users = mr_tree_new_map();
 }
 
 static void queue_cluster(Tenants *tenants, const MrResource *resource) {
@@ -127,7 +123,7 @@ void tenants_status_written(Tenants *tenants, const StoreEvent *event) {
         if (copy && event->json &&
             mr_json_read(event->json, strlen(event->json), NULL, &stored, NULL) >= 0 &&
             mr_tree_get(stored, "status"))
-                mr_tree_set(copy->tree, "status", mr_tree_copy(mr_tree_get(stored, "status")));
+                document_set_status(copy, mr_tree_get(stored, "status"));
 }
 
 void tenants_forget(Tracked *tracked) {

@@ -71,7 +71,7 @@ int engine_load(Engine *engine, Tracked *tracked, MrError *err) {
         int r = tenant_load(tracked, err);
         if (!tracked->document)
                 return r;
-        const MrTree *status = mr_tree_get(tracked->document->resource.tree, "status");
+        const MrTree *status = mr_resource_status(&tracked->document->resource);
         meter_note_status(tracked, status);
         status_note_tenant(tracked, status);
         return r;
@@ -298,7 +298,7 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         Plan *plan = pass->plan;
         /* A new tenant begins with its secrets, and the next pass has more to say. */
         bool is_too_early =
-                !mr_tree_get(tracked->document->resource.tree, "status") && is_making_secrets(plan);
+                !mr_resource_status(&tracked->document->resource) && is_making_secrets(plan);
 
         const int recorded = tenant_set_finalizer(tracked->tenant, pass->desire->status, plan);
         bool is_needed = needs_status(engine, pass);
@@ -491,6 +491,7 @@ void engine_reconcile(Engine *engine, Tracked *tracked) {
             workqueue_is_ready(tracked))
                 (void) reconcile(engine, tracked);
         engine->current = NULL;
+        engine_load_statuses(engine);
         if (!is_tenant)
                 summaries_write(engine->summaries);
 }

@@ -370,11 +370,14 @@ int engine_preview(Engine *engine, const MrTree *resources, MrTree **ret, MrErro
                 Document *document = NULL;
                 r = document_read(engine->args.registry, mr_tree_copy(mr_tree_at(resources, i)),
                                   NULL, &document, err);
-                if (r >= 0)
-                        tenant_keep_in_former(engine->tenants, document);
-                if (r >= 0 && goes_with_cluster(&document->resource, resources))
+                if (r < 0)
+                        break;
+                if (!document->resource.kind->about_kind)
+                        cache_give_status(engine->cache, document);
+                tenant_keep_in_former(engine->tenants, document);
+                if (goes_with_cluster(&document->resource, resources))
                         document_free(document);
-                else if (r >= 0)
+                else
                         documents_add(&instead, document);
         }
         if (r >= 0)

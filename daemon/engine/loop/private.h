@@ -39,6 +39,9 @@ struct Engine {
         StoreSubscription *subscription;
         sd_event_source *run, *timer;
         Tracked *current;  /* the resource whose pass runs, or NULL */
+        /* The resources whose status was saved during that pass, by key. Their documents get it
+         * afterwards, so that a pass reads the same status from its start to its end. May be NULL. */
+        MrTree *new_statuses;
         uint64_t n_rounds; /* a round ends when no queued resource can run */
         bool had_passes, first_round_done;
         bool are_ports_checked;   /* since the last observation or deletion */
@@ -62,6 +65,7 @@ void engine_list_approvals(Engine *engine, Tracked *tracked, const Desire *desir
 void engine_platform_changed(void *userdata, const char *ns, const char *name);
 
 int engine_track_all(Engine *engine, MrError *err);
+void engine_load_statuses(Engine *engine);
 void engine_forget_all(Engine *engine);
 void engine_store_changed(void *userdata, const StoreEvent *event);
 

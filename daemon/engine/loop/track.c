@@ -107,7 +107,7 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
         }
         _cleanup_(document_freep) Document *before = tracked->document;
         tracked->document = document;
-        tracked_set_current(tracked, NULL);
+        mr_tree_remove(engine->new_statuses, tracked->key);
         free(tracked->cluster);
         tracked->cluster = mr_strdup(cluster_of(&document->resource));
         note_new_spec(tracked, before);
@@ -122,12 +122,27 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
         system_sweep_soon(tracked->system);
 }
 
-static void take_status(Engine *engine, const StoreEvent *event) {
-        Tracked *tracked = cache_get(engine->cache, event->kind, event->ns, event->name);
-        _cleanup_(mr_tree_freep) MrTree *stored = tracked ? read_stored_json(event->json) : NULL;
+void engine_load_statuses(Engine *engine) {
+        _cleanup_(mr_tree_freep) MrTree *all = TAKE(engine->new_statuses);
 
-        if (stored)
-                tracked_set_current(tracked, stored);
+        for (size_t i = 0; i < mr_tree_size(all); i++) {
+                const Tracked *tracked = cache_get_key(engine->cache, mr_tree_key(all, i));
+                if (tracked && tracked->document)
+                        document_set_status(tracked->document,
+                                            mr_tree_get(mr_tree_at(all, i), "status"));
+        }
+}
+
+static void take_status(Engine *engine, const StoreEvent *event) {
+        _cleanup_free_ char *key = mr_resource_key(event->kind, event->ns, event->name);
+        MrTree *stored = read_stored_json(event->json);
+
+        if (!stored)
+                return;
+        engine->new_statuses = engine->new_statuses ?: mr_tree_new_map();
+        mr_tree_set(engine->new_statuses, key, stored);
+        if (!engine->current)
+                engine_load_statuses(engine);
 }
 
 /* A tenant is decoded only for its passes. */

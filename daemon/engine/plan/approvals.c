@@ -6,21 +6,14 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 
-/* Only a tenant's own document has the current status. */
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts) {
         const MrResource *resource = &tracked->document->resource;
-        _cleanup_resource_ StoreResource stored = {};
         _cleanup_(mr_tree_freep) MrTree *holds = NULL;
 
-        /* The resource of a preview may not be stored. */
-        if (!tracked->tenant)
-                (void) store_get(planner->args->store, resource->kind->name, resource->ns,
-                                 resource->name, &stored, NULL);
         /* Without its finalizer, a deleted tenant is no longer there for kubectl to annotate. */
         const bool is_gone = resource->is_deleted && resource->kind->finalizer &&
                              !mr_has_finalizer(resource->kind, resource->tree);
-        approvals_add_facts(facts, resource, tracked->tenant ? resource->tree : stored.tree,
-                            is_gone || !planner->args->platform->platform->answer);
+        approvals_add_facts(facts, resource,                             is_gone || !planner->args->platform->platform->answer);
         if (!tracked->tenant)
                 (void) store_holds(planner->args->store, resource->ns, &holds, NULL);
         for (size_t i = 0; i < mr_tree_size(holds); i++)

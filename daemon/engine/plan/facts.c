@@ -56,20 +56,6 @@ static int add_records(Planner *planner, RecordQuery query, MrFacts *facts, MrEr
         return r;
 }
 
-/* The tracked document has the status only as of the last change of its spec. */
-static void add_quorum(Planner *planner, const MrResource *resource, MrFacts *facts) {
-        _cleanup_resource_ StoreResource stored = {};
-
-        if (!resource->kind->status || !mr_field_find(resource->kind->status, MR_QUORUM_KEY))
-                return;
-        /* The resource of a preview may not be stored. */
-        (void) store_get(planner->args->store, resource->kind->name, resource->ns, resource->name,
-                         &stored, NULL);
-        facts_store(facts, MR_QUORUM_KEY,
-                    mr_tree_find(stored.tree ? stored.tree : resource->tree,
-                                 "status." MR_QUORUM_KEY, false));
-}
-
 /* The names of a resource's nodes and authorities begin with its own, and the record of a claim
  * begins with its node. A tenant has no claims, and uses the authority of another resource. */
 static int add_own_records(Planner *planner, const MrResource *resource, MrFacts *facts,
@@ -80,7 +66,6 @@ static int add_own_records(Planner *planner, const MrResource *resource, MrFacts
                             facts, err);
         if (r < 0 || resource->kind->about_kind)
                 return r;
-        add_quorum(planner, resource, facts);
         r = add_records(planner, (RecordQuery){MR_RECORD_FILLED, resource->ns, .name = own}, facts,
                         err);
         return r < 0 ? r
@@ -207,14 +192,6 @@ static bool is_visible(const Tracked *whose, const MrResource *resource) {
                (!resource->is_deleted || cache_lasts_with_owner(whose->cache, resource));
 }
 
-/* A pass writes the statuses of these, while it still uses their facts. */
-bool planner_is_own(const Tracked *whose, const Tracked *other) {
-        return mr_streq(other->key, whose->key) ||
-               (other->kind &&
-                mr_streq(other->kind->owner_kind, whose->document->resource.kind->name) &&
-                mr_streq(other->ns, whose->ns) && mr_streq(other->cluster, whose->name));
-}
-
 /* NULL if the pass must not see it, or a preview replaces it. */
 static const MrResource *resource_for(const Tracked *whose, const Tracked *other) {
         const MrResource *resource = other && other->document ? &other->document->resource : NULL;
@@ -222,7 +199,7 @@ static const MrResource *resource_for(const Tracked *whose, const Tracked *other
         if (!resource || documents_find(whose->instead, resource) || !is_visible(whose, resource) ||
             planner_hides(whose, resource))
                 return NULL;
-        return planner_is_own(whose, other) ? resource : tracked_current(other);
+        return resource;
 }
 
 static const MrResource *find_secret(const void *finder, const char *name) {
@@ -248,7 +225,7 @@ static void add_range(const Tracked *whose, size_t from, size_t to, MrFacts *fac
         for (size_t i = from; i < to; i++) {
                 const Tracked *other = cache_resources(whose->cache)->items[i];
                 const MrResource *resource = resource_for(whose, other),
-                                 *far = tracked_current(other);
+                                 *far = other->document ? &other->document->resource : NULL;
                 if (resource)
                         facts_add_resource(facts, resource);
                 else if (far && !documents_find(whose->instead, far))
@@ -308,9 +285,7 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         int r = observer_seen(planner->observer) > 0 ? add_observation(planner, ns, facts, err) : 0;
         if (r >= 0)
                 r = add_own_records(planner, &tracked->document->resource, facts, err);
-        if (r >= 0)
-                r = procedures_add_facts(planner->procedures, &tracked->document->resource, facts,
-                                         err);
+        procedures_add_facts(planner->procedures, &tracked->document->resource, facts);
         /* A tenant has no nodes, so it needs no ports. */
         if (tracked->document->resource.kind->about_kind) {
                 facts_set_host(facts, observer_last(planner->observer)->host);

@@ -63,6 +63,14 @@ static int send_followed(Planner *planner, const Tracked *tracked, MrError *err)
                                                          tracked->key, &names, err);
 }
 
+/* Whether `other` is the resource itself, or one of its members or tasks. */
+static bool is_own(const Tracked *whose, const Tracked *other) {
+        return mr_streq(other->key, whose->key) ||
+               (other->kind &&
+                mr_streq(other->kind->owner_kind, whose->document->resource.kind->name) &&
+                mr_streq(other->ns, whose->ns) && mr_streq(other->cluster, whose->name));
+}
+
 /* Tenants are too many to be queued for each status of their cluster. */
 static void note_read(const Planner *planner, Tracked *tracked, const MrFacts *facts) {
         const MrPairs *read = facts_read_resources(facts);
@@ -77,7 +85,7 @@ static void note_read(const Planner *planner, Tracked *tracked, const MrFacts *f
                 _cleanup_free_ char *key =
                         mr_resource_key(kind, tracked->ns, read->items[i].key + strlen(kind) + 1);
                 const Tracked *other = cache_get_key(planner->cache, key);
-                if (!other || !planner_is_own(tracked, other))
+                if (!other || !is_own(tracked, other))
                         mr_tree_set(state->read, key, NULL);
         }
 }

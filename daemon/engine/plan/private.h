@@ -19,9 +19,6 @@ typedef struct PlanState {
         bool is_behind;
 } PlanState;
 
-/* Whether `other` is the resource itself, or one of its members or tasks. */
-bool planner_is_own(const Tracked *whose, const Tracked *other);
-
 /* Loads secrets that were looked up but are not in the facts yet, including those for the probes of
  * `desire`, if given. Returns 1 if any were added; the caller must then repeat its lookups. Later
  * passes preload them. Loading on demand keeps a pass's cost independent of other resources'

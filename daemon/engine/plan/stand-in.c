@@ -82,6 +82,8 @@ Desire *planner_stand_in(Planner *planner, Tracked *tracked, MrFacts **ret_facts
         if (!state || !state->has_failed || !present || present->resource.is_deleted)
                 return NULL;
         decode_planned(planner, state);
+        for (size_t i = 0; i < state->stand_in.n; i++)
+                cache_give_status(planner->cache, state->stand_in.items[i]);
         if (state->stand_in.n > 0) {
                 tracked->document = state->stand_in.items[0];
                 tracked->instead = &state->stand_in;

@@ -104,7 +104,7 @@ int planner_fill_users(Planner *planner, Tracked *tracked, const Desire *desire,
         if (tracked->tenant &&
             (!resource->is_deleted || store_has_secret(store, resource->ns, NULL)))
                 tell_cluster(tracked,
-                             desire ? desire->status : mr_tree_get(resource->tree, "status"));
+                             desire ? desire->status : mr_resource_status(resource));
         if (!desire || mr_facts_stored(facts, USERS_FACT) ||
             !users_are_needed(desire->parts, facts))
                 return 0;

@@ -56,31 +56,14 @@ static bool is_same(const MrTree *a, const MrTree *b) {
         return true;
 }
 
-static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *facts, MrError *err) {
-        const EngineArgs *args = procedures->args;
+static void note_hidden_tasks(const EngineArgs *args, const Tracked *cluster, MrFacts *facts) {
+        const MrResource *const *tasks;
 
-        for (const MrKind *const *kind = registry_kinds(args->registry); *kind; kind++) {
-                const MrResource *const *tasks = NULL;
-                size_t n = (*kind)->is_task
-                                   ? mr_facts_members(facts, (*kind)->name, cluster->name, &tasks)
-                                   : 0;
-                if ((*kind)->is_task && n == 0 && args->may_lack &&
+        for (const MrKind *const *kind = registry_kinds(args->registry); *kind; kind++)
+                if ((*kind)->is_task && args->may_lack &&
+                    mr_facts_members(facts, (*kind)->name, cluster->name, &tasks) == 0 &&
                     args->may_lack(args->userdata, (*kind)->name, cluster->ns, NULL))
                         facts_remember(facts, MR_HIDDEN_TASKS_FACT, "true");
-                for (size_t i = 0; i < n; i++) {
-                        _cleanup_free_ char *key =
-                                mr_resource_key((*kind)->name, cluster->ns, tasks[i]->name);
-                        _cleanup_resource_ StoreResource stored = {};
-                        /* The task of a preview may not be stored. */
-                        int r = cache_get_key(procedures->cache, key)
-                                        ? store_get_key(procedures->args->store, key, &stored, err)
-                                        : 0;
-                        if (r < 0)
-                                return r;
-                        facts_store(facts, key, mr_tree_get(stored.tree, "status"));
-                }
-        }
-        return 0;
 }
 
 static void add_requests(ProcedureState *state, MrFacts *facts) {
@@ -96,20 +79,13 @@ static void add_requests(ProcedureState *state, MrFacts *facts) {
         facts_store(facts, MR_TENANT_REQUESTS, mr_tree_size(list) > 0 ? list : NULL);
 }
 
-static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrError *err) {
-        _cleanup_resource_ StoreResource stored = {};
-
-        int r = store_get_key(procedures->args->store, cluster->key, &stored, err);
-        if (r < 0)
-                return r;
-        MrTree *status = mr_tree_get(stored.tree, "status"),
-               *record = mr_tree_get(status, MR_PROCEDURE_KEY);
+static void load(Procedures *procedures, Tracked *cluster, const MrTree *status, MrFacts *facts) {
+        const MrTree *record = mr_tree_get(status, MR_PROCEDURE_KEY);
         ProcedureState *state = TRACKED_STATE(cluster->procedure);
+
         state->is_saved = state->is_saved && is_same(record, state->record);
         mr_tree_free(state->record);
         state->record = mr_tree_type(record) == MR_TREE_MAP ? mr_tree_copy(record) : NULL;
-        facts_store(facts, MR_SPECIFIED_KEY, mr_tree_get(status, MR_SPECIFIED_KEY));
-        facts_store(facts, cluster->key, status);
         add_requests(state, facts);
         remedies_save(&state->remedies, procedures->observer, procedures->args->store, cluster,
                       status);
@@ -118,7 +94,6 @@ static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrErro
                 computing_done(&state->computing);
         if (state->computing.result)
                 facts_set_view(facts, MR_COMPUTED_VIEW, state->computing.result);
-        return 0;
 }
 
 static const MrResource *cluster_of(const MrResource *resource, const MrFacts *facts) {
@@ -128,28 +103,24 @@ static const MrResource *cluster_of(const MrResource *resource, const MrFacts *f
         return name ? mr_facts_resource(facts, resource->kind->about_kind, name) : NULL;
 }
 
-int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrFacts *facts,
-                         MrError *err) {
+void procedures_add_facts(Procedures *procedures, const MrResource *resource, MrFacts *facts) {
         const MrResource *owner = cluster_of(resource, facts);
 
         if (!owner || !owner->kind->status || !mr_field_find(owner->kind->status, MR_PROCEDURE_KEY))
-                return 0;
+                return;
         Tracked *cluster = cache_get(procedures->cache, owner->kind->name, owner->ns, owner->name);
         if (!cluster)
-                return 0;
-        /* Tenants are many. The copy is enough for them: no step runs under a newer record. */
-        int r = owner == resource || !cluster->procedure ? load(procedures, cluster, facts, err)
-                                                         : 0;
-        if (r >= 0 && owner == resource)
-                r = add_tasks(procedures, cluster, facts, err);
-        if (r < 0)
-                return r;
-        const ProcedureState *state = cluster->procedure;
-        facts_store(facts, MR_PROCEDURE_KEY, state->record);
+                return;
+        const MrTree *status = mr_resource_status(owner);
+        MrTree *record = mr_tree_get(status, MR_PROCEDURE_KEY);
+        if (owner == resource || !cluster->procedure)
+                load(procedures, cluster, status, facts);
+        if (owner == resource)
+                note_hidden_tasks(procedures->args, cluster, facts);
+        facts_store(facts, MR_PROCEDURE_KEY, mr_tree_type(record) == MR_TREE_MAP ? record : NULL);
         if (owner != resource &&
             (workqueue_failures(cluster) >= FAILURES_MAX || resource_is_paused(owner)))
                 facts_remember(facts, MR_PROCEDURE_UNSAVED, "true");
-        return 0;
 }
 
 void procedures_request(Procedures *procedures, const Tracked *tenant, const MrFacts *facts,

@@ -17,8 +17,7 @@ typedef struct Procedures {
 } Procedures;
 
 /* Adds the stored record of the resource, or of a tenant's cluster. */
-int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrFacts *facts,
-                         MrError *err);
+void procedures_add_facts(Procedures *procedures, const MrResource *resource, MrFacts *facts);
 /* Decides which record the status gets, and holds the steps that must wait for it. */
 void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput *input,
                       Desire *desire, Plan *plan);

@@ -23,16 +23,11 @@ static bool differs(const MrTree *status, const char *key, const char *own) {
 /* Whether another build reconciled the resource last. With a new store, the status on the platform
  * gives the answer. If it names no build, only the version counts. */
 static bool is_of_another(const NodeRecords *records, const Tracked *tracked, const char *known) {
-        const MrResource *resource = &tracked->document->resource;
-        _cleanup_resource_ StoreResource stored = {};
+        const MrTree *status = mr_resource_status(&tracked->document->resource);
         _cleanup_free_ char *own = own_version();
 
         if (known || !store_is_new(records->args->store))
                 return !mr_streq(known, own);
-        if (store_get(records->args->store, resource->kind->name, resource->ns, resource->name,
-                      &stored, NULL) < 0)
-                return false;
-        const MrTree *status = mr_tree_get(stored.tree, "status");
         return differs(status, LAST_VERSION, MILLRACE_VERSION) ||
                differs(status, LAST_BUILD, build_id());
 }

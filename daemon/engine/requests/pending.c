@@ -169,13 +169,10 @@ void requests_recover(Requests *requests) {
                 return;
         TRACKED_EACH (tracked, cache_resources(requests->cache)) {
                 const Document *document = tracked->document;
-                _cleanup_resource_ StoreResource stored = {};
                 if (!document || !has_room(document->resource.kind) ||
-                    !is_new_here(requests, &document->resource) ||
-                    store_get(requests->args->store, document->resource.kind->name,
-                              document->resource.ns, document->resource.name, &stored, NULL) < 0)
+                    !is_new_here(requests, &document->resource))
                         continue;
-                const MrTree *list = mr_tree_get(mr_tree_get(stored.tree, "status"), REQUESTS);
+                const MrTree *list = mr_tree_get(mr_resource_status(&document->resource), REQUESTS);
                 mr_tree_free(TRACKED_STATE(tracked->requests)->list);
                 tracked->requests->list = list ? mr_tree_copy(list) : NULL;
                 for (size_t k = 0; k < mr_tree_size(list); k++)

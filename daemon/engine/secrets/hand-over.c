@@ -155,13 +155,10 @@ static int store_all(SecretSync *secrets, const Tracked *cluster, const MrTree *
                      : secret_sync_store(secrets, cluster->ns, last, mr_tree_get(all, last), err);
 }
 
-static bool has_tenants(Store *store, const Tracked *cluster) {
-        _cleanup_resource_ StoreResource stored = {};
+static bool has_tenants(const Tracked *cluster) {
+        const MrTree *status = mr_resource_status(&cluster->document->resource);
 
-        (void) store_get_key(store, cluster->key, &stored, NULL);
-        return mr_tree_bool(mr_tree_find(stored.tree,
-                                         "status." MR_RELOCATION_KEY "." MR_HAS_TENANTS_KEY, false),
-                            false);
+        return mr_tree_get_bool(mr_tree_get(status, MR_RELOCATION_KEY), MR_HAS_TENANTS_KEY, false);
 }
 
 /* Each daemon reads it again, because the platform may not have had all copies when the last one
@@ -176,7 +173,7 @@ int hand_over_receive(SecretSync *secrets, Tracked *cluster, MrError *err) {
             !cache_get(secrets->cache, "Secret", cluster->ns, name) ||
             cache_secret(secrets->cache, cluster->ns, name, DATA_KEY, &envelope) <= 0 ||
             store_secret_get(secrets->args->store, cluster->ns, pair, "ca.key", &key, NULL) <= 0 ||
-            has_tenants(secrets->args->store, cluster))
+            has_tenants(cluster))
                 return 0;
         int r = envelope_open(mr_buf_text(&key), mr_buf_text(&envelope), &text, err);
         _cleanup_(mr_tree_freep) MrTree *all = mr_json_parse(mr_buf_text(&text));

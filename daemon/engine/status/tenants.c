@@ -56,7 +56,7 @@ Standing status_tenant_standing(const Reporter *reporter, const Tracked *tracked
                                 const char *reason) {
         const MrResource *resource = &tracked->document->resource;
         const MrWait lack = desire_lack(desire);
-        const MrTree *old = mr_tree_get(resource->tree, "status");
+        const MrTree *old = mr_resource_status(resource);
         bool is_new = !old || mr_streq(resource_last_reason(resource), CREATING);
         Standing standing = {.missing = status_missing(desire, plan, tracked_nodes(tracked)),
                              .reason = resource->is_deleted ? "Deleting"

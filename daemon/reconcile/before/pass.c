@@ -114,11 +114,9 @@ static void add_tenant(Pass *pass, MrTree *view) {
                 owned = paper_pass_owned(pass, arena);
         const MrTree *defaults =
                 cluster ? mr_tree_find(cluster->status, MR_DEFAULTS_PATH, false) : NULL;
-        if (cluster && cluster->status) {
+        if (cluster && cluster->status)
                 mr_tree_set(view, MR_DEFAULTS,
                             defaults ? mr_tree_copy(defaults) : mr_tree_new_map());
-                facts_store(pass->facts, cluster->key, cluster->status);
-        }
         listing_add_facts(pass);
         for (size_t i = 0; i < owned.n; i++) {
                 const char *key =
@@ -170,10 +168,7 @@ static void add_cluster(const Pass *pass) {
         for (size_t i = 0; i < mr_tree_size(item->records); i++)
                 facts_remember(facts, mr_tree_key(item->records, i),
                                mr_tree_string(mr_tree_at(item->records, i)));
-        facts_store(facts, item->key, item->status);
         facts_store(facts, MR_NOTES_FACT, mr_tree_get(world->notes, item->key));
-        facts_store(facts, MR_QUORUM_KEY, mr_tree_get(item->status, MR_QUORUM_KEY));
-        facts_store(facts, MR_SPECIFIED_KEY, mr_tree_get(item->status, MR_SPECIFIED_KEY));
 }
 
 static void make_facts(Pass *pass) {
@@ -208,9 +203,7 @@ static void make_document(Pass *pass) {
         document->resource.uid = item->any->uid;
         document->resource.is_deleted = !pass->is_old && !item->next;
         mr_tree_remove(mr_tree_get(document->tree, "metadata"), "finalizers");
-        mr_tree_remove(document->tree, "status");
-        if (item->status)
-                mr_tree_set(document->tree, "status", mr_tree_share(item->status));
+        document_set_status(document, item->status);
 }
 
 /* --- planning */
@@ -435,6 +428,11 @@ void paper_pass_keep(Pass *pass) {
         keep_all(pass->world->claims, item->any->ns, pass->assumed.claims);
         mr_tree_free(item->status);
         item->status = mr_tree_share(pass->desire->status);
+        /* Its tenants read it. */
+        if (item->old && !item->any->kind->about_kind)
+                document_set_status(item->old, item->status);
+        if (item->next && !item->any->kind->about_kind)
+                document_set_status(item->next, item->status);
         mr_tree_free(item->views);
         item->views = mr_tree_share(pass->assumed.views);
 }

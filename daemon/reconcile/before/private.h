@@ -17,7 +17,7 @@ typedef struct Home {
 /* One resource. The trees are what its passes over the old files have left, and may be NULL. */
 typedef struct Item {
         char *key;
-        const Document *old, *next; /* one may be NULL */
+        Document *old, *next; /* one may be NULL */
         const MrResource *any;
         Home old_home, home; /* equal if one side lacks the resource */
         MrManifests *objects;

@@ -13,7 +13,7 @@ static int by_key(const void *a, const void *b) {
         return strcmp(x->key, y->key) ?: !x->old - !y->old;
 }
 
-static Item item_of(const Document *old, const Document *next) {
+static Item item_of(Document *old, Document *next) {
         const MrResource *any = &(old ?: next)->resource;
 
         return (Item){mr_resource_key(any->kind->name, any->ns, any->name), old, next, any,

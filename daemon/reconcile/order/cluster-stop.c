@@ -335,14 +335,14 @@ static bool offers_stop(const MrKind *kind) {
 
 void stop_recall(const MrResource *resource, const MrFacts *facts, MrParts *parts) {
         if (stop_is_asked(resource) && offers_stop(resource->kind))
-                stop_of_parts(parts)->phase = stop_phase_of(mr_facts_status(facts, resource));
+                stop_of_parts(parts)->phase = stop_phase_of(mr_resource_status(resource));
 }
 
 void stop_decide(const MrResource *resource, const MrFacts *facts, Desire *desire) {
         if (resource->is_deleted || !offers_stop(resource->kind))
                 return;
         const char *value = mr_pairs_get(&resource->annotations, STOP_ANNOTATION_KEY);
-        const MrTree *status = mr_facts_status(facts, resource);
+        const MrTree *status = mr_resource_status(resource);
         const StopPhase last = stop_phase_of(status);
         if (value && !stop_is_asked(resource))
                 mr_parts_warn(desire->parts, "StopIgnored",

@@ -11,7 +11,7 @@
 
 bool relocation_precedes_deletion(const MrResource *resource, const MrFacts *facts) {
         return resource->is_deleted && !resource->kind->about_kind &&
-               mr_tree_get_bool(mr_tree_get(mr_facts_status(facts, resource), MR_RELOCATION_KEY),
+               mr_tree_get_bool(mr_tree_get(mr_resource_status(resource), MR_RELOCATION_KEY),
                                 MR_KEEPS_NODES_KEY, false);
 }
 

@@ -28,7 +28,7 @@ const char *cluster_key(MrArena *arena, const MrResource *resource) {
 /* A finish leaves the request to migrate in place. As in Strimzi, the status then decides. */
 static bool is_switched_to_kraft(const MrResource *resource) {
         const char *asked = mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION),
-                   *state = mr_tree_get_string(mr_tree_get(resource->tree, "status"),
+                   *state = mr_tree_get_string(mr_resource_status(resource),
                                                "kafkaMetadataState");
 
         return mr_streq(asked, "enabled") ||
@@ -89,7 +89,7 @@ static MrStrings all_claims(const MrResource *resource, const MrFacts *facts, Mr
 /* A resource that was restored with its status has a new uid. With ZooKeeper, Kafka chooses an id
  * of its own, which claims do not record. */
 static const char *id_in_status(const MrResource *resource) {
-        const MrTree *status = mr_tree_get(resource->tree, "status");
+        const MrTree *status = mr_resource_status(resource);
         const char *id = mr_tree_get_string(status, "clusterId");
         bool has_zookeeper =
                 cluster_has_zookeeper(resource) ||

@@ -106,8 +106,8 @@ static int64_t size_by_claims(const MrResource *resource, const MrFacts *facts, 
 
 /* The size changes only if a user has changed `replicas`. That rules out an old backup, and a
  * change that waited under a version that could not make it. */
-static bool confirm(EnsemblePlan *plan, const MrFacts *facts) {
-        const MrTree *record = mr_facts_stored(facts, MR_QUORUM_KEY);
+static bool confirm(EnsemblePlan *plan, const MrResource *resource) {
+        const MrTree *record = mr_tree_get(mr_resource_status(resource), MR_QUORUM_KEY);
         const MrTree *sizes = mr_tree_get(record, ENSEMBLE_SIZES_KEY);
         int64_t low = mr_tree_int(mr_tree_at(sizes, 0), 0),
                 high = mr_tree_int(mr_tree_at(sizes, 1), low);
@@ -133,7 +133,7 @@ static const char *find_hold(EnsemblePlan *plan, const MrResource *resource, con
         const char *storage =
                 mr_tree_string(mr_tree_find(resource->tree, "spec.zookeeper.storage.type", false));
 
-        if (!confirm(plan, facts))
+        if (!confirm(plan, resource))
                 return "millrace has no record of that number in the spec, as after an upgrade or "
                        "a restore; set replicas to it, wait until the cluster is ready, and change "
                        "replicas again";

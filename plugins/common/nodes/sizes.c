@@ -27,7 +27,7 @@ int storage_admit_limit(const MrResource *resource, MrError *err) {
 }
 
 static int64_t recorded_size(const MrResource *cluster, const MrFacts *facts, const char *claim) {
-        return mr_tree_get_int(mr_tree_get(mr_facts_status(facts, cluster), SPECIFIED_SIZES_KEY),
+        return mr_tree_get_int(mr_tree_get(mr_resource_status(cluster), SPECIFIED_SIZES_KEY),
                                claim, -1);
 }
 
@@ -43,7 +43,7 @@ bool storage_is_enlarged(const MrResource *cluster, const MrResource *pool, cons
         if (recorded >= 0)
                 return size >= (uint64_t) recorded;
         return fact.size.value <= storage_size_limit(pool) ||
-               mr_tree_get(mr_facts_status(facts, cluster), "observedGeneration");
+               mr_tree_get(mr_resource_status(cluster), "observedGeneration");
 }
 
 static void keep_size(const MrResource *cluster, const MrFacts *facts, MrVolume *volume,

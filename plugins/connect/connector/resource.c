@@ -28,7 +28,7 @@ static ConnectorRequest request_of(const MrResource *resource, const char *annot
 
 /* Until Connect reports again, the status keeps the last state and topics. */
 static void report(const Connector *connector) {
-        const MrTree *old = mr_tree_get(connector->resource->tree, "status"),
+        const MrTree *old = mr_resource_status(connector->resource),
                      *topics = mr_tree_get(connector->fact.found, "topics");
         MrTree *status = connector->out->status, *restarts = connector_restarts(connector);
 

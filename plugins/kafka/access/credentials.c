@@ -99,7 +99,7 @@ void kafka_access_end_exemption(KafkaAccess *access) {
 }
 
 static bool is_unedited(const MrResource *resource) {
-        const MrTree *status = mr_tree_get(resource->tree, "status");
+        const MrTree *status = mr_resource_status(resource);
 
         return mr_tree_get_int(status, "observedGeneration", -1) == resource->generation &&
                !mr_tree_element(mr_tree_get(status, "conditions"), "type", "ReconciliationPaused");
@@ -115,7 +115,7 @@ static const char *with_namespace(const KafkaAccess *access, const Credential *c
  * can write anything into its Secret. */
 static const char *find_exemption(const KafkaAccess *access, const Credential *credential,
                                   bool is_copied) {
-        const MrTree *status = mr_tree_get(access->resource->tree, "status");
+        const MrTree *status = mr_resource_status(access->resource);
         const char *recorded = mr_tree_get_string(status, EXEMPTION_KEY),
                    *source = credential->guess ?: credential->source;
         bool is_unchanged = !recorded && mr_tree_get(status, "binding") &&
@@ -204,7 +204,7 @@ static AccessState lacks(KafkaAccess *access, const MrResource *user, AccessStat
 }
 
 AccessState kafka_access_add_credentials(KafkaAccess *access, const MrResource *user) {
-        const MrTree *status = mr_tree_get(user->tree, "status");
+        const MrTree *status = mr_resource_status(user);
         const char *secret = mr_tree_get_string(status, "secret"),
                    *name = mr_tree_get_string(status, "username");
         bool is_tls = user_has_type(user->spec, USER_TLS);

@@ -19,7 +19,7 @@
 #define RECORD_MAX ((size_t) 512 * 1024)
 
 const MrTree *leftovers_record(const KafkaCluster *cluster) {
-        return mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
+        return mr_tree_find(mr_resource_status(cluster->resource),
                             EFFECT_RECORD "." RECORD_KEY, false);
 }
 

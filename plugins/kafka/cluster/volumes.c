@@ -51,7 +51,7 @@ static const char *key_of(const KafkaCluster *cluster, const KafkaNode *node, co
 /* Data moves only off a volume that the status has known as a part of the spec. That rules out an
  * old backup, and a removal that began under a version that did not move data. */
 void volume_recall(const KafkaCluster *cluster, const KafkaNode *node, Storage *volume) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const char *mode = mr_pairs_get(&cluster->resource->annotations, SCALE_DOWN_ANNOTATION),
                    *policy = mr_tree_get_string(
                            mr_tree_get(status, SPECIFIED_VOLUMES_KEY),
@@ -77,7 +77,7 @@ static bool is_approved(const KafkaCluster *cluster, const Storage *volume, cons
 
 /* An entry lasts while a node uses the volume, because an emptied one may get a new partition. */
 void volumes_record(const KafkaCluster *cluster, MrTree *status) {
-        const MrTree *stored = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *stored = mr_resource_status(cluster->resource);
         _cleanup_(mr_tree_freep) MrTree *entries = mr_tree_new_map();
         const MrTree *old = mr_tree_get(stored, SPECIFIED_VOLUMES_KEY);
 

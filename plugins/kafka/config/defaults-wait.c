@@ -48,7 +48,7 @@ static const char *value_ending(const KafkaCluster *cluster, const Retention *op
 }
 
 static bool is_shortening(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const bool waited = mr_tree_get(mr_tree_get(status, EFFECT_RECORD), WAITING_KEY);
         const Retention *option;
 

@@ -42,7 +42,7 @@ static void note_all(MrArena *arena, MrStrings *values, const MrTree *list) {
  * overrides. So the last record stays until all brokers are seen. Up to 0.7 that record left out
  * the spec's value, and only that of a retention is in the record of overrides.c. */
 MrStrings defaults_running(const KafkaCluster *cluster, const Retention *option) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         MrArena *arena = cluster->arena;
         MrStrings values = {};
         bool lacks_broker = false;

@@ -41,7 +41,7 @@ static const char *said_of(const KafkaCluster *cluster, const char *key) {
 }
 
 static const MrTree *recorded(const KafkaCluster *cluster) {
-        return mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), KEPT_STATUS_KEY);
+        return mr_tree_get(mr_resource_status(cluster->resource), KEPT_STATUS_KEY);
 }
 
 static bool is_unchanged(const KafkaCluster *cluster, const char *key) {

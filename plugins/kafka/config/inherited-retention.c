@@ -37,7 +37,7 @@ static const char *value_wanted(const KafkaCluster *cluster, const KafkaNode *no
 static const char *value_lost(const KafkaCluster *cluster, const KafkaNode *node,
                               const Retention *option, const char *to, MrTree *status) {
         const MrTree *old =
-                mr_tree_get(mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
+                mr_tree_get(mr_tree_find(mr_resource_status(cluster->resource),
                                          EFFECT_RECORD "." STATUS_KEY, false),
                             node->name);
         const char *value = kafka_reported_options(cluster, node)

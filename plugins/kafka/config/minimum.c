@@ -67,7 +67,7 @@ static MrEntity *find_setting(MrParts *parts) {
 }
 
 void minimum_guard(const KafkaCluster *cluster, MrDesired *out) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const char *last = mr_tree_get_string(status, MINIMUM_STATUS_KEY);
         MrEntity *setting = cluster->is_kraft ? find_setting(out->parts) : NULL;
 

@@ -26,7 +26,7 @@ static bool is_stated_here(const KafkaCluster *cluster, const Option *option) {
 }
 
 static const MrTree *recorded(const KafkaCluster *cluster) {
-        return mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
+        return mr_tree_find(mr_resource_status(cluster->resource),
                             EFFECT_RECORD "." STATUS_KEY, false);
 }
 
@@ -90,7 +90,7 @@ static bool is_on_a_broker(const KafkaCluster *cluster, const char *key) {
 /* The keys of the result: those of the spec, and those that it had and a broker still has. */
 static MrPairs other_options(const KafkaCluster *cluster) {
         const MrPairs *config = &cluster->spec->kafka->config;
-        const MrTree *last = mr_tree_find(mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *last = mr_tree_find(mr_resource_status(cluster->resource),
                                           EFFECT_RECORD "." OTHERS_KEY, false);
         MrPairs keys = {};
 

@@ -205,7 +205,7 @@ static void keep_in_file(const Override *o, const KafkaNode *node, const MrTree 
 
 void overrides_keep_in_file(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *file,
                             MrPairs *restart) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
 
         for (size_t i = 0; node->is_broker && retention_at(i); i++) {
                 Override o = override_of(cluster, retention_at(i), status);
@@ -362,7 +362,7 @@ static void state_loss(const Override *o, MrParts *parts) {
 }
 
 void overrides_add_settings(const KafkaCluster *cluster, MrParts *parts) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         Override time = override_of(cluster, retention_of_broker(RETENTION_TIME), status);
         const Retention *option;
 
@@ -438,7 +438,7 @@ static void record(const Override *o, MrTree *status) {
 }
 
 void overrides_record(const KafkaCluster *cluster, MrTree *status) {
-        const MrTree *old = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *old = mr_resource_status(cluster->resource);
         const Retention *option;
         bool is_stopped = mr_effects(cluster->parts).keeps_nodes_down;
 

@@ -98,7 +98,7 @@ static int64_t choose_factor(const KafkaCluster *cluster, const Topics *topics) 
 /* A minimum of 2 stops the writes to a topic with two replicas during each restart. So it needs a
  * cluster without such topics, and then it stays. */
 static bool may_raise_minimum(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const SeenPartitions *partitions = &cluster->view->partitions;
 
         if (number_or(mr_tree_get_string(mr_tree_get(status, KAFKA_CHOSEN_KEY), MINIMUM_OPTION),

@@ -26,7 +26,7 @@ static const char *time_in(const KafkaCluster *cluster, const Retention *time,
  * for a broker that has not answered. */
 static bool runs_in_milliseconds(const KafkaCluster *cluster, const Retention *time,
                                  const char *goal) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *status = mr_resource_status(cluster->resource),
                      *last = mr_tree_get(mr_tree_find(status, MR_DEFAULTS_PATH, false),
                                          time->topic_key);
         bool is_untold = false;

@@ -133,7 +133,7 @@ static const MrNodeFact *present_broker(const KafkaCluster *cluster) {
 
 /* Without a view, as in a stopped cluster, the last one counts. */
 static bool may_be_used(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
 
         if (mr_assumed(cluster->facts))
                 return true;

@@ -246,7 +246,7 @@ static void carry_unseen(const KafkaCluster *cluster, MrDesired *out, const MrTr
 void claims_judge(KafkaCluster *cluster, MrDesired *out) {
         if (cluster->resource->is_deleted)
                 return;
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const MrTree *stored = mr_tree_get(status, STATUS_KEY);
         MrPairs claims =
                 storage_cluster_claims(cluster->arena, cluster->facts, cluster->resource->name);

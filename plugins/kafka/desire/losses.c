@@ -87,7 +87,7 @@ static int64_t minimum_asked(const KafkaCluster *cluster) {
 static void state_minimum(const KafkaCluster *cluster, size_t n_brokers, MrParts *parts) {
         const SeenTrees all = cluster->view->configs;
         const MrTree *configs = all.n > 0 ? all.items[0].tree : NULL;
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         int64_t now = number_or(configs ? mr_tree_get_string(configs, MINIMUM)
                                         : mr_tree_get_string(status, MINIMUM_STATUS_KEY),
                                 -1),

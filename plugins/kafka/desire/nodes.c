@@ -185,7 +185,7 @@ static bool is_founding(const KafkaCluster *cluster) {
         size_t cursor = 0;
 
         return !cluster->resource->is_deleted && cluster->quorum->voters.n == 0 &&
-               !mr_facts_stored(cluster->facts, MR_QUORUM_KEY) &&
+               !mr_tree_get(mr_resource_status(cluster->resource), MR_QUORUM_KEY) &&
                mr_facts_next_node_of(cluster->facts, cluster->resource, &cursor);
 }
 

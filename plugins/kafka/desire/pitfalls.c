@@ -112,7 +112,7 @@ static void warn_of_image(const KafkaCluster *cluster, MrParts *parts) {
 static void warn_of_other_version(const KafkaCluster *cluster, MrPair keys, const char *wanted,
                                   MrParts *parts) {
         const char *runs =
-                mr_tree_get_string(mr_tree_get(cluster->resource->tree, "status"), keys.key);
+                mr_tree_get_string(mr_resource_status(cluster->resource), keys.key);
 
         if (runs && wanted && !mr_streq(runs, wanted))
                 mr_parts_warn(parts, "TakeOverRisk",

@@ -145,7 +145,7 @@ static void add_certificate(MrTree *entry, const char *pem) {
 }
 
 static const char *last_published(const KafkaCluster *cluster, const Listener *listener, size_t i) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *status = mr_resource_status(cluster->resource),
                      *entry = mr_tree_element(mr_tree_get(status, "listeners"), "name",
                                               listener->name);
         const char *pem = mr_tree_string(mr_tree_at(mr_tree_get(entry, "certificates"), i));
@@ -228,7 +228,7 @@ void kafka_status(const KafkaCluster *cluster, MrTree *status) {
         /* The last known id stays while Kafka does not answer. */
         mr_tree_set_string(
                 status, "clusterId",
-                mr_tree_get_string(mr_tree_get(cluster->resource->tree, "status"), "clusterId"));
+                mr_tree_get_string(mr_resource_status(cluster->resource), "clusterId"));
         mr_tree_set_string(status, "clusterId", cluster->raw_view->cluster_id);
         if (cluster->is_kraft) {
                 mr_tree_set_string(status, "kafkaMetadataVersion", kafka_metadata_now(cluster));

@@ -207,7 +207,7 @@ static const char *unread_text(const Upgrade *u) {
                 return NULL;
         if (!u->has_running &&
             (u->has_begun ||
-             !mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), "clusterId")))
+             !mr_tree_get(mr_resource_status(cluster->resource), "clusterId")))
                 return NULL;
         if (u->has_running || !u->has_failed)
                 return "the options that the topics store are read first";

@@ -8,7 +8,7 @@
 #define RECORDED_MAX 10000
 
 static const MrTree *record_of(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
 
         return mr_tree_get(mr_tree_get(status, STATUS_KEY), node->name);
 }

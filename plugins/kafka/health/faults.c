@@ -269,7 +269,7 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrDes
 }
 
 void faults_desire(const KafkaCluster *cluster, MrDesired *out) {
-        const MrTree *stored = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *stored = mr_resource_status(cluster->resource);
 
         for (size_t i = 0; !cluster->resource->is_deleted && i < cluster->n_nodes; i++) {
                 carry_record(cluster, &cluster->nodes[i], stored, out->status);

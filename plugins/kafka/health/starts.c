@@ -22,7 +22,7 @@ static MrTree *record_in(const MrTree *status, const KafkaNode *node) {
 }
 
 static const MrTree *stored_record(const KafkaCluster *cluster, const KafkaNode *node) {
-        return record_in(mr_facts_status(cluster->facts, cluster->resource), node);
+        return record_in(mr_resource_status(cluster->resource), node);
 }
 
 static bool is_of_process(const MrTree *record, const MrNodeFact *fact) {

@@ -184,7 +184,7 @@ static void state_edit(const Fields *fields, const Listener *listener) {
 }
 
 const MrTree *listener_record(const KafkaCluster *cluster, const Listener *listener) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
 
         return mr_tree_get(mr_tree_get(mr_tree_get(status, EFFECT_RECORD), LISTENERS),
                            listener->name);
@@ -225,7 +225,7 @@ bool listener_changes_reach(const KafkaCluster *cluster, const Listener *listene
 }
 
 void listeners_state_changes(const KafkaCluster *cluster, MrDesired *out) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *status = mr_resource_status(cluster->resource),
                      *old = mr_tree_get(mr_tree_get(status, EFFECT_RECORD), LISTENERS),
                      *list = mr_tree_find(cluster->resource->tree, "spec.kafka.listeners", false);
         const MrList *listeners = &cluster->spec->kafka->listeners;

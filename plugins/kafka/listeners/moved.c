@@ -50,7 +50,7 @@ static const char *former_name_on(const KafkaCluster *cluster, const Listener *l
 /* The listener's entry in the last status, while a running broker has another name or type. */
 static const MrTree *kept_entry(const KafkaCluster *cluster, const Listener *listener) {
         const MrTree *all =
-                mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), "listeners");
+                mr_tree_get(mr_resource_status(cluster->resource), "listeners");
 
         if (!needs_names(cluster, listener))
                 return NULL;

@@ -32,7 +32,7 @@ int outer_admit(const MrResource *resource, MrError *err) {
 /* A change during a relocation would cut the link. */
 const char *outer_name(const KafkaCluster *cluster) {
         const MrTree *stored =
-                mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), MR_RELOCATION_KEY);
+                mr_tree_get(mr_resource_status(cluster->resource), MR_RELOCATION_KEY);
         const char *kept =
                 relocation_work(cluster) && relocation_phase(cluster) != RELOCATION_WAITING
                         ? mr_tree_get_string(stored, OUTER_KEY)

@@ -274,7 +274,7 @@ static void warn_of_unknown(const KafkaCluster *cluster, const MrTree *exempt) {
 }
 
 void listeners_reach(const KafkaCluster *cluster, MrTree *status) {
-        const MrTree *stored = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *stored = mr_resource_status(cluster->resource);
         const MrList *listeners = &cluster->spec->kafka->listeners;
         _cleanup_(mr_tree_freep) MrTree *slow = mr_tree_new_map();
         _cleanup_(mr_tree_freep) MrTree *exempt = mr_properties_split(

@@ -149,7 +149,7 @@ static MetadataMode mode_of(const KafkaCluster *cluster, const KafkaNode *node) 
 
 /* A stopped node reports no version. NULL: unknown. */
 static const KafkaVersion *last_version(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const char *name = mr_tree_get_string(status, "kafkaVersion");
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {

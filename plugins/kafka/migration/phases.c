@@ -336,7 +336,7 @@ static const char *find_obstacle(const Run *run) {
 
 /* Earlier versions stored the request without acting on it, and an upgrade must restart no node. */
 static bool is_request_new(const Run *run) {
-        const MrTree *status = mr_facts_status(run->cluster->facts, run->cluster->resource);
+        const MrTree *status = mr_resource_status(run->cluster->resource);
         bool is_asked = mr_streq(run->asked, "migration") && run->cluster->idle_pool,
              is_new = !is_asked || run->migration->is_active ||
                       !mr_tree_get(status, "kafkaMetadataState") ||

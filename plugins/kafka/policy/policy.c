@@ -128,7 +128,7 @@ KafkaPolicy policy_of(const MrResource *kafka, const MrTree *standalone, MrArena
 /* In a review, the resource is a file and has no status. */
 static void add_chosen(KafkaPolicy *policy, const MrFacts *facts, MrArena *arena) {
         const MrTree *status =
-                mr_facts_status(facts, policy->kafka) ?: mr_tree_get(policy->kafka->tree, "status");
+                mr_resource_status(policy->kafka);
         const MrPairs chosen = mr_pairs_of(arena, mr_tree_get(status, KAFKA_CHOSEN_KEY));
 
         policy->has_chosen_minimum = mr_streq(mr_pairs_get(&chosen, "min.insync.replicas"), "2");
@@ -158,7 +158,7 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
         else if (!standalone)
                 mr_tree_set_string(
                         out->status, MR_TENANT_CLUSTER,
-                        mr_tree_get_string(mr_tree_get(tenant->tree, "status"), MR_TENANT_CLUSTER));
+                        mr_tree_get_string(mr_resource_status(tenant), MR_TENANT_CLUSTER));
         if (ret->kafka || standalone)
                 return 0;
         if (mr_is_empty(name) && !why_not && !tenant->is_deleted)

@@ -16,7 +16,7 @@
 #define STATUS_KEY "registeredNodeIds"
 
 static void add_remembered(const KafkaCluster *cluster, MrTree *ids) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const MrTree *list = mr_tree_get(status, STATUS_KEY);
         KafkaNode node;
 

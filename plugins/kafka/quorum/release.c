@@ -161,7 +161,7 @@ static int64_t level_seen(const KafkaCluster *cluster) {
 
 /* A stopped cluster has no view, and all its nodes would start with a release that is too old. */
 static int64_t level_known(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const KafkaMetadata *last =
                 kafka_metadata(mr_tree_get_string(status, "kafkaMetadataVersion"));
 
@@ -175,7 +175,7 @@ static const KafkaMetadata *metadata_found(const KafkaCluster *cluster, const Ka
         int64_t level = level_seen(cluster);
         const KafkaMetadata *found = kafka_metadata(
                 level >= 0 ? kafka_metadata_name(cluster->arena, level)
-                           : mr_tree_get_string(mr_facts_status(cluster->facts, cluster->resource),
+                           : mr_tree_get_string(mr_resource_status(cluster->resource),
                                                 "kafkaMetadataVersion"));
 
         return found && found->level < own->level ? found : own;
@@ -223,7 +223,7 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
         /* Until Kafka has answered once, the status only repeats an earlier spec. */
         const bool has_run =
                 level >= 0 ||
-                mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), "clusterId");
+                mr_tree_get(mr_resource_status(cluster->resource), "clusterId");
         const KafkaMetadata *found = has_run ? metadata_found(cluster, own) : own;
         if (found->level < own->level && !cluster->version->is_ahead &&
             is_kept(cluster, found->name, own->name, asked))

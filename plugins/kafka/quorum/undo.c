@@ -26,7 +26,7 @@ typedef struct Undo {
 } Undo;
 
 static const MrTree *stored(const KafkaCluster *cluster) {
-        return mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), KEY);
+        return mr_tree_get(mr_resource_status(cluster->resource), KEY);
 }
 
 const char *undo_kept(const KafkaCluster *cluster) {

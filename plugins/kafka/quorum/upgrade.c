@@ -72,7 +72,7 @@ static void note_protocol(KafkaCluster *cluster) {
 /* The spec's release counts also while it is not installed. Only the status has the release of a
  * stopped cluster. */
 static void note_clients(KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const char *next = cluster->spec->kafka->version ?: cluster->version->name;
         const char *now = mr_tree_get(status, "stopPhase")
                                   ? mr_tree_get_string(status, "kafkaVersion")

@@ -46,7 +46,7 @@ static bool is_emptied(const KafkaCluster *cluster, const KafkaNode *node) {
 /* --- the record */
 
 static KafkaVoters voters_recorded(const KafkaCluster *cluster) {
-        const MrTree *record = mr_facts_stored(cluster->facts, MR_QUORUM_KEY);
+        const MrTree *record = mr_tree_get(mr_resource_status(cluster->resource), MR_QUORUM_KEY);
         const MrTree *list = mr_tree_get(record, "voters");
         KafkaVoters voters = {
                 .items = mr_arena_new_array(cluster->arena, KafkaVoter, mr_tree_size(list) + 1),

@@ -30,7 +30,7 @@ bool cordon_refuses(const KafkaCluster *cluster, int64_t id) {
 /* --- the cordons of millrace */
 
 static Replicas recorded(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const MrTree *list = mr_tree_get(status, CORDON_STATUS_KEY);
         Replicas ids = {mr_arena_new_array(cluster->arena, int32_t, mr_tree_size(list) + 1)};
 

@@ -157,7 +157,7 @@ static void limit_batch(const Job *job) {
 
 static bool wants(Job *job) {
         const KafkaCluster *cluster = job->cluster;
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
         const MrTree *requests = mr_facts_stored(cluster->facts, MR_TENANT_REQUESTS);
         const int64_t brokers = count_targets(cluster);
 

@@ -65,7 +65,7 @@ static bool end_run(const Job *job, const char *outcome, bool counts) {
 }
 
 static const MrTree *stored(const KafkaCluster *cluster, const char *path) {
-        return mr_tree_find(mr_facts_status(cluster->facts, cluster->resource), path, false);
+        return mr_tree_find(mr_resource_status(cluster->resource), path, false);
 }
 
 /* The record of a batch is in the same status as the request, so none begins before that is saved.

@@ -55,7 +55,7 @@ static void begin_session(MrTaskReport *task) {
 
 /* Versions without specifiedNodes skipped this kind. */
 static bool is_upgrade(const KafkaCluster *cluster) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *status = mr_resource_status(cluster->resource);
 
         return mr_tree_get(status, "clusterId") && !mr_tree_get(status, MR_SPECIFIED_KEY);
 }
@@ -114,9 +114,7 @@ static void follow_annotation(MrTaskReport *task, MrTree *handled) {
 
 static MrTaskReport *read_task(const Job *job, const MrResource *resource) {
         MrTaskReport *task = mr_arena_new_array(job->cluster->arena, MrTaskReport, 1);
-        const MrTree *old =
-                mr_parts_own(job->out->parts,
-                             mr_status_stored(job->cluster->facts, resource) ?: mr_tree_new_map());
+        const MrTree *old = mr_resource_status(resource);
 
         task->resource = resource;
         task->status =

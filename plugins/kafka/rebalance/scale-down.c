@@ -100,7 +100,7 @@ static bool wants(Job *job) {
         const char *mode = mode_of(cluster->resource);
         ScaleDown *s = job->own = mr_arena_new_array(cluster->arena, ScaleDown, 1);
 
-        s->specified = mr_facts_stored(cluster->facts, MR_SPECIFIED_KEY);
+        s->specified = mr_tree_get(mr_resource_status(cluster->resource), MR_SPECIFIED_KEY);
         s->leaving.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1);
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];

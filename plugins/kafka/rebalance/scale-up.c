@@ -75,7 +75,7 @@ static bool wants(Job *job) {
 
         if (!modes_of(cluster))
                 return false;
-        s->old = mr_facts_status(cluster->facts, cluster->resource);
+        s->old = mr_resource_status(cluster->resource);
         if (!auto_has_mode(cluster, ADD) || job->mover->procedure->request == MR_PROCEDURE_CANCEL)
                 return false;
         s->added.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1);
@@ -173,7 +173,7 @@ void auto_report_state(const KafkaCluster *cluster, MrDesired *out) {
                 return;
         MrTree *status = mr_tree_need_map(out->status, AUTO_STATUS_KEY);
         const MrTree *modes = mr_tree_get(status, "modes"),
-                     *old = mr_tree_get(mr_facts_status(cluster->facts, cluster->resource),
+                     *old = mr_tree_get(mr_resource_status(cluster->resource),
                                         AUTO_STATUS_KEY);
         const char *state = mr_tree_element(modes, "mode", REMOVE) ? "RebalanceOnScaleDown"
                             : mr_tree_element(modes, "mode", ADD)  ? "RebalanceOnScaleUp"

@@ -380,7 +380,7 @@ static void derive(KafkaCluster *cluster, const MrTree *stored) {
 
 void relocation_settle(KafkaCluster *cluster) {
         const MrTree *stored =
-                mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), MR_RELOCATION_KEY);
+                mr_tree_get(mr_resource_status(cluster->resource), MR_RELOCATION_KEY);
         Relocation *r = cluster->relocation = mr_arena_new_array(cluster->arena, Relocation, 1);
 
         *r = (Relocation){

@@ -105,7 +105,7 @@ static RemedyRun run_of(const Remedy *row, const KafkaCluster *cluster, const Mr
 }
 
 static void run_row(const Remedy *row, const KafkaCluster *cluster, bool is_off, MrDesired *out) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *status = mr_resource_status(cluster->resource),
                      *record = mr_tree_get(mr_tree_get(status, MR_REMEDIES_KEY), row->name),
                      *saved = mr_tree_get(mr_facts_stored(cluster->facts, MR_SAVED_REMEDIES_FACT),
                                           row->name);

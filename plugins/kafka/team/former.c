@@ -295,7 +295,7 @@ static void follow_all(Former former, const MrTree *last, MrTree *all, MrDesired
 }
 
 bool former_teams_desire(const KafkaCluster *cluster, MrTree *options, MrDesired *out) {
-        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *status = mr_resource_status(cluster->resource),
                      *unaccepted = mr_facts_stored(cluster->facts, MR_UNACCEPTED_FACT);
         MrTree *in_force = mr_tree_need_map(out->status, EFFECT_RECORD);
         _cleanup_(mr_tree_freep) MrTree *all = mr_tree_new_map();

@@ -302,7 +302,7 @@ static void warn_of_unaccepted(const KafkaCluster *cluster) {
 }
 
 int teams_desire(const KafkaCluster *cluster, MrDesired *out, MrError *err) {
-        const MrTree *old = mr_facts_status(cluster->facts, cluster->resource),
+        const MrTree *old = mr_resource_status(cluster->resource),
                      *survey = mr_facts_stored(cluster->facts, MR_SURVEY_FACT);
         const Teams *teams = cluster->spec->teams;
 

@@ -10,7 +10,7 @@
 #define RETENTION "retention.ms"
 
 static bool has_managed(const MrResource *resource) {
-        return mr_tree_get(mr_tree_get(resource->tree, "status"), "topicId");
+        return mr_tree_get(mr_resource_status(resource), "topicId");
 }
 
 /* A topic from before the rules is still read, so that it is no stray. Unreadable rules do not
@@ -74,7 +74,7 @@ static bool keeps_retention(const TopicChange *change, const MrPairs *brokers, M
 /* The status counts only for the topic and the cluster that it was made for. A team could bring one
  * from a cluster without rules. */
 static const MrTree *record_of(const TopicChange *change, const MrResource *resource) {
-        const MrTree *status = mr_tree_get(resource->tree, "status");
+        const MrTree *status = mr_resource_status(resource);
         const char *id = mr_tree_get_string(mr_facts_view(change->facts, MR_SYSTEM_VIEW), "id");
 
         return id && mr_streq(mr_tree_get_string(status, "clusterId"), id) &&

@@ -33,7 +33,7 @@ const char *topic_name_in_spec(const MrResource *resource) {
 
 /* A resource stays with the topic that it has, whatever its spec says later. */
 static const char *name_of(const MrResource *resource) {
-        const MrTree *status = mr_tree_get(resource->tree, "status");
+        const MrTree *status = mr_resource_status(resource);
         const char *known = mr_tree_get_string(status, "topicName");
 
         return known && mr_tree_get(status, "topicId") ? known : topic_name_in_spec(resource);
@@ -217,7 +217,7 @@ static const char *minimum_is_held(const Topic *topic, const TopicMerge *merge) 
                 topic->name,
                 value,
                 .metadata_version = mr_tree_get_string(
-                        kafka ? mr_tree_get(kafka->tree, "status") : NULL, "kafkaMetadataVersion"),
+                        kafka ? mr_resource_status(kafka) : NULL, "kafkaMetadataVersion"),
                 .is_users = !mr_streq(value, mr_pairs_get(&merge->agreed, MINIMUM_OPTION)),
                 .is_standalone = !kafka,
         };
@@ -466,7 +466,7 @@ int topic_desire(const MrResource *resource, const MrFacts *facts, MrDesired *re
                 .name = name_of(resource),
                 .cluster_id = mr_tree_get_string(view, "id"),
                 .spec = mr_tree_size(spec) > 0 ? spec : mr_parts_own(ret->parts, mr_tree_new_map()),
-                .old = mr_tree_get(resource->tree, "status"),
+                .old = mr_resource_status(resource),
                 .fact = mr_facts_entity(facts, TOPIC_ENTITY, name_of(resource)),
         };
 

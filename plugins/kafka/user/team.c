@@ -33,7 +33,7 @@ static MrListed listed(const User *user, size_t i, const char *name) {
 /* A team can change the label of a user that has every right in another cluster. So the record
  * counts only for the cluster that it was made in. */
 static const MrTree *record_in(const MrResource *kafka, const MrResource *user) {
-        const MrTree *status = mr_tree_get(user->tree, "status"),
+        const MrTree *status = mr_resource_status(user),
                      *record = mr_tree_get(status, "manages");
         const char *cluster = mr_tree_get_string(record, MR_TENANT_CLUSTER)
                                       ?: mr_tree_get_string(status, MR_TENANT_CLUSTER);
@@ -99,7 +99,7 @@ void user_limit(const MrResource *kafka, const Team *team, const MrResource *res
         const char *name = user_name_of(resource, arena),
                    *signed_name = mr_tree_get_string(record, CERTIFICATE_KEY);
         const bool is_own = team_has_user(team, name) && !resource->is_deleted,
-                   is_named = may_name(team, mr_tree_get(resource->tree, "status"), record, name),
+                   is_named = may_name(team, mr_resource_status(resource), record, name),
                    asks[] = {user_has_type(spec, USER_SCRAM_SHA_512), spec->authorization,
                              spec->quotas || team->quotas};
 
@@ -181,9 +181,9 @@ void user_join_team(User *user) {
         MrResource *resource = mr_arena_new_array(user->arena, MrResource, 1);
         *resource = *user->resource;
         resource->tree = mr_parts_own(user->out->parts, mr_tree_copy(resource->tree));
-        mr_tree_set(mr_tree_get(resource->tree, "status"), "manages", mr_tree_new_map());
-        mr_tree_remove(mr_tree_get(resource->tree, "status"), "username");
-        user->old = mr_tree_get(resource->tree, "status");
+        mr_tree_set(mr_resource_status(resource), "manages", mr_tree_new_map());
+        mr_tree_remove(mr_resource_status(resource), "username");
+        user->old = mr_resource_status(resource);
         user->resource = resource;
 }
 

@@ -388,7 +388,7 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                      .facts = facts,
                      .out = ret,
                      .arena = arena,
-                     .old = mr_tree_get(resource->tree, "status"),
+                     .old = mr_resource_status(resource),
                      .name = user_name_of(resource, arena)};
 
         int r = policy_of_tenant(resource, facts, ret, &user.policy, err);

@@ -291,13 +291,12 @@ static void manifests_know_addresses_nodes_and_notes(void **state _unused_) {
         assert_int_equal(mr_manifests_warnings(manifests), 1);
 }
 
-static void a_stored_tree_is_json_for_old_plugins_and_survives_a_recording(void **state _unused_) {
+static void a_stored_tree_survives_a_recording(void **state _unused_) {
         _cleanup_(facts_freep) MrFacts *facts = facts_new(1, "paper");
         _cleanup_(mr_tree_freep) MrTree *record = mr_json_parse("{\"kind\": \"Moves\"}");
 
         facts_store(facts, MR_PROCEDURE_KEY, record);
         assert_ptr_equal(mr_facts_stored(facts, MR_PROCEDURE_KEY), record);
-        assert_string_equal(mr_facts_remembered(facts, "procedure"), "{\"kind\":\"Moves\"}");
         _cleanup_(mr_tree_freep) MrTree *recording = facts_to_tree(facts);
         _cleanup_(facts_freep) MrFacts *replayed = facts_of_tree(recording);
         assert_true(mr_tree_equal(mr_facts_stored(replayed, MR_PROCEDURE_KEY), record));
@@ -319,7 +318,7 @@ static void a_starting_node_reports_its_loaded_logs(void **state _unused_) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(a_stored_tree_is_json_for_old_plugins_and_survives_a_recording),
+                cmocka_unit_test(a_stored_tree_survives_a_recording),
                 cmocka_unit_test(states_have_names),
                 cmocka_unit_test(members_are_found_by_their_owner),
                 cmocka_unit_test(secrets_and_memories),

@@ -13,6 +13,7 @@
 #include "sdk/adoption.h"
 #include "sdk/loss.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define TIERED(bucket)                                                                             \
         KRAFT_CLUSTER("version: 4.3.1, tieredStorage: {type: custom, remoteStorageManager: "       \
@@ -30,7 +31,7 @@ static World *adopting(const char *spec) {
         World *world = world_of(spec);
 
         world_see_host(world, "{\"services\": {}}");
-        facts_remember(world->facts, MR_PROCEDURE_KEY,
+        store_fact(world->facts, MR_PROCEDURE_KEY,
                        "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
         return world;
 }

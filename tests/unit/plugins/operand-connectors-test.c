@@ -14,6 +14,7 @@
 #include "sdk/loss.h"
 #include "sdk/verdict.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define CONNECT(uses)                                                                              \
         "{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c, annotations: "  \
@@ -75,7 +76,7 @@ static void plan(Fixture *f, const char *yaml, const char *kind, const char *vie
         if (f->nodes)
                 world_see_nodes(f->world, f->nodes);
         if (f->procedure)
-                facts_remember(f->world->facts, "procedure", f->procedure);
+                store_fact(f->world->facts, "procedure", f->procedure);
         if (f->approvals)
                 facts_remember(f->world->facts, "approvals", f->approvals);
         facts_take_system(f->world->facts, mr_tree_copy(mr_tree_at(views, 0)));

@@ -10,6 +10,7 @@
 
 #include "operand-fixture.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define MARKED BOTH ", \"millrace.note.safe-defaults\": \"true\""
 #define FACTOR(n) ", \"default.replication.factor\": \"" #n "\""
@@ -54,7 +55,7 @@ static MrParts *check(Case one) {
         world_see_claims(world, one.claims ?: "{}");
         if (one.view)
                 world_see_view(world, "kafka", one.view);
-        facts_remember(world->facts, "Kafka/default/c", one.status ?: "{}");
+        store_status(world_find(world, "Kafka", "c"), one.status ?: "{}");
         MrParts *parts = parts_of(world);
         const char *file =
                 parts_find(parts, MR_PART_FILE, "c-a-0", "server.properties")->file.content;

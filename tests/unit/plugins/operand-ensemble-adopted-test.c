@@ -14,6 +14,7 @@
 #include "sdk/fact-list.h"
 #include "sdk/retained.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define MEMBER(id, more) "{id: " id ", service: zk" id ".service, dataDir: /zk/" id more "}, "
 #define PEER(id, more) MEMBER(id, ", server: 'z" id ":2988:3988'" more)
@@ -195,7 +196,7 @@ static void a_standalone_server_gets_tls_in_two_restarts(void **state _unused_) 
 static MrParts *grown(const char *members, const MrTree *nodes) {
         _cleanup_(world_freep) World *world = world_with(members, 5, "inherited", nodes);
 
-        facts_remember(world->facts, MR_QUORUM_KEY, "{\"zookeeperSizes\": [1, 3]}");
+        store_status(world_find(world, "Kafka", "c"), "{\"quorum\": {\"zookeeperSizes\": [1, 3]}}");
         return parts_of(world);
 }
 
@@ -219,8 +220,8 @@ static void an_adoption_freezes_the_size_and_tls_of_the_ensemble(void **state _u
         _cleanup_(mr_tree_freep) MrTree *nodes = adopted(THREE, 3);
         _cleanup_(world_freep) World *world = world_with(THREE, 5, "mtls", nodes);
 
-        facts_remember(world->facts, MR_QUORUM_KEY, "{\"zookeeperSizes\": [3]}");
-        facts_remember(world->facts, MR_PROCEDURE_KEY,
+        store_status(world_find(world, "Kafka", "c"), "{\"quorum\": {\"zookeeperSizes\": [3]}}");
+        store_fact(world->facts, MR_PROCEDURE_KEY,
                        "{\"kind\": \"Adoption\", \"phase\": \"Adopted\"}");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         assert_false(is_wanted(parts, "c-zookeeper-3"));

@@ -13,6 +13,7 @@
 #include "procedure.h"
 #include "sdk/adoption.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define DISK "storage: {type: persistent-claim, size: 1Gi}"
 #define CLUSTER(members)                                                                           \
@@ -34,7 +35,7 @@ static World *in_pods(const char *spec) {
 static World *adopting(void) {
         World *world = in_pods(CLUSTER("3"));
 
-        facts_remember(world->facts, MR_PROCEDURE_KEY,
+        store_fact(world->facts, MR_PROCEDURE_KEY,
                        "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
         world_see_nodes(world, "{" MEMBER("0", FOREIGN) "," MEMBER("1", FOREIGN) "," MEMBER(
                                        "2", FOREIGN) "}");

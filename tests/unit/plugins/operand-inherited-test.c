@@ -14,6 +14,7 @@
 #include "sdk/procedure.h"
 #include "sdk/retained.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define ID "MkU3OEVBNTcwNTJENDM2Qg"
 #define ENTRY(id)                                                                                  \
@@ -52,7 +53,7 @@ static World *edited(const char *from, const char *to) {
 }
 
 static void adopt(World *world) {
-        facts_remember(world->facts, MR_PROCEDURE_KEY,
+        store_fact(world->facts, MR_PROCEDURE_KEY,
                        "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
 }
 
@@ -168,7 +169,7 @@ static bool writes(const World *world, const char *scope, const char *key) {
 static void the_metadata_version_rises_only_after_the_adoption(void **state _unused_) {
         _cleanup_(world_freep) World *world = later("", "");
 
-        facts_remember(world->facts, "Kafka/default/c",
+        store_status(world_find(world, "Kafka", "c"),
                        "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
         world_see_view(world, "kafka", OVERRIDES);
         assert_true(writes(world, "feature/", "metadata.version"));
@@ -191,7 +192,7 @@ static void overrides_from_before_the_adoption_stay_until_the_spec_changes_them(
                 _cleanup_(world_freep) World *after =
                         later("bytes: 5", changes ? "bytes: 6" : "bytes: 5");
                 world_see_view(after, "kafka", OVERRIDES);
-                facts_remember(after->facts, "Kafka/default/c", mr_buf_text(&text));
+                store_status(world_find(after, "Kafka", "c"), mr_buf_text(&text));
                 assert_int_equal(writes(after, "broker/0", "message.max.bytes"), changes);
                 assert_false(writes(after, "broker/", "min.insync.replicas"));
                 assert_false(writes(after, "quota/", "producer_byte_rate"));

@@ -12,6 +12,7 @@
 #include "internal/closed.h"
 #include "operand-world.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define LISTENER(name, port, rest) "{name: " name ", port: " port ", " rest "},"
 #define OPEN(type) "type: " type ", tls: false"
@@ -55,11 +56,12 @@ static void plan(Cluster *cluster, const char *listeners) {
         cluster->status = mr_tree_new_map();
         world_see_host(cluster->world, "{\"services\": {}}");
         world_see_nodes(cluster->world, mr_buf_text(&nodes));
-        facts_remember(cluster->world->facts, "Kafka/default/c", mr_buf_text(&status));
+        if (world_read(cluster->world, yaml, &err) < 0)
+                fail_msg("%s: %s", err.path, err.message);
+        const Document *kafka = world_find(cluster->world, "Kafka", "c");
         MrDesired desired = {.status = cluster->status};
-        if (world_read(cluster->world, yaml, &err) < 0 ||
-            world_desire(cluster->world, world_find(cluster->world, "Kafka", "c"), &desired, &err) <
-                    0)
+        store_status(kafka, mr_buf_text(&status));
+        if (world_desire(cluster->world, kafka, &desired, &err) < 0)
                 fail_msg("%s: %s", err.path, err.message);
         cluster->parts = desired.parts;
 }

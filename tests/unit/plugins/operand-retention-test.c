@@ -14,6 +14,7 @@
 #include "operand-fixture.h"
 #include "sdk/interim.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define MS "log.retention.ms"
 #define POLICY "log.cleanup.policy"
@@ -69,7 +70,7 @@ static void see(World *world, const Broker *b) {
         mr_json_write(view, 0, &text);
         world_see_view(world, "kafka", mr_buf_text(&text));
         mr_json_write(b->status, 0, &status);
-        facts_remember(world->facts, "Kafka/default/c", mr_buf_text(&status));
+        store_status(world_find(world, "Kafka", "c"), mr_buf_text(&status));
 }
 
 /* Carries out the steps one by one, and checks the lifetime after each. */

@@ -2,6 +2,7 @@
 
 #include "operand-health.h"
 #include "sdk/restart.h"
+#include "unit/stored.h"
 
 typedef struct Outcome {
         bool is_repair;
@@ -28,7 +29,7 @@ static Outcome after(int sec, int partitions, int messages) {
                                ", \"c-kafka-1\": {\"state\": \"running\", \"since\": 7, "
                                "\"fingerprint\": \"new\"}}");
         world_see_view(world, "kafka", view);
-        facts_remember(world->facts, "Kafka/default/c", stored);
+        store_status(world_find(world, "Kafka", "c"), stored);
         assert_int_equal(world_desire(world, world_find(world, "Kafka", "c"), &out, &err), 0);
         const MrTree *record = mr_tree_get(mr_tree_get(status, "brokerStarts"), "c-kafka-1");
         assert_int_equal(mr_tree_get_int(record, "behind", 0), partitions);

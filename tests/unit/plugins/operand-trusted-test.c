@@ -107,12 +107,12 @@ static MrTree *apply(Case *c, const char *name, bool with_notes) {
 static void approve(Case *c) {
         MrResource resource = c->world->documents[0]->resource;
 
-        approvals_add_facts(c->world->facts, &resource, resource.tree, true);
+        approvals_add_facts(c->world->facts, &resource, true);
         plan(c);
         resource.annotations = (MrPairs){};
         mr_pairs_set(c->pki.arena, &resource.annotations, MR_APPROVE_ANNOTATION,
                      (*approvals_of_parts(c->parts))->token);
-        approvals_add_facts(c->world->facts, &resource, resource.tree, true);
+        approvals_add_facts(c->world->facts, &resource, true);
 }
 
 static void an_upgrade_keeps_the_issuers_until_an_approval(void **state _unused_) {

@@ -1,6 +1,7 @@
 /* When the status says that another process holds the id of a broker. */
 
 #include "operand-health.h"
+#include "unit/stored.h"
 
 #define SESSION "{\"znodes\": {\"/cluster/id\": {\"data\": \"{\\\"id\\\": \\\"x\\\"}\"}, "
 #define LEADER(id) "\"quorum\": {\"leader\": " id ", \"voters\": {\"1\": {\"lag\": 0}}}"
@@ -32,7 +33,7 @@ static void see(World *world, const Sight *s) {
         world_see_view(world, "ping", s->answers ? "{}" : "{\"out_of_reach\": {\"0\": true}}");
         if (s->znodes)
                 world_see_view(world, "kafka-sessions", s->znodes);
-        facts_remember(world->facts, "Kafka/default/c", stored);
+        store_status(world_find(world, "Kafka", "c"), stored);
 }
 
 static void expect(const char *yaml, const Sight *sights, size_t n) {

@@ -11,6 +11,7 @@
 #include "operand-fixture.h"
 #include "sdk/work.h"
 #include "str.h"
+#include "unit/stored.h"
 
 #define ZOOKEEPER_CLUSTER(version, config) ANNOTATED("", version, config)
 #define PAUSED_CLUSTER(version) ANNOTATED("millrace.io/procedure: pause", version, "")
@@ -29,7 +30,7 @@ static World *after_the_days(const char *version, const char *yaml) {
         _cleanup_free_ char *status = mr_strf("{\"upgrade\": {\"kafkaVersion\": \"%s\"}}", version);
         World *world = world_of(yaml);
 
-        facts_remember(world->facts, "Kafka/default/c", status);
+        store_status(world_find(world, "Kafka", "c"), status);
         return world;
 }
 
@@ -119,7 +120,7 @@ static void a_new_node_is_formatted_with_the_kept_version(void **state _unused_)
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 _cleanup_(world_freep) World *world = world_of(
                         KRAFT_CLUSTER("version: 4.1.1, ") POOL("a", "1", "broker, controller", ""));
-                facts_remember(world->facts, "Kafka/default/c", cases[i].status);
+                store_status(world_find(world, "Kafka", "c"), cases[i].status);
                 world_see_view(world, "kafka", cases[i].view);
                 _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
                 assert_string_equal(format_argument(parts, "c-a-0", "-r"), cases[i].format);

@@ -54,7 +54,6 @@ static MrFacts *facts_of(Bench *bench) {
         }
         facts_store(facts, MR_WATCH_FACT, watch);
         facts_store(facts, MR_SAVED_REMEDIES_FACT, bench->saved);
-        facts_store(facts, "Kafka/default/c", bench->status);
         facts_remember(facts, MR_REVIEW_FACT, bench->is_reviewed ? "true" : NULL);
         return facts;
 }
@@ -66,7 +65,9 @@ static void pass(Bench *bench, int64_t sec) {
         for (; sec > 0; sec--, bench->now_sec++) {
                 _cleanup_(facts_freep) MrFacts *facts = facts_of(bench);
                 _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
-                MrResource resource = {.kind = &kind, .ns = "default", .name = "c"};
+                _cleanup_(mr_tree_freep) MrTree *tree = mr_tree_new_map();
+                MrResource resource = {.kind = &kind, .ns = "default", .name = "c", .tree = tree};
+                mr_tree_set(tree, "status", TAKE(bench->status));
                 MrDesired out = {parts, mr_tree_new_map()};
                 if (bench->off)
                         mr_pairs_set(mr_parts_arena(parts), &resource.annotations,
@@ -74,7 +75,6 @@ static void pass(Bench *bench, int64_t sec) {
                 bench->cluster =
                         (KafkaCluster){&resource, NULL, facts, parts, mr_parts_arena(parts)};
                 remedies_run((const Remedy *[]){&tape, NULL}, &bench->cluster, &out);
-                mr_tree_free(bench->status);
                 bench->status = out.status;
                 bench->watch = mr_tree_share(mr_parts_watch(parts));
                 bench->waits_for_user = mr_tree_get_int(mr_tree_at(mr_parts_findings(parts), 0),

@@ -12,6 +12,7 @@
 #include "model/manifests.h"
 #include "reconcile/secrets/secrets.h"
 #include "reconcile/transfer/take-over/private.h"
+#include "unit/stored.h"
 
 /* The node "a" runs version 1. */
 static bool ends_way_back(Step step, const char *wanted_version, const char *uid) {
@@ -142,7 +143,7 @@ static void an_undo_ends_a_hand_back_whose_request_is_removed(void **state _unus
                                .name = "c"};
 
         facts_set_host(facts, host);
-        facts_remember(facts, MR_PROCEDURE_KEY,
+        store_fact(facts, MR_PROCEDURE_KEY,
                        "{\"kind\": \"HandBack\", \"version\": 1, \"phase\": \"Stopping\", "
                        "\"since\": 1, \"data\": {}}");
         see(observed, (MrManifest){.kind = "StatefulSet", .name = "c-0", .lingers = true});

@@ -14,6 +14,7 @@
 #include "procedure.h"
 #include "sdk/adoption.h"
 #include "sdk/alias.h"
+#include "unit/stored.h"
 
 #define ALIAS "n.c-nodes.ns.svc"
 #define POD "n-0.c-nodes.ns.svc"
@@ -45,7 +46,7 @@ static KubeWorld voter(const char *host) {
 }
 
 static void adopt(KubeWorld *w) {
-        facts_remember(w->facts, MR_PROCEDURE_KEY,
+        store_fact(w->facts, MR_PROCEDURE_KEY,
                        "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
 }
 

@@ -52,18 +52,6 @@ const Habit habits[] = {
          "For a machine, use 'kubectl uncordon'."},
         {"host (list|ls|status)|hosts", "Did you mean 'millctl get hosts'?",
          "For machines, use 'kubectl get nodes'."},
-        /* Former names. */
-        {"renew", "It is now 'millctl start-empty NODE --yes'."},
-        {"discard",
-         "It is now 'millctl delete-data NODE --yes', and without a node 'millctl list retained'."},
-        {"recover",
-         "It is now 'millctl recover-quorum CLUSTER', with --yes in place of --lose-data.",
-         "It is now recover-quorum. Run it with the package's millctl, on a Linux machine where "
-         "'kubectl exec' works."},
-        {"host takeover", "It is now 'millctl host promote'.",
-         "For the replicas of the daemon, use 'kubectl get lease'."},
-        {"adopt undo", "It is now 'millctl procedure undo kafka NAME'."},
-        {"adopt finish", "It is now 'millctl procedure finish kafka NAME'."},
         {},
 };
 

@@ -69,9 +69,6 @@ static int refuse(const Syntax *syntax, int c, const char *word, CommandLine *li
         if (mr_matches(word, "--(kubeconfig|socket)(=.*)?"))
                 return mr_fail(err, MR_INVALID, NULL, "write %s before the verb %s", word,
                                syntax->command);
-        if (mr_streq(syntax->command, "migrate") && mr_matches(word, "--(finalize|rollback)"))
-                return mr_fail(err, MR_INVALID, NULL, "%s is now 'millctl procedure %s kafka NAME'",
-                               word, mr_streq(word, "--finalize") ? "finish" : "undo");
         return mr_fail(err, MR_INVALID, NULL, "%s has no option %s", syntax->command, word);
 }
 

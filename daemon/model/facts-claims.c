@@ -18,7 +18,7 @@
 struct SeenClaim {
         const char *name;
         const MrTree *observed;
-        ClaimFact fact;
+        MrClaimFact fact;
 };
 
 static const MrFactField identity_fields[] = {
@@ -80,14 +80,10 @@ const MrFactField mr_claim_fields[] = {
         MR_FACT("content_message", MrClaimFact, content_message),
         MR_FACT("content_since", MrClaimFact, content_since),
         MR_FACT("reader", MrClaimFact, reader),
-        {},
-};
-
-const MrFactField facts_claim_fields[] = {
-        MR_FACT(MR_NO_LOG_KEY, ClaimFact, lacks_log),
-        MR_FACT(MR_HANDED_OVER_KEY, ClaimFact, handed_over),
-        MR_FACT(MR_SAFE_DEFAULTS_KEY, ClaimFact, has_safe_defaults),
-        MR_FACT(MR_CREATED_KEY, ClaimFact, created),
+        MR_FACT(MR_NO_LOG_KEY, MrClaimFact, lacks_log),
+        MR_FACT(MR_HANDED_OVER_KEY, MrClaimFact, handed_over),
+        MR_FACT(MR_SAFE_DEFAULTS_KEY, MrClaimFact, has_safe_defaults),
+        MR_FACT(MR_CREATED_KEY, MrClaimFact, created),
         {},
 };
 
@@ -117,13 +113,6 @@ MrClaimFact mr_claim_read(const MrTree *map) {
                 !mr_tree_get(map, HELD_DATA) && !mr_tree_get_bool(map, UNMARKED, false);
         claim.lost_data.no |= !mr_tree_get(map, LOST_DATA) && mr_truth_is_known(claim.held_data);
         claim.has_too_many_files = !claim.used.is_known && mr_tree_get(map, USED);
-        return claim;
-}
-
-ClaimFact facts_read_claim(const MrTree *map) {
-        ClaimFact claim = {.released = mr_claim_read(map)};
-
-        mr_fact_read(facts_claim_fields, map, &claim);
         claim.is_lent = mr_streq(claim.handed_over, MR_MARK_LENT);
         if (claim.is_lent)
                 claim.handed_over = NULL;
@@ -172,20 +161,16 @@ static SeenClaim *need_decoded(const MrFacts *facts, const char *name) {
 }
 
 /* The observation is asked each time, because a discard removes a claim from it. */
-ClaimFact mr_observed_claim(const MrFacts *facts, const char *claim) {
+MrClaimFact mr_claim_fact(const MrFacts *facts, const char *claim) {
         _cleanup_free_ char *key = claim ? mr_strf("%s/%s", facts->ns ?: "default", claim) : NULL;
         const MrTree *observed = key ? mr_tree_get(facts->claims, key) : NULL;
 
         if (!observed)
-                return (ClaimFact){};
+                return (MrClaimFact){};
         SeenClaim *seen = need_decoded(facts, claim);
         if (seen->observed != observed)
-                *seen = (SeenClaim){seen->name, observed, facts_read_claim(observed)};
+                *seen = (SeenClaim){seen->name, observed, mr_claim_read(observed)};
         return seen->fact;
-}
-
-MrClaimFact mr_claim_fact(const MrFacts *facts, const char *claim) {
-        return mr_observed_claim(facts, claim).released;
 }
 
 const char *mr_claim_next_name(const MrFacts *facts, size_t *cursor) {
@@ -221,11 +206,11 @@ char *facts_claim_twin(const MrFacts *facts, const char *claim, const char *clus
 }
 
 const char *mr_claim_handed_over(const MrFacts *facts, const char *claim) {
-        return mr_observed_claim(facts, claim).handed_over;
+        return mr_claim_fact(facts, claim).handed_over;
 }
 
 bool mr_claim_is_lent(const MrFacts *facts, const char *claim) {
-        return mr_observed_claim(facts, claim).is_lent;
+        return mr_claim_fact(facts, claim).is_lent;
 }
 
 MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record) {

@@ -58,31 +58,27 @@ const MrFactField mr_node_fields[] = {
         MR_FACT_ENUM("foreign", MrObservedNode, foreign.state, foreign_names),
         MR_FACT("own", MrObservedNode, foreign.has_own),
         MR_FACT("withdrawn", MrObservedNode, foreign.is_withdrawn),
-        {},
-};
-
-const MrFactField facts_node_fields[] = {
-        MR_FACT(MR_APPLIED_VERSION_KEY, NodeFact, applied_version, .is_vital = true),
-        MR_FACT(MR_APPLIED_IMAGE_KEY, NodeFact, applied_image),
-        MR_FACT(MR_BEGAN_KEY, NodeFact, began),
-        MR_FACT(MR_KILLED_KEY, NodeFact, killed),
-        MR_FACT(MR_OTHER_CLOCK_KEY, NodeFact, has_other_clock),
-        MR_FACT(MR_STOP_REFUSAL_KEY, NodeFact, stop_refusal),
-        MR_FACT(MR_LIMITS_KEY, NodeFact, limits),
-        MR_FACT(MR_FIXED_LIMITS_KEY, NodeFact, has_fixed_limits),
-        MR_FACT(MR_NEXT_LIMITS_KEY, NodeFact, next_limits),
-        MR_FACT(MR_GRANTED_KEY, NodeFact, granted),
-        MR_FACT(MR_LACKS_MEMORY_KEY, NodeFact, lacks_memory),
-        MR_FACT(MR_UNREADY_KEY, NodeFact, unready),
-        MR_FACT(MR_FAILS_CHECK_KEY, NodeFact, fails_check),
-        MR_FACT(MR_PASSED_CHECK_KEY, NodeFact, passed_check),
-        MR_FACT(MR_UNPROBED_KEY, NodeFact, is_unprobed),
-        MR_FACT(MR_UNPLACED_KEY, NodeFact, is_unplaced),
-        MR_FACT(MR_REPLACEMENT_KEY, NodeFact, replacement),
-        MR_FACT(MR_CANNOT_START_KEY, NodeFact, cannot_start),
-        MR_FACT(MR_WRONG_PERMISSIONS_KEY, NodeFact, wrong_permissions),
-        MR_FACT(MR_SILENT_DISK_KEY, NodeFact, silent_disk),
-        MR_FACT(MR_SETS_BOOT_KEY, NodeFact, sets_boot),
+        MR_FACT(MR_APPLIED_VERSION_KEY, MrObservedNode, applied_version, .is_vital = true),
+        MR_FACT(MR_APPLIED_IMAGE_KEY, MrObservedNode, applied_image),
+        MR_FACT(MR_BEGAN_KEY, MrObservedNode, began),
+        MR_FACT(MR_KILLED_KEY, MrObservedNode, killed),
+        MR_FACT(MR_OTHER_CLOCK_KEY, MrObservedNode, has_other_clock),
+        MR_FACT(MR_STOP_REFUSAL_KEY, MrObservedNode, stop_refusal),
+        MR_FACT(MR_LIMITS_KEY, MrObservedNode, limits),
+        MR_FACT(MR_FIXED_LIMITS_KEY, MrObservedNode, has_fixed_limits),
+        MR_FACT(MR_NEXT_LIMITS_KEY, MrObservedNode, next_limits),
+        MR_FACT(MR_GRANTED_KEY, MrObservedNode, granted),
+        MR_FACT(MR_LACKS_MEMORY_KEY, MrObservedNode, lacks_memory),
+        MR_FACT(MR_UNREADY_KEY, MrObservedNode, unready),
+        MR_FACT(MR_FAILS_CHECK_KEY, MrObservedNode, fails_check),
+        MR_FACT(MR_PASSED_CHECK_KEY, MrObservedNode, passed_check),
+        MR_FACT(MR_UNPROBED_KEY, MrObservedNode, is_unprobed),
+        MR_FACT(MR_UNPLACED_KEY, MrObservedNode, is_unplaced),
+        MR_FACT(MR_REPLACEMENT_KEY, MrObservedNode, replacement),
+        MR_FACT(MR_CANNOT_START_KEY, MrObservedNode, cannot_start),
+        MR_FACT(MR_WRONG_PERMISSIONS_KEY, MrObservedNode, wrong_permissions),
+        MR_FACT(MR_SILENT_DISK_KEY, MrObservedNode, silent_disk),
+        MR_FACT(MR_SETS_BOOT_KEY, MrObservedNode, sets_boot),
         {},
 };
 
@@ -93,13 +89,6 @@ MrObservedNode mr_node_read(const MrTree *map) {
                 mr_fact_read(mr_node_fields, map, &node);
         if (node.fact.state == MR_NODE_UNKNOWN && !node.fact.message)
                 node.fact.message = "the platform reports no state that this millraced knows";
-        return node;
-}
-
-NodeFact facts_read_node(const MrTree *map) {
-        NodeFact node = {.released = mr_node_read(map)};
-
-        mr_fact_read(facts_node_fields, map, &node);
         return node;
 }
 
@@ -144,9 +133,9 @@ void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
                 (SeenNode){.name = mr_arena_strdup(facts->arena, node), .observed = observed};
 }
 
-static MrNodeFact *keep(const MrFacts *facts, const char *name, NodeFact decoded) {
-        NodeFact *node = mr_arena_new_array(facts->arena, NodeFact, 1);
-        MrNodeFact *fact = &node->released.fact;
+static MrNodeFact *keep(const MrFacts *facts, const char *name, MrObservedNode decoded) {
+        MrObservedNode *node = mr_arena_new_array(facts->arena, MrObservedNode, 1);
+        MrNodeFact *fact = &node->fact;
 
         *node = decoded;
         fact->node = name;
@@ -159,7 +148,7 @@ const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i) {
                 return NULL;
         SeenNode *node = &facts->nodes[i];
         if (!node->fact)
-                node->fact = keep(facts, node->name, facts_read_node(node->observed));
+                node->fact = keep(facts, node->name, mr_node_read(node->observed));
         return node->fact;
 }
 
@@ -171,19 +160,19 @@ const MrNodeFact *mr_facts_node(const MrFacts *facts, const char *node) {
                        : NULL;
 }
 
-const NodeFact *mr_observed_node(const MrFacts *facts, const char *node) {
-        static const NodeFact none;
+const MrObservedNode *mr_observed_node(const MrFacts *facts, const char *node) {
+        static const MrObservedNode none;
         const char *fact = (const char *) mr_facts_node(facts, node);
 
-        return fact ? (const NodeFact *) (fact - offsetof(NodeFact, released.fact)) : &none;
+        return fact ? (const MrObservedNode *) (fact - offsetof(MrObservedNode, fact)) : &none;
 }
 
 MrForeignFact mr_foreign_fact(const MrFacts *facts, const char *node) {
-        return mr_observed_node(facts, node)->released.foreign;
+        return mr_observed_node(facts, node)->foreign;
 }
 
 const char *mr_node_aliases(const MrFacts *facts, const char *node) {
-        return mr_observed_node(facts, node)->released.aliases;
+        return mr_observed_node(facts, node)->aliases;
 }
 
 const char *mr_node_applied_version(const MrFacts *facts, const char *node) {
@@ -231,11 +220,11 @@ MrNodeState facts_node_shown(const MrFacts *facts, const char *node, const char 
 }
 
 const char *facts_node_unready(const MrFacts *facts, const char *node) {
-        const NodeFact *seen = mr_observed_node(facts, node);
+        const MrObservedNode *seen = mr_observed_node(facts, node);
 
         if (!seen->is_unprobed)
                 return seen->unready;
-        return seen->released.fact.state == MR_NODE_RUNNING
+        return seen->fact.state == MR_NODE_RUNNING
                        ? "it runs, but its machine reports it as not started"
                        : NULL;
 }
@@ -249,20 +238,20 @@ int64_t facts_node_loaded_logs(const MrNodeFact *fact) {
 }
 
 const char *facts_node_process(MrArena *arena, const MrFacts *facts, const char *node) {
-        const NodeFact *seen = mr_observed_node(facts, node);
-        const MrNodeFact *fact = &seen->released.fact;
+        const MrObservedNode *seen = mr_observed_node(facts, node);
+        const MrNodeFact *fact = &seen->fact;
 
-        if (seen->released.run)
-                return mr_arena_strf(arena, "%s/%lld", seen->released.run,
+        if (seen->run)
+                return mr_arena_strf(arena, "%s/%lld", seen->run,
                                      (long long) fact->restarts);
         return mr_arena_strf(arena, "%lld/%lld", (long long) fact->pid,
                              (long long) seen->began.value);
 }
 
 bool mr_node_fails_check(const MrFacts *facts, const char *node) {
-        const NodeFact *seen = mr_observed_node(facts, node);
+        const MrObservedNode *seen = mr_observed_node(facts, node);
 
-        return seen->is_unprobed ? seen->released.fact.state == MR_NODE_RUNNING : seen->fails_check;
+        return seen->is_unprobed ? seen->fact.state == MR_NODE_RUNNING : seen->fails_check;
 }
 
 bool mr_node_is_unready(const MrFacts *facts, const char *node) {
@@ -282,9 +271,8 @@ static const MrNodeFact *next_named_after(const MrFacts *facts, const MrResource
         if (i >= mr_tree_size(facts->all_nodes) ||
             !mr_starts_with(mr_tree_key(facts->all_nodes, i), prefix))
                 return NULL;
-        /* This runs at each call, and the caller sees only the released part. */
         return keep(facts, mr_below(mr_tree_key(facts->all_nodes, i), owner->ns),
-                    (NodeFact){mr_node_read(mr_tree_at(facts->all_nodes, i))});
+                    mr_node_read(mr_tree_at(facts->all_nodes, i)));
 }
 
 const MrNodeFact *mr_facts_next_node_of(const MrFacts *facts, const MrResource *owner,

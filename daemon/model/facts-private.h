@@ -21,7 +21,7 @@ typedef struct ResourceIndex {
 typedef struct SeenNode {
         const char *name;
         const MrTree *observed;
-        MrNodeFact *fact; /* inside a NodeFact; NULL: not decoded yet */
+        MrNodeFact *fact; /* inside a MrObservedNode; NULL: not decoded yet */
 } SeenNode;
 
 typedef struct SeenClaim SeenClaim;

@@ -24,12 +24,8 @@ const MrTree *mr_procedure_data(const MrFacts *facts, const MrProcedureKind *kin
                        : NULL;
 }
 
-MrProcedureRequest mr_procedure_request(const MrResource *resource) {
-        MrWorkRequest request = mr_work_request(&(MrWork){.cancel = MR_WORK_UNDO}, resource);
-
-        if (request == MR_WORK_UNDO)
-                return MR_PROCEDURE_CANCEL;
-        return request == MR_WORK_PAUSE ? MR_PROCEDURE_PAUSE : MR_PROCEDURE_RUN;
+MrWorkRequest mr_procedure_request(const MrResource *resource) {
+        return mr_work_request(&(MrWork){.cancel = MR_WORK_UNDO}, resource);
 }
 
 int mr_procedure_admit(const MrResource *resource, MrError *err) {

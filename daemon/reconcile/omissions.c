@@ -25,29 +25,27 @@ static const char *text_of(MrStrings keys, const char *noun, const char *name, M
 }
 
 static const char *of_claim(const MrVolume *volume, const MrFacts *facts, MrArena *arena) {
-        ClaimFact claim = mr_observed_claim(facts, volume->claim);
-        MrIdentity *identity = &claim.released.identity;
+        MrClaimFact claim = mr_claim_fact(facts, volume->claim);
+        MrIdentity *identity = &claim.identity;
         MrStrings keys = {};
 
-        if (!claim.released.is_seen)
+        if (!claim.is_seen)
                 return mr_arena_strf(arena, "the claim %s", volume->claim);
         /* A platform cannot report what the operand has not given it. */
         identity->cluster_id = volume->cluster_id ? identity->cluster_id : "none";
         identity->quorum = volume->quorum ? identity->quorum : "none";
-        omissions_add(mr_claim_fields, &claim.released, arena, &keys);
-        omissions_add(facts_claim_fields, &claim, arena, &keys);
+        omissions_add(mr_claim_fields, &claim, arena, &keys);
         return text_of(keys, "claim", volume->claim, arena);
 }
 
 static const char *of_node(const char *name, const MrParts *parts, const MrFacts *facts,
                            MrArena *arena) {
-        const NodeFact *node = mr_observed_node(facts, name);
+        const MrObservedNode *node = mr_observed_node(facts, name);
         MrStrings keys = {};
 
-        if (node->released.fact.state != MR_NODE_RUNNING)
+        if (node->fact.state != MR_NODE_RUNNING)
                 return NULL;
-        omissions_add(mr_node_fields, &node->released, arena, &keys);
-        omissions_add(facts_node_fields, node, arena, &keys);
+        omissions_add(mr_node_fields, node, arena, &keys);
         const char *text = text_of(keys, "node", name, arena);
         NODE_PART_EACH (part, parts, MR_PART_VOLUME, name)
                 if (part->volume.marker && !part->volume.is_ephemeral)

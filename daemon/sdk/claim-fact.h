@@ -63,6 +63,11 @@ typedef struct MrClaimFact {
         const char *content_message; /* what was found, or why it cannot be read */
         MrNumber content_since;      /* when the reading began */
         const char *reader;          /* the platform's own word for the state of the reading */
+
+        /* fact-keys.h explains these. */
+        bool lacks_log, has_safe_defaults, is_lent;
+        const char *handed_over;
+        MrNumber created;
 } MrClaimFact;
 
 extern const MrFactField mr_claim_fields[];

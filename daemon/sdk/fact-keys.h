@@ -1,8 +1,7 @@
 #pragma once
 
-/* The keys of the facts that a platform reports beside the structs of node-fact.h, claim-fact.h and
- * environment.h. Those structs cannot grow, so a platform sets these keys in the map that it has
- * written from one. A flag is true or absent. A daemon ignores a key that it does not know. */
+/* The keys of the facts that a platform may set directly, in the map that it has written from a
+ * struct of node-fact.h, claim-fact.h or environment.h. A flag is true or absent. A daemon ignores a key that it does not know. */
 
 /* --- In an entry of MrObservation.nodes */
 

@@ -30,6 +30,20 @@ typedef struct MrObservedNode {
         const char *started_with; /* its fingerprint before mr_node_count_as(); else NULL */
         MrForeignFact foreign;
         const char *aliases; /* see alias.h */
+
+        /* fact-keys.h explains these. */
+        const char *applied_version, *applied_image;
+        MrNumber began, killed;
+        bool has_other_clock;
+        const char *stop_refusal;
+        const MrTree *limits, *next_limits, *granted;
+        bool has_fixed_limits, lacks_memory;
+        const char *unready;
+        bool fails_check, passed_check;
+        bool is_unprobed, is_unplaced;
+        const char *replacement;
+        const char *cannot_start, *wrong_permissions, *silent_disk;
+        bool sets_boot;
 } MrObservedNode;
 
 extern const MrFactField mr_node_fields[];

@@ -26,11 +26,13 @@
 #define MR_PROCEDURE_KEY "procedure"
 #define MR_SPECIFIED_KEY "specifiedNodes"
 
-typedef enum MrProcedureRequest {
-        MR_PROCEDURE_RUN,
-        MR_PROCEDURE_PAUSE,  /* finish what has the lock, and do not take it again */
-        MR_PROCEDURE_CANCEL, /* undo what is unfinished, and end */
-} MrProcedureRequest;
+/* The values of MR_PROCEDURE_ANNOTATION. */
+typedef enum MrWorkRequest {
+        MR_WORK_GO,    /* no annotation */
+        MR_WORK_PAUSE, /* finish what has the lock, and do not take it again */
+        MR_WORK_FINISH,
+        MR_WORK_UNDO, /* undo what is unfinished, and end */
+} MrWorkRequest;
 
 /* The member `kind` of an MrWork. */
 typedef struct MrProcedureKind {
@@ -47,7 +49,7 @@ typedef struct MrProcedure {
         const MrTree *foreign;
 
         /* The rest holds for one pass. */
-        MrProcedureRequest request;
+        MrWorkRequest request;
         const char *activity; /* what it does or waits for */
         int64_t bytes_done, bytes_left, bytes_per_sec;
         bool is_blocked; /* only a user can help, so the resource does not count as changing */

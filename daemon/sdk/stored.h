@@ -9,4 +9,4 @@ const MrTree *mr_facts_stored(const MrFacts *facts, const char *key);
 /* The data of the stored procedure if it has this kind, in any version. */
 const MrTree *mr_procedure_data(const MrFacts *facts, const MrProcedureKind *kind);
 /* What the annotation asks of the resource's procedure. */
-MrProcedureRequest mr_procedure_request(const MrResource *resource);
+MrWorkRequest mr_procedure_request(const MrResource *resource);

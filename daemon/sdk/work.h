@@ -22,14 +22,6 @@ typedef enum MrChange {
         MR_CHANGE_ALL = 0x7fffffff,    /* also those of later versions */
 } MrChange;
 
-/* The values of MR_PROCEDURE_ANNOTATION. */
-typedef enum MrWorkRequest {
-        MR_WORK_GO, /* no annotation */
-        MR_WORK_PAUSE,
-        MR_WORK_FINISH,
-        MR_WORK_UNDO,
-} MrWorkRequest;
-
 typedef enum MrStageFlags {
         MR_STAGE_LOCKS = 1 << 0,         /* as in MrPhase */
         MR_STAGE_CHANGES_NODES = 1 << 1, /* the same */

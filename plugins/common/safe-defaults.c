@@ -34,11 +34,10 @@ static Past past_of_claims(const char *cluster, const MrFacts *facts) {
         Past past = PAST_NONE;
 
         for (size_t i = 0; i < claims.n; i++) {
-                const ClaimFact fact = mr_observed_claim(facts, claims.items[i].key);
-                const MrClaimFact claim = fact.released;
+                const MrClaimFact claim = mr_claim_fact(facts, claims.items[i].key);
                 if (!may_belong(claim, cluster))
                         continue;
-                if (fact.has_safe_defaults)
+                if (claim.has_safe_defaults)
                         return PAST_MARKED;
                 if (claim.is_unread || mr_claim_may_have_data(claim))
                         past = PAST_UNMARKED;

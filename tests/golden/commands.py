@@ -105,15 +105,6 @@ def released_effects():
         assert effect(line) == wanted, (line, effect(line), wanted)
 
 
-def former_names():
-    for former, new in [("renew c-a-0 --lose-data", "start-empty NODE --yes"), ("discard c-a-0", "delete-data NODE --yes"),
-                        ("discard", "list retained"), ("recover c --lose-data", "recover-quorum CLUSTER"), ("host takeover", "host promote"),
-                        ("adopt undo c", "procedure undo kafka NAME"), ("adopt finish c", "procedure finish kafka NAME"),
-                        ("migrate kafka c --rollback", "procedure undo kafka NAME"), ("migrate kafka c --finalize", "procedure finish kafka NAME")]:
-        done = millctl(former)
-        assert (done.returncode, requests) == (2, []) and f"'millctl {new}'" in done.stdout, done
-
-
 def older_daemon():
     ANSWERS["version"] = {"millrace": "0.8.0"}
     for line in "delete kafka c --dry-run", "get kafkas", "get kafkas -w", "wait kafka/c", "restart c-a-0", "host drain h2":

@@ -57,7 +57,7 @@ int engine_restart(Engine *engine, const char *ns, const char *cluster, const ch
 static int refuse_renewal(const Engine *engine, const char *ns, const char *node, MrError *err) {
         _cleanup_free_ char *key = mr_strf("%s/%s", ns, node);
         const MrTree *seen = mr_tree_get(observer_last(engine->observer)->nodes, key);
-        const char *advice = facts_read_node(seen).replacement;
+        const char *advice = mr_node_read(seen).replacement;
 
         if (advice)
                 return mr_fail(err, MR_INVALID, NULL, "%s still has its claims; %s", node, advice);

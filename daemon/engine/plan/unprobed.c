@@ -41,9 +41,8 @@ static void count_as_starting(MrFacts *facts, const char *node, const MrTree *re
 
 /* `last` has the records of the last pass, and is NULL in a daemon's first. */
 static MrTree *assume(MrFacts *facts, const char *node, const MrTree *seen, const MrTree *last) {
-        const NodeFact all = facts_read_node(seen);
-        const MrObservedNode told = all.released;
-        const int64_t began = all.began.value;
+        const MrObservedNode told = mr_node_read(seen);
+        const int64_t began = told.began.value;
         _cleanup_free_ char *process = mr_strf("%s/%lld/%lld", told.run,
                                                (long long) told.fact.restarts, (long long) began);
         const MrTree *old = mr_tree_get(last, node);

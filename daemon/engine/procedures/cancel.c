@@ -5,7 +5,7 @@
 
 bool cancel_is_override(const MrResource *resource) {
         return override_of(resource->tree, MR_PROCEDURE_ANNOTATION) &&
-               mr_procedure_request(resource) == MR_PROCEDURE_CANCEL;
+               mr_procedure_request(resource) == MR_WORK_UNDO;
 }
 
 /* Returns false if an operand fails or has a procedure. */

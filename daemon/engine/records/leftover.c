@@ -110,7 +110,7 @@ static void add_kept(const NodeRecords *records, const char *ns, const char *nod
         mr_tree_set_int(entry, "size", mr_number_or(found.size, 0));
         const MrTree *seen = mr_tree_get(observer_last(records->observer)->claims,
                                          mr_arena_strf(arena, "%s/%s", ns, claim));
-        if (facts_read_claim(seen).handed_over)
+        if (mr_claim_read(seen).handed_over)
                 mr_tree_set_string(entry, "handedOverCluster", found.identity.cluster_id);
 }
 

@@ -37,12 +37,12 @@ static bool has_run(const MrObservation *seen, const Tracked *tracked) {
         for (size_t i = mr_tree_place(seen->claims, prefix);
              i < mr_tree_size(seen->claims) && mr_starts_with(mr_tree_key(seen->claims, i), prefix);
              i++) {
-                const ClaimFact claim = facts_read_claim(mr_tree_at(seen->claims, i));
+                const MrClaimFact claim = mr_claim_read(mr_tree_at(seen->claims, i));
                 if (claim.handed_over ||
-                    !mr_streq(claim.released.identity.cluster, mr_owner_short(tracked->key)))
+                    !mr_streq(claim.identity.cluster, mr_owner_short(tracked->key)))
                         continue;
                 time_text(claim.created.value, text);
-                if (claim.released.held_data.yes ||
+                if (claim.held_data.yes ||
                     (created && claim.created.is_known && strcmp(text, created) < 0))
                         return true;
         }

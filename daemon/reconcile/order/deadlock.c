@@ -12,12 +12,12 @@
 
 /* A node that could not start again must not be stopped by hand either. */
 static const char *how_to_force(Order *order, const char *ns, const char *node) {
-        const NodeFact *seen = mr_observed_node(order->input->facts, node);
+        const MrObservedNode *seen = mr_observed_node(order->input->facts, node);
         MrArena *arena = plan_arena(order->plan);
 
         return seen->cannot_start
                        ? mr_arena_strf(arena, "first let it start again: %s", seen->cannot_start)
-                       : advice_to_force(arena, order->input->platform, ns, &seen->released.fact);
+                       : advice_to_force(arena, order->input->platform, ns, &seen->fact);
 }
 
 /* `step` is the next restart, and `wanted` may be the cause of its wait. */

@@ -64,7 +64,7 @@ static void judge_own(const Judge *judge, const Node *node) {
 }
 
 static void judge_return(const Judge *judge, const Node *node) {
-        const NodeFact *seen = mr_observed_node(judge->input->facts, node->name);
+        const MrObservedNode *seen = mr_observed_node(judge->input->facts, node->name);
         const char *lasting = seen->cannot_start, *why = lasting ?: seen->wrong_permissions;
 
         if (why)

@@ -181,7 +181,7 @@ const char *renew_obstacle(const PlanInput *input, const Loading *loading, const
                 !renewal_has_passed(input->facts, renewal->deadline + renewal->reserve_sec / 2);
         if (has_time && renewal_lacks_name(loading, node))
                 return "its new certificate lacks a name that it still advertises";
-        const NodeFact *seen = mr_observed_node(input->facts, node);
+        const MrObservedNode *seen = mr_observed_node(input->facts, node);
         /* The platform may be wrong about that, and the expiry is certain. So the node goes last.
          */
         if (has_time && seen->cannot_start)

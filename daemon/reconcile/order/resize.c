@@ -16,7 +16,7 @@ typedef struct Resize {
 
 /* Where requests need room, a limit without a request is also the request. */
 static Resize resize_of(const PlanInput *input, const char *node) {
-        const NodeFact *fact = mr_observed_node(input->facts, node);
+        const MrObservedNode *fact = mr_observed_node(input->facts, node);
         const MrPart *part =
                 fact->limits && input->parts ? mr_parts_find_workload(input->parts, node) : NULL;
 

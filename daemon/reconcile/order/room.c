@@ -31,14 +31,14 @@ static bool is_any(Limits requests) {
 }
 
 /* Whether the requests are above those that the node has in its template and from its machine. */
-static bool exceeds(Limits asked, const NodeFact *node) {
+static bool exceeds(Limits asked, const MrObservedNode *node) {
         return is_any(
                 above(above(asked, requests_in(node->next_limits)), requests_in(node->granted)));
 }
 
 /* The requests of the template that the node has yet to get from a machine. */
-static Limits awaited_by(const NodeFact *node) {
-        if (node->released.fact.state == MR_NODE_STOPPED)
+static Limits awaited_by(const MrObservedNode *node) {
+        if (node->fact.state == MR_NODE_STOPPED)
                 return (Limits){};
         return above(requests_in(node->next_limits),
                      node->granted ? requests_in(node->limits) : (Limits){});
@@ -90,9 +90,9 @@ static void hold_node(Order *order, const char *node, const Wait *wait) {
 /* --- whose turn it is */
 
 /* Another node that waits for more room than this node has, or NULL. */
-static const NodeFact *who_awaits_room(const PlanInput *input, const NodeFact *node) {
+static const MrObservedNode *who_awaits_room(const PlanInput *input, const MrObservedNode *node) {
         for (size_t i = 0; i < mr_manifests_nodes(input->wanted); i++) {
-                const NodeFact *other = mr_observed_node(
+                const MrObservedNode *other = mr_observed_node(
                         input->facts, mr_manifests_node_at(input->wanted, i)->node);
                 if (other != node && exceeds(awaited_by(other), node))
                         return other;
@@ -112,8 +112,8 @@ static const char *who_is_unplaced(const Order *order) {
 }
 
 /* A node that is down may need the edit to start, or may be about to return without it. */
-static bool may_need_edit(Order *order, const NodeFact *node) {
-        const MrNodeFact *fact = &node->released.fact;
+static bool may_need_edit(Order *order, const MrObservedNode *node) {
+        const MrNodeFact *fact = &node->fact;
         const int64_t left = STARTING_PATIENCE_SEC - mr_facts_age(order->input->facts, fact->since);
 
         if (node->lacks_memory || fact->state == MR_NODE_STOPPED)
@@ -126,12 +126,12 @@ static bool may_need_edit(Order *order, const NodeFact *node) {
 }
 
 /* A quota or a policy may refuse a higher limit, and the resize of the process shows that. */
-static bool has_untried_limit(const Order *order, const NodeFact *node, Limits wanted) {
+static bool has_untried_limit(const Order *order, const MrObservedNode *node, Limits wanted) {
         bool is_resized = false;
 
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
-                is_resized |= mr_streq(change->node, node->released.fact.node) &&
+                is_resized |= mr_streq(change->node, node->fact.node) &&
                               change->is_limit && !is_template(change);
         }
         return (is_resized || node->has_fixed_limits) &&
@@ -139,8 +139,8 @@ static bool has_untried_limit(const Order *order, const NodeFact *node, Limits w
 }
 
 /* The process goes on, or returns as it was. Then its machine is asked. */
-static void await_grant(Order *order, const NodeFact *node, Step *step) {
-        const MrNodeFact *fact = &node->released.fact;
+static void await_grant(Order *order, const MrObservedNode *node, Step *step) {
+        const MrNodeFact *fact = &node->fact;
         const Wait *wait =
                 plan_waitf(order->plan, (Wait){WAIT_STEP, WAIT_TURN, fact->node},
                            "%s must first get the new CPU and memory from its machine, "
@@ -157,8 +157,8 @@ static void await_grant(Order *order, const NodeFact *node, Step *step) {
 }
 
 /* A stopped node starts with what it has as soon as the first is known to find no room. */
-static void await_other(Order *order, const char *node, const NodeFact *other) {
-        const char *name = other->released.fact.node;
+static void await_other(Order *order, const char *node, const MrObservedNode *other) {
+        const char *name = other->fact.node;
         const Wait *wait = plan_waitf(order->plan, (Wait){WAIT_HEALTH, "NodeNotReady", name},
                                       "%s must first find a machine with room; if none has any, "
                                       "put the former resources back",
@@ -166,13 +166,13 @@ static void await_other(Order *order, const char *node, const NodeFact *other) {
 
         hold_node(order, node, wait);
         if (gates_state(order->input, node) == MR_NODE_STOPPED && !other->granted &&
-            !other->is_unplaced && !other->released.fact.message)
+            !other->is_unplaced && !other->fact.message)
                 hold(order, step_of(order, node, MR_VERB_START, NULL), wait);
 }
 
 /* An affinity, for example, may fit no machine either. */
-static void spare_returning(Order *order, const NodeFact *node) {
-        const MrNodeFact *fact = &node->released.fact;
+static void spare_returning(Order *order, const MrObservedNode *node) {
+        const MrNodeFact *fact = &node->fact;
         const char *first = (fact->object && gates_is_up(fact->state)) || node->is_unplaced
                                     ? NULL
                                     : who_is_unplaced(order);
@@ -182,8 +182,8 @@ static void spare_returning(Order *order, const NodeFact *node) {
 }
 
 /* `first` has its turn in this plan, and may be NULL. Returns whether this node has its turn. */
-static bool judge(Order *order, const MrWorkload *workload, Step *step, const NodeFact *first) {
-        const NodeFact *node = mr_observed_node(order->input->facts, workload->node);
+static bool judge(Order *order, const MrWorkload *workload, Step *step, const MrObservedNode *first) {
+        const MrObservedNode *node = mr_observed_node(order->input->facts, workload->node);
         const Step *restart = step_of(order, workload->node, MR_VERB_RESTART, NULL);
         const Limits wanted = limits_of_workload(workload);
         const bool asks_more = exceeds(requests_of(wanted), node),
@@ -202,11 +202,11 @@ static bool judge(Order *order, const MrWorkload *workload, Step *step, const No
 
 void room_hold_templates(Order *order) {
         const PlanInput *input = order->input;
-        const NodeFact *first = NULL;
+        const MrObservedNode *first = NULL;
 
         for (size_t i = 0; input->parts && i < mr_manifests_nodes(input->wanted); i++) {
                 const char *name = mr_manifests_node_at(input->wanted, i)->node;
-                const NodeFact *node = mr_observed_node(input->facts, name);
+                const MrObservedNode *node = mr_observed_node(input->facts, name);
                 const Change *change = node->next_limits ? template_change(order, name) : NULL;
                 Step *step = change ? step_of(order, name, MR_VERB_UPDATE, change->wanted) : NULL;
                 if (step && !step->waits && !gates_hold(input, name) &&

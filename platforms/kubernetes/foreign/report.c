@@ -149,7 +149,6 @@ static MrTree *without_injected(const MrTree *pod, const MrTree *entry) {
 static void observe_foreign(const Report *report, const char *name, ForeignNode node,
                             const MrTree *state, const MrTree *options) {
         const MrTree *own = mr_tree_get(report->out->nodes, key_of(report, name));
-        const char *unready = mr_tree_get_string(own, MR_UNREADY_KEY);
         MrObservedNode seen = mr_node_read(own);
         const bool is_foreign = node.pod || node.entry || !seen.is_seen;
 
@@ -157,11 +156,10 @@ static void observe_foreign(const Report *report, const char *name, ForeignNode 
                 seen = (MrObservedNode){
                         .fact = fact_of(report, name, node, state, options),
                         .run = mr_tree_get_string(mr_tree_get(node.pod, "metadata"), "uid")};
-                unready = state_unready(report->arena, state, seen.fact.state);
+                seen.unready = state_unready(report->arena, state, seen.fact.state);
         }
         seen.foreign = foreign_of(report, name, node);
         MrTree *written = mr_node_write(&seen);
-        mr_tree_set_string(written, MR_UNREADY_KEY, unready);
         state_copy_start(written, is_foreign ? state : own, seen.fact.state);
         mr_tree_set(report->out->nodes, key_of(report, name), written);
 }

@@ -64,8 +64,8 @@ static void warn_of_held_room(const Lowering *lowering, const MrWorkload *worklo
 }
 
 const char *lower_no_return(const Lowering *lowering, const char *node) {
-        const NodeFact *seen = mr_observed_node(lowering->facts, node);
-        const char *why = seen->released.fact.state == MR_NODE_RUNNING
+        const MrObservedNode *seen = mr_observed_node(lowering->facts, node);
+        const char *why = seen->fact.state == MR_NODE_RUNNING
                                   ? seen->cannot_start ?: sizes_lack_room(lowering, node)
                                   : NULL;
 

@@ -197,8 +197,8 @@ static int64_t request_in(const MrTree *limits, size_t row) {
 /* A limit that goes does not count: a quota or a policy may refuse a pod without it, and only the
  * node's turn has a dry run of the next pod. */
 bool sizes_only_relax(const Lowering *lowering, const MrWorkload *workload, const char *to) {
-        const NodeFact *node = mr_observed_node(lowering->facts, workload->node);
-        const char *from = node->released.fact.fingerprint;
+        const MrObservedNode *node = mr_observed_node(lowering->facts, workload->node);
+        const char *from = node->fact.fingerprint;
 
         if (!from || mr_streq(from, to) || !sizes_have_same_digest(from, to))
                 return false;
@@ -232,8 +232,8 @@ static bool does_any_lack_room(const Lowering *lowering) {
 }
 
 const char *sizes_yielded(const Lowering *lowering, const MrWorkload *workload) {
-        const NodeFact *node = mr_observed_node(lowering->facts, workload->node);
-        const MrNodeFact *fact = &node->released.fact;
+        const MrObservedNode *node = mr_observed_node(lowering->facts, workload->node);
+        const MrNodeFact *fact = &node->fact;
         const MrWorkload has = {
                 .cpu_limit = (uint64_t) mr_tree_get_int(node->limits, "cpu_limit", 0),
                 .cpu_request = (uint64_t) mr_tree_get_int(node->limits, "cpu_request", 0),
@@ -273,8 +273,8 @@ static const char *deferred_neighbour(const Lowering *lowering, const char *node
 
 /* Up to 0.7, each template got a request before its pod. */
 const char *sizes_lack_room(const Lowering *lowering, const char *node) {
-        const NodeFact *fact = mr_observed_node(lowering->facts, node);
-        const char *why = fact->released.fact.unresized;
+        const MrObservedNode *fact = mr_observed_node(lowering->facts, node);
+        const char *why = fact->fact.unresized;
 
         for (size_t i = 0; why && i < MR_ELEMENTS(rows); i++)
                 if (!rows[i].ample &&

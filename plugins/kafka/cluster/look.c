@@ -96,7 +96,7 @@ bool look_has_lost_only_log(const KafkaCluster *cluster, const KafkaNode *node) 
                 const char *claim = kafka_claim(cluster, node, i),
                            *directory = mr_claim_fact(cluster->facts, claim).directory;
                 if (directory && (mr_streq(path, directory) || mr_below(path, directory)) &&
-                    mr_observed_claim(cluster->facts, claim).lacks_log)
+                    mr_claim_fact(cluster->facts, claim).lacks_log)
                         return true;
         }
         return false;

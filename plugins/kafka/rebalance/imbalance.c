@@ -87,7 +87,7 @@ static bool wants(Job *job) {
         for (const Job *other = job->mover->jobs; other < job; other++)
                 if (other->is_wanted)
                         return end_run(job, "other moves came first", false);
-        if (job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+        if (job->mover->procedure->request == MR_WORK_UNDO)
                 return end_run(job, "an undo has cancelled it", false);
         if (job->has_batch)
                 proposal_limit(job, auto_template(cluster, IMBALANCE_MODE));

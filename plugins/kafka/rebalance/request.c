@@ -128,7 +128,7 @@ static MrTaskReport *read_task(const Job *job, const MrResource *resource) {
         follow_annotation(task, mr_tree_get(task->status, "handled"));
         if (is_in(task, PROPOSED) && request_has(resource, APPROVAL_ANNOTATION))
                 enter(task, RUNNING, NULL, NULL);
-        if (is_in(task, RUNNING) && job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+        if (is_in(task, RUNNING) && job->mover->procedure->request == MR_WORK_UNDO)
                 enter(task, STOPPED, NULL, "an undo of the Kafka's moves has cancelled it" REFRESH);
         return task;
 }
@@ -329,7 +329,7 @@ static const char *message_of(const Job *job, const MrTaskReport *task) {
         if (first && first != task)
                 return mr_arena_strf(arena, "the KafkaRebalance %s goes first",
                                      first->resource->name);
-        if (job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+        if (job->mover->procedure->request == MR_WORK_UNDO)
                 return "an undo cancels all moves of the Kafka; run 'millctl procedure resume'";
         if (is_in(task, PENDING))
                 return "it is planned once all nodes are ready and no partition moves";

@@ -223,7 +223,7 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
                 mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
                          "%s is removed once millrace has moved its partitions", node->name);
         else if (replicas_have(s->leaving, node->id) && kafka_kept_by(cluster, node->id) > 0 &&
-                 job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+                 job->mover->procedure->request == MR_WORK_UNDO)
                 mr_waitf(parts, (MrWait){MR_GATE_SPEC, .reason = REASON},
                          "%s stays: %s; to resume the scale-down, run "
                          "'millctl procedure resume'",

@@ -76,7 +76,7 @@ static bool wants(Job *job) {
         if (!modes_of(cluster))
                 return false;
         s->old = mr_resource_status(cluster->resource);
-        if (!auto_has_mode(cluster, ADD) || job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+        if (!auto_has_mode(cluster, ADD) || job->mover->procedure->request == MR_WORK_UNDO)
                 return false;
         s->added.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1);
         for (size_t i = 0; i < cluster->n_nodes; i++) {

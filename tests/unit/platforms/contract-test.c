@@ -82,21 +82,21 @@ static const char *breach_of_lowering(World *w) {
 
 static const char *breach_of_observation(World *w) {
         _cleanup_(facts_freep) MrFacts *facts = world_facts(w);
-        NodeFact node = facts_read_node(mr_tree_get(w->seen.nodes, "default/" RIG_NODE));
-        ClaimFact claim = facts_read_claim(mr_tree_get(w->seen.claims, "default/" RIG_CLAIM));
+        MrObservedNode node = mr_node_read(mr_tree_get(w->seen.nodes, "default/" RIG_NODE));
+        MrClaimFact claim = mr_claim_read(mr_tree_get(w->seen.claims, "default/" RIG_CLAIM));
         const MrManifest *volume = kept_volume(w->seen.found);
         const char *omitted = omissions_find(w->parts, facts, w->arena);
 
         if (omitted)
                 return mr_arena_strf(w->arena, "it does not report %s", omitted);
-        if (node.released.fact.state != MR_NODE_RUNNING)
+        if (node.fact.state != MR_NODE_RUNNING)
                 return "a running node has another state";
-        if (!mr_claim_has_data(claim.released) || !claim.released.ephemeral.no ||
-            !claim.released.kept.yes)
+        if (!mr_claim_has_data(claim) || !claim.ephemeral.no ||
+            !claim.kept.yes)
                 return "a persistent claim with data is not reported so";
         if (!volume || !mr_streq(volume->owner, RIG_OWNER))
                 return "the found volume has no identity or owner, or is not kept";
-        if (!mr_streq(node.released.fact.fingerprint, fingerprint(w)))
+        if (!mr_streq(node.fact.fingerprint, fingerprint(w)))
                 return "a node that has just started would restart";
         return NULL;
 }

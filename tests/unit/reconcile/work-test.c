@@ -18,12 +18,12 @@ static const MrKind resource_kind = {.name = "Cache"};
 static void a_procedure_takes_an_undo_for_a_cancel_and_ignores_a_finish(void **state _unused_) {
         static const struct {
                 const char *value;
-                MrProcedureRequest request;
-        } rows[] = {{"cancel", MR_PROCEDURE_CANCEL},
-                    {"undo", MR_PROCEDURE_CANCEL},
-                    {"finish", MR_PROCEDURE_RUN},
-                    {"pause", MR_PROCEDURE_PAUSE},
-                    {"typo", MR_PROCEDURE_PAUSE}};
+                MrWorkRequest request;
+        } rows[] = {{"cancel", MR_WORK_UNDO},
+                    {"undo", MR_WORK_UNDO},
+                    {"finish", MR_WORK_FINISH},
+                    {"pause", MR_WORK_PAUSE},
+                    {"typo", MR_WORK_PAUSE}};
         _cleanup_(desire_freep) Desire *desire = desire_new();
         MrResource resource = {.kind = &resource_kind};
 

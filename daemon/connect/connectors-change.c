@@ -192,7 +192,7 @@ static bool configure(Changing *changing) {
 static void on_state(void *userdata, const ConnectAnswer *answer) {
         Changing *changing = userdata;
         _cleanup_(mr_tree_freep) MrTree *status = connect_answer_map(answer);
-        const char *state = mr_tree_string(mr_tree_find(status, "connector.state", false));
+        const char *state = mr_tree_find_string(status, "connector.state");
         ConnectRequest again = {.connector = changing->name,
                                 .path = "/status",
                                 .delay_usec = STATE_POLL_USEC,

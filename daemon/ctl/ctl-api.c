@@ -97,8 +97,7 @@ static int fail_status(unsigned status, const MrTree *body, MrError *err) {
         MrErrorKind kind;
 
         int r = status_errno(status, &kind);
-        for (size_t i = 0; i < mr_tree_size(causes); i++) {
-                const MrTree *cause = mr_tree_at(causes, i);
+        MR_TREE_EACH (cause, causes) {
                 const char *path = mr_tree_get_string(cause, "field"),
                            *text = mr_tree_get_string(cause, "message");
                 MrError one = MR_ERROR_INIT;

@@ -176,8 +176,7 @@ static char *key_of(const MrTree *warning) {
 void ctl_print_warnings(Ctl *ctl, const MrTree *warnings) {
         _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings) {
                 _cleanup_free_ char *key = key_of(warning);
                 /* An open warning depends on the platform, so the daemon reports it. */
                 if (!ignored_is_open(warning))

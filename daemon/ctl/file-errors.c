@@ -17,12 +17,10 @@ MrTree *file_errors_fetch(Ctl *ctl) {
 void file_errors_warn(Ctl *ctl, const MrTree *errors, const char *except) {
         size_t n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(errors); i++) {
-                const MrTree *error = mr_tree_at(errors, i);
+        MR_TREE_EACH (error, errors)
                 if (!mr_streq(mr_tree_get_string(error, "path"), except) && n++ < FILES_SHOWN)
                         fprintf(ctl->errors, "warning: a file is refused: %s\n",
                                 mr_tree_get_string(error, "message"));
-        }
         if (n > FILES_SHOWN)
                 fprintf(ctl->errors,
                         "warning: %zu files are refused in all; see the daemon's log\n", n);

@@ -57,7 +57,7 @@ MrTree *patch_annotate(MrTree *patch, const char *key, const char *value) {
 }
 
 const char *follower_text(const Follower *follower, const char *path) {
-        return mr_tree_string(mr_tree_find(follower->tree, path, false));
+        return mr_tree_find_string(follower->tree, path);
 }
 
 const char *follower_annotation(const Follower *follower, const char *key) {
@@ -65,7 +65,7 @@ const char *follower_annotation(const Follower *follower, const char *key) {
 }
 
 const char *condition_message(const MrTree *resource, const char *reasons) {
-        TREE_EACH (condition, mr_tree_find(resource, "status.conditions", false))
+        MR_TREE_EACH (condition, mr_tree_find(resource, "status.conditions", false))
                 if (mr_matches(mr_tree_get_string(condition, "reason") ?: "", reasons))
                         return mr_tree_get_string(condition, "message") ?: "";
         return NULL;

@@ -104,13 +104,11 @@ static void print_once(Losses *losses, const MrTree *preview, const char *messag
 static void print_list(Losses *losses, const MrTree *preview, const char *key, const char *reason) {
         const MrTree *list = mr_tree_get(preview, key);
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list)
                 if (!reason || mr_streq(reason, mr_tree_get_string(entry, "reason")))
                         print_once(losses, preview,
                                    mr_tree_get_string(entry, "loss")
                                            ?: mr_tree_get_string(entry, "message"));
-        }
 }
 
 /* A preview names its resource as KIND/NAMESPACE/NAME. */

@@ -15,8 +15,7 @@ static void print_list(Ctl *ctl, const MrTree *files) {
         table_add(&table, "FILE");
         table_add(&table, "BYTES");
         table_add(&table, "SHOWN");
-        for (size_t i = 0; i < mr_tree_size(files); i++) {
-                const MrTree *file = mr_tree_at(files, i);
+        MR_TREE_EACH (file, files) {
                 const char *name = mr_tree_get_string(file, "name");
                 _cleanup_free_ char *size =
                         mr_strf("%lld", (long long) mr_tree_get_int(file, "size", 0));

@@ -50,7 +50,7 @@ int node_preview(Ctl *ctl, const char *name, const char *fate, MrError *err) {
                 return r < 0 ? r : 0;
         const MrTree *node = mr_tree_element(mr_tree_get(described, "nodes"), "name", name);
         fprintf(ctl->out, "%s %s\n", name, fate);
-        TREE_EACH_IN (claim, node, "storage")
+        MR_TREE_EACH_IN (claim, node, "storage")
                 print_claim(ctl, claim, mr_tree_get_string(node, "host"));
         print_partitions(ctl, described, node,
                          "Every partition has a copy in sync on another broker.\n");
@@ -64,7 +64,7 @@ bool node_preview_is_adopted(Ctl *ctl, const char *name) {
             adopt_get(ctl, "Kafka", mr_tree_get_string(described, "name"), &kafka, NULL) < 0)
                 return false;
         only_copies_add_id(ids, mr_tree_element(mr_tree_get(described, "nodes"), "name", name));
-        TREE_EACH (entry, mr_tree_find(kafka, "spec.inherited.nodes", false))
+        MR_TREE_EACH (entry, mr_tree_find(kafka, "spec.inherited.nodes", false))
                 if (mr_tree_get(ids, NUMBER_KEY(mr_tree_get_int(entry, "id", -1))))
                         return mr_tree_get(entry, "service");
         return false;
@@ -94,7 +94,7 @@ static int print_listed(Ctl *ctl, const char *plural, const char *key, const cha
         const MrTree *last = NULL;
 
         int r = api_get(ctl, target, &list, err);
-        TREE_EACH_IN (claim, list, "items") {
+        MR_TREE_EACH_IN (claim, list, "items") {
                 if (!mr_streq(mr_tree_get_string(claim, key), name))
                         continue;
                 if (!last)

@@ -88,8 +88,7 @@ void nodes_print_kept(Ctl *ctl, const MrTree *kept, const char *indent) {
 
         table_init(&table, 4);
         add_row(&table, indent, (const char *const[]){"NODE", "CLAIM", "SIZE", "CLUSTER"});
-        for (size_t i = 0; i < mr_tree_size(kept); i++) {
-                const MrTree *entry = mr_tree_at(kept, i);
+        MR_TREE_EACH (entry, kept) {
                 const char *size = MR_FORMAT_SIZE((uint64_t) mr_tree_get_int(entry, "size", 0),
                                                   MR_SIZE_QUANTITY);
                 add_row(&table, indent,

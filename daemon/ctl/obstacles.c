@@ -24,7 +24,7 @@ static const MrTree *condition(const MrTree *resource, const char *key, const ch
 /* The condition outlasts a resume by one pass. In an adoption, the pause is for another operator.
  */
 const char *obstacle_of_pause(const MrTree *resource) {
-        const char *work = mr_tree_string(mr_tree_find(resource, "status.procedure.kind", false));
+        const char *work = mr_tree_find_string(resource, "status.procedure.kind");
 
         return mr_streq(annotation(resource, ANNOTATION_PAUSE), "true") &&
                                condition(resource, "type", "ReconciliationPaused") &&
@@ -61,7 +61,7 @@ static bool is_option_refused(const MrTree *resource, const MrTree *ready) {
 
 const char *obstacle_of_status(const MrTree *resource) {
         const MrTree *ready = condition(resource, "type", "Ready");
-        const char *state = mr_tree_string(mr_tree_find(resource, "status.state", false));
+        const char *state = mr_tree_find_string(resource, "status.state");
         bool approves_itself =
                 mr_is_word(annotation(resource, "strimzi.io/rebalance-auto-approval"), "true");
 
@@ -95,10 +95,10 @@ static bool lasts(const MrTree *plan, const MrTree *wait, int64_t left_sec) {
 
 const MrTree *obstacle_of_plan(const MrTree *plan, bool with_removals, int64_t left_sec,
                                const char **ret_why) {
-        TREE_EACH_IN (step, plan, "steps") {
+        MR_TREE_EACH_IN (step, plan, "steps") {
                 if (!with_removals && mr_streq(mr_tree_get_string(step, "verb"), "remove"))
                         continue;
-                TREE_EACH_IN (wait, step, "waitsFor")
+                MR_TREE_EACH_IN (wait, step, "waitsFor")
                         if (lasts(plan, wait, left_sec)) {
                                 *ret_why = mr_tree_get_string(wait, "message");
                                 return step;

@@ -17,7 +17,7 @@ void only_copies_add_id(MrTree *ids, const MrTree *node) {
 static size_t count_lost(const MrTree *partition, const char *member, const MrTree *ids) {
         size_t n = 0;
 
-        TREE_EACH_IN (id, partition, member)
+        MR_TREE_EACH_IN (id, partition, member)
                 n += mr_tree_get(ids, NUMBER_KEY(mr_tree_int(id, -1))) != NULL;
         return n;
 }
@@ -44,7 +44,7 @@ static void header_add(Table *table) {
 static void topic_note(Table *table, const char *cluster, const MrTree *topic, const MrTree *ids) {
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 if (!partition_risk(partition, ids))
                         continue;
                 if (table->n_cells == 0)
@@ -80,7 +80,7 @@ int only_copies_find(Ctl *ctl, const MrTree *described, const MrTree *ids, Table
         int r = metadata_read(ctl, ns, name, &metadata, err);
         (void) signal(SIGPIPE, before);
         ctl->options.ns = selected;
-        TREE_EACH_IN (topic, metadata, "topics")
+        MR_TREE_EACH_IN (topic, metadata, "topics")
                 topic_note(table, cluster, topic, ids);
         return r;
 }

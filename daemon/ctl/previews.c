@@ -75,7 +75,7 @@ static int request(Ctl *ctl, const Documents *documents, size_t from, size_t to,
 }
 
 static void keep_plans(const ApiReply *reply, MrTree *plans) {
-        TREE_EACH_IN (plan, reply->body, "items")
+        MR_TREE_EACH_IN (plan, reply->body, "items")
                 mr_tree_set(plans, mr_tree_get_string(plan, "resource") ?: "", mr_tree_copy(plan));
 }
 
@@ -118,7 +118,7 @@ int previews_of(Ctl *ctl, const Documents *documents, MrTree **ret, MrError *err
                 _cleanup_free_ char *key = key_of(documents->items[i]);
                 take_plan(plans, key, *ret);
         }
-        TREE_EACH_IN (plan, last.body, "items")
+        MR_TREE_EACH_IN (plan, last.body, "items")
                 take_plan(plans, mr_tree_get_string(plan, "resource") ?: "", *ret);
         return 0;
 }

@@ -78,7 +78,7 @@ static void print_verbs(Ctl *ctl, const MrTree *description, const MrTree *proce
 }
 
 void procedures_print(Ctl *ctl, const MrTree *description, const char *indent) {
-        TREE_EACH_IN (procedure, description, "procedures") {
+        MR_TREE_EACH_IN (procedure, description, "procedures") {
                 const char *message = mr_tree_get_string(procedure, "message");
                 fprintf(ctl->out, "%sprocedure   %s%s%s\n", indent,
                         mr_tree_get_string(procedure, "title"),

@@ -134,13 +134,13 @@ static int check_in_force(const MrTree *result, const MrTree *change, MrError *e
         (void) mr_fail(err, MR_INVALID, NULL,
                        "the spec of %s is refused: %s\nThe change is stored, and takes effect "
                        "once that is corrected.",
-                       mr_tree_string(mr_tree_find(result, "metadata.name", false)), refusal);
+                       mr_tree_find_string(result, "metadata.name"), refusal);
         return -EINPROGRESS;
 }
 
 int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *body, ApiReply *ret,
                MrError *err) {
-        const char *name = mr_tree_string(mr_tree_find(body, "metadata.name", false));
+        const char *name = mr_tree_find_string(body, "metadata.name");
         _cleanup_free_ char *path =
                 mr_streq(method, "POST") ? mr_strf("%s/%s", target, name) : mr_strdup(target);
         _cleanup_(mr_tree_freep) MrTree *change = mr_tree_copy(body);

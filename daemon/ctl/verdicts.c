@@ -50,8 +50,7 @@ char *verdicts_for_clients(const MrTree *status) {
         const MrTree *verdict = mr_tree_get(status, MR_VERDICT_KEY);
         const char *state = mr_tree_get_string(verdict, "state");
 
-        if (mr_streq(mr_tree_string(mr_tree_find(status, "conditions[Ready].status", false)),
-                     "True"))
+        if (mr_streq(mr_tree_find_string(status, "conditions[Ready].status"), "True"))
                 return NULL;
         if (mr_streq(state, mr_verdict_name(MR_VERDICT_OFFLINE)) ||
             mr_streq(state, mr_verdict_name(MR_VERDICT_WRITES_REFUSED)))

@@ -39,12 +39,10 @@ static const MrTree *element(const MrTree *list, const char *which) {
 
         if (mr_parse_int(which, &i) == 0)
                 return i < 0 ? NULL : mr_tree_at(list, (size_t) i);
-        for (size_t k = 0; k < mr_tree_size(list); k++) {
-                const MrTree *item = mr_tree_at(list, k);
+        MR_TREE_EACH (item, list)
                 if (mr_streq(mr_tree_get_string(item, "type"), which) ||
                     mr_streq(mr_tree_get_string(item, "name"), which))
                         return item;
-        }
         return NULL;
 }
 

@@ -269,8 +269,7 @@ static int read_repeating(const Reading *reading, Excerpt lines, MrTree *tree,
 
 /* Attaches each warning about a YAML 1.1 boolean to the document that contains it. */
 static void add_surprises(const MrTree *surprises, unsigned from, unsigned to, Document *document) {
-        for (size_t i = 0; i < mr_tree_size(surprises); i++) {
-                const MrTree *surprise = mr_tree_at(surprises, i);
+        MR_TREE_EACH (surprise, surprises) {
                 int64_t line = mr_tree_get_int(surprise, "line", 0);
                 if (line >= from && line < to)
                         mr_tree_append(document->warnings, mr_tree_copy(surprise));

@@ -36,8 +36,7 @@ static MrTree *names_in(const MrTree *kustomization, const char *const *fields) 
 
         for (; *fields; fields++) {
                 const MrTree *list = mr_tree_get(kustomization, *fields);
-                for (size_t i = 0; i < mr_tree_size(list); i++) {
-                        const MrTree *entry = mr_tree_at(list, i);
+                MR_TREE_EACH (entry, list) {
                         const char *path =
                                 mr_tree_string(entry) ?: mr_tree_get_string(entry, "path");
                         if (path && strlen(path) <= MR_KEY_MAX && !strchr(path, '\n'))

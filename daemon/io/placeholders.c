@@ -115,8 +115,8 @@ typedef struct Choosing {
 
 /* The set of the placeholders at the path that have no stand-in yet. */
 static MrTree *open_placeholders(const Choosing *choosing) {
-        const char *text = mr_tree_string(
-                mr_tree_find(mr_tree_get(choosing->entry, "tree"), choosing->path, false));
+        const char *text =
+                mr_tree_find_string(mr_tree_get(choosing->entry, "tree"), choosing->path);
         MrTree *open = mr_tree_new_map();
         regmatch_t match;
         regex_t regex;
@@ -182,9 +182,8 @@ static bool try_kind(const Choosing *choosing, const MrTree *open, const char *k
 /* A field with a fixed list of words takes each in turn. */
 static bool try_words(const Choosing *choosing, const MrTree *open) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const MrKind *kind = registry_find(
-                choosing->registry,
-                mr_tree_string(mr_tree_find(choosing->entry, "tree.kind", false)) ?: "");
+        const MrKind *kind = registry_find(choosing->registry,
+                                           mr_tree_find_string(choosing->entry, "tree.kind") ?: "");
         const char *path = mr_starts_with(choosing->path, "spec.") ? choosing->path + 5 : NULL;
         const MrField *field =
                 kind && path

@@ -9,13 +9,6 @@
 #include "sdk/str.h"
 #include "sdk/tree.h"
 
-/* Walks the elements of a list or the values of a map; `item##_at` is the index. `break` acts like
- * `continue` here, so leave early with `return`. */
-#define TREE_EACH(item, tree)                                                                      \
-        for (size_t item##_at = 0; item##_at < mr_tree_size(tree); item##_at++)                    \
-                for (MrTree *item = mr_tree_at((tree), item##_at); item; item = NULL)
-#define TREE_EACH_IN(item, map, key) TREE_EACH (item, mr_tree_get((map), (key)))
-
 /* A number as a map key. The text lives until the end of the enclosing block. */
 #define NUMBER_KEY_MAX 21
 #define NUMBER_KEY(number) number_key((char[NUMBER_KEY_MAX]){}, (number))
@@ -65,7 +58,7 @@ static inline void tree_carry(MrTree *map, const char *key, const MrTree *from,
 }
 
 static inline bool tree_has_number(const MrTree *list, int64_t number) {
-        TREE_EACH (item, list)
+        MR_TREE_EACH (item, list)
                 if (mr_tree_int(item, ~number) == number)
                         return true;
         return false;

@@ -47,7 +47,7 @@ static char *advice_for(const MrResource *resource, bool has_commands) {
 
 /* A store in memory derives the uid of a file's resource, and forgets the round with the status.
  * The time of creation is new with each start then. */
-void approvals_add_facts(MrFacts *facts, const MrResource *resource,                         bool has_commands) {
+void approvals_add_facts(MrFacts *facts, const MrResource *resource, bool has_commands) {
         const MrTree *metadata = mr_tree_get(resource->tree, "metadata"),
                      *status = mr_resource_status(resource);
         _cleanup_(mr_tree_freep) MrTree *fact = mr_tree_new_map();
@@ -230,8 +230,7 @@ void approvals_record(const MrFacts *facts, MrTree *take_list, ApprovalIsUndecid
         const MrTree *before = mr_tree_get(fact, MR_APPROVALS_KEY);
 
         copy_field(status, fact, APPROVAL_RECORD_KEY);
-        for (size_t i = 0; i < mr_tree_size(before); i++) {
-                const MrTree *old = mr_tree_at(before, i);
+        MR_TREE_EACH (old, before) {
                 const char *id = mr_tree_get_string(old, "id"),
                            *by = approver_of(fact, old, mr_tree_get_string(old, "token"));
                 if (!id || mr_tree_element(list, "id", id))

@@ -24,7 +24,7 @@ typedef struct Asked {
 } Asked;
 
 /* Gives the facts what decides on approvals. With `has_commands`, messages advise millctl. */
-void approvals_add_facts(MrFacts *facts, const MrResource *resource,                         bool has_commands);
+void approvals_add_facts(MrFacts *facts, const MrResource *resource, bool has_commands);
 /* No approval about this node takes effect. */
 void approvals_add_hold(MrFacts *facts, const char *node);
 bool approvals_has_hold(const MrFacts *facts, const char *node);

@@ -242,8 +242,7 @@ const char *facts_node_process(MrArena *arena, const MrFacts *facts, const char 
         const MrNodeFact *fact = &seen->fact;
 
         if (seen->run)
-                return mr_arena_strf(arena, "%s/%lld", seen->run,
-                                     (long long) fact->restarts);
+                return mr_arena_strf(arena, "%s/%lld", seen->run, (long long) fact->restarts);
         return mr_arena_strf(arena, "%lld/%lld", (long long) fact->pid,
                              (long long) seen->began.value);
 }

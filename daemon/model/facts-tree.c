@@ -58,7 +58,8 @@ static void pairs_of_tree(MrArena *arena, const MrTree *map, MrPairs *ret) {
 MrFacts *facts_of_tree(const MrTree *tree) {
         MrFacts *facts =
                 facts_new(mr_tree_get_int(tree, "now", 0), mr_tree_get_string(tree, "platform"));
-        const MrTree *nodes = mr_tree_get(tree, "nodes"), *views = mr_tree_get(tree, "views"), *stored = mr_tree_get(tree, "stored");
+        const MrTree *nodes = mr_tree_get(tree, "nodes"), *views = mr_tree_get(tree, "views"),
+                     *stored = mr_tree_get(tree, "stored");
         const char *ns = mr_tree_get_string(tree, "namespace");
 
         facts_set_day(facts, mr_tree_get_int(tree, "day", 0));
@@ -66,7 +67,8 @@ MrFacts *facts_of_tree(const MrTree *tree) {
         pairs_of_tree(facts->arena, mr_tree_get(tree, "annotations"), &facts->annotations);
         pairs_of_tree(facts->arena, mr_tree_get(tree, "remembered"), &facts->remembered);
         for (size_t i = 0; i < mr_tree_size(stored); i++)
-                mr_tree_set(facts->stored, mr_tree_key(stored, i), mr_tree_copy(mr_tree_at(stored, i)));
+                mr_tree_set(facts->stored, mr_tree_key(stored, i),
+                            mr_tree_copy(mr_tree_at(stored, i)));
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 facts_add_node(facts, mr_tree_get_string(mr_tree_at(nodes, i), "name"),
                                mr_tree_at(nodes, i));

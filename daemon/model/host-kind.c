@@ -142,8 +142,7 @@ MrTree *mr_replacement_patch(const MrTree *spare, const MrTree *lost, const char
         mr_tree_set_string(labels, MR_ZONE_LABEL, zone);
         if (taints && !mr_tree_find(spare, "spec.taints", false))
                 mr_tree_set(spec, "taints", mr_tree_copy(taints));
-        mr_tree_set_string(spec, "replaces",
-                           mr_tree_string(mr_tree_find(lost, "metadata.name", false)));
+        mr_tree_set_string(spec, "replaces", mr_tree_find_string(lost, "metadata.name"));
         if (mr_tree_find(spare, "spec.spareAfter", false))
                 mr_tree_set(spec, "spareAfter", mr_tree_new_null());
         return patch;

@@ -101,8 +101,7 @@ static bool keeps(const MrTree *storage, int64_t id) {
         if (id == NO_ID && mr_tree_type(storage) == MR_TREE_MAP &&
             (!volumes || says(mr_tree_get(storage, "type"), "persistent-claim")))
                 return !says(mr_tree_get(storage, DELETE_CLAIM), "true");
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes) {
                 if (mr_tree_get_int(volume, "id", NO_ID) == id)
                         return !says(mr_tree_get(volume, DELETE_CLAIM), "true");
                 any |= says(mr_tree_get(volume, DELETE_CLAIM), "false");

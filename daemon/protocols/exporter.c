@@ -61,7 +61,7 @@ static void hide_names(const Exporter *exporter, MrTree *tree) {
         }
         filter_apply(&exporter->topics, mr_tree_get(tree, "topics"));
         filter_apply(&exporter->groups, mr_tree_get(tree, "groups"));
-        TREE_EACH_IN (group, tree, "groups") {
+        MR_TREE_EACH_IN (group, tree, "groups") {
                 filter_apply(&exporter->topics, mr_tree_get(group, "committed"));
                 filter_apply(&exporter->topics, mr_tree_get(group, "assigned"));
         }

@@ -36,7 +36,7 @@ static void on_brokers(KafkaJob *job, const KafkaAnswer *answer) {
                 return;
         const MrTree *by_others = mr_tree_get(ping->next, "listed");
         MrTree *listed = mr_tree_new_map();
-        TREE_EACH_IN (broker, answer->response, "brokers") {
+        MR_TREE_EACH_IN (broker, answer->response, "brokers") {
                 const char *id = NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1));
                 if (!by_others || mr_tree_get(by_others, id))
                         mr_tree_set(listed, id, NULL);

@@ -201,8 +201,7 @@ static void change(void *link, const MrTree *changes, MrProtocolDone done, void 
 
         session->done = done;
         session->userdata = userdata;
-        for (size_t i = 0; i < mr_tree_size(changes); i++) {
-                const MrTree *one = mr_tree_at(changes, i);
+        MR_TREE_EACH (one, changes) {
                 const char *data = mr_tree_get_string(mr_tree_get(one, "wanted"), "data");
                 add_request(session, data ? OP_SET_DATA : OP_DELETE,
                             mr_tree_get_string(one, "name"), data,

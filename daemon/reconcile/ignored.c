@@ -15,12 +15,10 @@ static bool concerns(const MrTree *warning, const MrIgnored *ignored) {
 static void add_ignored(const MrTree *warnings, const MrIgnored *ignored, MrTree *ret) {
         _cleanup_buf_ MrBuf message = {};
 
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings)
                 if (ignored_is_open(warning) && concerns(warning, ignored))
                         mr_buf_printf(&message, "%s%s", message.size > 0 ? ", " : "",
                                       mr_tree_get_string(warning, "path"));
-        }
         if (message.size == 0)
                 return;
         mr_buf_printf(&message, " ignored here: %s", ignored->reason);

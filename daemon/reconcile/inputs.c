@@ -148,14 +148,13 @@ static void need_container(Search *search, const MrNodeWanted *node, const MrTre
 
         /* This driver creates Secrets only when a pod has mounted its volume. */
         for (size_t i = 0; is_in_container && i < mr_tree_size(mounts); i++)
-                if (mr_streq(mr_tree_string(mr_tree_find(volume_of(search, mr_tree_at(mounts, i)),
-                                                         "csi.driver", false)),
+                if (mr_streq(mr_tree_find_string(volume_of(search, mr_tree_at(mounts, i)),
+                                                 "csi.driver"),
                              "secrets-store.csi.k8s.io"))
                         return;
         if (is_in_container)
                 need_sources(search, mr_tree_get(container, "env"));
-        for (size_t i = 0; i < mr_tree_size(mounts); i++) {
-                const MrTree *mount = mr_tree_at(mounts, i);
+        MR_TREE_EACH (mount, mounts) {
                 Search own = *search;
                 need_sources(&own, volume_of(search, mount));
                 if (own.missing &&

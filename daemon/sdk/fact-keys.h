@@ -1,7 +1,8 @@
 #pragma once
 
 /* The keys of the facts that a platform may set directly, in the map that it has written from a
- * struct of node-fact.h, claim-fact.h or environment.h. A flag is true or absent. A daemon ignores a key that it does not know. */
+ * struct of node-fact.h, claim-fact.h or environment.h. A flag is true or absent. A daemon ignores
+ * a key that it does not know. */
 
 /* --- In an entry of MrObservation.nodes */
 

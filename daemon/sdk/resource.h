@@ -14,9 +14,9 @@ typedef struct MrResource {
         int64_t generation; /* counts changes of spec, from 1 */
         MrPairs labels;
         MrPairs annotations;
-        bool is_deleted;  /* desired state is "nothing"; what the spec says about deletion still
-                             holds */
-        const void *spec; /* struct of kind->spec */
+        bool is_deleted;    /* desired state is "nothing"; what the spec says about deletion still
+                               holds */
+        const void *spec;   /* struct of kind->spec */
         const MrTree *tree; /* the whole document */
 } MrResource;
 

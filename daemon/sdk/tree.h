@@ -70,6 +70,10 @@ bool mr_tree_text(const MrTree *tree, MrBuf *out);
  * ["log.dirs"] names a key with odd characters, [Ready] the element of a list with that type or
  * name. */
 MrTree *mr_tree_find(const MrTree *tree, const char *path, bool nearest);
+/* The value at exactly that path. */
+const char *mr_tree_find_string(const MrTree *tree, const char *path);
+int64_t mr_tree_find_int(const MrTree *tree, const char *path, int64_t otherwise);
+bool mr_tree_find_bool(const MrTree *tree, const char *path, bool otherwise);
 /* Gives each error without a line the position of its path, or of the nearest ancestor. Then sorts
  * the errors by position. */
 void mr_error_place(MrError *err, const MrTree *tree);
@@ -79,6 +83,15 @@ void mr_tree_path_index(MrBuf *path, size_t i);
 const char *mr_tree_get_string(const MrTree *map, const char *key);
 int64_t mr_tree_get_int(const MrTree *map, const char *key, int64_t otherwise);
 bool mr_tree_get_bool(const MrTree *map, const char *key, bool otherwise);
+
+/* Walks the elements of a list or the values of a map. `item##_at` is the index. The inner loop
+ * only declares the item, and a `break` leaves `item##_ends` set for the outer one. */
+#define MR_TREE_EACH(item, tree)                                                                   \
+        for (size_t item##_at = 0, item##_ends = 0;                                                \
+             !item##_ends && item##_at < mr_tree_size(tree); item##_at++)                          \
+                for (MrTree *item = (item##_ends = 1, mr_tree_at((tree), item##_at)); item##_ends; \
+                     item##_ends = 0, (void) item)
+#define MR_TREE_EACH_IN(item, map, key) MR_TREE_EACH (item, mr_tree_get((map), (key)))
 
 /* Writers own `take_value`; a NULL value is stored as a null node. set replaces. All return the
  * stored node. */

@@ -23,8 +23,7 @@ void source_log_errors(const char *path, const MrError *err, const char *advice)
 static void report_warnings(const Document *document) {
         const MrResource *resource = &document->resource;
 
-        for (size_t i = 0; i < mr_tree_size(document->warnings); i++) {
-                const MrTree *warning = mr_tree_at(document->warnings, i);
+        MR_TREE_EACH (warning, document->warnings) {
                 const char *path = mr_tree_get_string(warning, "path");
                 if (mr_streq(mr_tree_get_string(warning, "reason"), "NotYet") ||
                     ignored_is_open(warning))

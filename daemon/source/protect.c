@@ -14,16 +14,13 @@
 #include "takeover.h"
 #include "tree/yaml-parts.h"
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 /* It has no kind if the tree does not name one of our resources. */
 static MrResource identify(const Registry *registry, const MrTree *tree) {
-        const char *kind = text_at(tree, "kind"), *name = text_at(tree, "metadata.name");
+        const char *kind = mr_tree_find_string(tree, "kind"),
+                   *name = mr_tree_find_string(tree, "metadata.name");
 
         return (MrResource){.kind = kind && name ? registry_find(registry, kind) : NULL,
-                            .ns = text_at(tree, "metadata.namespace") ?: "default",
+                            .ns = mr_tree_find_string(tree, "metadata.namespace") ?: "default",
                             .name = name,
                             .tree = tree};
 }
@@ -117,8 +114,7 @@ static void note_written(const ProtectedFile *file, const MrResource *named) {
 }
 
 static void protect_all(const ProtectedFile *file, const MrTree *documents) {
-        for (size_t i = 0; i < mr_tree_size(documents); i++) {
-                const MrTree *tree = mr_tree_at(documents, i);
+        MR_TREE_EACH (tree, documents) {
                 MrResource named = identify(file->registry, tree);
                 _cleanup_resource_ StoreResource stored = {};
                 if (document_is_list(file->registry, tree)) {

@@ -346,8 +346,7 @@ static MrTree *secret_entry(sqlite3_stmt *row) {
 }
 
 static int add_annotations(Store *store, MrTree *list, MrError *err) {
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list) {
                 _cleanup_(mr_tree_freep) MrTree *all = NULL;
                 _cleanup_free_ char *prefix = note_key(mr_tree_get_string(entry, "namespace"),
                                                        mr_tree_get_string(entry, "name"), "");

@@ -80,8 +80,7 @@ static Write write_new(const Store *store, const MrTree *object, const ObjectKey
 static int fail_exists(const StoreResource *stored, MrError *err) {
         const MrTree *approval =
                 mr_tree_find(stored->tree, "status." MR_APPROVALS_KEY "[0]", false);
-        const char *why = mr_tree_string(
-                mr_tree_find(stored->tree, "status.conditions[Ready].message", false));
+        const char *why = mr_tree_find_string(stored->tree, "status.conditions[Ready].message");
 
         if (stored->is_deleting && approval && approval_is_awaited(approval)) {
                 _cleanup_free_ char *message = approval_message(approval);

@@ -69,12 +69,10 @@ static bool quoted_key(const char **path, MrBuf *key) {
 static MrTree *element_named(const MrTree *list, const char *name) {
         if (mr_tree_type(list) != MR_TREE_LIST)
                 return NULL;
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                MrTree *element = mr_tree_at(list, i);
+        MR_TREE_EACH (element, list)
                 if (mr_streq(mr_tree_get_string(element, "type"), name) ||
                     mr_streq(mr_tree_get_string(element, "name"), name))
                         return element;
-        }
         return NULL;
 }
 
@@ -127,6 +125,18 @@ MrTree *mr_tree_find(const MrTree *tree, const char *path, bool nearest) {
                         path++;
         }
         return at.found;
+}
+
+const char *mr_tree_find_string(const MrTree *tree, const char *path) {
+        return mr_tree_string(mr_tree_find(tree, path, false));
+}
+
+int64_t mr_tree_find_int(const MrTree *tree, const char *path, int64_t otherwise) {
+        return mr_tree_int(mr_tree_find(tree, path, false), otherwise);
+}
+
+bool mr_tree_find_bool(const MrTree *tree, const char *path, bool otherwise) {
+        return mr_tree_bool(mr_tree_find(tree, path, false), otherwise);
 }
 
 static bool is_after(const MrError *a, const MrError *b) {

@@ -123,8 +123,8 @@ int64_t mirrored_brokers(const MrFacts *facts, const MrResource *kafka) {
                 if (mr_streq(pool->ns, kafka->ns) && !pool->is_deleted &&
                     mr_streq(mr_pairs_get(&pool->labels, CLUSTER_LABEL), kafka->name) &&
                     mr_tree_has_string(mr_tree_find(pool->tree, "spec.roles", false), "broker"))
-                        n += mr_tree_int(mr_tree_find(pool->tree, "spec.replicas", false), 0);
-        return n ?: mr_tree_int(mr_tree_find(kafka->tree, "spec.kafka.replicas", false), 0);
+                        n += mr_tree_find_int(pool->tree, "spec.replicas", 0);
+        return n ?: mr_tree_find_int(kafka->tree, "spec.kafka.replicas", 0);
 }
 
 /* --- the mirrors. Their kinds belong to another plugin, so this reads their documents. */

@@ -182,7 +182,7 @@ bool kafka_release_image(MrArena *arena, const MrResource *resource, const MrFac
 /* --- unknown releases */
 
 static const char *text_at(const Choice *choice, const char *path) {
-        return mr_tree_string(mr_tree_find(choice->resource->tree, path, false));
+        return mr_tree_find_string(choice->resource->tree, path);
 }
 
 /* "kafka:1.2.0-kafka-4.3.3" names 4.3.3, and "kafka:4.3.30" does not. */

@@ -98,8 +98,7 @@ static const char *tls_problem(MrArena *arena, const MrResource *kafka, const Mr
 static const MrTree *listener_of(const NamedKafka *named, MrBuf *ports) {
         const MrTree *listeners = mr_tree_find(named->kafka->tree, "spec.kafka.listeners", false);
 
-        for (size_t i = 0; i < mr_tree_size(listeners); i++) {
-                const MrTree *listener = mr_tree_at(listeners, i);
+        MR_TREE_EACH (listener, listeners) {
                 int64_t port = mr_tree_get_int(listener, "port", 0);
                 if (named->is_internal &&
                     !mr_streq(mr_tree_get_string(listener, "type"), "internal"))

@@ -183,8 +183,7 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
         if (workers->resource->is_deleted)
                 return 0;
         MrPairs to = names_in(workers, NULL, options);
-        const MrTree *last = mr_tree_get(mr_resource_status(workers->resource),
-                                         EFFECT_RECORD),
+        const MrTree *last = mr_tree_get(mr_resource_status(workers->resource), EFFECT_RECORD),
                      *told = present_settings(workers, &to) ?: last;
         MrPairs from = names_in(workers, told, options);
         const char *old = mr_tree_get_string(told, SERVERS_OPTION);
@@ -272,8 +271,7 @@ static bool is_in_use(const Workers *workers, const MrResource *resource, size_t
 }
 
 static const char *rank_of(MrArena *arena, const MrResource *resource) {
-        const char *created =
-                mr_tree_string(mr_tree_find(resource->tree, "metadata.creationTimestamp", false));
+        const char *created = mr_tree_find_string(resource->tree, "metadata.creationTimestamp");
 
         return mr_arena_strf(arena, "%s %s %s %010u %s", created ? created : "~", resource->name,
                              resource->kind->name, created ? 0 : mr_tree_line(resource->tree),

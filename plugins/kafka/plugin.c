@@ -145,8 +145,7 @@ static bool was_served(const MrResource *tenant) {
         if (tenant->kind == &topic_kind)
                 return mr_tree_get(status, "topicId") || mr_tree_get(status, "sync");
         return mr_tree_size(mr_tree_get(status, "manages")) > 0 ||
-               mr_streq(mr_tree_string(mr_tree_find(status, "conditions[Ready].status", false)),
-                        "True");
+               mr_streq(mr_tree_find_string(status, "conditions[Ready].status"), "True");
 }
 
 static int admit_change(const MrResource *resource, const MrResource *stored, MrError *err) {

@@ -178,8 +178,7 @@ void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume
                 .host = member->host,
                 .service = member->service,
                 .files = ensemble->inherited.files,
-                .version = mr_tree_string(
-                        mr_tree_find(ensemble->resource->tree, "spec.inherited.version", false)),
+                .version = mr_tree_find_string(ensemble->resource->tree, "spec.inherited.version"),
         };
 
         volume.delete_claim = volume.is_ephemeral = volume.may_be_empty = false;

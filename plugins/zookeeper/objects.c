@@ -52,9 +52,7 @@ static void tag_volume(const Ensemble *ensemble, MrVolume *volume) {
 static const char *image_of(const Ensemble *ensemble, const MrTree *spec) {
         const char *own = mr_tree_get_string(spec, "image");
 
-        return own ? own
-                   : mr_tree_string(
-                             mr_tree_find(ensemble->resource->tree, "spec.kafka.image", false));
+        return own ? own : mr_tree_find_string(ensemble->resource->tree, "spec.kafka.image");
 }
 
 static void tag_workload(const Ensemble *ensemble, MrWorkload *workload) {

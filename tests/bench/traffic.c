@@ -66,10 +66,10 @@ static MrTree *handle(FakeBroker *fake, KafkaApi api, const MrTree *request,
                 describe_cluster(fake, api == KAFKA_METADATA, answer);
         if (api == KAFKA_DESCRIBE_LOG_DIRS)
                 describe_sizes((int) (fake_broker_asked(fake, api) % BROKERS), answer);
-        TREE_EACH_IN (asked, api == KAFKA_LIST_OFFSETS ? request : NULL, "topics") {
+        MR_TREE_EACH_IN (asked, api == KAFKA_LIST_OFFSETS ? request : NULL, "topics") {
                 MrTree *topic =
                         tree_add_named(answer, "topics", "name", mr_tree_get_string(asked, "name"));
-                TREE_EACH_IN (partition, asked, "partitions")
+                MR_TREE_EACH_IN (partition, asked, "partitions")
                         tree_carry(tree_add(topic, "partitions"), "partition_index", partition,
                                    "partition_index");
         }

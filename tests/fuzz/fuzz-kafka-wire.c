@@ -37,7 +37,7 @@ static void check_filtered(const CodecField *fields, CodecForm form, const Codec
 
         if (codec_decode_filtered(fields, form, filter, data, size, &tree, NULL) < 0)
                 need(codec_decode(fields, form, data, size, &tree, NULL) < 0);
-        TREE_EACH_IN (topic, tree, "topics")
+        MR_TREE_EACH_IN (topic, tree, "topics")
                 mr_tree_free(kafka_layout_partitions(topic));
 }
 

@@ -35,7 +35,7 @@ static void assert_recorded(const char *name, bool is_blocked) {
         _cleanup_(translation_done) Translation result = translate_case(name, NULL);
         _cleanup_buf_ MrBuf spec = {}, text = {};
 
-        TREE_EACH (document, result.documents) {
+        MR_TREE_EACH (document, result.documents) {
                 mr_buf_puts(&spec, "---\n");
                 mr_yaml_write(document, &spec);
         }

@@ -13,7 +13,7 @@ static inline void adoption_case_encode(MrTree *files) {
                 if (mr_tree_type(file) == MR_TREE_MAP)
                         continue;
                 (void) mr_tree_text(file, &text);
-                TREE_EACH (piece, file)
+                MR_TREE_EACH (piece, file)
                         (void) mr_tree_text(piece, &text);
                 mr_base64(mr_buf_text(&text), text.size, &encoded);
                 mr_tree_set_string(mr_tree_set(files, mr_tree_key(files, i), mr_tree_new_map()),
@@ -27,8 +27,8 @@ static inline Translation adoption_case_translate(const char *text, size_t size,
 
         (void) !mr_yaml_read(text, size, NULL, &documents, NULL, NULL);
         const MrTree *input = mr_tree_at(documents, 0);
-        TREE_EACH_IN (host, input, "hosts")
-                TREE_EACH_IN (process, host, "processes")
+        MR_TREE_EACH_IN (host, input, "hosts")
+                MR_TREE_EACH_IN (process, host, "processes")
                         adoption_case_encode(mr_tree_get(process, "files"));
         return translate(&(TranslateArgs){"my-cluster", NULL, cluster_id,
                                           mr_tree_get(input, "hosts"), mr_tree_get(input, "live"),

@@ -52,7 +52,7 @@ static void check_stopped(Sim *sim) {
 static void check_serves(Sim *sim) {
         check_whole(sim);
         CHECK(sim, says(sim, "verdict.state", "Healthy"));
-        TREE_EACH (instance, sim->instances)
+        MR_TREE_EACH (instance, sim->instances)
                 CHECK(sim, mr_tree_get_bool(instance, "enabled", false));
 }
 
@@ -164,7 +164,7 @@ static void a_lost_status_starts_no_node(void **state) {
 static int64_t count_needed_pods(Sim *sim) {
         int64_t n = 0;
 
-        TREE_EACH (budget, objects_of(sim->kafka, "PodDisruptionBudget"))
+        MR_TREE_EACH (budget, objects_of(sim->kafka, "PodDisruptionBudget"))
                 n += mr_tree_int(mr_tree_find(budget, "spec.minAvailable", false), 0);
         return n;
 }

@@ -50,7 +50,7 @@ static size_t count_all_starts(Sim *sim) {
 
 /* As AKS checks them before an upgrade, for a group of three. */
 static void check_budgets(Sim *sim) {
-        TREE_EACH (budget, budgets_of(sim)) {
+        MR_TREE_EACH (budget, budgets_of(sim)) {
                 const int64_t least = mr_tree_int(find(budget, "spec.minAvailable"), 0);
                 CHECK(sim, mr_tree_int(find(budget, "spec.maxUnavailable"), 1) > 0);
                 CHECK(sim, !find(budget, "spec.unhealthyPodEvictionPolicy"));
@@ -112,7 +112,7 @@ static void a_cluster_without_a_spare_node_holds_no_drain(void **state _unused_)
                 _cleanup_slip_ slip = slip_set_up_empty(
                         &(SlipCluster){"small", SIM_KUBERNETES, .yaml = rows[i].yaml}, 1);
                 Sim *sim = slip.sim;
-                TREE_EACH (document, slip.original)
+                MR_TREE_EACH (document, slip.original)
                         if (!mr_streq(mr_tree_get_string(document, "kind"), "KafkaTopic"))
                                 slip_apply(&slip, document);
                 CHECK(sim, sim_settle(sim, 600) && sim_kafka_calm(sim, 5, 60));
@@ -124,7 +124,7 @@ static void a_cluster_without_a_spare_node_holds_no_drain(void **state _unused_)
                 CHECK(sim, has_text(budgets_of(sim), CAUGHT_UP));
                 for (int round = 0; round < 2; round++) {
                         const MrTree *sets = objects_of(sim->kafka, SET);
-                        TREE_EACH (set, sets)
+                        MR_TREE_EACH (set, sets)
                                 sim_kubernetes_drain(sim, object_name(set));
                         play(&slip, PODS, "expect-evicted");
                 }

@@ -52,11 +52,11 @@ static void assert_ends_with(Sim *sim, const char *topic, int replicas) {
         run(sim, 1);
         must_settle(sim, 900);
         run(sim, 3);
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (mr_streq(mr_tree_get_string(partition, "topic"), topic))
                         assert_int_equal(tree_count(partition, "on"), replicas);
         assert_int_equal(sim_count_moving(sim), 0);
-        TREE_EACH_IN (rates, sim->replicas, "rates")
+        MR_TREE_EACH_IN (rates, sim->replicas, "rates")
                 assert_int_equal(mr_tree_size(rates), 0);
         assert_null(strstr(in_kafka(sim, "Topic", topic, "config"), "throttled"));
         assert_string_equal(phase(sim), "");

@@ -27,9 +27,9 @@ static void run(World *world, uint64_t sec) {
         for (; sec > 0; sec--) {
                 sim_run(world->sim, SIM_SEC);
                 assert_well(world->sim);
-                TREE_EACH_IN (partition, world->sim->replicas, "partitions") {
+                MR_TREE_EACH_IN (partition, world->sim->replicas, "partitions") {
                         unsigned on = 0;
-                        TREE_EACH_IN (id, partition, "on")
+                        MR_TREE_EACH_IN (id, partition, "on")
                                 on |= 1U << mr_tree_int(id, 0);
                         assert_int_equal(on & world->left[partition_at], 0);
                         if (on != world->on[partition_at])
@@ -84,7 +84,7 @@ static bool has_warning(const World *world, const char *reason) {
 static int64_t mib_on(const World *world, int id) {
         int64_t bytes = 0;
 
-        TREE_EACH_IN (partition, world->sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, world->sim->replicas, "partitions")
                 if (tree_has_number(mr_tree_get(partition, "on"), id))
                         bytes += mr_tree_get_int(partition, "bytes", 0);
         return bytes / MIB;
@@ -114,7 +114,7 @@ static void assert_level(World *world) {
         run(world, 2);
         for (int id = 0; id < 4; id++)
                 assert_int_equal(mib_on(world, id), 600);
-        TREE_EACH_IN (rates, world->sim->replicas, "rates")
+        MR_TREE_EACH_IN (rates, world->sim->replicas, "rates")
                 assert_int_equal(mr_tree_size(rates), 0);
         assert_string_equal(status(world, "verdict.state"), "Healthy");
 }
@@ -138,7 +138,7 @@ static void use_slow_template(const World *world) {
 
 /* The partitions on that broker get large, and the others small. */
 static void shift_load(const World *world, int id) {
-        TREE_EACH_IN (partition, world->sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, world->sim->replicas, "partitions")
                 mr_tree_set_int(partition, "bytes",
                                 tree_has_number(mr_tree_get(partition, "on"), id) ? 200 * MIB
                                                                                   : 20 * MIB);
@@ -199,7 +199,7 @@ static void no_batch_begins_outside_a_window(void **state) {
         use_slow_template(world);
         sim_patch(world->sim, "Kafka", "c", "spec: {maintenanceTimeWindows: ['* * * * * ? 2199']}");
         assert_waits(world, "maintenanceTimeWindows");
-        TREE_EACH_IN (partition, world->sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, world->sim->replicas, "partitions")
                 mr_tree_set_int(partition, "bytes", 500 * MIB);
         sim_patch(world->sim, "Kafka", "c", "spec: {maintenanceTimeWindows: ['* * * * * ?']}");
         run_until_moving(world);
@@ -293,7 +293,7 @@ static void uneven_leaders_change_without_a_copy(void **state) {
         int n_led = 0;
 
         run_once(world);
-        TREE_EACH_IN (partition, world->sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, world->sim->replicas, "partitions") {
                 MrTree *on = mr_tree_get(partition, "on");
                 if (mr_tree_int(mr_tree_at(on, 1), -1) != 0)
                         continue;
@@ -301,7 +301,7 @@ static void uneven_leaders_change_without_a_copy(void **state) {
                 mr_tree_remove_at(on, 0);
         }
         run_once(world);
-        TREE_EACH_IN (partition, world->sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, world->sim->replicas, "partitions")
                 n_led += mr_streq(text_at(partition, "on[0]"), "0");
         assert_int_equal(n_led, 3);
         assert_int_equal(n_started(world), 6);

@@ -150,7 +150,7 @@ static void edit(Case *c, const char *path, const char *yaml) {
 
         if (list)
                 path = mr_arena_strf(arena, "%.*s0%s", (int) (list - path), path, list);
-        TREE_EACH (value, values)
+        MR_TREE_EACH (value, values)
                 slip_put(document,
                          mr_arena_strf(arena, "%s%s", path, mr_tree_key(values, value_at)),
                          mr_tree_copy(value));
@@ -188,7 +188,7 @@ static const char *processes(Case *c) {
                 n += sim->nodes[i]->state == SIM_RUNNING;
                 text = mr_arena_strf(c->pki.arena, "%s %u", text, sim->nodes[i]->epoch);
         }
-        TREE_EACH (pod, c->is_in_pods ? objects_of(sim->kafka, POD) : NULL) {
+        MR_TREE_EACH (pod, c->is_in_pods ? objects_of(sim->kafka, POD) : NULL) {
                 n += !pod_has_failed(pod);
                 text = mr_arena_strf(c->pki.arena, "%s %s", text, text_at(pod, "metadata.uid"));
         }
@@ -437,7 +437,7 @@ static void a_pod_that_could_not_start_again_keeps_running(void **state) {
 static const char *files_of_workers(Case *c) {
         const char *text = "";
 
-        TREE_EACH (file, c->slip.sim->contents)
+        MR_TREE_EACH (file, c->slip.sim->contents)
                 if (strstr(mr_tree_string(file) ?: "", "-----BEGIN"))
                         text = mr_arena_strf(c->pki.arena, "%s%s", text, mr_tree_string(file));
         return text;

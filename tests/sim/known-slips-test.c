@@ -348,7 +348,7 @@ typedef struct Result {
 static void has_passed(void **state) {
         const Result *result = *state;
 
-        TREE_EACH (slip, result->passed)
+        MR_TREE_EACH (slip, result->passed)
                 if (mr_streq(mr_tree_string(slip), result->slip))
                         return;
         fail_msg("%s", result->slip);

@@ -41,7 +41,7 @@ static int64_t leader_of(const MrTree *partition) {
 static void assert_leads(const Sim *sim, int first, int second, int third) {
         int n_led[4] = {};
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 n_led[leader_of(partition)]++;
         assert_int_equal(n_led[0], first);
         assert_int_equal(n_led[1], second);
@@ -130,7 +130,7 @@ static void a_request_for_leaders_levels_their_writes_and_fills_no_new_broker(vo
         approve(sim);
         assert_string_equal(field(sim, "status.state"), "Ready");
         int64_t writes[4] = {};
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 assert_false(tree_has_number(mr_tree_get(partition, "on"), 3));
                 writes[leader_of(partition)] += partition_at % 3 ? 1 : 4;
         }
@@ -147,7 +147,7 @@ static void a_demoted_broker_keeps_its_replicas_and_leads_none(void **state) {
         sim_add_topic(sim, (SimTopic){"late", 2, 3, MIB});
         settle(sim);
         settle(sim);
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 assert_string_equal(text_at(partition, "on[2]"), "1");
                 assert_int_not_equal(leader_of(partition), 1);
         }

@@ -187,7 +187,7 @@ static int64_t count_store_bytes(Slip *slip) {
 static int64_t count_values(const MrTree *tree) {
         int64_t n = 1;
 
-        TREE_EACH (item, tree)
+        MR_TREE_EACH (item, tree)
                 n += count_values(item);
         return n;
 }

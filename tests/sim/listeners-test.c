@@ -108,7 +108,7 @@ static void assert_verified_for(Sim *sim, int sec) {
                 sim_run(sim, SIM_SEC);
                 _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
                 _cleanup_buf_ MrBuf trusted = {};
-                TREE_EACH (pem, mr_tree_find(status, "listeners[0].certificates", false))
+                MR_TREE_EACH (pem, mr_tree_find(status, "listeners[0].certificates", false))
                         mr_buf_puts(&trusted, mr_tree_string(pem));
                 for (size_t k = 0; k < sim->n_nodes; k++) {
                         const char *pem = presented_by(sim->nodes[k]),
@@ -214,7 +214,7 @@ static const char *worker_of(Sim *sim, MrArena *arena) {
 
         if (node)
                 return node->running ? mr_arena_strf(arena, "%d", node->pid) : "";
-        TREE_EACH (pod, objects_of(sim->kafka, POD))
+        MR_TREE_EACH (pod, objects_of(sim->kafka, POD))
                 if (mr_starts_with(text_at(pod, "metadata.name"), "w-"))
                         return mr_arena_strdup(arena, text_at(pod, "metadata.uid"));
         return "";

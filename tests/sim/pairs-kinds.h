@@ -70,7 +70,7 @@ static void scale_down(Sim *sim) {
 static Stage stage_of_moves(Sim *sim) {
         size_t n_left = 0, n_moving = sim_count_moving(sim);
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 n_left += tree_has_number(mr_tree_get(partition, "on"), 3);
         for (int i = 0; sim->kafka && i < N_PARTITIONS; i++) {
                 const SimAssignment *a = &sim_kafka_partition(sim, TOPIC, i)->assignment;
@@ -85,7 +85,7 @@ static Stage stage_of_moves(Sim *sim) {
 static void hold_copies(Sim *sim, bool holds) {
         if (sim->kafka)
                 sim->kafka->is_slow = holds;
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 mr_tree_set_int(partition, "bytes", holds ? INT64_C(1) << 36 : 1 << 20);
 }
 

@@ -192,7 +192,7 @@ static void a_hand_back_stops_no_node_until_the_moves_have_ended(void **state) {
 static size_t count_disabled(const Sim *sim) {
         size_t n = 0;
 
-        TREE_EACH (instance, sim->instances)
+        MR_TREE_EACH (instance, sim->instances)
                 n += mr_tree_get(instance, "unit") && !mr_tree_get_bool(instance, "enabled", true);
         return n;
 }

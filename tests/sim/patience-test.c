@@ -125,7 +125,7 @@ static void an_adoption_ends(void **state _unused_) {
         _cleanup_slip_ slip = slip_set_up_foreign(1);
         Sim *sim = enlarge(&slip);
 
-        TREE_EACH (document, slip.original)
+        MR_TREE_EACH (document, slip.original)
                 slip_apply(&slip, document);
         AWAIT(sim, count_new_processes(sim, 3) == 3);
         CHECK(sim, slip_calm(sim, true));
@@ -168,7 +168,7 @@ static void a_migration_ends(void **state) {
 
         sim_migration_init(sim);
         sim_start(sim);
-        TREE_EACH (document, slip.original)
+        MR_TREE_EACH (document, slip.original)
                 slip_apply(&slip, document);
         CHECK(sim, sim_settle(sim, 300));
         for (int i = 0; i < 600; i++)

@@ -53,7 +53,7 @@ static int64_t n_started(const Sim *sim) {
 static int count_on(const Sim *sim, int id, const char *topic) {
         int n = 0;
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 n += tree_has_number(mr_tree_get(partition, "on"), id) &&
                      (!topic || mr_streq(mr_tree_get_string(partition, "topic"), topic));
         return n;
@@ -79,9 +79,9 @@ static void propose(Sim *sim, const char *spec) {
 static void finish(Sim *sim) {
         settle(sim);
         assert_int_equal(sim_count_moving(sim), 0);
-        TREE_EACH_IN (rates, sim->replicas, "rates")
+        MR_TREE_EACH_IN (rates, sim->replicas, "rates")
                 assert_int_equal(mr_tree_size(rates), 0);
-        TREE_EACH_IN (topic, sim->entities, "Topic")
+        MR_TREE_EACH_IN (topic, sim->entities, "Topic")
                 assert_string_equal(text_at(topic, "config"), "{}");
         assert_string_equal(stored(sim, "Kafka", "c", "status.procedure"), "");
 }
@@ -118,7 +118,7 @@ static void a_proposal_runs_once_it_is_approved_and_the_next_is_empty(void **sta
         assert_string_equal(field(sim, "metadata.annotations[\"" ACTION "\"]"), "");
         assert_string_equal(stored(sim, "ConfigMap", "r", "data.completedByteMovementPercentage"),
                             "100");
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 n_led[mr_tree_get_int(partition, "leader", atoi(text_at(partition, "on[0]")))]++;
         for (int id = 0; id < 4; id++) {
                 assert_int_equal(count_on(sim, id, NULL), 6);
@@ -172,7 +172,7 @@ static void a_running_rebalance_skips_a_topic_that_was_created_again(void **stat
                 ", mode: remove-brokers, brokers: [0], concurrentPartitionMovementsPerBroker: 2");
         ask(sim, "approve");
         run(sim, 10);
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (mr_streq(mr_tree_get_string(partition, "topic"), "orders"))
                         mr_tree_set(partition, "on", tree_of("[1, 2, 3]"));
         finish(sim);
@@ -184,7 +184,7 @@ static void a_running_rebalance_skips_a_topic_that_was_created_again(void **stat
 static void a_pause_waits_for_only_one_huge_partition_of_a_broker(void **state) {
         Sim *sim = *state;
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 mr_tree_set_int(partition, "bytes", 40000 * MIB);
         propose(sim, "mode: add-brokers, brokers: [3]");
         ask(sim, "approve");
@@ -536,9 +536,9 @@ static int zone_of(const Sim *sim, int64_t id) {
 }
 
 static void assert_spread_over_zones(const Sim *sim) {
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 unsigned zones = 0;
-                TREE_EACH_IN (id, partition, "on")
+                MR_TREE_EACH_IN (id, partition, "on")
                         zones |= 1U << zone_of(sim, mr_tree_int(id, -1));
                 assert_int_equal(zones, 7);
         }

@@ -144,7 +144,7 @@ static void test_the_claims_of_a_deleted_source_name_the_cluster_that_has_left(
         run(&m, 60);
         assert_int_equal(engine_list_kept(m.source.sim->engine, "default", &kept, NULL), 0);
         assert_int_equal(mr_tree_size(kept), 3);
-        TREE_EACH (claim, kept)
+        MR_TREE_EACH (claim, kept)
                 CHECK(m.sim,
                       mr_streq(mr_tree_get_string(claim, "handedOverCluster"), cluster_of(&m)->id));
 }

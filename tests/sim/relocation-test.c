@@ -90,7 +90,7 @@ static void test_an_undo_brings_everything_back(void **state _unused_) {
                         drive(&m, &m.target, "Returned");
                         m.sim->kafka->is_slow = false;
                         await_return(&m);
-                        TREE_EACH (options, cluster_of(&m)->configs)
+                        MR_TREE_EACH (options, cluster_of(&m)->configs)
                                 CHECK(m.sim,
                                       !mr_tree_get(options, "leader.replication.throttled.rate"));
                 }

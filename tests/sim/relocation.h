@@ -42,8 +42,8 @@ static inline void move_done(Move *m) {
 /* --- the oracle */
 
 static inline bool is_mark(const MrTree *body) {
-        TREE_EACH_IN (resource, body, "resources")
-                TREE_EACH_IN (option, resource, "configs")
+        MR_TREE_EACH_IN (resource, body, "resources")
+                MR_TREE_EACH_IN (option, resource, "configs")
                         if (!mr_starts_with(mr_tree_get_string(option, "name"), "millrace."))
                                 return false;
         return mr_tree_get(body, "resources");

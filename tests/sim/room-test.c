@@ -324,7 +324,7 @@ static size_t watch_budgets(Sim *sim, int sec) {
         for (int i = 0; i < sec * 200; i++) {
                 sim_run(sim, 5 * SIM_MSEC);
                 most = 0;
-                TREE_EACH (pod, objects_of(sim->kafka, POD)) {
+                MR_TREE_EACH (pod, objects_of(sim->kafka, POD)) {
                         const size_t n = evictions_count_budgets(sim->kafka, pod);
                         CHECK(sim, n > 0);
                         most = n > most ? n : most;

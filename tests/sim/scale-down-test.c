@@ -105,9 +105,9 @@ static void begin_slowly(Sim *sim) {
 
 static void assert_unthrottled(Sim *sim) {
         assert_int_equal(sim_count_moving(sim), 0);
-        TREE_EACH_IN (rates, sim->replicas, "rates")
+        MR_TREE_EACH_IN (rates, sim->replicas, "rates")
                 assert_int_equal(mr_tree_size(rates), 0);
-        TREE_EACH_IN (topic, sim->entities, "Topic")
+        MR_TREE_EACH_IN (topic, sim->entities, "Topic")
                 assert_string_equal(text_at(topic, "config"), "{}");
 }
 
@@ -488,7 +488,7 @@ static void a_cancel_restores_the_order_of_the_replicas(void **state) {
         annotate(sim, PROCEDURE, "cancel");
         run(sim, 15);
         assert_string_equal(phase(sim), "");
-        TREE_EACH_IN (old, before, "partitions") {
+        MR_TREE_EACH_IN (old, before, "partitions") {
                 const MrTree *now = mr_tree_at(mr_tree_get(sim->replicas, "partitions"), old_at);
                 if (tree_count(old, "on") > 1)
                         assert_string_equal(text_at(now, "on"), text_at(old, "on"));
@@ -606,7 +606,7 @@ static void a_broker_is_emptied_after_one_with_a_lower_id_has_gone(void **state)
 
 static void write_to_orders(Sim *sim, int64_t bytes_per_sec, int sec) {
         for (; sec > 0; sec--) {
-                TREE_EACH_IN (partition, sim->replicas, "partitions")
+                MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                         if (mr_streq(mr_tree_get_string(partition, "topic"), "orders"))
                                 tree_increase(partition, "bytes", bytes_per_sec);
                 run(sim, 1);
@@ -616,7 +616,7 @@ static void write_to_orders(Sim *sim, int64_t bytes_per_sec, int sec) {
 static bool warns_of_writes(Sim *sim) {
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
 
-        TREE_EACH_IN (condition, status, "conditions")
+        MR_TREE_EACH_IN (condition, status, "conditions")
                 if (mr_streq(mr_tree_get_string(condition, "reason"), "ReplicationThrottle"))
                         return true;
         return false;

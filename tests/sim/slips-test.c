@@ -55,7 +55,7 @@ static void narrow(MrTree *slips) {
 /* Takes about `n` slips, each by the hash of its text. So a new field or story adds to the sample,
  * and does not replace it. */
 static void draw(const MrTree *slips, size_t n, MrTree *drawn) {
-        TREE_EACH (slip, slips) {
+        MR_TREE_EACH (slip, slips) {
                 _cleanup_free_ char *text = mr_strf("%" PRIu64 " %s", seed(), mr_tree_string(slip));
                 char digest[MR_DIGEST_MAX];
                 mr_digest(text, strlen(text), digest);
@@ -66,7 +66,7 @@ static void draw(const MrTree *slips, size_t n, MrTree *drawn) {
 }
 
 static void add_large(const MrTree *slips, MrTree *large) {
-        TREE_EACH (slip, slips) {
+        MR_TREE_EACH (slip, slips) {
                 const char *text = mr_tree_string(slip), *steps = strchr(text, ';');
                 _cleanup_free_ char *line =
                         mr_strf("%.*s; large%s", (int) (steps - text), text, steps);
@@ -121,7 +121,7 @@ static void test_no_generated_slip_breaks_an_invariant(void **state _unused_) {
         assert_true(mr_tree_size(slips) > 0);
         if (!mr_streq(amount, "list"))
                 return assert_int_equal(slips_run(slips, (SlipOptions){seed(), one}), 0);
-        TREE_EACH (slip, slips)
+        MR_TREE_EACH (slip, slips)
                 printf("%s\n", mr_tree_string(slip));
 }
 

@@ -98,7 +98,7 @@ static void an_adoption_starts_its_node_after_the_old_one_has_stopped(void **sta
         _cleanup_slip_ slip = slip_set_up_foreign(1);
 
         sim_large_begin(slip.sim);
-        TREE_EACH (document, slip.original)
+        MR_TREE_EACH (document, slip.original)
                 slip_apply(&slip, document);
         AWAIT(slip.sim, stopping(slip.sim));
         sim_run(slip.sim, 5 * SIM_SEC);

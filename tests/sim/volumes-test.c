@@ -89,7 +89,7 @@ static void assert_says(MrTree *take_tree, const char *words) {
 static void assert_idle(Sim *sim) {
         for (int id = 0; id < N_BROKERS; id++)
                 assert_int_equal(sim_count_copies(sim, id), 0);
-        TREE_EACH_IN (rates, sim->replicas, "disk_rates")
+        MR_TREE_EACH_IN (rates, sim->replicas, "disk_rates")
                 assert_int_equal(mr_tree_size(rates), 0);
 }
 
@@ -253,7 +253,7 @@ static void a_missing_volume_is_dropped_only_after_renew(void **state _unused_) 
         run(sim, 90);
         assert_false(sim_node_is_up(sim_node(sim, "c-b-1")));
         assert_says(sim_plan(sim, "Kafka", "c"), "data-1-c-b-1 has lost its data");
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 mr_tree_remove(mr_tree_get(partition, "dirs"), "1");
         assert_int_equal(sim_renew(sim, "c-b-1"), 0);
         assert_ends_with(sim, "0");

@@ -129,7 +129,7 @@ static void await(Year *year, const char *yaml, bool (*is_done)(const StoreResou
         Sim *sim = year->slip.sim;
 
         CHECK(sim, sim_kafka_calm(sim, SLIP_CALM_SEC, SLIP_PATIENCE_SEC));
-        TREE_EACH (document, documents)
+        MR_TREE_EACH (document, documents)
                 for (int sec = 0;; sec += 2) {
                         _cleanup_resource_ StoreResource stored = {};
                         _cleanup_buf_ MrBuf json = {};

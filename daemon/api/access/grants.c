@@ -151,8 +151,7 @@ int grants_add(Grants *grants, const MrTree *grant, Credentials *ret, MrError *e
 int grants_revoke(Grants *grants, const char *name, MrError *err) {
         int n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(grants->by_certificate); i++) {
-                MrTree *grant = mr_tree_at(grants->by_certificate, i);
+        MR_TREE_EACH (grant, grants->by_certificate) {
                 if (!mr_streq(mr_tree_get_string(grant, "name"), name))
                         continue;
                 mr_tree_set_int(grant, "expires", 0);

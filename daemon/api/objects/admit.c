@@ -81,8 +81,7 @@ static bool is_unknown_field(const MrTree *warning) {
 }
 
 static void add_warnings(Call *call, const MrTree *warnings) {
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings) {
                 const char *path = mr_tree_get_string(warning, "path");
                 const char *message = mr_tree_get_string(warning, "message");
                 _cleanup_free_ char *text = mr_strf("%s%s%s", path ? path : "", path ? ": " : "",

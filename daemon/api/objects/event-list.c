@@ -78,8 +78,7 @@ MrTree *api_read_events(const Api *api, Role role, bool is_limited, int64_t *ver
         _cleanup_(mr_tree_freep) MrTree *references = mr_tree_new_map();
         MrTree *events = mr_tree_new_list();
 
-        for (size_t i = 0; i < mr_tree_size(entries); i++) {
-                const MrTree *entry = mr_tree_at(entries, i);
+        MR_TREE_EACH (entry, entries) {
                 const char *key = mr_tree_get_string(entry, "resource");
                 _cleanup_free_ char *parts = mr_strdup(key);
                 char *ns = NULL, *name = NULL;

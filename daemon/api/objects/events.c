@@ -13,12 +13,10 @@ void api_handle_events(Call *call) {
                 api_read_events(call->api, call->caller.role, call->caller.namespaces, &version);
         if (!call->name)
                 return call_answer_list(call, TAKE(events), version);
-        for (size_t i = 0; i < mr_tree_size(events); i++) {
-                const MrTree *event = mr_tree_at(events, i);
+        MR_TREE_EACH (event, events)
                 if (mr_streq(api_metadata(event, "name"), call->name) &&
                     mr_streq(api_metadata(event, "namespace"), call->ns))
                         return call_answer_object(call, 200, mr_tree_copy(event));
-        }
         call_fail(call, 404, "there is no event %s; older ones are in the journal of millraced",
                   call->name);
 }

@@ -70,9 +70,9 @@ static MrTree *scale_of(const MrKind *kind, const MrTree *object) {
                 mr_tree_set_string(mr_tree_need_map(scale, "metadata"), copied[i],
                                    api_metadata(object, copied[i]));
         mr_tree_set_int(mr_tree_need_map(scale, "spec"), "replicas",
-                        mr_tree_int(mr_tree_find(object, kind->scale.wanted, false), 0));
+                        mr_tree_find_int(object, kind->scale.wanted, 0));
         mr_tree_set_int(mr_tree_need_map(scale, "status"), "replicas",
-                        mr_tree_int(mr_tree_find(object, kind->scale.found, false), 0));
+                        mr_tree_find_int(object, kind->scale.found, 0));
         return scale;
 }
 

@@ -64,16 +64,12 @@ static bool has_namespace(const Selector *selector, const char *ns) {
 bool selector_matches(const Selector *selector, const MrTree *object) {
         const MrTree *labels = mr_tree_get(mr_tree_get(object, "metadata"), "labels");
 
-        for (size_t i = 0; i < mr_tree_size(selector->labels); i++) {
-                const MrTree *term = mr_tree_at(selector->labels, i);
+        MR_TREE_EACH (term, selector->labels)
                 if (!selector_term_holds(
                             term, mr_tree_get_string(labels, mr_tree_get_string(term, "key"))))
                         return false;
-        }
-        for (size_t i = 0; i < mr_tree_size(selector->fields); i++) {
-                const MrTree *term = mr_tree_at(selector->fields, i);
-                const char *value = mr_tree_string(
-                        mr_tree_find(object, mr_tree_get_string(term, "key"), false));
+        MR_TREE_EACH (term, selector->fields) {
+                const char *value = mr_tree_find_string(object, mr_tree_get_string(term, "key"));
                 if (!selector_term_holds(term, value ? value : ""))
                         return false;
         }
@@ -81,8 +77,7 @@ bool selector_matches(const Selector *selector, const MrTree *object) {
 }
 
 bool selector_has_names(const Selector *selector, const char *ns, const char *name) {
-        for (size_t i = 0; i < mr_tree_size(selector->fields); i++) {
-                const MrTree *term = mr_tree_at(selector->fields, i);
+        MR_TREE_EACH (term, selector->fields) {
                 const char *key = mr_tree_get_string(term, "key");
                 if (mr_starts_with(key, "metadata.") &&
                     !selector_term_holds(term, mr_streq(key, "metadata.name") ? name : ns))

@@ -30,10 +30,8 @@ static void answer_text(Call *call, const StoreResource *stored) {
 }
 
 void api_add_summaries(MrTree *plans) {
-        for (size_t i = 0; i < mr_tree_size(plans); i++) {
-                MrTree *plan = mr_tree_at(plans, i);
+        MR_TREE_EACH (plan, plans)
                 mr_tree_set(plan, "summary", summary_lines(mr_tree_get(plan, "steps")));
-        }
 }
 
 static void answer_plans(Call *call, const MrTree *resource) {

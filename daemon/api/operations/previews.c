@@ -17,12 +17,10 @@ static const char *namespace_of(const MrTree *item) {
 
 static bool has_resource(const MrTree *resources, const char *kind, const char *ns,
                          const char *name) {
-        for (size_t i = 0; i < mr_tree_size(resources); i++) {
-                const MrTree *one = mr_tree_at(resources, i);
+        MR_TREE_EACH (one, resources)
                 if (mr_streq(api_metadata(one, "name"), name) && mr_streq(namespace_of(one), ns) &&
                     mr_streq(mr_tree_get_string(one, "kind"), kind))
                         return true;
-        }
         return false;
 }
 

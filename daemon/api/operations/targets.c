@@ -19,8 +19,8 @@ static void add_standbys(const Api *api, MrTree *targets) {
                 return;
         for (size_t i = 0; i < hosts.n; i++) {
                 const MrTree *host = hosts.items[i].tree;
-                const char *standby = mr_tree_string(mr_tree_find(host, "status.standby", false)),
-                           *address = mr_tree_string(mr_tree_find(host, "spec.address", false));
+                const char *standby = mr_tree_find_string(host, "status.standby"),
+                           *address = mr_tree_find_string(host, "spec.address");
                 if (!standby || !address || mr_streq(standby, STANDBY_CONTROL))
                         continue;
                 _cleanup_free_ char *text = mr_strf(strchr(address, ':') ? "[%s]:%u" : "%s:%u",

@@ -9,7 +9,7 @@
 #define ADOPT_CLUSTER_LABEL "metadata.labels[\"strimzi.io/cluster\"]"
 
 static inline const char *adopt_text(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
+        return mr_tree_find_string(tree, path);
 }
 
 /* resources.c */

@@ -77,7 +77,7 @@ static int read_options(Admin *admin, int64_t id, MrTree *options, MrError *err)
                                "broker %" PRId64 " does not show its options; the brokers' own "
                                "principal must be in super.users",
                                id);
-        TREE_EACH_IN (entry, result, "configs") {
+        MR_TREE_EACH_IN (entry, result, "configs") {
                 int64_t source = mr_tree_get_int(entry, "config_source", 0);
                 if ((source == SOURCE_BROKER || source == SOURCE_CLUSTER) &&
                     !mr_tree_get_bool(entry, "read_only", false))
@@ -92,7 +92,7 @@ static int read_brokers(Admin *admin, MrTree *live, MrError *err) {
 
         mr_tree_need_list(body, "topics");
         int r = admin_call(admin, (KafkaRequest){KAFKA_METADATA, KAFKA_ANY, body}, &response, err);
-        TREE_EACH_IN (broker, response, "brokers") {
+        MR_TREE_EACH_IN (broker, response, "brokers") {
                 int64_t id = mr_tree_get_int(broker, "node_id", -1);
                 tree_carry(mr_tree_need_map(live, "nodes"), NUMBER_KEY(id), broker, "host");
                 if (r >= 0)
@@ -112,7 +112,8 @@ static int read_quorum(Admin *admin, MrTree *live, MrError *err) {
         int r = admin_call(admin, kafka_quorum_request(), &quorum, err);
         if (r < 0 || !quorum)
                 return r;
-        TREE_EACH (voter, mr_tree_find(quorum, "topics[0].partitions[0].current_voters", false)) {
+        MR_TREE_EACH (voter,
+                      mr_tree_find(quorum, "topics[0].partitions[0].current_voters", false)) {
                 const char *id = NUMBER_KEY(mr_tree_get_int(voter, "replica_id", -1));
                 if (!mr_tree_get(nodes, id))
                         mr_tree_set(nodes, id, NULL);

@@ -28,7 +28,7 @@ static int request_check(const Options *options, char **services, size_t n, MrEr
                 if (!mr_matches(services[i], HOST_SERVICE_PATTERN))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "give the full name of each service, such as kafka.service");
-        TREE_EACH (group, groups)
+        MR_TREE_EACH (group, groups)
                 if (!getgrnam(mr_tree_string(group)))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "this host has no group %s; correct --keep-groups",
@@ -129,7 +129,7 @@ void adopt_read_withheld(Ctl *ctl, MrTree *answer, MrTree *unconsented) {
 }
 
 static bool is_among(const MrTree *entry, const MrTree *entries) {
-        TREE_EACH (other, entries)
+        MR_TREE_EACH (other, entries)
                 if (mr_streq(mr_tree_get_string(other, "host"),
                              mr_tree_get_string(entry, "host")) &&
                     mr_streq(mr_tree_get_string(other, "service"),
@@ -148,7 +148,7 @@ static MrTree *services_of(const Ctl *ctl, const MrTree *kafka, const Inspection
         MrTree *services = mr_tree_new_map();
 
         for (size_t i = 0; i < MR_ELEMENTS(lists); i++)
-                TREE_EACH (entry, mr_tree_find(found, lists[i], false)) {
+                MR_TREE_EACH (entry, mr_tree_find(found, lists[i], false)) {
                         const char *host = mr_tree_get_string(entry, "host") ?: "",
                                    *service = mr_tree_get_string(entry, "service");
                         if (is_among(entry, mr_tree_find(kafka, lists[i], false)) &&
@@ -166,9 +166,9 @@ int adopt_give_consents(Ctl *ctl, const MrTree *kafka, const Inspection *inspect
         _cleanup_free_ char *groups = mr_strf("--keep-groups=%s", ctl->options.keep_groups ?: "");
         int r = 0;
 
-        TREE_EACH (list, services) {
+        MR_TREE_EACH (list, services) {
                 const char *host = mr_tree_key(services, list_at);
-                TREE_EACH (service, list) {
+                MR_TREE_EACH (service, list) {
                         const char *words[] = {"millctl",
                                                "adopt",
                                                "consent",

@@ -38,7 +38,7 @@ static bool is_this_machine(const char *name) {
 static void read_named_host(Ctl *ctl, const MrTree *hosts, const char *name, MrTree *answers) {
         if (mr_tree_get(hosts, name))
                 return read_host(ctl, name, answers);
-        TREE_EACH (host, hosts)
+        MR_TREE_EACH (host, hosts)
                 if (mr_streq(host_text(host, "spec.address"), name))
                         return read_host(ctl, mr_tree_key(hosts, host_at), answers);
         if (mr_tree_size(hosts) == 0 && is_this_machine(name))
@@ -81,7 +81,7 @@ static int find_login(Ctl *ctl, const char *cluster, Inspection *inspection, MrE
                              : adopt_login_convert(inspection->translation.login, inspection->login,
                                                    err);
         r = adopt_get(ctl, "secrets", name, &secret, err);
-        TREE_EACH_IN (item, secret, "data") {
+        MR_TREE_EACH_IN (item, secret, "data") {
                 _cleanup_(mr_buf_wipe) MrBuf value = {};
                 const char *encoded = mr_tree_string(item) ?: "";
                 if (mr_unbase64(encoded, strlen(encoded), &value) >= 0)
@@ -101,7 +101,7 @@ static int list_managed(Ctl *ctl, MrTree *ids, MrError *err) {
                 return r;
         _cleanup_free_ char *target = api_target(kind, NULL, NULL);
         r = api_get(ctl, target, &list, err);
-        TREE_EACH_IN (kafka, list, "items")
+        MR_TREE_EACH_IN (kafka, list, "items")
                 if (adopt_is_ordinary(kafka) || !adopt_text(kafka, "spec.inherited.clusterId") ||
                     mr_tree_find(kafka, "status.procedure", false))
                         mr_tree_set_bool(ids, adopt_text(kafka, "status.clusterId") ?: "", true);
@@ -205,7 +205,7 @@ int adopt_inspect(Ctl *ctl, char **hosts, size_t n, MrError *err) {
                 r = inspection_run(ctl, names, args, &inspection, err);
         if (r < 0)
                 return r;
-        TREE_EACH (document, inspection.translation.documents) {
+        MR_TREE_EACH (document, inspection.translation.documents) {
                 mr_buf_puts(&text, "---\n");
                 mr_yaml_write(document, &text);
         }

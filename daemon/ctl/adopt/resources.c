@@ -26,7 +26,7 @@ int adopt_other_pools(Ctl *ctl, const char *cluster, MrTree *pools, MrError *err
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
         int r = adopt_get(ctl, "KafkaNodePool", NULL, &list, err);
-        TREE_EACH_IN (pool, list, "items")
+        MR_TREE_EACH_IN (pool, list, "items")
                 if (!mr_streq(adopt_text(pool, ADOPT_CLUSTER_LABEL), cluster))
                         mr_tree_set_string(pools, adopt_text(pool, "metadata.name"),
                                            adopt_text(pool, ADOPT_CLUSTER_LABEL) ?: "");

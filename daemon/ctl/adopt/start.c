@@ -32,7 +32,7 @@ static int check_names(Ctl *ctl, const Documents *documents, const MrTree *kafka
         int r = adopt_other_pools(ctl, name, pools, err);
         if (r >= 0)
                 r = adopt_get(ctl, "Kafka", NULL, &all, err);
-        TREE_EACH_IN (other, all, "items") {
+        MR_TREE_EACH_IN (other, all, "items") {
                 bool has_name = mr_streq(adopt_text(other, "metadata.name"), name),
                      has_id = mr_streq(adopt_text(other, CLUSTER_ID), id);
                 if (has_name && !has_id)
@@ -58,7 +58,7 @@ static int check_names(Ctl *ctl, const Documents *documents, const MrTree *kafka
 }
 
 static bool has_node(const MrTree *kafka, const MrTree *node) {
-        TREE_EACH (other, mr_tree_find(kafka, NODES, false))
+        MR_TREE_EACH (other, mr_tree_find(kafka, NODES, false))
                 if (mr_tree_equal(mr_tree_get(node, "id"), mr_tree_get(other, "id")))
                         return mr_tree_get(other, "address") ||
                                (mr_tree_equal(mr_tree_get(node, "service"),
@@ -69,8 +69,8 @@ static bool has_node(const MrTree *kafka, const MrTree *node) {
 }
 
 static int check_nodes(const MrTree *kafka, const MrTree *documents, MrError *err) {
-        TREE_EACH (document, documents)
-                TREE_EACH (node, mr_tree_find(document, NODES, false))
+        MR_TREE_EACH (document, documents)
+                MR_TREE_EACH (node, mr_tree_find(document, NODES, false))
                         if (!has_node(kafka, node))
                                 return mr_fail(err, MR_INVALID, NODES,
                                                "node %" PRId64
@@ -81,14 +81,14 @@ static int check_nodes(const MrTree *kafka, const MrTree *documents, MrError *er
 }
 
 static void add_differing(MrTree *names, const MrTree *options, const MrTree *others) {
-        TREE_EACH (value, options)
+        MR_TREE_EACH (value, options)
                 if (!mr_tree_equal(value, mr_tree_get(others, mr_tree_key(options, value_at))))
                         mr_tree_set_bool(names, mr_tree_key(options, value_at), true);
 }
 
 /* YAML has numbers where Kafka has only text. */
 static void add_options(MrTree *options, const MrTree *config) {
-        TREE_EACH (value, config) {
+        MR_TREE_EACH (value, config) {
                 _cleanup_buf_ MrBuf text = {};
                 if (mr_tree_text(value, &text))
                         mr_tree_set_string(options, mr_tree_key(config, value_at),
@@ -101,7 +101,7 @@ static MrTree *options_of(const MrTree *kafka, const MrTree *id) {
 
         add_options(options, mr_tree_find(kafka, "spec.inherited.config", false));
         add_options(options, mr_tree_find(kafka, "spec.kafka.config", false));
-        TREE_EACH (node, mr_tree_find(kafka, NODES, false))
+        MR_TREE_EACH (node, mr_tree_find(kafka, NODES, false))
                 if (mr_tree_equal(mr_tree_get(node, "id"), id))
                         add_options(options, mr_tree_get(node, "config"));
         return options;
@@ -112,8 +112,8 @@ static int check_options(const MrTree *kafka, const MrTree *documents, MrError *
         _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 
-        TREE_EACH (document, documents)
-                TREE_EACH (node, mr_tree_find(document, NODES, false)) {
+        MR_TREE_EACH (document, documents)
+                MR_TREE_EACH (node, mr_tree_find(document, NODES, false)) {
                         const MrTree *id = mr_tree_get(node, "id");
                         _cleanup_(mr_tree_freep) MrTree *found = options_of(document, id),
                                                         *wanted = options_of(kafka, id);
@@ -138,7 +138,7 @@ static int inspect_again(Ctl *ctl, const MrTree *kafka, MrError *err) {
                               .cluster_id = adopt_text(kafka, CLUSTER_ID), .unseen = unseen};
         Translation *found = &inspection.translation;
 
-        TREE_EACH (node, mr_tree_find(kafka, NODES, false))
+        MR_TREE_EACH (node, mr_tree_find(kafka, NODES, false))
                 if (mr_tree_get(node, "address"))
                         mr_tree_set_bool(unseen, NUMBER_KEY(mr_tree_get_int(node, "id", -1)), true);
                 else if (mr_tree_get_string(node, "host"))

@@ -31,7 +31,7 @@ static int approve(const Follower *kafka, const MrTree *approval, MrError *err) 
 }
 
 static const MrTree *open_approval(const Follower *kafka, const char *reason) {
-        TREE_EACH (approval, mr_tree_find(kafka->tree, "status." MR_APPROVALS_KEY, false))
+        MR_TREE_EACH (approval, mr_tree_find(kafka->tree, "status." MR_APPROVALS_KEY, false))
                 if (mr_streq(mr_tree_get_string(approval, "reason"), reason) &&
                     approval_is_open(approval))
                         return approval;

@@ -44,9 +44,7 @@ static bool is_of(const MrTree *document, const char *group, const char *kinds) 
 /* Only a chart of a repository has a path. */
 static bool is_release(const MrTree *document) {
         return is_of(document, "helm.toolkit.fluxcd.io/", "HelmRelease") &&
-               mr_matches(mr_tree_string(
-                                  mr_tree_find(document, "spec.chart.spec.sourceRef.kind", false))
-                                  ?: "",
+               mr_matches(mr_tree_find_string(document, "spec.chart.spec.sourceRef.kind") ?: "",
                           "GitRepository|Bucket");
 }
 
@@ -106,7 +104,7 @@ static void put_filled(const char *text, const MrTree *values, MrBuf *out) {
                 _cleanup_free_ char *name = mr_strndup(text, strcspn(text, " }"));
                 const char *rest = text + strlen(name),
                            *value = mr_tree_get_string(values, name)
-                                            ?: mr_tree_string(mr_tree_find(values, name, false));
+                                            ?: mr_tree_find_string(values, name);
                 mr_buf_puts(out, value && rest + strspn(rest, " ") == end && !strpbrk(value, "{}")
                                          ? value
                                          : "*");
@@ -134,8 +132,7 @@ static void add_flux(const MrTree *applier, MrTree *targets) {
         MrTree *target = mr_tree_append(targets, mr_tree_new_map());
         copy_fields(spec, is_instance(applier) ? SOURCE_HARMLESS : FLUX_HARMLESS, target);
         set_path(target,
-                 mr_tree_string(mr_tree_find(
-                         spec, is_release(applier) ? "chart.spec.chart" : "path", false)),
+                 mr_tree_find_string(spec, is_release(applier) ? "chart.spec.chart" : "path"),
                  NULL);
         MrTree *source = mr_tree_get(target, "sourceRef");
         if (mr_tree_type(source) != MR_TREE_MAP)
@@ -218,7 +215,7 @@ static void take_entries(MrTree *generator, const ApplierFiles *files, MrTree *e
                         take_entries(part, files, entries);
                         continue;
                 }
-                TREE_EACH (entry, part)
+                MR_TREE_EACH (entry, part)
                         if (!mr_streq(key, "files"))
                                 mr_tree_append(entries, mr_tree_copy(entry));
                         else if (files)
@@ -242,26 +239,25 @@ static void add_set(const MrTree *set, const ApplierFiles *files, MrTree *target
         const MrTree *spec = mr_tree_find(set, "template.spec", false);
         _cleanup_(mr_tree_freep) MrTree *generators = mr_tree_copy(mr_tree_get(set, "generators"));
 
-        TREE_EACH (generator, generators) {
+        MR_TREE_EACH (generator, generators) {
                 _cleanup_(mr_tree_freep) MrTree *entries = mr_tree_new_list();
                 take_entries(generator, files, entries);
                 if (mr_tree_size(entries) == 0 || mr_tree_size(entries) > TARGETS_MAX)
                         add_argo(spec, mr_tree_size(entries) > 0 ? entries : NULL, targets);
                 else
-                        TREE_EACH (entry, entries)
+                        MR_TREE_EACH (entry, entries)
                                 add_argo(spec, entry, targets);
         }
         if (mr_tree_size(generators) == 0)
                 add_argo(spec, NULL, targets);
-        TREE_EACH (target, targets) {
+        MR_TREE_EACH (target, targets) {
                 if (overrides_path(set))
                         mr_tree_set_string(target, "path", "*");
                 copy_fields(set, SET_HARMLESS "|generators|template", target);
                 mr_tree_set(target, "generators", mr_tree_share(generators));
                 /* An Application with another name replaces the old one. */
-                mr_tree_set_string(
-                        target, "template",
-                        mr_tree_string(mr_tree_find(set, "template.metadata.name", false)));
+                mr_tree_set_string(target, "template",
+                                   mr_tree_find_string(set, "template.metadata.name"));
         }
 }
 
@@ -285,8 +281,7 @@ MrTree *applier_hazards(const MrTree *applier) {
                                      ?: mr_tree_get(applier, "spec"),
                      *automated = mr_tree_find(spec, "syncPolicy.automated", false),
                      *options = mr_tree_find(spec, "syncPolicy.syncOptions", false);
-        const char *policy =
-                mr_tree_string(mr_tree_find(applier, "spec.syncPolicy.applicationsSync", false));
+        const char *policy = mr_tree_find_string(applier, "spec.syncPolicy.applicationsSync");
         MrTree *set = mr_tree_new_map();
 
         if (mr_tree_find(applier, "spec.generators", false) &&
@@ -303,7 +298,7 @@ MrTree *applier_hazards(const MrTree *applier) {
             !mr_tree_has_string(options, "Prune=false") &&
             !mr_tree_has_string(options, "Prune=confirm"))
                 mr_tree_set(set, "prune", NULL);
-        TREE_EACH (option, options)
+        MR_TREE_EACH (option, options)
                 if (!mr_matches(mr_tree_string(option) ?: "", OPTION_HARMLESS))
                         mr_tree_set(set, mr_tree_string(option), NULL);
         return set;
@@ -320,7 +315,7 @@ bool applier_line_is_harmless(const char *line) {
 }
 
 static void add_directives(const MrTree *tree, MrTree *found) {
-        TREE_EACH (value, tree) {
+        MR_TREE_EACH (value, tree) {
                 const char *key = mr_tree_key(tree, value_at) ?: "";
                 add_directives(value, found);
                 if (!strchr(key, '/') || mr_starts_with(key, "strimzi.io/") ||

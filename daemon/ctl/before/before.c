@@ -205,7 +205,7 @@ static void note_repair(const Documents *old, const Documents *next, const char 
 
 /* A pull request cannot correct the old files, so their syntax errors have a code. */
 static void add_unparsed(const Documents *old, const Documents *next, MrTree *report) {
-        TREE_EACH (entry, old->unparsed) {
+        MR_TREE_EACH (entry, old->unparsed) {
                 const char *digest = mr_tree_key(old->unparsed, entry_at);
                 if (!mr_tree_get(next->unparsed, digest))
                         note_repair(old, next, digest, report);

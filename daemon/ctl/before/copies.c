@@ -7,8 +7,8 @@
 static bool is_reached(const MrTree *route) {
         const MrTree *unlisted = mr_tree_get(route, "unlisted");
 
-        TREE_EACH_IN (targets, route, "appliers")
-                TREE_EACH (target, targets) {
+        MR_TREE_EACH_IN (targets, route, "appliers")
+                MR_TREE_EACH (target, targets) {
                         const char *folder = mr_tree_key(mr_tree_get(target, "folders"), 0),
                                    *last = mr_tree_key(unlisted, mr_tree_size(unlisted) - 1);
                         if (!last || (!mr_streq(last, folder) && !mr_below(last, folder)))
@@ -22,16 +22,16 @@ MrTree *copies_find(const Registry *registry, const Documents *documents) {
         MrTree *files = mr_tree_new_map();
 
         survey_make(registry, documents, documents, &sides);
-        TREE_EACH (entries, sides.old.objects) {
+        MR_TREE_EACH (entries, sides.old.objects) {
                 bool is_applied = false;
                 if (objects_role(entries) != ROLE_RESOURCE)
                         continue;
-                TREE_EACH (entry, entries) {
+                MR_TREE_EACH (entry, entries) {
                         _cleanup_(mr_tree_freep) MrTree *route = route_of_entry(&sides.old, entry);
                         mr_tree_set_bool(entry, "is_reached", is_reached(route));
                         is_applied |= is_reached(route);
                 }
-                TREE_EACH (entry, entries) {
+                MR_TREE_EACH (entry, entries) {
                         _cleanup_free_ char *file =
                                 folders_resolve(".", mr_tree_get_string(entry, "source") ?: "");
                         mr_tree_set_bool(files, file,

@@ -52,7 +52,7 @@ static bool is_foreign(const Field *field, const MrTree *tree) {
 
 /* Whether a patch deletes or replaces something. */
 static bool removes(const MrTree *patch) {
-        TREE_EACH (part, patch)
+        MR_TREE_EACH (part, patch)
                 if (mr_streq(mr_tree_key(patch, part_at), "$patch") ||
                     mr_tree_type(part) == MR_TREE_NULL || removes(part))
                         return true;
@@ -85,7 +85,7 @@ static void add_patch(const Field *field, const MrTree *patch, MrTree *list) {
 
 static void add_documents(const Field *field, const MrTree *documents, bool is_patch,
                           MrTree *list) {
-        TREE_EACH (document, documents)
+        MR_TREE_EACH (document, documents)
                 if (is_patch)
                         add_patch(field, document, list);
                 else
@@ -149,7 +149,7 @@ static void flatten(const Field *field, const MrTree *tree, bool is_patch, MrTre
 
         if (is_foreign(field, target))
                 return;
-        TREE_EACH (part, tree) {
+        MR_TREE_EACH (part, tree) {
                 const size_t n = mr_tree_size(list);
                 /* The target comes last. Its patch may have nothing that counts. */
                 if (part == target && n > start)
@@ -178,7 +178,7 @@ static void add_kustomization(Field field, bool is_applied, MrTree *fields) {
 static void add_components(Field field, const MrTree *names, MrTree *list) {
         const char *start = field.folder;
 
-        TREE_EACH (name, names) {
+        MR_TREE_EACH (name, names) {
                 _cleanup_(mr_tree_freep) MrTree *fields = mr_tree_new_map();
                 field.folder = survey_resolve(field.survey, start, mr_tree_string(name) ?: "");
                 if (!field.folder || !survey_kustomization(field.survey, field.folder))
@@ -193,7 +193,7 @@ static void add_components(Field field, const MrTree *names, MrTree *list) {
 
 /* Whether a step selects objects by a key that `tree` has at any depth. */
 static bool is_selected(const char *selectors, const MrTree *tree) {
-        TREE_EACH (part, selectors ? tree : NULL) {
+        MR_TREE_EACH (part, selectors ? tree : NULL) {
                 const char *key = mr_tree_key(tree, part_at);
                 if (mr_tree_size(part) > 0 ? is_selected(selectors, part)
                                            : key && strstr(selectors, key))
@@ -244,7 +244,7 @@ MrTree *fields_of_target(const Sides *sides, const Survey *survey, const MrTree 
         MrTree *fields = mr_tree_new_map();
         const char *folder = mr_tree_size(folders) == 1 ? mr_tree_key(folders, 0) : NULL;
 
-        TREE_EACH (value, all)
+        MR_TREE_EACH (value, all)
                 if (!mr_streq(mr_tree_key(all, value_at), "path"))
                         add_field((Field){sides, survey, folder, seen, mr_tree_key(all, value_at)},
                                   value, fields);

@@ -180,7 +180,7 @@ void files_list(Survey *survey) {
         for (size_t i = 0; i < mr_tree_size(documents->folders.read); i++)
                 mr_tree_set(survey->files,
                             survey_path(survey, mr_tree_key(documents->folders.read, i)), NULL);
-        TREE_EACH (entry, documents->unparsed)
+        MR_TREE_EACH (entry, documents->unparsed)
                 add_source(survey, mr_tree_get_string(entry, "source"));
         for (size_t i = 0; i < mr_tree_size(documents->folders.read); i++)
                 add_folder(survey, mr_tree_key(documents->folders.read, i), 0);
@@ -200,8 +200,8 @@ static void add_near(const char *path, MrTree *near) {
 
 /* A program may read any file below its folder. */
 static void add_programs(const MrTree *route, MrTree *near) {
-        TREE_EACH_IN (targets, route, "appliers")
-                TREE_EACH (target, targets) {
+        MR_TREE_EACH_IN (targets, route, "appliers")
+                MR_TREE_EACH (target, targets) {
                         const MrTree *folders = mr_tree_get(target, "folders");
                         if (!mr_tree_find(target, "fields.plugin", false) &&
                             !mr_tree_find(target, "fields.directory.jsonnet", false))
@@ -215,13 +215,13 @@ static void add_programs(const MrTree *route, MrTree *near) {
 static MrTree *find_near(const Sides *sides) {
         MrTree *near = mr_tree_new_map();
 
-        TREE_EACH (subject, sides->subjects)
-                TREE_EACH (route, subject) {
+        MR_TREE_EACH (subject, sides->subjects)
+                MR_TREE_EACH (route, subject) {
                         const MrTree *files = mr_tree_get(route, "files");
                         for (size_t i = 0; i < mr_tree_size(files); i++)
                                 add_near(mr_tree_key(files, i), near);
                 }
-        TREE_EACH (subject, sides->subjects) {
+        MR_TREE_EACH (subject, sides->subjects) {
                 const char *file = mr_tree_key(mr_tree_find(subject, "old.files", false), 0);
                 add_programs(mr_tree_get(subject, "old"), near);
                 if (!file || !mr_tree_get(mr_tree_get(sides->old.files, file), "has_ours") ||
@@ -247,7 +247,7 @@ static bool is_near(const MrTree *near, const char *path) {
 
 /* Whether a file that a chart renders is a subject, or a chart inside it has one. */
 static bool uses_values(const Sides *sides, const char *chart) {
-        TREE_EACH (subject, sides->subjects) {
+        MR_TREE_EACH (subject, sides->subjects) {
                 const char *file = mr_tree_key(mr_tree_find(subject, "old.files", false), 0) ?: "",
                            *rest = mr_below(file, chart);
                 if (rest && (mr_starts_with(rest, "charts/") ||
@@ -266,7 +266,7 @@ static bool is_read(const Sides *sides, const MrTree *near, const char *path) {
                 return is_near(near, path);
         if (survey_resolve(&sides->old, folder, "Chart.yaml"))
                 return uses_values(sides, folder);
-        TREE_EACH (file, sides->old.files)
+        MR_TREE_EACH (file, sides->old.files)
                 has_templates |= mr_tree_get(file, "has_ours") &&
                                  strstr(mr_tree_key(sides->old.files, file_at), "/templates/");
         return has_templates || is_near(near, path);

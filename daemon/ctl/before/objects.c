@@ -58,14 +58,14 @@ static MrTree *add(Survey *survey, const char *key, Role role, MrTree *take_tree
 static void add_ours(Survey *survey) {
         const Documents *documents = survey->documents;
 
-        TREE_EACH (place, documents->places) {
+        MR_TREE_EACH (place, documents->places) {
                 const Document *one = documents->items[mr_tree_int(place, 0)];
                 add(survey, mr_tree_key(documents->places, place_at),
                     one->resource.kind->is_data ? ROLE_DATA : ROLE_RESOURCE,
                     mr_tree_share(one->tree), one->source);
         }
-        TREE_EACH (list, documents->flaws)
-                TREE_EACH (one, list)
+        MR_TREE_EACH (list, documents->flaws)
+                MR_TREE_EACH (one, list)
                         add(survey, mr_tree_key(documents->flaws, list_at),
                             mr_tree_get(one, "is_data") ? ROLE_DATA : ROLE_RESOURCE,
                             mr_tree_share(mr_tree_get(one, "tree")),
@@ -74,15 +74,11 @@ static void add_ours(Survey *survey) {
 
 /* --- the objects of other programs */
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 /* kustomize gives its namespace to a Namespace as the name. */
 static char *key_of(const MrTree *tree) {
         const char *kind = mr_tree_get_string(tree, "kind") ?: "?",
-                   *ns = text_at(tree, "metadata.namespace"),
-                   *name = text_at(tree, "metadata.name") ?: "?";
+                   *ns = mr_tree_find_string(tree, "metadata.namespace"),
+                   *name = mr_tree_find_string(tree, "metadata.name") ?: "?";
 
         if (mr_matches(kind, "CustomResourceDefinition|Namespace|PersistentVolume|Project"))
                 return mr_strf("%s/%.253s", kind, mr_streq(kind, "Namespace") ? ns ?: name : name);
@@ -114,9 +110,10 @@ static Role role_of_chart(const Survey *survey, const char *address, const MrTre
 }
 
 static void add_chart(Survey *survey, const char *owner, const MrTree *spec, const char *source) {
-        const char *chart = text_at(spec, "chart") ?: text_at(spec, "chart.spec.chart")
-                                                   ?: text_at(spec, "chartRef.name");
-        const char *from = text_at(spec, "repoURL") ?: text_at(spec, "chart.spec.sourceRef.name");
+        const char *chart = mr_tree_find_string(spec, "chart") ?: mr_tree_find_string(spec, "chart.spec.chart")
+                                                   ?: mr_tree_find_string(spec, "chartRef.name");
+        const char *from = mr_tree_find_string(spec, "repoURL")
+                                   ?: mr_tree_find_string(spec, "chart.spec.sourceRef.name");
         _cleanup_free_ char *address = mr_strf("%s/%s", from ?: "", chart ?: ""),
                             *key = mr_strf("the chart %.253s of %s", chart ?: "", owner);
         const Role role = chart ? role_of_chart(survey, address, spec) : ROLE_OTHER;
@@ -129,7 +126,7 @@ static void add_chart(Survey *survey, const char *owner, const MrTree *spec, con
 static void add_repeated(const MrTree *others, MrTree *repeated) {
         _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
 
-        TREE_EACH (entry, others) {
+        MR_TREE_EACH (entry, others) {
                 _cleanup_free_ char *key = key_of(mr_tree_get(entry, "tree"));
                 mr_tree_set(mr_tree_get(seen, key) ? repeated : seen, key, NULL);
         }
@@ -152,7 +149,7 @@ static void add_other(Survey *survey, MrTree *tree, const char *source, const Mr
         }
         spec = mr_tree_find(spec, "template.spec", false) ?: spec;
         add_chart(survey, key, mr_tree_get(spec, "source"), source);
-        TREE_EACH_IN (one, spec, "sources")
+        MR_TREE_EACH_IN (one, spec, "sources")
                 add_chart(survey, key, one, source);
 }
 
@@ -161,7 +158,7 @@ static void add_others(Survey *survey, const Documents *other) {
 
         add_repeated(survey->documents->others, repeated);
         add_repeated(other->others, repeated);
-        TREE_EACH (entry, survey->documents->others) {
+        MR_TREE_EACH (entry, survey->documents->others) {
                 MrTree *tree = mr_tree_get(entry, "tree");
                 const char *source = mr_tree_get_string(entry, "source");
                 if (!kustomization_is(source) || mr_tree_get(tree, "spec"))
@@ -179,7 +176,7 @@ static void add_contents(Survey *survey, const char *folder, const MrTree *tree,
 
         if (path && mr_tree_type(mr_tree_get(survey->files, path)) == MR_TREE_MAP)
                 mr_tree_append(contents, survey_read(survey, path));
-        TREE_EACH (part, tree)
+        MR_TREE_EACH (part, tree)
                 add_contents(survey, folder, part, contents);
 }
 
@@ -188,7 +185,7 @@ static void add_generators(Survey *survey, const char *folder, const char *field
                            const char *kind) {
         const MrTree *kustomization = survey_kustomization(survey, folder);
 
-        TREE_EACH_IN (generator, kustomization, field) {
+        MR_TREE_EACH_IN (generator, kustomization, field) {
                 MrTree *tree = mr_tree_new_map(), *metadata = mr_tree_need_map(tree, "metadata"),
                        *spec = mr_tree_need_map(tree, "spec");
                 mr_tree_set_string(tree, "kind", kind);
@@ -216,16 +213,19 @@ static bool is_local_chart(const Survey *survey, const char *name) {
 }
 
 static void add_charts(Survey *survey, const char *folder) {
-        TREE_EACH_IN (chart, survey_kustomization(survey, folder), "helmCharts") {
+        MR_TREE_EACH_IN (chart, survey_kustomization(survey, folder), "helmCharts") {
                 const char *name = mr_tree_get_string(chart, "name") ?: "";
                 _cleanup_free_ char *key = mr_strf("the chart %.253s", name),
-                                    *address = mr_strf("%s/%s", text_at(chart, "repo") ?: "", name);
+                                    *address =
+                                            mr_strf("%s/%s",
+                                                    mr_tree_find_string(chart, "repo") ?: "", name);
                 MrTree *tree = mr_tree_new_map();
                 mr_tree_set(tree, "chart", mr_tree_copy(chart));
                 add_contents(survey, folder, chart, mr_tree_need_list(tree, "files"));
-                const Role role = !text_at(chart, "repo") && is_local_chart(survey, name)
-                                          ? ROLE_OPAQUE
-                                          : role_of_chart(survey, address, tree);
+                const Role role =
+                        !mr_tree_find_string(chart, "repo") && is_local_chart(survey, name)
+                                ? ROLE_OPAQUE
+                                : role_of_chart(survey, address, tree);
                 mr_tree_set_string(add(survey, key, role, tree, NULL), "folder", folder);
         }
 }
@@ -233,7 +233,7 @@ static void add_charts(Survey *survey, const char *folder) {
 /* The old files may be an extract, so an input above the folder may be missing. The URL of an
  * operator changes with each release. */
 static void add_unread(Survey *survey, const char *folder, const MrTree *inputs) {
-        TREE_EACH (input, inputs) {
+        MR_TREE_EACH (input, inputs) {
                 const char *name = mr_tree_string(input), *real = mr_tree_key(inputs, input_at);
                 const bool is_there = access(real, F_OK) == 0, is_remote = mr_matches(name, REMOTE);
                 if (survey_resolve(survey, folder, name) ||
@@ -257,14 +257,14 @@ void objects_list(Survey *survey, const Documents *other) {
 
         add_ours(survey);
         add_others(survey, other);
-        TREE_EACH (entry, folders->read) {
+        MR_TREE_EACH (entry, folders->read) {
                 const char *folder = survey_path(survey, mr_tree_key(folders->read, entry_at));
                 add_generators(survey, folder, "configMapGenerator", "ConfigMap");
                 add_generators(survey, folder, "secretGenerator", "Secret");
                 add_charts(survey, folder);
                 add_unread(survey, folder, mr_tree_get(entry, "inputs"));
         }
-        TREE_EACH (file, survey->files) {
+        MR_TREE_EACH (file, survey->files) {
                 const char *path = mr_tree_key(survey->files, file_at);
                 _cleanup_free_ char *real = mr_strf("%s%s", survey->top, path),
                                     *key = mr_strf("the file %s", path + !!*path);
@@ -314,7 +314,7 @@ static MrTree *content_of(const Sides *sides, const MrTree *entry, Use use) {
 MrTree *objects_content(const Sides *sides, const MrTree *entries, Use use) {
         MrTree *digests = mr_tree_new_map();
 
-        TREE_EACH (entry, entries) {
+        MR_TREE_EACH (entry, entries) {
                 _cleanup_(mr_tree_freep) MrTree *content = content_of(sides, entry, use);
                 char digest[MR_DIGEST_MAX];
                 mr_tree_digest(content, digest);

@@ -23,14 +23,14 @@ static void add_named(Survey *survey, const char *folder, const MrTree *tree) {
                 survey_locate(survey, NULL, strchr(text, '/') + 1, found);
         for (size_t i = 0; i < mr_tree_size(found); i++)
                 mr_tree_set(survey->named, mr_tree_key(found, i), NULL);
-        TREE_EACH (part, tree)
+        MR_TREE_EACH (part, tree)
                 add_named(survey, folder, part);
 }
 
 static void add_listers(Survey *survey) {
         const MrTree *read = survey->documents->folders.read;
 
-        TREE_EACH (entry, read) {
+        MR_TREE_EACH (entry, read) {
                 const char *folder = survey_path(survey, mr_tree_key(read, entry_at));
                 const MrTree *inputs = mr_tree_get(entry, "inputs");
                 for (size_t i = 0; i < mr_tree_size(inputs); i++) {
@@ -71,7 +71,7 @@ static void read_entries(const void *userdata, const char *glob, MrTree *list) {
 /* Returns whether a path that the command does not name exists. */
 static bool look_outside(const MrTree *entry, MrTree *target) {
         _cleanup_free_ char *root = folders_resolve(".", mr_tree_get_string(entry, "source"));
-        const char *path = mr_tree_string(mr_tree_find(target, "fields.path", false));
+        const char *path = mr_tree_find_string(target, "fields.path");
 
         for (char *slash; *path && (slash = strrchr(root, '/')) && slash > root;) {
                 *slash = '\0';
@@ -113,27 +113,26 @@ void routes_index(Survey *survey) {
         bool is_any_here = false;
 
         add_listers(survey);
-        TREE_EACH (entries, survey->objects)
-                TREE_EACH (entry, objects_role(entries) == ROLE_APPLIER ? entries : NULL) {
+        MR_TREE_EACH (entries, survey->objects)
+                MR_TREE_EACH (entry, objects_role(entries) == ROLE_APPLIER ? entries : NULL) {
                         const Generating generating = {survey, mr_tree_get_string(entry, "file")};
                         _cleanup_(mr_tree_freep) MrTree *list =
                                 applier_targets(mr_tree_get(entry, "tree"),
                                                 &(ApplierFiles){read_entries, &generating});
-                        TREE_EACH (fields, list)
+                        MR_TREE_EACH (fields, list)
                                 is_any_here |=
                                         add_target(survey, mr_tree_key(survey->objects, entries_at),
                                                    entry, fields);
                 }
-        TREE_EACH (targets, survey->targets)
-                TREE_EACH (target, targets)
+        MR_TREE_EACH (targets, survey->targets)
+                MR_TREE_EACH (target, targets)
                         if (tree_count(target, "folders") == 0 && !mr_tree_get(target, "is_unread"))
-                                mr_tree_set_bool(
-                                        target, "is_unread",
-                                        !is_any_here ||
-                                                objects_is_hint(
-                                                        mr_tree_get_string(target, "applier")) ||
-                                                objects_is_hint(mr_tree_string(mr_tree_find(
-                                                        target, "fields.path", false))));
+                                mr_tree_set_bool(target, "is_unread",
+                                                 !is_any_here ||
+                                                         objects_is_hint(mr_tree_get_string(
+                                                                 target, "applier")) ||
+                                                         objects_is_hint(mr_tree_find_string(
+                                                                 target, "fields.path")));
 }
 
 /* --- routes */
@@ -143,7 +142,7 @@ void routes_index(Survey *survey) {
 static void add_applier(MrTree *target, const char *folder, const char *rest, const char *spot,
                         MrTree *route) {
         const char *key = mr_tree_get_string(target, "applier"),
-                   *path = mr_tree_string(mr_tree_find(target, "fields.path", false));
+                   *path = mr_tree_find_string(target, "fields.path");
 
         mr_tree_set(mr_tree_need_map(mr_tree_need_map(route, "appliers"), key),
                     NUMBER_KEY(mr_tree_get_int(target, "index", 0)), mr_tree_share(target));
@@ -168,12 +167,12 @@ static void add_folders_above(const Survey *survey, const char *folder, const ch
                 if (survey_kustomization(survey, above))
                         mr_tree_set(mr_tree_need_map(route, "unlisted"), above, NULL);
                 else
-                        TREE_EACH_IN (lister, survey->listers, above)
+                        MR_TREE_EACH_IN (lister, survey->listers, above)
                                 add_kustomization(
                                         survey,
                                         mr_tree_key(mr_tree_get(survey->listers, above), lister_at),
                                         false, route);
-                TREE_EACH_IN (target, survey->covers, above) {
+                MR_TREE_EACH_IN (target, survey->covers, above) {
                         add_applier(target, folder, folder + strlen(above), spot, route);
                         is_covered = true;
                 }
@@ -234,15 +233,15 @@ MrTree *route_of_entry(const Survey *survey, const MrTree *entry) {
 MrTree *route_of(const Survey *survey, const char *key) {
         MrTree *route = mr_tree_get(survey->objects, key) ? mr_tree_new_map() : NULL;
 
-        TREE_EACH_IN (entry, survey->objects, key)
+        MR_TREE_EACH_IN (entry, survey->objects, key)
                 add_entry(survey, entry, route);
         return route;
 }
 
 /* Whether something may choose files by their names. */
 static bool has_filter(const Survey *survey, const MrTree *route) {
-        TREE_EACH_IN (targets, route, "appliers")
-                TREE_EACH (target, targets)
+        MR_TREE_EACH_IN (targets, route, "appliers")
+                MR_TREE_EACH (target, targets)
                         if (mr_tree_find(target, "fields.directory.include", false) ||
                             mr_tree_find(target, "fields.directory.exclude", false) ||
                             mr_tree_find(target, "fields.plugin", false))
@@ -251,7 +250,7 @@ static bool has_filter(const Survey *survey, const MrTree *route) {
                 if (mr_ends_with(mr_tree_key(survey->files, i), "/.sourceignore") ||
                     mr_ends_with(mr_tree_key(survey->files, i), "/.helmignore"))
                         return true;
-        TREE_EACH (entries, survey->objects)
+        MR_TREE_EACH (entries, survey->objects)
                 if (objects_role(entries) == ROLE_SOURCE &&
                     (mr_tree_find(entries, "[0].tree.spec.ignore", false) ||
                      mr_tree_find(entries, "[0].tree.spec.sparseCheckout", false)))
@@ -262,7 +261,7 @@ static bool has_filter(const Survey *survey, const MrTree *route) {
 bool route_has_moved(const Survey *old, const MrTree *from, const MrTree *to) {
         const MrTree *places = mr_tree_get(from, "places"), *files = mr_tree_get(from, "files");
 
-        TREE_EACH (spot, places)
+        MR_TREE_EACH (spot, places)
                 if (!mr_tree_get(mr_tree_get(to, "places"), mr_tree_key(places, spot_at)) &&
                     !mr_tree_get(mr_tree_get(to, "spots"), mr_tree_string(spot)))
                         return true;

@@ -24,7 +24,7 @@ typedef struct Review {
 static bool has_post_build(const Documents *documents) {
         _cleanup_buf_ MrBuf text = {};
 
-        TREE_EACH (entry, documents->others)
+        MR_TREE_EACH (entry, documents->others)
                 if (applier_is(mr_tree_get(entry, "tree")))
                         mr_json_write(entry, 0, &text);
         mr_json_write(documents->folders.read, 0, &text);
@@ -211,7 +211,7 @@ MrTree *stand_ins_plan(OfflineArgs args, const Documents *old, const Documents *
                       *reports = plan_with(&review, written, values, warnings);
         vary(&review, written, reports);
         _cleanup_buf_ MrBuf used = {};
-        TREE_EACH (entries, to)
+        MR_TREE_EACH (entries, to)
                 if (!mr_tree_get(mr_tree_at(entries, 0), "is_data"))
                         mr_json_write(entries, 0, &used);
         for (size_t i = 0; mr_tree_size(reports) > 0 && i < mr_tree_size(values); i++) {

@@ -15,8 +15,8 @@ void steering_add(Sides *sides, const char *start, const char *key, const char *
 static void write_lines(const Sides *sides) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
 
-        TREE_EACH (ends, sides->lines)
-                TREE_EACH (keys, ends) {
+        MR_TREE_EACH (ends, sides->lines)
+                MR_TREE_EACH (keys, ends) {
                         before_note_edit(sides->report, keys, NULL);
                         before_add(sides->report, MR_UNKNOWN, NULL, "%s%s%s",
                                    mr_tree_key(sides->lines, ends_at), mr_names_text(arena, keys),
@@ -30,7 +30,7 @@ static MrTree *directives_of(const Sides *sides, const Survey *survey, const cha
         static const char *const fields[] = {"tree.metadata.annotations", "tree.metadata.labels"};
         MrTree *all = mr_tree_new_map();
 
-        TREE_EACH_IN (entry, survey->objects, key) {
+        MR_TREE_EACH_IN (entry, survey->objects, key) {
                 const char *mark = mr_tree_get_string(survey->documents->parsed,
                                                       mr_tree_get_string(entry, "source") ?: "");
                 mr_tree_set_string(all, mark, "comment");
@@ -80,7 +80,7 @@ static void compare_content(Sides *sides, const char *key, Use use, const char *
 }
 
 static bool is_plain(const Survey *survey, const char *key) {
-        TREE_EACH_IN (entry, survey->objects, key)
+        MR_TREE_EACH_IN (entry, survey->objects, key)
                 if (mr_tree_get_int(entry, "role", 0) != ROLE_DATA)
                         return false;
         return true;
@@ -132,7 +132,7 @@ static void compare_subject(Sides *sides, const char *key, const MrTree *subject
 
 /* Even that of another program may hold something of ours that the files do not show. */
 static void compare_holders(Sides *sides) {
-        TREE_EACH (entries, sides->old.objects) {
+        MR_TREE_EACH (entries, sides->old.objects) {
                 const char *key = mr_tree_key(sides->old.objects, entries_at);
                 if (objects_role(entries) == ROLE_HOLDER && !mr_tree_get(sides->next.objects, key))
                         steering_add(sides, "the edit removes ", key,
@@ -147,9 +147,9 @@ static void compare_holders(Sides *sides) {
 static void check_unread(const Sides *sides) {
         bool has_resources = false;
 
-        TREE_EACH (entries, sides->next.objects)
+        MR_TREE_EACH (entries, sides->next.objects)
                 has_resources |= objects_role(entries) == ROLE_RESOURCE;
-        TREE_EACH (entries, sides->next.objects) {
+        MR_TREE_EACH (entries, sides->next.objects) {
                 const char *key = mr_tree_key(sides->next.objects, entries_at);
                 if (mr_tree_get(mr_tree_at(entries, 0), "unread"))
                         before_add(sides->report, has_resources ? "warnings" : MR_UNKNOWN, NULL,
@@ -163,7 +163,7 @@ static void check_unread(const Sides *sides) {
 
 /* A new file is easily left out of the list. */
 static void check_unlisted(const Sides *sides) {
-        TREE_EACH (entries, sides->next.objects) {
+        MR_TREE_EACH (entries, sides->next.objects) {
                 const char *key = mr_tree_key(sides->next.objects, entries_at);
                 if (objects_role(entries) != ROLE_RESOURCE || mr_tree_get(sides->old.objects, key))
                         continue;
@@ -182,7 +182,7 @@ static void check_unlisted(const Sides *sides) {
 static void check_missing(const Sides *sides) {
         const MrTree *listers = sides->next.listers;
 
-        TREE_EACH (folders, listers) {
+        MR_TREE_EACH (folders, listers) {
                 const char *path = mr_tree_key(listers, folders_at),
                            *folder = mr_tree_key(folders, 0), *name = mr_below(path, folder);
                 _cleanup_free_ char *real = mr_strf("%s%s", sides->next.top, path);
@@ -201,7 +201,7 @@ void steering_compare(const Registry *registry, const Documents *old, const Docu
         sides.report = report;
         sides.read = read;
         subjects_choose(&sides);
-        TREE_EACH (subject, sides.subjects)
+        MR_TREE_EACH (subject, sides.subjects)
                 compare_subject(&sides, mr_tree_key(sides.subjects, subject_at), subject);
         compare_holders(&sides);
         files_compare(&sides);

@@ -78,7 +78,7 @@ static bool compare_kustomizations(Sides *sides, const char *key, const MrTree *
 
         for (size_t i = 0; i < mr_tree_size(old); i++)
                 mr_tree_remove(added, mr_tree_key(old, i));
-        TREE_EACH (is_applied, old) {
+        MR_TREE_EACH (is_applied, old) {
                 const char *folder = mr_tree_key(old, is_applied_at);
                 _cleanup_free_ char *name = name_of(folder),
                                     *now = mr_tree_get(next, folder)
@@ -92,7 +92,7 @@ static bool compare_kustomizations(Sides *sides, const char *key, const MrTree *
                         add_step(sides, name, "no longer includes", key, DELETED);
                 has_all &= !!now;
         }
-        TREE_EACH (is_applied, added) {
+        MR_TREE_EACH (is_applied, added) {
                 const char *folder = mr_tree_key(added, is_applied_at);
                 if (!is_new_overlay(sides, folder, mr_tree_bool(is_applied, false)))
                         compare_kustomization(sides, NULL, folder, mr_tree_bool(is_applied, false));
@@ -118,7 +118,7 @@ static MrTree *fields_of(const Sides *sides, const Survey *survey, const MrTree 
                          bool with_path) {
         MrTree *list = mr_tree_new_list();
 
-        TREE_EACH (target, targets) {
+        MR_TREE_EACH (target, targets) {
                 MrTree *fields = mr_tree_append(list, fields_of_target(sides, survey, target));
                 if (with_path)
                         tree_carry(fields, "path", mr_tree_get(target, "fields"), "path");
@@ -165,7 +165,7 @@ static void compare_targets(Sides *sides, const char *applier, const MrTree *fro
                                        REWRITING);
                         mr_tree_remove_at(old, i);
                 }
-        TREE_EACH (fields, old)
+        MR_TREE_EACH (fields, old)
                 if (mr_tree_size(next) > 0)
                         compare_fields(sides, applier, fields,
                                        mr_tree_at(next, fields_at) ?: mr_tree_at(next, 0),
@@ -203,7 +203,7 @@ static char *key_of_targets(const char *applier, const MrTree *from, const MrTre
 static bool compare_appliers(Sides *sides, const char *key, const MrTree *old, const MrTree *next) {
         bool has_all = true;
 
-        TREE_EACH (from, old) {
+        MR_TREE_EACH (from, old) {
                 const char *applier = mr_tree_key(old, from_at);
                 const MrTree *to = mr_tree_get(next, applier);
                 if (!to)
@@ -212,7 +212,7 @@ static bool compare_appliers(Sides *sides, const char *key, const MrTree *old, c
                         compare_targets(sides, applier, from, to, false);
                 has_all &= !!to;
         }
-        TREE_EACH (to, next) {
+        MR_TREE_EACH (to, next) {
                 const char *applier = mr_tree_key(next, to_at);
                 if (mr_tree_get(old, applier) || mr_streq(applier, key))
                         continue;
@@ -228,7 +228,7 @@ void steps_compare_unread(Sides *sides, const char *applier) {
         _cleanup_(mr_tree_freep) MrTree *unread = mr_tree_new_list();
         const MrTree *next = mr_tree_get(sides->next.targets, applier);
 
-        TREE_EACH_IN (target, sides->old.targets, applier)
+        MR_TREE_EACH_IN (target, sides->old.targets, applier)
                 if (mr_tree_get_bool(target, "is_unread", false))
                         mr_tree_append(unread, mr_tree_share(target));
         if (mr_tree_size(unread) > 0 && next)

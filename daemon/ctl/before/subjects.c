@@ -32,7 +32,7 @@ static bool is_reference(const char *key) {
 
 /* The planner does not know what a node does with a variable or a volume of its template. */
 static void add_names(Sides *sides, const MrTree *tree, Use use, bool is_in_reference) {
-        TREE_EACH (part, tree) {
+        MR_TREE_EACH (part, tree) {
                 const char *key = mr_tree_key(tree, part_at) ?: "", *text = mr_tree_string(part);
                 const bool refers = is_in_reference || is_reference(key);
                 if (mr_streq(key, "namespace") || mr_streq(key, "targetNamespace"))
@@ -105,10 +105,10 @@ static void follow_route(Sides *sides, const Survey *survey, const MrTree *route
                         note_step(sides, survey,
                                   fields_of_kustomization(sides, survey,
                                                           mr_tree_key(kustomizations, i), false));
-        TREE_EACH (targets, appliers) {
+        MR_TREE_EACH (targets, appliers) {
                 const char *key = mr_tree_key(appliers, targets_at);
                 follow(sides, key);
-                TREE_EACH (target, targets)
+                MR_TREE_EACH (target, targets)
                         if (set_add(survey->steps,
                                     mr_strf("%s %s", key, mr_tree_key(targets, target_at))))
                                 note_step(sides, survey, fields_of_target(sides, survey, target));
@@ -125,9 +125,9 @@ static void follow(Sides *sides, const char *key) {
                 follow_route(sides, &sides->old, mr_tree_set(subject, "old", from));
         if (to)
                 follow_route(sides, &sides->next, mr_tree_set(subject, "next", to));
-        TREE_EACH_IN (entry, sides->old.objects, key)
+        MR_TREE_EACH_IN (entry, sides->old.objects, key)
                 note_variables(mr_tree_get(entry, "tree"), &sides->old_text);
-        TREE_EACH_IN (entry, sides->next.objects, key) {
+        MR_TREE_EACH_IN (entry, sides->next.objects, key) {
                 const Role role = (Role) mr_tree_get_int(entry, "role", 0);
                 note_variables(mr_tree_get(entry, "tree"), &sides->next_text);
                 if (role == ROLE_APPLIER || role == ROLE_SOURCE || role == ROLE_OPAQUE)
@@ -141,7 +141,7 @@ static void follow(Sides *sides, const char *key) {
 static Use use_of_name(const Sides *sides, const char *name) {
         int64_t use = name ? mr_tree_get_int(sides->names, name, 0) : 0;
 
-        TREE_EACH (bits, name && sides->has_affixes ? sides->names : NULL)
+        MR_TREE_EACH (bits, name && sides->has_affixes ? sides->names : NULL)
                 if (!strchr(mr_tree_key(sides->names, bits_at), '/') &&
                     strstr(mr_tree_key(sides->names, bits_at), name))
                         use |= mr_tree_int(bits, 0);
@@ -151,12 +151,12 @@ static Use use_of_name(const Sides *sides, const char *name) {
 static Use use_of_data(const Sides *sides, const MrTree *tree) {
         static const char *const paths[] = {"metadata.name", "spec.secretName", "spec.target.name",
                                             "spec.template.metadata.name", "spec.destination.name"};
-        const char *name = mr_tree_string(mr_tree_find(tree, "metadata.name", false));
+        const char *name = mr_tree_find_string(tree, "metadata.name");
         _cleanup_(mr_tree_freep) MrTree *directives = applier_directives(tree);
         unsigned use = 0;
 
         for (size_t i = 0; i < MR_ELEMENTS(paths); i++)
-                use |= use_of_name(sides, mr_tree_string(mr_tree_find(tree, paths[i], false)));
+                use |= use_of_name(sides, mr_tree_find_string(tree, paths[i]));
         if (sides->has_argo && (mr_matches(name ?: "", ARGO_SETTINGS) ||
                                 mr_tree_get(directives, "argocd.argoproj.io/secret-type")))
                 use |= USE_OPAQUE;
@@ -168,9 +168,9 @@ Use subjects_use(const Sides *sides, const MrTree *entries) {
         const Role role = objects_role(entries);
         unsigned use = 0;
 
-        TREE_EACH (entry, entries) {
+        MR_TREE_EACH (entry, entries) {
                 const MrTree *tree = mr_tree_get(entry, "tree");
-                const char *name = mr_tree_string(mr_tree_find(tree, "metadata.name", false));
+                const char *name = mr_tree_find_string(tree, "metadata.name");
                 _cleanup_free_ char *pair =
                         mr_strf("%s/%s", mr_tree_get_string(tree, "kind") ?: "", name ?: "");
                 use |= (unsigned) mr_tree_get_int(sides->names, pair, 0);
@@ -201,7 +201,7 @@ static bool is_our_holder(const Sides *sides, const char *key) {
 }
 
 static void follow_needed(Sides *sides, const Survey *survey) {
-        TREE_EACH (entries, survey->objects) {
+        MR_TREE_EACH (entries, survey->objects) {
                 const char *key = mr_tree_key(survey->objects, entries_at);
                 const Role role = objects_role(entries);
                 if (role == ROLE_RESOURCE || mr_tree_get(sides->subjects, key))
@@ -213,7 +213,7 @@ static void follow_needed(Sides *sides, const Survey *survey) {
 }
 
 static bool has_unread_target(const Sides *sides, const char *key) {
-        TREE_EACH_IN (target, sides->old.targets, key)
+        MR_TREE_EACH_IN (target, sides->old.targets, key)
                 if (mr_tree_get_bool(target, "is_unread", false))
                         return true;
         return false;
@@ -221,11 +221,11 @@ static bool has_unread_target(const Sides *sides, const char *key) {
 
 /* A resource that comes or goes has its own lines in the plan. */
 void subjects_choose(Sides *sides) {
-        TREE_EACH (entries, sides->next.objects)
-                TREE_EACH (entry, objects_role(entries) == ROLE_RESOURCE ? entries : NULL)
+        MR_TREE_EACH (entries, sides->next.objects)
+                MR_TREE_EACH (entry, objects_role(entries) == ROLE_RESOURCE ? entries : NULL)
                         add_resource(sides, mr_tree_key(sides->next.objects, entries_at),
                                      mr_tree_get(entry, "tree"));
-        TREE_EACH (entries, sides->old.objects) {
+        MR_TREE_EACH (entries, sides->old.objects) {
                 const char *key = mr_tree_key(sides->old.objects, entries_at);
                 if (objects_role(entries) == ROLE_OPAQUE || has_unread_target(sides, key) ||
                     (objects_role(entries) == ROLE_RESOURCE &&

@@ -46,8 +46,8 @@ MrTree *variables_used(const Sides *sides, const MrTree *post_build) {
 
 /* A patch of a further applier may also add postBuild. */
 static bool substitutes(const Sides *sides, const MrTree *route) {
-        TREE_EACH_IN (targets, route, "appliers")
-                TREE_EACH (target, targets)
+        MR_TREE_EACH_IN (targets, route, "appliers")
+                MR_TREE_EACH (target, targets)
                         if (is_on(mr_tree_find(target, "fields.postBuild", false)) ||
                             sides->adds_post_build)
                                 return true;
@@ -58,7 +58,7 @@ static bool has_value(const Survey *survey, const char *name) {
         static const char *const fields[] = {"[0].tree.data", "[0].tree.stringData",
                                              "[0].tree.spec.postBuild.substitute"};
 
-        TREE_EACH (entries, survey->objects)
+        MR_TREE_EACH (entries, survey->objects)
                 for (size_t i = 0; i < MR_ELEMENTS(fields); i++)
                         if (mr_tree_get(mr_tree_find(entries, fields[i], false), name))
                                 return true;
@@ -78,14 +78,14 @@ static void add_references(const Survey *survey, const MrTree *tree, MrTree *fou
                     (mr_matches(inner, "[a-z][A-Za-z]*") && !has_value(survey, inner)))
                         mr_tree_set(found, whole, NULL);
         }
-        TREE_EACH (part, tree)
+        MR_TREE_EACH (part, tree)
                 add_references(survey, part, found);
 }
 
 static MrTree *references_of(const Sides *sides, const Survey *survey, const char *key) {
         MrTree *found = mr_tree_new_map();
 
-        TREE_EACH_IN (entry, survey->objects, key) {
+        MR_TREE_EACH_IN (entry, survey->objects, key) {
                 const MrTree *tree = mr_tree_get(entry, "tree");
                 _cleanup_(mr_tree_freep) MrTree *directives =
                         applier_directives(mr_tree_get(tree, "metadata"));
@@ -98,7 +98,7 @@ static MrTree *references_of(const Sides *sides, const Survey *survey, const cha
 }
 
 void variables_check(Sides *sides) {
-        TREE_EACH (entries, sides->next.objects) {
+        MR_TREE_EACH (entries, sides->next.objects) {
                 const char *key = mr_tree_key(sides->next.objects, entries_at);
                 if (objects_role(entries) != ROLE_RESOURCE &&
                     (!mr_starts_with(key, "ConfigMap/") || !mr_tree_get(sides->subjects, key)))

@@ -132,8 +132,7 @@ static int newest_java(const char *release) {
 static void check_releases(Check *check, int java) {
         const MrTree *distributions = mr_tree_get(check->config, "distributions");
 
-        for (size_t i = 0; i < mr_tree_size(distributions); i++) {
-                const MrTree *entry = mr_tree_at(distributions, i);
+        MR_TREE_EACH (entry, distributions) {
                 const char *release = mr_tree_get_string(entry, "version");
                 if (!release || !mr_streq(mr_tree_get_string(entry, "software"), "kafka") ||
                     java <= newest_java(release))

@@ -190,8 +190,7 @@ static void check_claims(Check *check, const char *named) {
 void check_storage(Check *check) {
         const MrTree *classes = mr_tree_get(check->config, "storage_classes");
 
-        for (size_t i = 0; i < mr_tree_size(classes); i++) {
-                const MrTree *class = mr_tree_at(classes, i);
+        MR_TREE_EACH (class, classes) {
                 const char *path = mr_tree_get_string(class, "path");
                 if (path && mr_tree_size(mr_tree_get(class, "devices")) == 0)
                         check_claims(check, path);

@@ -11,10 +11,6 @@
 
 #define ACCESS_NAME "millctl-client-config"
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 static int get_object(Ctl *ctl, const char *kind_name, MrBoundName name, MrTree **ret,
                       MrError *err) {
         const MrKind *kind;
@@ -44,7 +40,8 @@ static MrPairs secret_values(MrArena *arena, const MrTree *secret) {
 
 static int read_access(Ctl *ctl, const MrTree *access, MrBoundName name, Client *client,
                        MrError *err) {
-        const MrBoundName secret_name = {name.ns, text_at(access, "status.binding.name")};
+        const MrBoundName secret_name = {name.ns,
+                                         mr_tree_find_string(access, "status.binding.name")};
         _cleanup_(mr_tree_freep) MrTree *secret = NULL;
 
         if (!secret_name.name)
@@ -62,7 +59,7 @@ static int read_access(Ctl *ctl, const MrTree *access, MrBoundName name, Client 
 /* The status has the cluster of a user in another namespace. */
 static MrBoundName cluster_of(MrArena *arena, const MrKind *kind, const MrTree *user,
                               const char *ns) {
-        const char *both = text_at(user, "status." MR_TENANT_CLUSTER),
+        const char *both = mr_tree_find_string(user, "status." MR_TENANT_CLUSTER),
                    *slash = both ? strchr(both, '/') : NULL;
 
         if (slash)
@@ -150,8 +147,8 @@ static const char *listener_names(MrArena *arena, const MrTree *kafka) {
 
         for (size_t i = 0; i < mr_tree_size(all); i++)
                 names = mr_arena_strf(arena, "%s%s%s (%s)", names ?: "", names ? ", " : "",
-                                      text_at(mr_tree_at(all, i), "name"),
-                                      text_at(mr_tree_at(all, i), "authentication.type")
+                                      mr_tree_find_string(mr_tree_at(all, i), "name"),
+                                      mr_tree_find_string(mr_tree_at(all, i), "authentication.type")
                                               ?: "no login");
         return names ?: "none";
 }
@@ -159,7 +156,8 @@ static const char *listener_names(MrArena *arena, const MrTree *kafka) {
 static void note_listener(Client *client, const MrTree *kafka) {
         const MrTree *all = mr_tree_find(kafka, "status.listeners", false);
         const char *servers = mr_pairs_get(&client->values, "bootstrap.servers"),
-                   *name = text_at(mr_tree_element(all, "bootstrapServers", servers), "name");
+                   *name = mr_tree_find_string(mr_tree_element(all, "bootstrapServers", servers),
+                                               "name");
 
         if (client->listener || !name)
                 return;

@@ -56,7 +56,7 @@ static bool is_same_machine(const Newcomer *one, const MrTree *host) {
                 return has_name;
         return (has_name && !host_answers(host)) ||
                (mr_streq(one->address, host_text(host, "spec.address")) &&
-                one->port == mr_tree_int(mr_tree_find(host, "spec.port", false), 22));
+                one->port == mr_tree_find_int(host, "spec.port", 22));
 }
 
 /* Whether it was copied from a machine that millrace had begun to use. */
@@ -148,7 +148,7 @@ static int own_nodes_check(const Newcomer *one, const MrTree *hosts, const char 
 
         for (char *rest = nodes; rest;) {
                 const char *node = strsep(&rest, " ");
-                TREE_EACH (other, hosts)
+                MR_TREE_EACH (other, hosts)
                         if ((host_answers(other) ||
                              mr_streq(host_text(other, "spec.replaces"), one->name)) &&
                             mr_tree_has_string(mr_tree_find(other, "status.nodes", false), node))

@@ -115,7 +115,7 @@ int host_read_journal(Ctl *ctl, MrTree *request, void (*add)(const char *line, v
         for (size_t i = 0; r > 0 && i < PAGES_MAX; i++) {
                 _cleanup_(mr_tree_freep) MrTree *page = NULL;
                 r = page_read(ctl, request, &page, err);
-                TREE_EACH_IN (line, page, "lines") {
+                MR_TREE_EACH_IN (line, page, "lines") {
                         _cleanup_buf_ MrBuf text = {};
                         const char *encoded = mr_tree_string(line) ?: "";
                         if (mr_unbase64(encoded, strlen(encoded), &text) >= 0)
@@ -131,7 +131,7 @@ static int page_print(Ctl *ctl, MrTree *request, MrError *err) {
         int r = page_read(ctl, request, &page, err);
         if (r < 0)
                 return r;
-        TREE_EACH_IN (line, page, "lines") {
+        MR_TREE_EACH_IN (line, page, "lines") {
                 host_text_print(ctl, mr_tree_string(line));
                 fputc('\n', ctl->out);
         }

@@ -74,12 +74,12 @@ static int record_save(const MrTree *record, MrError *err) {
 }
 
 static int64_t generation_of(const MrTree *host) {
-        return mr_tree_int(mr_tree_find(host, "metadata.generation", false), 0);
+        return mr_tree_find_int(host, "metadata.generation", 0);
 }
 
 static bool is_out_of_service(const MrTree *host) {
-        return mr_tree_bool(mr_tree_find(host, "spec.drain", false), false) ||
-               mr_tree_bool(mr_tree_find(host, "spec.maintenance", false), false);
+        return mr_tree_find_bool(host, "spec.drain", false) ||
+               mr_tree_find_bool(host, "spec.maintenance", false);
 }
 
 /* A turn ends with `undrain`, which must not end a drain or maintenance of the administrator. */

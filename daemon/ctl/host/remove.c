@@ -17,7 +17,7 @@ static int empty_check(const MrTree *host, const char *name, MrError *err) {
                               mr_tree_string(mr_tree_at(nodes, i)));
         if (list.size == 0)
                 return 0;
-        if (host_answers(host) && mr_tree_bool(mr_tree_find(host, "spec.drain", false), false))
+        if (host_answers(host) && mr_tree_find_bool(host, "spec.drain", false))
                 return mr_fail(err, MR_INVALID, NULL, "%s is drained, but has the nodes %s: %s",
                                name, list.data,
                                host_text(host, "status.conditions[Ready].message") ?: "");
@@ -54,7 +54,7 @@ static MrTree *addresses_of(const MrTree *host) {
 static const char *other_at_address(const MrTree *hosts, const MrTree *host) {
         _cleanup_(mr_tree_freep) MrTree *own = addresses_of(host);
 
-        TREE_EACH (other, hosts) {
+        MR_TREE_EACH (other, hosts) {
                 _cleanup_(mr_tree_freep) MrTree *theirs =
                         other == host ? NULL : addresses_of(other);
                 for (size_t i = 0; i < mr_tree_size(theirs); i++)

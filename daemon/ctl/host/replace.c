@@ -24,7 +24,7 @@ typedef struct Loss {
 static MrTree *lost_ids(const Loss *loss, const char *ns, const MrTree *described) {
         MrTree *ids = mr_tree_new_map();
 
-        TREE_EACH_IN (node, described, "nodes") {
+        MR_TREE_EACH_IN (node, described, "nodes") {
                 _cleanup_free_ char *key = mr_strf("%s/%s", ns, mr_tree_get_string(node, "name"));
                 if (mr_tree_has_string(loss->nodes, key))
                         only_copies_add_id(ids, node);
@@ -33,7 +33,7 @@ static MrTree *lost_ids(const Loss *loss, const char *ns, const MrTree *describe
 }
 
 static void brokers_note(Loss *loss, const char *ns, const MrTree *described) {
-        TREE_EACH_IN (node, described, "nodes") {
+        MR_TREE_EACH_IN (node, described, "nodes") {
                 _cleanup_free_ char *key = mr_strf("%s/%s", ns, mr_tree_get_string(node, "name"));
                 if (!mr_tree_has_string(loss->nodes, key) ||
                     !mr_tree_has_string(mr_tree_get(node, "duties"), "data"))
@@ -45,7 +45,7 @@ static void brokers_note(Loss *loss, const char *ns, const MrTree *described) {
 }
 
 static void behind_note(Loss *loss, const MrTree *described) {
-        TREE_EACH_IN (node, described, "nodes") {
+        MR_TREE_EACH_IN (node, described, "nodes") {
                 const char *name = mr_tree_get_string(node, "host");
                 const MrTree *host = name ? mr_tree_get(loss->hosts, name) : NULL;
                 if (!loss->behind && host_text(host, "spec.replaces") && host_answers(host) &&
@@ -56,7 +56,7 @@ static void behind_note(Loss *loss, const MrTree *described) {
 
 /* A node needs a certificate with the name of its new host. */
 static void issuers_warn(Ctl *ctl, const char *cluster, const MrTree *described) {
-        TREE_EACH_IN (condition, mr_tree_get(described, "status"), "conditions") {
+        MR_TREE_EACH_IN (condition, mr_tree_get(described, "status"), "conditions") {
                 const char *reason = mr_tree_get_string(condition, "reason");
                 if (mr_streq(mr_tree_get_string(condition, "type"), "Warning") &&
                     (mr_streq(reason, "IssuerMissing") || mr_streq(reason, "IssuerWaits")))
@@ -98,7 +98,7 @@ static int clusters_ask(Loss *loss, MrError *err) {
                 return r;
         _cleanup_free_ char *target = api_target(kind, NULL, NULL);
         r = api_get(loss->ctl, target, &list, err);
-        TREE_EACH_IN (item, list, "items")
+        MR_TREE_EACH_IN (item, list, "items")
                 cluster_ask(loss, host_text(item, "metadata.namespace"),
                             host_text(item, "metadata.name"));
         return r;
@@ -134,7 +134,7 @@ static int loss_check(Ctl *ctl, const MrTree *hosts, const char *name, MrTree *b
 }
 
 static int successor_check(const MrTree *hosts, const char *name, MrError *err) {
-        TREE_EACH (host, hosts)
+        MR_TREE_EACH (host, hosts)
                 if (mr_streq(host_text(host, "spec.replaces"), name))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "%s replaces %s already; see 'millctl get hosts'",
@@ -190,7 +190,7 @@ int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                         words[1]);
                 return ctl_end_preview(ctl);
         }
-        TREE_EACH (broker, brokers)
+        MR_TREE_EACH (broker, brokers)
                 if (r >= 0 && ctl->options.lose_data)
                         broker_give_up(ctl, broker, words[0]);
         return r;

@@ -15,7 +15,7 @@
 #define LOOK_AGAIN_USEC 200000
 
 const char *host_text(const MrTree *host, const char *path) {
-        return mr_tree_string(mr_tree_find(host, path, false));
+        return mr_tree_find_string(host, path);
 }
 
 const char *host_state(const MrTree *host) {
@@ -86,11 +86,11 @@ static char *host_lacks(const MrTree *host, const MrTree *installed) {
         const char *message = host_text(host, "status.conditions[Ready].message"),
                    *version = mr_tree_get_string(installed, "version"),
                    *build = mr_tree_get_string(installed, "build");
-        int64_t wanted = mr_tree_int(mr_tree_find(host, "metadata.generation", false), 0);
+        int64_t wanted = mr_tree_find_int(host, "metadata.generation", 0);
 
         if (!host)
                 return mr_strdup("millraced does not answer");
-        if (mr_tree_int(mr_tree_find(host, "status.observedGeneration", false), wanted) < wanted)
+        if (mr_tree_find_int(host, "status.observedGeneration", wanted) < wanted)
                 return mr_strdup("millraced has not connected yet");
         if (!host_answers(host))
                 return mr_strdup(message ? message : "millraced has not connected yet");

@@ -24,8 +24,8 @@ static int spare_check(const MrTree *hosts, const char *name, const char *lost, 
                                "%s replaces %s already; name another host, or run 'millctl host "
                                "remove %s'",
                                name, earlier, earlier);
-        if (mr_tree_bool(mr_tree_find(spare, "spec.drain", false), false) ||
-            mr_tree_bool(mr_tree_find(spare, "spec.maintenance", false), false))
+        if (mr_tree_find_bool(spare, "spec.drain", false) ||
+            mr_tree_find_bool(spare, "spec.maintenance", false))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s may run no nodes; first run 'millctl host undrain %s'", name,
                                name);

@@ -15,7 +15,7 @@ static int login_of(const Ctl *ctl, const MrTree *host, Login *ret, MrError *err
         _cleanup_free_ char *text =
                 mr_strf("%s@%s%s%s:%" PRId64, ctl->options.user ? ctl->options.user : "root",
                         is_v6 ? "[" : "", address, is_v6 ? "]" : "",
-                        mr_tree_int(mr_tree_find(host, "spec.port", false), 22));
+                        mr_tree_find_int(host, "spec.port", 22));
 
         int r = login_parse(text, ret, err);
         ret->is_here |= geteuid() == 0 && host_is_local(host);

@@ -31,14 +31,14 @@ static void add_privilege(Admin *admin, const char *principal, const char *why,
 }
 
 static bool is_covered(const MrTree *rules, const MrTree *resource) {
-        TREE_EACH (rule, rules)
+        MR_TREE_EACH (rule, rules)
                 if (covers(rule, resource))
                         return true;
         return false;
 }
 
 static bool covers_any(const MrTree *rule, const MrTree *resources) {
-        TREE_EACH (resource, resources)
+        MR_TREE_EACH (resource, resources)
                 if (covers(rule, resource))
                         return true;
         return false;
@@ -51,7 +51,7 @@ static void add_privileges(Admin *admin, const MrTree *rules, const MrTree *reso
 
         if (admin->is_disabled || mr_tree_get(privileged, "lacksAuthorizer"))
                 add_privilege(admin, EVERYONE, "no-authorizer", NULL);
-        TREE_EACH (resource, resources)
+        MR_TREE_EACH (resource, resources)
                 if (mr_tree_get(privileged, "allowsEveryone") && !is_covered(rules, resource))
                         add_privilege(admin, EVERYONE, "no-acl", resource);
         for (size_t i = 0; i < mr_tree_size(super_users); i++)
@@ -74,7 +74,7 @@ int admin_acls_show(Admin *admin, MrError *err) {
         int r = admin_read_acls(admin, NULL, rules, err);
         if (r < 0)
                 return r;
-        TREE_EACH (rule, rules) {
+        MR_TREE_EACH (rule, rules) {
                 const char *principal = mr_tree_get_string(rule, "principal");
                 if (covers_any(rule, resources) &&
                     (admin_names(admin, principal) || mr_streq(principal, EVERYONE)))

@@ -56,7 +56,7 @@ int admin_describe_named(Admin *admin, const char *kind, const MrTree *names, Mr
         Waiter waiter = {admin, err, &result};
 
         mr_tree_set_bool(query, kind, true);
-        TREE_EACH (name, names)
+        MR_TREE_EACH (name, names)
                 mr_tree_set(mr_tree_need_map(query, kind), mr_tree_string(name), NULL);
         KafkaEntities *operation =
                 kafka_entities_describe(admin->client, query, on_result, &waiter);
@@ -105,7 +105,7 @@ int admin_change(Admin *admin, const char *kind, AdminEdit edit, const char *res
                 return r;
         admin_warn_of_losses(admin, changes);
         if (admin->ctl->options.dry_run) {
-                TREE_EACH (word, admin->words)
+                MR_TREE_EACH (word, admin->words)
                         admin_set_result(admin, admin_row(admin, "name", mr_tree_string(word)),
                                          result);
                 return 0;
@@ -115,7 +115,7 @@ int admin_change(Admin *admin, const char *kind, AdminEdit edit, const char *res
                 kafka_entities_change(admin->client, NULL, changes, on_result, &waiter);
         r = wait_for(&waiter);
         kafka_entities_free(operation);
-        TREE_EACH (outcome, outcomes) {
+        MR_TREE_EACH (outcome, outcomes) {
                 const char *name = admin_word(admin, outcome_at),
                            *why = mr_tree_get_string(mr_tree_get(outcome, "found") ?: outcome,
                                                      "error");

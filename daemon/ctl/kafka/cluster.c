@@ -8,7 +8,7 @@
 static MrTree *sorted_by(const MrTree *list, const char *key) {
         MrTree *sorted = mr_tree_new_map();
 
-        TREE_EACH (item, list) {
+        MR_TREE_EACH (item, list) {
                 _cleanup_free_ char *place =
                         mr_strf("%011" PRId64 " %zu", mr_tree_get_int(item, key, 0), item_at);
                 mr_tree_set(sorted, place, mr_tree_copy(item));
@@ -19,9 +19,9 @@ static MrTree *sorted_by(const MrTree *list, const char *key) {
 static MrTree *count_leaders(const MrTree *metadata) {
         MrTree *leaders = mr_tree_new_map();
 
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
-                TREE_EACH (partition, partitions)
+                MR_TREE_EACH (partition, partitions)
                         tree_increase(leaders,
                                       NUMBER_KEY(mr_tree_get_int(partition, "leader_id", -1)), 1);
         }
@@ -38,7 +38,7 @@ int admin_brokers(Admin *admin, MrError *err) {
                 sorted_by(mr_tree_get(metadata, "brokers"), "node_id");
         _cleanup_(mr_tree_freep) MrTree *counts = kafka_view_partitions(metadata, NULL, NULL);
         _cleanup_(mr_tree_freep) MrTree *leaders = count_leaders(metadata);
-        TREE_EACH (broker, brokers) {
+        MR_TREE_EACH (broker, brokers) {
                 const char *id = NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1));
                 MrTree *row = admin_row(admin, "host", mr_tree_get_string(broker, "host"));
                 tree_carry(row, "id", broker, "node_id");
@@ -59,7 +59,7 @@ static void add_replicas(Admin *admin, const MrTree *quorum, const char *list, c
                 sorted_by(mr_tree_get(quorum, list), "replica_id");
         int64_t committed = mr_tree_get_int(quorum, "high_watermark", 0);
 
-        TREE_EACH (replica, replicas) {
+        MR_TREE_EACH (replica, replicas) {
                 bool leads =
                         mr_streq(role, "voter") && mr_tree_equal(mr_tree_get(replica, "replica_id"),
                                                                  mr_tree_get(quorum, "leader_id"));
@@ -101,9 +101,9 @@ static void add_directory(Admin *admin, int32_t broker, const MrTree *directory)
         admin_set_known(row, "totalBytes", mr_tree_get_int(directory, "total_bytes", -1));
         mr_tree_set_int(row, "replicas", 0);
         mr_tree_set_int(row, "usedBytes", 0);
-        TREE_EACH_IN (topic, directory, "topics")
+        MR_TREE_EACH_IN (topic, directory, "topics")
                 if (admin_names(admin, mr_tree_get_string(topic, "name")))
-                        TREE_EACH_IN (partition, topic, "partitions") {
+                        MR_TREE_EACH_IN (partition, topic, "partitions") {
                                 tree_increase(row, "replicas", 1);
                                 tree_increase(row, "usedBytes",
                                               mr_tree_get_int(partition, "partition_size", 0));
@@ -116,7 +116,7 @@ int admin_log_dirs(Admin *admin, MrError *err) {
         int r = admin_call(admin, (KafkaRequest){KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY}, &cluster, err);
         _cleanup_(mr_tree_freep) MrTree *brokers =
                 sorted_by(mr_tree_get(cluster, "brokers"), "broker_id");
-        TREE_EACH (broker, brokers) {
+        MR_TREE_EACH (broker, brokers) {
                 _cleanup_(mr_tree_freep) MrTree *response = NULL;
                 _cleanup_error_ MrError own = MR_ERROR_INIT;
                 int32_t id = (int32_t) mr_tree_get_int(broker, "broker_id", 0);
@@ -124,7 +124,7 @@ int admin_log_dirs(Admin *admin, MrError *err) {
                 if (admin_call(admin, (KafkaRequest){KAFKA_DESCRIBE_LOG_DIRS, id}, &response,
                                &own) < 0)
                         admin_problem(admin, name, own.message);
-                TREE_EACH_IN (directory, response, "results")
+                MR_TREE_EACH_IN (directory, response, "results")
                         add_directory(admin, id, directory);
         }
         return r;

@@ -34,7 +34,7 @@ static void add_names(Admin *admin, const char *usage, MrTree *candidates) {
         for (size_t i = 0; i < MR_ELEMENTS(sources); i++)
                 if (strstr(usage, sources[i].placeholder) && admin_connect(admin, NULL) >= 0 &&
                     sources[i].list(admin, NULL) >= 0)
-                        TREE_EACH (row, admin->rows)
+                        MR_TREE_EACH (row, admin->rows)
                                 mr_tree_set(candidates, mr_tree_get_string(row, sources[i].column),
                                             NULL);
 }

@@ -31,9 +31,9 @@ static int list_options(Admin *admin, int64_t type, MrError *err) {
         const MrTree *result = mr_tree_at(mr_tree_get(response, "results"), 0);
         if (r < 0 || is_refused(admin, result))
                 return r;
-        TREE_EACH_IN (entry, result, "configs")
+        MR_TREE_EACH_IN (entry, result, "configs")
                 mr_tree_set(sorted, mr_tree_get_string(entry, "name"), mr_tree_share(entry));
-        TREE_EACH (entry, sorted) {
+        MR_TREE_EACH (entry, sorted) {
                 MrTree *row = admin_row(admin, "key", mr_tree_key(sorted, entry_at));
                 size_t source = (size_t) mr_tree_get_int(entry, "config_source", 0);
                 tree_carry(row, "value", entry, "value");
@@ -57,7 +57,7 @@ static MrTree *alteration_of(const Admin *admin, const MrTree *patch) {
         MrTree *body = mr_tree_new_map();
 
         mr_tree_set_bool(body, "validate_only", admin->ctl->options.dry_run);
-        TREE_EACH (word, admin->words) {
+        MR_TREE_EACH (word, admin->words) {
                 if (mr_tree_element(mr_tree_get(body, "resources"), "resource_name",
                                     mr_tree_string(word)))
                         continue;
@@ -85,7 +85,7 @@ int admin_groups_alter(Admin *admin, MrError *err) {
                        (KafkaRequest){KAFKA_INCREMENTAL_ALTER_CONFIGS, KAFKA_ANY,
                                       alteration_of(admin, patch)},
                        &response, err);
-        TREE_EACH_IN (result, response, "responses")
+        MR_TREE_EACH_IN (result, response, "responses")
                 if (!is_refused(admin, result))
                         admin_set_result(admin,
                                          admin_row(admin, "name",

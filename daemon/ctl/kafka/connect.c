@@ -110,7 +110,7 @@ int admin_clusters(Admin *admin, MrTree *names, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
         int r = get_resource(admin->ctl, "kafkas", NULL, &list, err);
-        TREE_EACH_IN (item, list, "items")
+        MR_TREE_EACH_IN (item, list, "items")
                 mr_tree_set(names, mr_tree_get_string(mr_tree_get(item, "metadata"), "name"), NULL);
         return r;
 }

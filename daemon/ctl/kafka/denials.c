@@ -54,7 +54,7 @@ static void drop_oldest(Denials *denials) {
         const char *least = NULL;
         size_t oldest = 0;
 
-        TREE_EACH (row, denials->rows) {
+        MR_TREE_EACH (row, denials->rows) {
                 const char *order = mr_tree_get_string(row, "order");
                 if (!least || strcmp(order, least) < 0) {
                         least = order;
@@ -186,7 +186,7 @@ static bool has_deny_rule(const MrTree *acls, const MrTree *row) {
         const char *name = mr_tree_get_string(row, "name");
         const MrTree *addresses = mr_tree_get(row, "addresses");
 
-        TREE_EACH (acl, acls) {
+        MR_TREE_EACH (acl, acls) {
                 if (!mr_streq(mr_tree_get_string(acl, "type"), "deny"))
                         continue;
                 _cleanup_free_ char *own = printable(mr_tree_get_string(acl, "name") ?: name, NULL),
@@ -212,7 +212,7 @@ static bool has_deny_rule(const MrTree *acls, const MrTree *row) {
 /* What a rule grants beyond the denied request. */
 static const char *caution_for(const MrTree *row) {
         const char *refused = mr_tree_get_string(row, "refused"),
-                   *first = mr_tree_string(mr_tree_find(row, "rule.operations[0]", false));
+                   *first = mr_tree_find_string(row, "rule.operations[0]");
 
         if (mr_starts_with(refused, "Alter cluster "))
                 return "; with it, the user can give itself any other right";
@@ -220,7 +220,7 @@ static const char *caution_for(const MrTree *row) {
                 return "; this is a broker's right, and with it the user can read every topic";
         if (mr_starts_with(refused, "Create topic "))
                 return "; a client also asks for this when it mistypes a topic, so check the name";
-        if (mr_starts_with(mr_tree_string(mr_tree_find(row, "rule.resource.name", false)) ?: "",
+        if (mr_starts_with(mr_tree_find_string(row, "rule.resource.name") ?: "",
                            "console-consumer-"))
                 return "; without --group, the console consumer has a new group in each run";
         if (mr_streq(first, mr_tree_get_string(row, "operation")))

@@ -181,7 +181,7 @@ static MrTree *users_of(Admin *admin) {
 static char *resource_of(const Admin *admin, const MrTree *users, const char *principal) {
         const MrTree *found = NULL;
 
-        TREE_EACH_IN (user, users, "items") {
+        MR_TREE_EACH_IN (user, users, "items") {
                 const MrTree *metadata = mr_tree_get(user, "metadata");
                 if (mr_starts_with(principal, "User:") &&
                     mr_streq(mr_tree_get_string(mr_tree_get(user, "status"), "username"),
@@ -212,7 +212,7 @@ static void add_rows(Reading *reading) {
         Admin *admin = reading->admin;
         _cleanup_(mr_tree_freep) MrTree *users = NULL, *acls = NULL;
 
-        TREE_EACH (found, reading->denials.rows) {
+        MR_TREE_EACH (found, reading->denials.rows) {
                 MrTree *row = mr_tree_append(admin->rows, mr_tree_copy(found));
                 mr_tree_remove(row, "order");
                 if (!mr_tree_get(row, "user"))
@@ -295,7 +295,7 @@ int admin_denied(Admin *admin, MrError *err) {
         int r = check_use(admin, &sec, err);
         if (r < 0)
                 return r;
-        TREE_EACH_IN (node, admin->described, "nodes")
+        MR_TREE_EACH_IN (node, admin->described, "nodes")
                 if (!mr_streq(mr_tree_get_string(node, "role"), "zookeeper"))
                         add_log(&reading, node, now_realtime_sec() - sec);
         note(admin, NULL, "a client that never reached a broker is not in these logs");

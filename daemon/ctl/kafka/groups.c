@@ -20,7 +20,7 @@ static void add_topic(MrTree *rows, const MrTree *survey, const char *id, const 
             !mr_tree_get(mr_tree_get(group, "assigned"), name))
                 return;
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 int64_t index = mr_tree_get_int(partition, "partition_index", 0);
                 int64_t committed = kafka_survey_number(group, "committed", name, index);
                 const MrTree *member =
@@ -47,7 +47,7 @@ int admin_groups_describe(Admin *admin, MrError *err) {
         int r = read_groups(admin, &survey, err);
         const MrTree *groups = mr_tree_get(survey, "groups");
         for (size_t i = 0; i < mr_tree_size(groups); i++)
-                TREE_EACH_IN (topic, survey, "topics")
+                MR_TREE_EACH_IN (topic, survey, "topics")
                         add_topic(admin->rows, survey, mr_tree_key(groups, i), topic);
         return r;
 }
@@ -61,13 +61,13 @@ static void add_summary(Admin *admin, const MrTree *survey, const char *id, cons
         tree_carry(row, "coordinator", group, "coordinator");
         if (mr_tree_get(group, "members"))
                 mr_tree_set_int(row, "members", (int64_t) tree_count(group, "members"));
-        TREE_EACH_IN (topic, survey, "topics") {
+        MR_TREE_EACH_IN (topic, survey, "topics") {
                 size_t before = mr_tree_size(details);
                 add_topic(details, survey, id, topic);
                 if (mr_tree_size(details) > before)
                         mr_tree_append(topics, mr_tree_copy(mr_tree_get(topic, "name")));
         }
-        TREE_EACH (detail, details)
+        MR_TREE_EACH (detail, details)
                 if (mr_tree_get(detail, "lag"))
                         tree_increase(row, "lag", mr_tree_get_int(detail, "lag", 0));
                 else if (mr_tree_get(detail, "committed"))
@@ -79,7 +79,7 @@ int admin_groups_list(Admin *admin, MrError *err) {
 
         int r = read_groups(admin, &survey, err);
         const MrTree *groups = mr_tree_get(survey, "groups");
-        TREE_EACH (group, groups)
+        MR_TREE_EACH (group, groups)
                 add_summary(admin, survey, mr_tree_key(groups, group_at), group);
         return r;
 }
@@ -102,7 +102,7 @@ int admin_groups_delete(Admin *admin, MrError *err) {
 
         int r = read_groups(admin, &survey, err);
         const MrTree *groups = mr_tree_get(survey, "groups");
-        TREE_EACH (group, groups)
+        MR_TREE_EACH (group, groups)
                 if (tree_count(group, "members") > 0)
                         admin_problem(admin, mr_tree_key(groups, group_at),
                                       "the group has members; stop its consumers first");

@@ -33,7 +33,7 @@ static Document *read_cluster(const Admin *admin) {
 static MrTree *read_options(Admin *admin) {
         MrTree *body = mr_tree_new_map(), *response = NULL;
 
-        TREE_EACH (word, admin->words)
+        MR_TREE_EACH (word, admin->words)
                 configs_add_resource(body, CONFIGS_OF_TOPIC, mr_tree_string(word));
         int r = admin_call(admin, (KafkaRequest){KAFKA_DESCRIBE_CONFIGS, KAFKA_ANY, body},
                            &response, NULL);
@@ -46,7 +46,7 @@ static void add_defaults(MrTree *change, const MrTree *options) {
         MrTree *found = mr_tree_need_map(mr_tree_need_map(change, "found"), "config"),
                *wanted = mr_tree_need_map(mr_tree_need_map(change, "wanted"), "config");
 
-        TREE_EACH_IN (entry, result, "configs") {
+        MR_TREE_EACH_IN (entry, result, "configs") {
                 const char *key = mr_tree_get_string(entry, "name"),
                            *value = mr_tree_get_string(entry, "value");
                 if (!key || mr_tree_get(found, key))
@@ -101,7 +101,7 @@ static void print(const Ctl *ctl, const char *topic, const MrParts *parts) {
         _cleanup_(mr_tree_freep) MrTree *report = mr_tree_new_map();
 
         worst_add_losses(parts, report);
-        TREE_EACH_IN (loss, report, "losses")
+        MR_TREE_EACH_IN (loss, report, "losses")
                 fprintf(ctl->errors, "warning: %s\n", mr_tree_get_string(loss, "message"));
         /* Outside a dry run, Kafka itself refuses these. */
         for (size_t i = 0; ctl->options.dry_run && i < mr_parts_warnings(parts); i++) {
@@ -136,7 +136,7 @@ static void warn_of_alterations(Admin *admin, const MrTree *changes) {
         _cleanup_(document_freep) Document *cluster = read_cluster(admin);
         _cleanup_(mr_tree_freep) MrTree *options = read_options(admin);
 
-        TREE_EACH (change, changes) {
+        MR_TREE_EACH (change, changes) {
                 _cleanup_(mr_tree_freep) MrTree *whole = mr_tree_copy(change);
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 add_defaults(whole, options);
@@ -152,7 +152,7 @@ void admin_warn_of_losses(Admin *admin, const MrTree *changes) {
         if (admin->command->run == admin_topics_alter)
                 warn_of_alterations(admin, changes);
         else if (admin->command->run == admin_topics_delete)
-                TREE_EACH (change, changes)
+                MR_TREE_EACH (change, changes)
                         fprintf(admin->ctl->errors, "warning: topic " LOSS_OF_DATA "\n",
                                 mr_tree_get_string(change, "name"));
         (void) fflush(admin->ctl->errors);

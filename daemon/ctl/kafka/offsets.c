@@ -13,7 +13,7 @@
 #define PAUSE_USEC 250000U
 
 int32_t session_leader(const Session *session, int32_t partition) {
-        TREE_EACH (entry, session_partitions(session))
+        MR_TREE_EACH (entry, session_partitions(session))
                 if (mr_tree_get_int(entry, "partition_index", -1) == partition)
                         return (int32_t) mr_tree_get_int(entry, "leader_id", -1);
         return -1;

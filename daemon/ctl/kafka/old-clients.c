@@ -198,7 +198,7 @@ static int check_others(Watch *watch, MrError *err) {
 
         int r = admin_call(watch->admin, (KafkaRequest){KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY},
                            &cluster, err);
-        TREE_EACH_IN (entry, cluster, "brokers") {
+        MR_TREE_EACH_IN (entry, cluster, "brokers") {
                 int64_t id = mr_tree_get_int(entry, "broker_id", -1);
                 _cleanup_free_ char *name = mr_strf("broker %" PRId64, id);
                 size_t i = 0;
@@ -254,7 +254,7 @@ static int watch_logs(Watch *watch, int64_t sec, MrError *err) {
 static void report(Watch *watch) {
         Admin *admin = watch->admin;
 
-        TREE_EACH (client, watch->clients)
+        MR_TREE_EACH (client, watch->clients)
                 mr_tree_append(admin->rows, mr_tree_copy(client));
         if (watch->is_flooded)
                 admin_problem(admin, NULL, "stopped early, because a broker logs too much");
@@ -269,8 +269,7 @@ static void report(Watch *watch) {
 }
 
 static int check_use(const Admin *admin, int64_t *ret_sec, MrError *err) {
-        const char *version =
-                mr_tree_string(mr_tree_find(admin->described, "status.kafkaVersion", false));
+        const char *version = mr_tree_find_string(admin->described, "status.kafkaVersion");
 
         if (mr_parse_duration(admin_option(admin, "for") ?: "5m", MR_DAY_SEC, ret_sec) < 0 ||
             *ret_sec < 1 || *ret_sec > MR_DAY_SEC)
@@ -304,7 +303,7 @@ int admin_old_clients(Admin *admin, MrError *err) {
         int r = check_use(admin, &sec, err);
         if (r < 0)
                 return r;
-        TREE_EACH_IN (node, admin->described, "nodes")
+        MR_TREE_EACH_IN (node, admin->described, "nodes")
                 if (is_broker(node))
                         add_broker(&watch, node);
         if (watch.n == 0)

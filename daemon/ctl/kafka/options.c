@@ -132,16 +132,16 @@ const char *admin_word(const Admin *admin, size_t i) {
 }
 
 bool admin_names(const Admin *admin, const char *name) {
-        TREE_EACH (word, admin->words)
+        MR_TREE_EACH (word, admin->words)
                 if (mr_streq(mr_tree_string(word), name))
                         return true;
         return mr_tree_size(admin->words) == 0;
 }
 
 int admin_settings(const Admin *admin, MrTree *patch, MrError *err) {
-        TREE_EACH_IN (key, admin->options, "unset")
+        MR_TREE_EACH_IN (key, admin->options, "unset")
                 mr_tree_set(patch, mr_tree_string(key), NULL);
-        TREE_EACH_IN (pair, admin->options, "set") {
+        MR_TREE_EACH_IN (pair, admin->options, "set") {
                 const char *text = mr_tree_string(pair), *equals = strchr(text, '=');
                 if (!equals || equals == text)
                         return mr_fail(err, MR_INVALID, NULL, "--set takes KEY=VALUE, not %s",

@@ -43,7 +43,7 @@ bool admin_refused(Admin *admin, const char *name, const MrTree *result) {
 }
 
 void admin_note_missing(Admin *admin, const MrTree *found) {
-        TREE_EACH (word, admin->words)
+        MR_TREE_EACH (word, admin->words)
                 if (!mr_tree_get(found, mr_tree_string(word)))
                         admin_problem(admin, mr_tree_string(word), "not found");
 }
@@ -56,7 +56,7 @@ static void add_cell(Table *table, const char *key, const MrTree *value) {
                             MR_FORMAT_SIZE((uint64_t) mr_tree_int(value, 0), MR_SIZE_COLUMN));
         else
                 (void) mr_tree_text(value, &text);
-        TREE_EACH (item, value) {
+        MR_TREE_EACH (item, value) {
                 const char *name = mr_tree_key(value, item_at);
                 if (item_at > 0)
                         mr_buf_putc(&text, name ? ' ' : ',');
@@ -87,10 +87,10 @@ static void print_table(const Admin *admin, bool is_wide) {
                 if (*key)
                         mr_tree_append(keys, mr_tree_new_string(key));
         table_init(&table, mr_tree_size(keys));
-        TREE_EACH (key, keys)
+        MR_TREE_EACH (key, keys)
                 add_heading(&table, mr_tree_string(key));
-        TREE_EACH (row, admin->rows)
-                TREE_EACH (key, keys)
+        MR_TREE_EACH (row, admin->rows)
+                MR_TREE_EACH (key, keys)
                         add_cell(&table, mr_tree_string(key),
                                  mr_tree_get(row, mr_tree_string(key)));
         table_print(&table, admin->ctl->out);
@@ -115,7 +115,7 @@ void admin_print(const Admin *admin) {
         }
         ctl_print(admin->ctl, &text);
         fflush(admin->ctl->out);
-        TREE_EACH (problem, admin->problems)
+        MR_TREE_EACH (problem, admin->problems)
                 (void) ctl_fail_text(admin->ctl, "%s", mr_tree_string(problem));
 }
 

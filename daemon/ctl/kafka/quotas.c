@@ -57,7 +57,7 @@ static char *entity_text(const MrTree *entity) {
 }
 
 static bool has_parts(const MrTree *entity, const MrTree *parts) {
-        TREE_EACH (part, parts)
+        MR_TREE_EACH (part, parts)
                 if (!mr_tree_equal(part, mr_tree_element(entity, "entity_type",
                                                          mr_tree_get_string(part, "entity_type"))))
                         return false;
@@ -72,14 +72,14 @@ int admin_quotas_list(Admin *admin, MrError *err) {
         if (r >= 0)
                 r = admin_call(admin, (KafkaRequest){KAFKA_DESCRIBE_CLIENT_QUOTAS, KAFKA_ANY},
                                &response, err);
-        TREE_EACH_IN (entry, response, "entries") {
+        MR_TREE_EACH_IN (entry, response, "entries") {
                 _cleanup_free_ char *name = entity_text(mr_tree_get(entry, "entity"));
                 if (has_parts(mr_tree_get(entry, "entity"), parts))
-                        TREE_EACH_IN (value, entry, "values")
+                        MR_TREE_EACH_IN (value, entry, "values")
                                 tree_carry(mr_tree_need_map(sorted, name),
                                            mr_tree_get_string(value, "key"), value, "value");
         }
-        TREE_EACH (quotas, sorted)
+        MR_TREE_EACH (quotas, sorted)
                 mr_tree_set(admin_row(admin, "entity", mr_tree_key(sorted, quotas_at)), "quotas",
                             mr_tree_share(quotas));
         return r;

@@ -23,11 +23,11 @@ static void add_option(MrTree *names, const char *option, const char *value) {
 static MrTree *names_of(const Admin *admin) {
         MrTree *names = mr_tree_copy(admin->words);
 
-        TREE_EACH (values, admin->options) {
+        MR_TREE_EACH (values, admin->options) {
                 const char *option = mr_tree_key(admin->options, values_at);
                 if (admin_takes(NULL, option) || mr_streq(option, "yes"))
                         continue;
-                TREE_EACH (value, values)
+                MR_TREE_EACH (value, values)
                         add_option(names, option, mr_tree_string(value));
         }
         return names;

@@ -58,7 +58,7 @@ static int read_position(Reset *reset, const char *text, MrError *err) {
 }
 
 static bool wants_topic(const Admin *admin, const char *name) {
-        TREE_EACH_IN (topic, admin->options, "topic") {
+        MR_TREE_EACH_IN (topic, admin->options, "topic") {
                 const char *text = mr_tree_string(topic);
                 if (strcspn(text, ":") == strlen(name) && mr_starts_with(text, name))
                         return true;
@@ -75,7 +75,7 @@ static bool select_partition(Reset *reset, const char *topic, int64_t index) {
                 return reset->is_shift
                                ? kafka_survey_number(reset->group, "committed", topic, index) >= 0
                                : mr_tree_get(mr_tree_get(reset->group, "committed"), topic) != NULL;
-        TREE_EACH_IN (value, reset->admin->options, "topic")
+        MR_TREE_EACH_IN (value, reset->admin->options, "topic")
                 if (mr_streq(mr_tree_string(value), topic) ||
                     mr_streq(mr_tree_string(value), full)) {
                         mr_tree_set(reset->matched, mr_tree_string(value), NULL);
@@ -120,7 +120,7 @@ static int plan_topic(Reset *reset, const MrTree *topic, MrError *err) {
         MrTree *entry = tree_add_named(reset->request, "topics", reset->dialect->topic, name);
         int r = 0;
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 int64_t index = mr_tree_get_int(partition, "partition_index", 0);
                 if (r >= 0 && select_partition(reset, name, index))
                         r = plan_partition(reset, name, index, tree_add(entry, "partitions"), err);
@@ -142,10 +142,10 @@ static int plan(Reset *reset, const char *id, MrError *err) {
         if (tree_count(reset->group, "members") > 0)
                 return mr_fail(err, MR_CONFLICT, id,
                                "the group has members; stop its consumers first");
-        TREE_EACH_IN (topic, reset->survey, "topics")
+        MR_TREE_EACH_IN (topic, reset->survey, "topics")
                 if (plan_topic(reset, topic, err) < 0)
                         return -EINVAL;
-        TREE_EACH_IN (value, reset->admin->options, "topic")
+        MR_TREE_EACH_IN (value, reset->admin->options, "topic")
                 if (!mr_tree_get(reset->matched, mr_tree_string(value)))
                         return mr_fail(err, MR_INVALID, mr_tree_string(value),
                                        "no such topic or partition");
@@ -165,8 +165,8 @@ static int check_commits(const MrTree *response, KafkaFailure *failure) {
 
         if (kafka_error_code(response) != KAFKA_OK)
                 return kafka_failure_check(response, failure);
-        TREE_EACH_IN (topic, response, dialect->results)
-                TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (topic, response, dialect->results)
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         if (kafka_error_code(partition) != KAFKA_OK)
                                 return mr_error_within(
                                         &failure->err, kafka_failure_check(partition, failure),
@@ -185,8 +185,7 @@ static int commit_once(Reset *reset, MrError *err) {
                 &found, err);
         if (r < 0)
                 return r;
-        int32_t node =
-                (int32_t) mr_tree_int(mr_tree_find(found, "coordinators[0].node_id", false), 0);
+        int32_t node = (int32_t) mr_tree_find_int(found, "coordinators[0].node_id", 0);
         return admin_call(reset->admin,
                           (KafkaRequest){reset->dialect->api, node, mr_tree_share(reset->request),
                                          .check = check_commits},
@@ -233,7 +232,7 @@ int admin_groups_reset(Admin *admin, MrError *err) {
         }
         if (r < 0)
                 return r;
-        TREE_EACH (row, reset.rows)
+        MR_TREE_EACH (row, reset.rows)
                 admin_set_result(admin, mr_tree_append(admin->rows, mr_tree_copy(row)),
                                  is_confirmed || admin->ctl->options.dry_run ? "reset"
                                                                              : "needs --yes");

@@ -148,7 +148,7 @@ int session_look_up(Session *session, MrError *err) {
 }
 
 static void list_servers(const Session *session, MrBuf *servers) {
-        TREE_EACH_IN (broker, session->metadata, "brokers") {
+        MR_TREE_EACH_IN (broker, session->metadata, "brokers") {
                 const char *host = mr_tree_get_string(broker, "host");
                 mr_buf_printf(servers, strchr(host, ':') ? "[%s]:%d," : "%s:%d,", host,
                               (int) mr_tree_get_int(broker, "port", 0));

@@ -13,7 +13,7 @@ int admin_topics_list(Admin *admin, MrError *err) {
         if (r < 0)
                 return r;
         admin_note_missing(admin, found);
-        TREE_EACH (topic, found) {
+        MR_TREE_EACH (topic, found) {
                 const char *name = mr_tree_key(found, topic_at);
                 if (mr_tree_get(topic, "error"))
                         admin_problem(admin, name, mr_tree_get_string(topic, "error"));
@@ -29,15 +29,15 @@ int admin_topics_list(Admin *admin, MrError *err) {
 static int read_eligible(Admin *admin, MrTree *eligible, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
 
-        TREE_EACH (word, admin->words)
+        MR_TREE_EACH (word, admin->words)
                 tree_add_named(body, "topics", "name", mr_tree_string(word));
         for (size_t i = 0; i < PAGES_MAX; i++) {
                 _cleanup_(mr_tree_freep) MrTree *page = NULL;
                 KafkaRequest request = {KAFKA_DESCRIBE_TOPIC_PARTITIONS, KAFKA_ANY,
                                         mr_tree_copy(body), .is_optional = true};
                 int r = admin_call(admin, request, &page, err);
-                TREE_EACH_IN (topic, page, "topics")
-                        TREE_EACH_IN (partition, topic, "partitions")
+                MR_TREE_EACH_IN (topic, page, "topics")
+                        MR_TREE_EACH_IN (partition, topic, "partitions")
                                 tree_carry(mr_tree_need_map(eligible,
                                                             mr_tree_get_string(topic, "name")),
                                            NUMBER_KEY(mr_tree_get_int(partition, "partition_index",
@@ -55,7 +55,7 @@ static void add_partitions(Admin *admin, const MrTree *survey, const MrTree *top
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
         const char *name = mr_tree_get_string(topic, "name");
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 int64_t index = mr_tree_get_int(partition, "partition_index", 0);
                 int64_t leader = mr_tree_get_int(partition, "leader_id", -1);
                 if (admin_option(admin, "unhealthy") && leader >= 0 &&
@@ -81,7 +81,7 @@ int admin_topics_describe(Admin *admin, MrError *err) {
         if (admin_option(admin, "output"))
                 r = read_eligible(admin, eligible, err);
         admin_note_missing(admin, mr_tree_get(survey, "topics"));
-        TREE_EACH_IN (topic, survey, "topics")
+        MR_TREE_EACH_IN (topic, survey, "topics")
                 add_partitions(admin, survey, topic, eligible);
         return r;
 }
@@ -173,7 +173,7 @@ static void add_election(MrTree *body, const MrTree *topic) {
         MrTree *entry = tree_add_named(body, "topic_partitions", "topic",
                                        mr_tree_get_string(topic, "name"));
 
-        TREE_EACH (partition, partitions)
+        MR_TREE_EACH (partition, partitions)
                 mr_tree_append(mr_tree_need_list(entry, "partitions"),
                                mr_tree_copy(mr_tree_get(partition, "partition_index")));
 }
@@ -193,7 +193,7 @@ static void add_elected(Admin *admin, const char *topic, const MrTree *result) {
 static void add_candidates(Admin *admin, const MrTree *topic) {
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 int64_t leader = mr_tree_get_int(partition, "leader_id", -1),
                         preferred = mr_tree_int(
                                 mr_tree_at(mr_tree_get(partition, "replica_nodes"), 0), -1);
@@ -214,7 +214,7 @@ static int preview_elections(Admin *admin, MrError *err) {
                 &metadata, err);
         if (r < 0)
                 return r;
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 const char *name = mr_tree_get_string(topic, "name");
                 if (!name || !admin_names(admin, name))
                         continue;
@@ -237,7 +237,7 @@ int admin_topics_elect(Admin *admin, MrError *err) {
         if (r < 0)
                 return r;
         admin_note_missing(admin, mr_tree_get(survey, "topics"));
-        TREE_EACH_IN (topic, survey, "topics")
+        MR_TREE_EACH_IN (topic, survey, "topics")
                 add_election(body, topic);
         if (is_for_all)
                 mr_tree_set(body, "topic_partitions", mr_tree_new_null());
@@ -248,8 +248,8 @@ int admin_topics_elect(Admin *admin, MrError *err) {
         admin_report(admin);
         r = admin_call(admin, (KafkaRequest){KAFKA_ELECT_LEADERS, KAFKA_CONTROLLER, TAKE(body)},
                        &response, err);
-        TREE_EACH_IN (topic, response, "replica_election_results")
-                TREE_EACH_IN (result, topic, "partition_result")
+        MR_TREE_EACH_IN (topic, response, "replica_election_results")
+                MR_TREE_EACH_IN (result, topic, "partition_result")
                         add_elected(admin, mr_tree_get_string(topic, "topic"), result);
         return r;
 }

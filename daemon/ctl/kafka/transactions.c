@@ -24,12 +24,12 @@ int admin_transactions_list(Admin *admin, MrError *err) {
         if (r < 0)
                 return r;
         admin_note_missing(admin, mr_tree_get(survey, "topics"));
-        TREE_EACH_IN (topic, survey, "topics") {
+        MR_TREE_EACH_IN (topic, survey, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
                 const char *name = mr_tree_get_string(topic, "name");
-                TREE_EACH (partition, partitions) {
+                MR_TREE_EACH (partition, partitions) {
                         int64_t index = mr_tree_get_int(partition, "partition_index", 0);
-                        TREE_EACH (producer, kafka_survey_open(survey, name, index))
+                        MR_TREE_EACH (producer, kafka_survey_open(survey, name, index))
                                 admin_set_known(add_row(admin, name, index, producer), "end",
                                                 kafka_survey_number(survey, "newest", name, index));
                 }
@@ -113,8 +113,7 @@ static int check_coordinator(Admin *admin, int32_t broker, const Target *target,
                        mr_tree_copy(mr_tree_get(producer, "producer_id")));
         int r = admin_call(admin, (KafkaRequest){KAFKA_LIST_TRANSACTIONS, broker, body}, &listed,
                            err);
-        const char *id = mr_tree_string(
-                mr_tree_find(listed, "transaction_states[0].transactional_id", false));
+        const char *id = mr_tree_find_string(listed, "transaction_states[0].transactional_id");
         if (r < 0 || !id)
                 return r;
         r = describe(admin, broker, id, &state, err);
@@ -173,7 +172,7 @@ int admin_transactions_abort(Admin *admin, MrError *err) {
         r = find_open(admin, &target, &before, err);
         if (r >= 0)
                 r = check_rights(admin, err);
-        TREE_EACH_IN (broker, before, "brokers")
+        MR_TREE_EACH_IN (broker, before, "brokers")
                 if (r >= 0)
                         r = check_coordinator(admin,
                                               (int32_t) mr_tree_get_int(broker, "node_id", -1),

@@ -9,7 +9,7 @@ int admin_users_list(Admin *admin, MrError *err) {
         int r = admin_describe(admin, "Password", &found, err);
         if (r >= 0)
                 admin_note_missing(admin, found);
-        TREE_EACH (user, found)
+        MR_TREE_EACH (user, found)
                 if (mr_tree_get(user, "error"))
                         admin_problem(admin, mr_tree_key(found, user_at),
                                       mr_tree_get_string(user, "error"));
@@ -53,7 +53,7 @@ static char *rule_key(const MrTree *rule) {
 static MrTree *rules_by_key(const MrTree *body) {
         MrTree *rules = mr_tree_new_map();
 
-        TREE_EACH_IN (rule, body, "rules") {
+        MR_TREE_EACH_IN (rule, body, "rules") {
                 _cleanup_free_ char *key = rule_key(rule);
                 mr_tree_set(rules, key, mr_tree_share(rule));
         }
@@ -64,9 +64,9 @@ int admin_read_acls(Admin *admin, const MrTree *principals, MrTree *rows, MrErro
         _cleanup_(mr_tree_freep) MrTree *found = NULL;
 
         int r = admin_describe_named(admin, "ACL", principals, &found, err);
-        TREE_EACH (body, found) {
+        MR_TREE_EACH (body, found) {
                 _cleanup_(mr_tree_freep) MrTree *rules = rules_by_key(body);
-                TREE_EACH (rule, rules)
+                MR_TREE_EACH (rule, rules)
                         mr_tree_set_string(mr_tree_append(rows, mr_tree_copy(rule)), "principal",
                                            mr_tree_key(found, body_at));
         }
@@ -85,7 +85,7 @@ MrTree *admin_named_resources(const Admin *admin) {
         MrTree *resources = mr_tree_new_list();
 
         for (size_t i = 0; i < MR_ELEMENTS(options); i++)
-                TREE_EACH_IN (name, admin->options, options[i][0]) {
+                MR_TREE_EACH_IN (name, admin->options, options[i][0]) {
                         MrTree *resource = mr_tree_append(resources, mr_tree_new_map());
                         mr_tree_set_string(resource, "resource", options[i][1]);
                         mr_tree_set_string(resource, "name",
@@ -101,7 +101,7 @@ static void add_rules(const Admin *admin, const MrTree *resource, MrTree *body) 
         bool is_prefix = admin_option(admin, "prefix") &&
                          !mr_streq(mr_tree_get_string(resource, "resource"), "cluster");
 
-        TREE_EACH_IN (operation, admin->options, "operation") {
+        MR_TREE_EACH_IN (operation, admin->options, "operation") {
                 MrTree *rule =
                         mr_tree_append(mr_tree_need_list(body, "rules"), mr_tree_copy(resource));
                 mr_tree_set_string(rule, "operation", mr_tree_string(operation));
@@ -115,7 +115,7 @@ static int add_named_rules(const Admin *admin, MrTree *body, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *resources = admin_named_resources(admin);
         size_t before = tree_count(body, "rules");
 
-        TREE_EACH (resource, resources)
+        MR_TREE_EACH (resource, resources)
                 add_rules(admin, resource, body);
         if (tree_count(body, "rules") == before)
                 return mr_fail(err, MR_INVALID, NULL,
@@ -140,7 +140,7 @@ static int edit_more(Admin *admin, const MrTree *found, MrTree **ret, MrError *e
 
         int r = add_named_rules(admin, named, err);
         *ret = found ? mr_tree_copy(found) : mr_tree_new_map();
-        TREE_EACH_IN (rule, named, "rules")
+        MR_TREE_EACH_IN (rule, named, "rules")
                 mr_tree_append(mr_tree_need_list(*ret, "rules"), rule_respelled(rule));
         return r;
 }
@@ -150,7 +150,7 @@ static int edit_fewer(Admin *admin, const MrTree *found, MrTree **ret, MrError *
         _cleanup_(mr_tree_freep) MrTree *named = mr_tree_new_map(), *rules = rules_by_key(found);
 
         int r = add_named_rules(admin, named, err);
-        TREE_EACH_IN (rule, named, "rules") {
+        MR_TREE_EACH_IN (rule, named, "rules") {
                 _cleanup_(mr_tree_freep) MrTree *respelled = rule_respelled(rule);
                 _cleanup_free_ char *written = rule_key(rule),
                                     *key = rule_key(mr_tree_get(rules, written) ? rule : respelled);
@@ -164,7 +164,7 @@ static int edit_fewer(Admin *admin, const MrTree *found, MrTree **ret, MrError *
                 mr_tree_remove(rules, key);
         }
         *ret = mr_tree_new_map();
-        TREE_EACH (rule, rules)
+        MR_TREE_EACH (rule, rules)
                 mr_tree_append(mr_tree_need_list(*ret, "rules"), mr_tree_share(rule));
         return r;
 }

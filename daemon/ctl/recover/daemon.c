@@ -165,7 +165,7 @@ static int daemon_find_pod(Recovery *recovery, const char *local, MrError *err) 
 
         if (daemons_list(recovery, &pods, &why) < 0)
                 mr_buf_printf(&refusals, "\n%s", why.message);
-        TREE_EACH_IN (pod, pods, "items")
+        MR_TREE_EACH_IN (pod, pods, "items")
                 if (r >= 0)
                         r = daemon_try(recovery, pod, &refusals, err);
         if (r < 0)

@@ -84,7 +84,7 @@ static int objects_add(const Recovery *recovery, const char *const *words, MrTre
         int r = kubectl_read(recovery, NULL, words, &found, err);
         if (found && !mr_tree_get(found, "items"))
                 mr_tree_append(mr_tree_need_list(all, "items"), TAKE(found));
-        TREE_EACH_IN (item, found, "items")
+        MR_TREE_EACH_IN (item, found, "items")
                 mr_tree_append(mr_tree_need_list(all, "items"), mr_tree_copy(item));
         return r;
 }
@@ -100,7 +100,7 @@ int kubectl_get_node(const Recovery *recovery, const RecoveryNode *node, PodObje
                 recovery,
                 KUBECTL_WORDS("get", "--ignore-not-found", "--output=json", set, pod, files), all,
                 err);
-        TREE_EACH_IN (volume, node->described, "storage")
+        MR_TREE_EACH_IN (volume, node->described, "storage")
                 if (r >= 0)
                         r = objects_add(recovery,
                                         KUBECTL_WORDS("get", "--ignore-not-found", "--output=json",

@@ -15,7 +15,7 @@ static int brokers_check(Admin *admin, const char *survivors, MrError *err) {
                 return r;
         for (char *rest = ids; rest;)
                 mr_tree_set_bool(missing, strsep(&rest, ","), true);
-        TREE_EACH_IN (broker, cluster, "brokers") {
+        MR_TREE_EACH_IN (broker, cluster, "brokers") {
                 const char *id = NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1));
                 if (!mr_tree_get(missing, id))
                         return mr_fail(err, MR_TRANSIENT, NULL, "node %s is still an active broker",
@@ -34,11 +34,11 @@ static void line_add(MrTree *answer, char *take_line) {
 }
 
 static void result_add(const Admin *admin, MrTree *answer) {
-        TREE_EACH (row, admin->rows)
+        MR_TREE_EACH (row, admin->rows)
                 line_add(answer, mr_strf("%s:%" PRId64 ": its new leader may lack some messages",
                                          mr_tree_get_string(row, "topic"),
                                          mr_tree_get_int(row, "partition", 0)));
-        TREE_EACH (problem, admin->problems)
+        MR_TREE_EACH (problem, admin->problems)
                 line_add(answer, mr_strf("No survivor can lead %s", mr_tree_string(problem)));
 }
 

@@ -21,7 +21,7 @@ static const MrTree *own_container(const PodObjects *objects) {
 static void claim_find(PodObjects *objects) {
         const char *log = mr_tree_get_string(objects->settings, "metadata.log.dir");
 
-        TREE_EACH_IN (mount, own_container(objects), "volumeMounts") {
+        MR_TREE_EACH_IN (mount, own_container(objects), "volumeMounts") {
                 const char *path = mr_tree_get_string(mount, "mountPath");
                 if (!log || !path || !mr_below(log, path))
                         continue;
@@ -31,7 +31,7 @@ static void claim_find(PodObjects *objects) {
                                                   mr_tree_get_string(mount, "name")),
                                   "persistentVolumeClaim.claimName");
         }
-        TREE_EACH_IN (item, objects->list, "items")
+        MR_TREE_EACH_IN (item, objects->list, "items")
                 if (mr_streq(host_text(item, "kind"), "PersistentVolumeClaim") &&
                     mr_streq(host_text(item, "metadata.name"), objects->claim_name))
                         objects->claim = item;

@@ -120,7 +120,7 @@ static int stop(Visit *visit, MrError *err) {
                 _cleanup_free_ char *patch = pod_sleeper_patch(objects);
                 return set_patch(visit, "json", patch, err);
         }
-        if (mr_tree_int(mr_tree_find(objects->set, "spec.replicas", false), 1) == 0)
+        if (mr_tree_find_int(objects->set, "spec.replicas", 1) == 0)
                 return set_patch(visit, "merge", "{\"spec\":{\"replicas\":1}}", err);
         if (!pod_has_sleeper(objects))
                 return pod_delete(visit, err);
@@ -133,8 +133,7 @@ static int stop(Visit *visit, MrError *err) {
 /* The set may still create a pod from its former template, so this waits for one without it. */
 static int start(Visit *visit, MrError *err) {
         const PodObjects *objects = &visit->objects;
-        bool lacks_pod = !objects->pod &&
-                         mr_tree_int(mr_tree_find(objects->set, "spec.replicas", false), 0) > 0;
+        bool lacks_pod = !objects->pod && mr_tree_find_int(objects->set, "spec.replicas", 0) > 0;
 
         if (pod_set_has_sleeper(objects) || pod_has_sleeper(objects) || lacks_pod)
                 visit->waits = "gets its usual pod";

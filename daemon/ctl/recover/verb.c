@@ -76,7 +76,7 @@ static int nodes_find(Recovery *recovery, MrError *err) {
                 r = cluster_check(recovery, err);
         recovery->platform = platform_has_pods(platform) ? &recovery_in_pods : &recovery_on_hosts;
         recovery->nodes = mr_new(RecoveryNode, tree_count(recovery->described, "nodes") + 1);
-        TREE_EACH_IN (node, recovery->described, "nodes")
+        MR_TREE_EACH_IN (node, recovery->described, "nodes")
                 if (r >= 0)
                         r = node_add(recovery, node, err);
         return r < 0 ? r : recovery->platform->open(recovery, err);
@@ -203,7 +203,7 @@ static int survivors_elect(Recovery *recovery, MrError *err) {
                 if (recovery_is_broker(node) && !node->is_lost)
                         mr_buf_printf(&ids, "%s%s", ids.size > 0 ? "," : "", node->id);
         int r = recovery_step(recovery, "elect", mr_buf_text(&ids), &answer, err);
-        TREE_EACH_IN (line, answer, "lines")
+        MR_TREE_EACH_IN (line, answer, "lines")
                 fprintf(recovery->ctl->out, "%s\n", mr_tree_string(line));
         return r;
 }

@@ -26,7 +26,7 @@ static bool is_described(const Daemon *target) {
         const MrTree *description =
                 mr_tree_find(target->state, MR_RELOCATION_KEY "." MR_DESCRIPTION_KEY, false);
 
-        TREE_EACH_IN (node, description, "nodes")
+        MR_TREE_EACH_IN (node, description, "nodes")
                 if ((mr_tree_get_bool(node, "controller", false) && !*text_at(node, "control")) ||
                     (mr_tree_get_bool(node, "broker", false) && !*text_at(node, "replication")))
                         return false;
@@ -94,13 +94,13 @@ static void add_address(MrTree *addresses, const MrTree *node, const char *addre
 static MrTree *addresses_of(const Daemon *daemon, bool with_clients) {
         MrTree *addresses = mr_tree_new_map();
 
-        TREE_EACH_IN (node, description_of(daemon), "nodes") {
+        MR_TREE_EACH_IN (node, description_of(daemon), "nodes") {
                 const MrTree *clients = with_clients ? mr_tree_get(node, "clients") : NULL;
                 add_address(addresses, node, mr_tree_get_string(node, "control"),
                             "for controllers");
                 add_address(addresses, node, mr_tree_get_string(node, "replication"),
                             "for brokers");
-                TREE_EACH (client, clients)
+                MR_TREE_EACH (client, clients)
                         add_address(addresses, node, mr_tree_string(client),
                                     mr_tree_key(clients, client_at));
         }
@@ -198,12 +198,12 @@ static int check_network(Relocate *r, MrError *err) {
 /* --- the check */
 
 void relocate_add_blockers(Relocate *r, const MrTree *answer) {
-        TREE_EACH_IN (blocker, mr_tree_get(answer, MR_RELOCATION_KEY), "blockers")
+        MR_TREE_EACH_IN (blocker, mr_tree_get(answer, MR_RELOCATION_KEY), "blockers")
                 mr_buf_printf(&r->blockers, "- %s\n", mr_tree_string(blocker) ?: "");
 }
 
 static void print_warnings(const Relocate *r, const Daemon *daemon, const MrTree *warnings) {
-        TREE_EACH (warning, warnings)
+        MR_TREE_EACH (warning, warnings)
                 if (mr_matches(text_at(warning, "reason"),
                                "OpenInternalPorts|RemovedControllers|NoRoutes|NoHostFits"))
                         fprintf(r->ctl->errors, "warning: the %s: %s\n", daemon->name,
@@ -221,9 +221,7 @@ static int check_resources(Relocate *r, MrError *err) {
                 return result;
         const bool has_moved =
                 mr_streq(phase_of(&r->source), "HandedOver") &&
-                mr_tree_bool(mr_tree_find(r->target.state, MR_RELOCATION_KEY "." MR_KEEPS_NODES_KEY,
-                                          false),
-                             false);
+                mr_tree_find_bool(r->target.state, MR_RELOCATION_KEY "." MR_KEEPS_NODES_KEY, false);
         relocate_compare(r, has_moved ? &changes : &r->blockers);
         if (changes.size > 0)
                 fprintf(r->ctl->errors, "warning: the sides differ:\n%s", changes.data);
@@ -264,7 +262,7 @@ static int read_source(Relocate *r, MrError *err) {
                 return mr_fail(err, MR_INVALID, NULL, "the source is in the phase %s: %s",
                                text_of(&r->source, "phase"), text_of(&r->source, "message"));
         if (!mr_streq(mr_tree_get_string(description_of(&r->target), "key"),
-                      mr_tree_string(mr_tree_find(relocation_of(&r->source), "peer.key", false))) &&
+                      mr_tree_find_string(relocation_of(&r->source), "peer.key")) &&
             !mr_streq(text_of(&r->source, "phase"), "Checking"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "the source is handed over to another target; take it back with "

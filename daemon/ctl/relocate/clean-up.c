@@ -67,7 +67,7 @@ static int list_claims(Relocate *r, MrTree **ret, MrError *err) {
         int result = daemon_call(r, &r->source, path, NULL, &answer, err);
         mr_tree_free(*ret);
         *ret = mr_tree_new_list();
-        TREE_EACH (claim, mr_tree_find(answer, "body.items", false))
+        MR_TREE_EACH (claim, mr_tree_find(answer, "body.items", false))
                 if (mr_streq(text_at(claim, "handedOverCluster"), cluster_id_of(&r->target)))
                         mr_tree_append(*ret, mr_tree_copy(claim));
         return result;
@@ -97,7 +97,7 @@ static int delete_kind(Relocate *r, const char *kind, MrError *err) {
 
         if (mr_streq(kind, "Kafka") && mr_tree_get(r->source.state, "kafka"))
                 mr_strings_add(r->arena, &names, r->cluster);
-        TREE_EACH (item, r->source.resources)
+        MR_TREE_EACH (item, r->source.resources)
                 if (mr_streq(text_at(item, "kind"), kind) && may_delete(&r->source, item))
                         mr_strings_add(r->arena, &names, text_at(item, "metadata.name"));
         return delete_named(r, &r->source, kind, names, err);
@@ -105,7 +105,7 @@ static int delete_kind(Relocate *r, const char *kind, MrError *err) {
 
 /* One resource that the clean-up deletes, or NULL. */
 static const MrTree *find_remaining(const Daemon *source) {
-        TREE_EACH (item, mr_tree_get(source->state, "kafka") ? NULL : source->resources)
+        MR_TREE_EACH (item, mr_tree_get(source->state, "kafka") ? NULL : source->resources)
                 if (may_delete(source, item))
                         return item;
         return mr_tree_get(source->state, "kafka");
@@ -141,7 +141,7 @@ static int check_source(Relocate *r, MrError *err) {
                                "and -n, or delete the remaining resources yourself",
                                r->cluster);
         }
-        TREE_EACH (item, r->source.resources)
+        MR_TREE_EACH (item, r->source.resources)
                 if (!daemon_is_home_of(&r->source, item) &&
                     mr_streq(text_at(item, "kind"), "KafkaAccess"))
                         return mr_fail(err, MR_INVALID, NULL,
@@ -156,7 +156,7 @@ static int clean_source(Relocate *r, MrError *err) {
                                             "KafkaTopic",  "Kafka",          "KafkaNodePool"};
 
         int result = daemon_list(r, &r->source, err);
-        TREE_EACH (item, r->source.resources)
+        MR_TREE_EACH (item, r->source.resources)
                 if (!may_delete(&r->source, item))
                         fprintf(r->ctl->out,
                                 "the source's %s stays; delete it yourself if no cluster manages "
@@ -238,7 +238,7 @@ int relocate_delete_data(Relocate *r, MrError *err) {
                 result = list_claims(r, &claims, err);
         if (result >= 0 && mr_tree_size(claims) == 0)
                 fprintf(r->ctl->out, "The source has no claim that %s has left.\n", r->cluster);
-        TREE_EACH (claim, claims) {
+        MR_TREE_EACH (claim, claims) {
                 /* One request deletes all claims of a node. */
                 if (ctl_is_confirmed(r->ctl) && !mr_streq(last, text_at(claim, "node")))
                         result = delete_storage(r, text_at(claim, "node"), err);

@@ -71,9 +71,9 @@ static void add_acl(MrTree *all, const MrTree *rule, const MrTree *operation) {
 static MrTree *acls_of(const MrTree *user) {
         MrTree *all = mr_tree_new_map();
 
-        TREE_EACH (rule, mr_tree_find(user, "spec.authorization.acls", false)) {
+        MR_TREE_EACH (rule, mr_tree_find(user, "spec.authorization.acls", false)) {
                 add_acl(all, rule, mr_tree_get(rule, "operation"));
-                TREE_EACH_IN (operation, rule, "operations")
+                MR_TREE_EACH_IN (operation, rule, "operations")
                         add_acl(all, rule, operation);
         }
         return all;
@@ -130,7 +130,7 @@ void relocate_compare(Relocate *r, MrBuf *lines) {
         const MrTree *source = r->source.resources, *target = r->target.resources;
 
         compare_policies(r, lines);
-        TREE_EACH (item, source) {
+        MR_TREE_EACH (item, source) {
                 const char *title = mr_tree_key(source, item_at), *kind = text_at(item, "kind");
                 const MrTree *other = mr_tree_get(target, title);
                 if (mr_streq(kind, "KafkaAccess"))
@@ -147,7 +147,7 @@ void relocate_compare(Relocate *r, MrBuf *lines) {
                                 "it at the target\n",
                                 title);
         }
-        TREE_EACH (item, target)
+        MR_TREE_EACH (item, target)
                 if (mr_matches(text_at(item, "kind"), "KafkaTopic|KafkaUser") &&
                     !mr_tree_get(source, mr_tree_key(target, item_at)))
                         mr_buf_printf(lines,

@@ -112,7 +112,7 @@ int daemon_list(Relocate *r, Daemon *daemon, MrError *err) {
                                            mr_tree_key(all, mr_tree_size(all) - 1));
                 result = daemon_ask(r, daemon, STEP_LIST, request, &page, err);
                 const MrTree *items = mr_tree_get(page, "items");
-                TREE_EACH (item, items)
+                MR_TREE_EACH (item, items)
                         mr_tree_set(all, mr_tree_key(items, item_at), mr_tree_copy(item));
         } while (result >= 0 && mr_tree_get_bool(page, "more", false));
         return result;

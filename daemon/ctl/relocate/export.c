@@ -69,7 +69,7 @@ static MrTree *copy_of(Export *e, const MrTree *resource) {
         tree_carry(metadata, "name", old, "name");
         tree_carry(metadata, "labels", old, "labels");
         mr_tree_set_string(metadata, "namespace", e->r->target.ns);
-        TREE_EACH (value, annotations) {
+        MR_TREE_EACH (value, annotations) {
                 const char *key = mr_tree_key(annotations, value_at);
                 const MrAnnotation *row = registry_annotation(e->r->ctl->registry, key);
                 if ((!row || row->use == MR_ANNOTATION_BEHAVIOR) &&
@@ -130,7 +130,7 @@ static void expose(Export *e, MrTree *listener) {
              text_at(listener, "type"),
              mr_tree_get(listener, "authentication") ? "" : ", and it has NO AUTHENTICATION");
         drop(e, listener, "configuration", "useServiceDnsDomain");
-        TREE_EACH_IN (name, is_route ? bootstrap : NULL, "alternativeNames")
+        MR_TREE_EACH_IN (name, is_route ? bootstrap : NULL, "alternativeNames")
                 if (mr_tree_string(name) && !mr_strings_has(&e->hosts, mr_tree_string(name))) {
                         mr_strings_add(e->r->arena, &e->hosts,
                                        mr_arena_strdup(e->r->arena, mr_tree_string(name)));
@@ -198,7 +198,7 @@ static void add_kafka(Export *e, const MrTree *source) {
                 note(e, "the options in spec.inherited.config do not move; put those that you need "
                         "into spec.kafka.config on both sides");
         drop(e, kafka, "spec", "inherited|zookeeper");
-        TREE_EACH_IN (listener, server, "listeners")
+        MR_TREE_EACH_IN (listener, server, "listeners")
                 convert_listener(e, listener);
         convert_nodes(e, server);
         note_authority(e, spec, "cluster");
@@ -209,7 +209,7 @@ static void add_kafka(Export *e, const MrTree *source) {
 static void add_pool(Export *e, const MrTree *source) {
         _cleanup_(mr_tree_freep) MrTree *pool = copy_of(e, source);
         const int64_t first = (e->last_id / ID_STEP + 1) * ID_STEP,
-                      n = mr_tree_int(mr_tree_find(pool, "spec.replicas", false), 0);
+                      n = mr_tree_find_int(pool, "spec.replicas", 0);
 
         /* The range has room for more replicas. */
         e->last_id = first + (n / ID_STEP + 1) * ID_STEP - 1;
@@ -226,7 +226,7 @@ static void add_tenant(Export *e, const MrTree *source) {
                 return note(e, "it is left out, because it is in the namespace %s",
                             text_at(source, "metadata.namespace"));
         if (mr_streq(text_at(source, "kind"), "KafkaAccess"))
-                TREE_EACH_IN (reference, tenant, "spec")
+                MR_TREE_EACH_IN (reference, tenant, "spec")
                         if (mr_streq(text_at(reference, "namespace"), e->r->source.ns))
                                 mr_tree_remove(reference, "namespace");
         if (mr_tree_get_bool(mr_tree_get(source, "password"), "isOwn", false))
@@ -265,7 +265,7 @@ static int add_references(Export *e, MrError *err) {
 }
 
 static void reserve_ids(Export *e, const MrTree *ids) {
-        TREE_EACH (id, ids)
+        MR_TREE_EACH (id, ids)
                 if (mr_tree_int(id, -1) > e->last_id && mr_tree_int(id, -1) <= INT32_MAX)
                         e->last_id = mr_tree_int(id, -1);
 }
@@ -273,11 +273,11 @@ static void reserve_ids(Export *e, const MrTree *ids) {
 static void add_resources(Export *e) {
         const Daemon *source = &e->r->source;
 
-        TREE_EACH (item, source->resources)
+        MR_TREE_EACH (item, source->resources)
                 if (mr_streq(text_at(item, "kind"), "KafkaNodePool"))
                         add_pool(e, item);
         add_kafka(e, mr_tree_get(source->state, "kafka"));
-        TREE_EACH (item, source->resources)
+        MR_TREE_EACH (item, source->resources)
                 if (mr_matches(text_at(item, "kind"), "KafkaAccess|KafkaTopic|KafkaUser") ||
                     mr_streq(text_at(item,
                                      "metadata.annotations[\"strimzi.io/rebalance-template\"]"),
@@ -297,7 +297,7 @@ int relocate_export(Relocate *r, MrError *err) {
         e.changes_platform = daemon_has_pods(&r->source) == mr_streq(e.network, "hosts");
         e.last_id = -1;
         reserve_ids(&e, mr_tree_find(r->source.state, "kafka.status.registeredNodeIds", false));
-        TREE_EACH (pool, r->source.resources)
+        MR_TREE_EACH (pool, r->source.resources)
                 reserve_ids(&e, mr_tree_find(pool, "status.nodeIds", false));
         if (e.last_id < 0)
                 return mr_fail(err, MR_INVALID, NULL,

@@ -43,7 +43,7 @@ typedef struct Relocate {
 
 /* Empty if there is none. */
 static inline const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false)) ?: "";
+        return mr_tree_find_string(tree, path) ?: "";
 }
 
 static inline const char *phase_of(const Daemon *daemon) {

@@ -63,7 +63,7 @@ static int list_kind(const Follower *kafka, const char *name, MrTree *all, MrErr
                 return r;
         _cleanup_free_ char *target = api_target(kind, NULL, NULL);
         r = api_get(kafka->ctl, target, &list, err);
-        TREE_EACH_IN (item, list, "items") {
+        MR_TREE_EACH_IN (item, list, "items") {
                 const char *ns = text_at(item, "metadata.namespace");
                 const bool is_home = mr_streq(ns, api_namespace(kafka->ctl));
                 _cleanup_free_ char *key =
@@ -164,7 +164,7 @@ static int call(Ctl *ctl, const MrTree *request, MrTree *answer, MrError *err) {
         const char *method = text_at(request, "method");
         const MrTree *body = mr_tree_get(request, "body");
 
-        TREE_EACH_IN (item, request, "paths") {
+        MR_TREE_EACH_IN (item, request, "paths") {
                 const char *path = mr_tree_string(item) ?: "";
                 _cleanup_error_ MrError why = MR_ERROR_INIT;
                 _cleanup_reply_ ApiReply reply = {};
@@ -193,7 +193,7 @@ static int check(const Follower *kafka, const char *target, MrTree *answer, MrEr
         mr_tree_remove(mr_tree_need_map(item, "metadata"), "resourceVersion");
         patch_annotate(item, MR_HAND_OVER_ANNOTATION, target);
         int r = api_preview(kafka->ctl, body, &reply, err);
-        TREE_EACH_IN (preview, reply.body, "items") {
+        MR_TREE_EACH_IN (preview, reply.body, "items") {
                 if (!mr_starts_with(mr_tree_get_string(preview, "resource") ?: "", "Kafka/"))
                         continue;
                 if (mr_tree_get_string(preview, "error"))

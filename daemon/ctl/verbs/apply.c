@@ -33,8 +33,7 @@ static bool is_unchanged(const MrTree *before, const MrTree *after) {
 /* The daemon repeats what the document's own warnings said already, with quotes made harmless for a
  * header. */
 static bool is_known(const Document *document, const char *text) {
-        for (size_t i = 0; i < mr_tree_size(document->warnings); i++) {
-                const MrTree *warning = mr_tree_at(document->warnings, i);
+        MR_TREE_EACH (warning, document->warnings) {
                 const char *path = mr_tree_get_string(warning, "path");
                 _cleanup_free_ char *own = mr_strf("%s%s%s", path ? path : "", path ? ": " : "",
                                                    mr_tree_get_string(warning, "message"));

@@ -9,8 +9,7 @@ static const char *field(const MrTree *entry, const char *key) {
 void approvals_print(Ctl *ctl, const MrTree *status, const char *indent) {
         const MrTree *list = mr_tree_get(status, MR_APPROVALS_KEY);
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list) {
                 fprintf(ctl->out, "%s%s %s: %s\n", indent, field(entry, "reason"),
                         field(entry, "subject"), field(entry, "loss"));
                 if (approval_is_open(entry))
@@ -27,8 +26,7 @@ void approvals_print(Ctl *ctl, const MrTree *status, const char *indent) {
 void approvals_report(Ctl *ctl, const char *title, const MrTree *resource, MrTree *shown) {
         const MrTree *list = mr_tree_get(mr_tree_get(resource, "status"), MR_APPROVALS_KEY);
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list) {
                 if (!approval_is_awaited(entry) || mr_tree_get(shown, field(entry, "token")))
                         continue;
                 mr_tree_set_bool(shown, field(entry, "token"), true);

@@ -131,8 +131,7 @@ static int withdraw(Ctl *ctl, MrTree *take_body, MrError *err) {
 
         int r = post(ctl, "withdrawals", body, &reply, err);
         const MrTree *items = r < 0 ? NULL : mr_tree_get(reply.body, "items");
-        for (size_t i = 0; i < mr_tree_size(items); i++) {
-                const MrTree *item = mr_tree_at(items, i);
+        MR_TREE_EACH (item, items) {
                 if (mr_tree_get_string(item, "token"))
                         fprintf(ctl->out, "the approval %s is withdrawn\n",
                                 mr_tree_get_string(item, "token"));

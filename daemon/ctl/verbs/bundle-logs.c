@@ -24,7 +24,7 @@ static int secrets_learn(Ctl *ctl, Masks *masks, MrError *err) {
                 _cleanup_free_ char *target = api_target(*kind, NULL, NULL);
                 _cleanup_(mr_tree_freep) MrTree *list = NULL;
                 r = api_get(ctl, target, &list, err);
-                TREE_EACH_IN (object, list, "items")
+                MR_TREE_EACH_IN (object, list, "items")
                         masks_learn_object(masks, REASON, object);
         }
         return r;
@@ -122,9 +122,9 @@ int bundle_add_logs(Ctl *ctl, const Masks *masks, const MrTree *described, Backu
                     MrError *err) {
         if (ctl->relay.command)
                 return add_relayed(ctl, masks, bundle, err);
-        TREE_EACH (cluster, described) {
+        MR_TREE_EACH (cluster, described) {
                 const char *ns = mr_tree_get_string(cluster, "namespace");
-                TREE_EACH_IN (node, cluster, "nodes") {
+                MR_TREE_EACH_IN (node, cluster, "nodes") {
                         _cleanup_free_ char *name =
                                 mr_strf("logs/%s/%s.log", ns, mr_tree_get_string(node, "name"));
                         _cleanup_(mr_string_wipe) char *text = output_of(ctl, ns, node);

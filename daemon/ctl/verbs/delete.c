@@ -56,7 +56,7 @@ static Rank rank_of(const Ctl *ctl, const MrKind *kind) {
 
 static void preview_node(Ctl *ctl, const MrTree *node) {
         fprintf(ctl->out, "  %s would be removed\n", mr_tree_get_string(node, "name"));
-        TREE_EACH_IN (claim, node, "storage")
+        MR_TREE_EACH_IN (claim, node, "storage")
                 if (mr_tree_get(claim, "deleteClaim"))
                         fprintf(ctl->out, "    %s would %s\n", mr_tree_get_string(claim, "claim"),
                                 mr_tree_get_bool(claim, "deleteClaim", false) ||
@@ -72,9 +72,9 @@ static void preview_nodes(Ctl *ctl, const Target *target) {
 
         if (api_get(ctl, path, &described, NULL) < 0)
                 return;
-        TREE_EACH_IN (node, described, "nodes")
+        MR_TREE_EACH_IN (node, described, "nodes")
                 preview_node(ctl, node);
-        TREE_EACH_IN (node, described, "unspecified")
+        MR_TREE_EACH_IN (node, described, "unspecified")
                 preview_node(ctl, node);
 }
 

@@ -79,8 +79,7 @@ static void print_address(Ctl *ctl, const char *indent, const MrTree *node) {
 static void print_storage(Ctl *ctl, const char *indent, const MrTree *node) {
         const MrTree *storage = mr_tree_get(node, "storage");
 
-        for (size_t i = 0; i < mr_tree_size(storage); i++) {
-                const MrTree *entry = mr_tree_at(storage, i);
+        MR_TREE_EACH (entry, storage) {
                 int64_t size = mr_tree_get_int(entry, "size", 0);
                 const char *text = MR_FORMAT_SIZE((uint64_t) size, MR_SIZE_QUANTITY);
                 fprintf(ctl->out, "%s storage      %s%s%s%s\n", indent,
@@ -194,13 +193,11 @@ static void print_state(Ctl *ctl, const MrTree *status) {
 }
 
 static bool has_message(const MrTree *list, const char *text) {
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list)
                 if (mr_matches(mr_tree_get_string(entry, "type") ?: "Warning",
                                "Warning|Ready|Reconcil.*") &&
                     strstr(mr_tree_get_string(entry, "message") ?: "", text))
                         return true;
-        }
         return false;
 }
 
@@ -209,8 +206,8 @@ static void print_verdict(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const MrTree *status = mr_tree_get(answer, "status");
         _cleanup_(mr_tree_freep) MrTree *known = mr_tree_new_map();
         const char *state = verdicts_state(ctl, kind, status, known),
-                   *message = mr_tree_string(mr_tree_find(status, "verdict.message", false)),
-                   *details = mr_tree_string(mr_tree_find(status, "verdict.details", false));
+                   *message = mr_tree_find_string(status, "verdict.message"),
+                   *details = mr_tree_find_string(status, "verdict.details");
 
         if (state)
                 fprintf(ctl->out, "%s verdict     %s%s%s\n", branch(ctl)->line, state,
@@ -301,8 +298,7 @@ static void print_unchecked(Ctl *ctl, const MrTree *check) {
 static void print_listeners(Ctl *ctl, const MrTree *status) {
         const MrTree *listeners = mr_tree_get(status, "listeners");
 
-        for (size_t i = 0; i < mr_tree_size(listeners); i++) {
-                const MrTree *listener = mr_tree_at(listeners, i);
+        MR_TREE_EACH (listener, listeners) {
                 const char *name = mr_tree_get_string(listener, "name"),
                            *servers = mr_tree_get_string(listener, "bootstrapServers");
                 if (!name || !servers)
@@ -322,8 +318,7 @@ static void print_warnings(Ctl *ctl, const MrTree *status) {
         const MrTree *conditions = mr_tree_get(status, "conditions");
         bool is_first = true;
 
-        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
-                const MrTree *entry = mr_tree_at(conditions, i);
+        MR_TREE_EACH (entry, conditions) {
                 if (!mr_streq(mr_tree_get_string(entry, "type"), "Warning"))
                         continue;
                 if (is_first)

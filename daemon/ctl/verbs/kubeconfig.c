@@ -26,8 +26,7 @@ int list_kubeconfigs(Ctl *ctl) {
         for (size_t i = 0; i < MR_ELEMENTS(header); i++)
                 table_add(&table, header[i]);
         const MrTree *grants = mr_tree_get(answer, "items");
-        for (size_t i = 0; i < mr_tree_size(grants); i++) {
-                const MrTree *grant = mr_tree_at(grants, i);
+        MR_TREE_EACH (grant, grants) {
                 _cleanup_free_ char *namespaces = column_value(grant, "namespaces");
                 char expires[TIME_TEXT_MAX];
                 time_text(mr_tree_get_int(grant, "expires", 0), expires);

@@ -26,10 +26,6 @@ static void migrate_done(Migrate *m) {
         mr_tree_free(m->pools);
 }
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 static const char *state_of(const Follower *kafka) {
         return follower_text(kafka, "status.kafkaMetadataState") ?: "unknown";
 }
@@ -55,7 +51,8 @@ static int load_pools(Migrate *m, MrError *err) {
 /* --- the resources */
 
 static bool is_own(const Migrate *m, const MrTree *pool) {
-        return mr_streq(text_at(pool, "metadata.labels[\"" CLUSTER_LABEL "\"]"), m->kafka->name);
+        return mr_streq(mr_tree_find_string(pool, "metadata.labels[\"" CLUSTER_LABEL "\"]"),
+                        m->kafka->name);
 }
 
 static bool has_role(const Migrate *m, const char *role) {
@@ -70,7 +67,7 @@ static bool has_role(const Migrate *m, const char *role) {
 
 static bool is_taken(const Migrate *m, const char *name) {
         for (size_t i = 0; i < mr_tree_size(m->pools); i++)
-                if (mr_streq(text_at(mr_tree_at(m->pools, i), "metadata.name"), name))
+                if (mr_streq(mr_tree_find_string(mr_tree_at(m->pools, i), "metadata.name"), name))
                         return true;
         return false;
 }
@@ -161,7 +158,8 @@ static void print_resources(const Migrate *m) {
 
 static int create_pool(const Migrate *m, const MrTree *pool, MrError *err) {
         _cleanup_free_ char *target = api_target(m->pool_kind, api_namespace(m->ctl), NULL),
-                            *title = kind_title(m->pool_kind, text_at(pool, "metadata.name"));
+                            *title = kind_title(m->pool_kind,
+                                                mr_tree_find_string(pool, "metadata.name"));
         _cleanup_reply_ ApiReply reply = {};
 
         int r = api_call(m->ctl, "POST", target, "application/json", pool, &reply, err);
@@ -209,7 +207,7 @@ static const char *news_of(const MrTree *kafka) {
 
         if (mr_matches(mr_tree_get_string(ready, "reason") ?: "", "Error|Invalid.*"))
                 return mr_tree_get_string(ready, "message");
-        return text ?: text_at(kafka, "status.procedure.progress.message");
+        return text ?: mr_tree_find_string(kafka, "status.procedure.progress.message");
 }
 
 /* `userdata` is a field's path and a pattern. */

@@ -94,8 +94,7 @@ static int plan_on_paper(Ctl *ctl, OfflineFormat format) {
 
 /* Leaves out what stands above the steps already. */
 static void print_rest(Ctl *ctl, const char *label, const MrTree *list, const MrTree *answer) {
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *one = mr_tree_at(list, i);
+        MR_TREE_EACH (one, list) {
                 const char *message = mr_tree_string(one) ?: mr_tree_get_string(one, "message");
                 if (message && !worst_has(answer, message))
                         fprintf(ctl->out, "%-8s %s\n", label, message);

@@ -31,8 +31,7 @@ bool procedure_is_affected(const MrTree *procedure, ProcedureVerb verb) {
 }
 
 bool procedure_is_unlisted(const MrTree *description) {
-        const char *kind =
-                mr_tree_string(mr_tree_find(description, "status.procedure.kind", false));
+        const char *kind = mr_tree_find_string(description, "status.procedure.kind");
 
         return kind && !mr_tree_element(mr_tree_get(description, "procedures"), "kind", kind);
 }
@@ -57,7 +56,7 @@ static int refuse_idle(const Follower *cluster, ProcedureVerb verb, MrError *err
 /* The annotation has one value, so the work would turn forward again. */
 static int check_pause(const Follower *cluster, const MrTree *procedures, const char *asked,
                        MrError *err) {
-        TREE_EACH (procedure, procedures)
+        MR_TREE_EACH (procedure, procedures)
                 if (has(procedure, "isUndoing") && mr_matches(asked, "undo|cancel"))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "a pause would withdraw the undo of %s; let that end, or "
@@ -70,7 +69,7 @@ static int check_finish(const Follower *cluster, const MrTree *procedures, const
                         MrError *err) {
         _cleanup_free_ char *resume = command(cluster, "resume");
 
-        TREE_EACH (procedure, procedures) {
+        MR_TREE_EACH (procedure, procedures) {
                 if (has(procedure, "isUndoing"))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "there is nothing to finish during the undo of %s; let that "
@@ -103,7 +102,7 @@ static int check_finish(const Follower *cluster, const MrTree *procedures, const
 static int check_undo(const MrTree *procedures, MrError *err) {
         _cleanup_buf_ MrBuf text = {};
 
-        TREE_EACH (procedure, procedures) {
+        MR_TREE_EACH (procedure, procedures) {
                 if (procedure_is_affected(procedure, PROCEDURE_UNDO))
                         return 0;
                 mr_buf_printf(&text, "%s%s cannot be undone: %s", text.size > 0 ? "\n" : "",

@@ -39,7 +39,7 @@ static int describe(ProcedureCommand *command, MrError *err) {
 
         command->description = mr_tree_free(command->description);
         int r = api_get(cluster->ctl, target, &command->description, err);
-        TREE_EACH_IN (procedure, command->description, "procedures")
+        MR_TREE_EACH_IN (procedure, command->description, "procedures")
                 if (procedure_is_affected(procedure, command->verb))
                         mr_tree_set_string(command->followed,
                                            mr_tree_get_string(procedure, "kind") ?: "",
@@ -110,7 +110,7 @@ static bool has_arrived(const ProcedureCommand *command, const MrTree *procedure
 
 /* The first procedure that the command still waits for. */
 static const MrTree *find_pending(const ProcedureCommand *command) {
-        TREE_EACH_IN (procedure, command->description, "procedures")
+        MR_TREE_EACH_IN (procedure, command->description, "procedures")
                 if (mr_tree_get(command->followed, mr_tree_get_string(procedure, "kind") ?: "") &&
                     !has_arrived(command, procedure))
                         return procedure;

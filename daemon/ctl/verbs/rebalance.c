@@ -116,7 +116,7 @@ static bool awaits_finish(const Command *command) {
         if (!follower_text(&command->kafka, "status.procedure.kind") ||
             api_get(command->ctl, target, &description, NULL) < 0)
                 return false;
-        TREE_EACH_IN (procedure, description, "procedures")
+        MR_TREE_EACH_IN (procedure, description, "procedures")
                 if (mr_tree_get_bool(procedure, "needsFinish", false) &&
                     !mr_tree_get_bool(procedure, "isFinishAsked", false) &&
                     mr_tree_has_string(mr_tree_get(procedure, "holdsUp"), "moves of replicas"))
@@ -218,11 +218,9 @@ static void print_load(const MrTree *load, FILE *out) {
 static void print_warnings(const Command *command, FILE *out) {
         const MrTree *conditions = mr_tree_find(command->task.tree, "status.conditions", false);
 
-        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
-                const MrTree *one = mr_tree_at(conditions, i);
+        MR_TREE_EACH (one, conditions)
                 if (mr_streq(mr_tree_get_string(one, "reason"), MR_CERTIFICATE_NAMES))
                         fprintf(out, "\nWarning: %s\n", mr_tree_get_string(one, "message") ?: "");
-        }
         if (text_at(command, "status.proposal.weakness"))
                 fprintf(out, "\nWarning: %s\n", text_at(command, "status.proposal.weakness"));
 }

@@ -51,8 +51,7 @@ static MrTree *complete_plans(const MrTree *review, char ret_code[MR_DIGEST_MAX]
         const MrTree *items = mr_tree_get(review, "items");
         MrTree *keys = mr_tree_new_list();
 
-        for (size_t i = 0; i < mr_tree_size(items); i++) {
-                const MrTree *item = mr_tree_at(items, i);
+        MR_TREE_EACH (item, items) {
                 if (mr_tree_get(item, "unknown"))
                         continue;
                 mr_tree_set_string(plans, mr_tree_get_string(item, "resource") ?: "",

@@ -49,12 +49,10 @@ static void print_obstacles(Ctl *ctl, const MrTree *object) {
         const char *error = r < 0 ? err.message : mr_tree_get_string(preview, "error");
         if (error)
                 fprintf(ctl->errors, "warning: the nodes may have to stay: %s\n", error);
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings)
                 if (mr_streq(mr_tree_get_string(warning, "reason"), "ScaleDownPreventionCheck"))
                         fprintf(ctl->errors, "warning: %s\n",
                                 mr_tree_get_string(warning, "message"));
-        }
 }
 
 static int scale(Ctl *ctl, const Name *name, int64_t replicas, MrError *err) {
@@ -69,7 +67,7 @@ static int scale(Ctl *ctl, const Name *name, int64_t replicas, MrError *err) {
                 r = find_path(name, object, &path, err);
         if (r < 0)
                 return r;
-        int64_t before = mr_tree_int(mr_tree_find(object, path, false), 0);
+        int64_t before = mr_tree_find_int(object, path, 0);
         _cleanup_(mr_tree_freep) MrTree *patch = patch_of(path, replicas);
         r = api_call(ctl, "PATCH", target, "application/merge-patch+json", patch, &reply, err);
         api_print_warnings(ctl, &reply);

@@ -106,13 +106,11 @@ int verb_undelete(Ctl *ctl) {
 }
 
 static void report_freed(const MrTree *claims, FILE *out) {
-        for (size_t i = 0; i < mr_tree_size(claims); i++) {
-                const MrTree *claim = mr_tree_at(claims, i);
+        MR_TREE_EACH (claim, claims)
                 fprintf(out, "%s are freed on the disk of %s\n",
                         MR_FORMAT_SIZE((uint64_t) mr_tree_get_int(claim, "reserve", 0),
                                        MR_SIZE_PROSE),
                         mr_tree_get_string(claim, "claim"));
-        }
         fputs("The node starts again by itself. Pause producers until retention has made room.\n",
               out);
 }

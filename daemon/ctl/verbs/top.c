@@ -172,7 +172,7 @@ static int find_cluster(Ctl *ctl, const MrKind *kind, char **ret, MrError *err) 
                                "the namespace %s has %zu Kafka clusters; name one, or another "
                                "namespace with -n",
                                api_namespace(ctl), n);
-        *ret = mr_strdup(mr_tree_string(mr_tree_find(list, "items[0].metadata.name", false)));
+        *ret = mr_strdup(mr_tree_find_string(list, "items[0].metadata.name"));
         return 0;
 }
 

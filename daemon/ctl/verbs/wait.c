@@ -175,8 +175,7 @@ static void show_nodes(Wait *wait) {
                 get_route(wait, name->kind, name->name, "describe");
         const MrTree *nodes = mr_tree_get(answer, "nodes");
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const MrTree *node = mr_tree_at(nodes, i);
+        MR_TREE_EACH (node, nodes) {
                 _cleanup_free_ char *text = node_text(node, mr_tree_get(answer, "steps"));
                 show(wait, mr_tree_get_string(node, "name"), text);
         }
@@ -210,8 +209,7 @@ static bool is_met(Wait *wait, const MrTree *object) {
                 return false;
         }
         set_missing(wait, "it has no such condition");
-        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
-                const MrTree *condition = mr_tree_at(conditions, i);
+        MR_TREE_EACH (condition, conditions) {
                 const char *type = mr_tree_get_string(condition, "type"),
                            *value = mr_tree_get_string(condition, "status");
                 if (!type || strcasecmp(type, wait->wanted->type) != 0)
@@ -323,7 +321,7 @@ static MrTree *get_owner(const Wait *wait, const MrTree *object) {
 
 static const char *why_never_ready(const Wait *wait, const MrTree *object, const MrTree *cluster) {
         const char *why = refusal_message(object) ?: obstacle_of_status(object) ?: obstacle_of_status(cluster),
-                   *verdict = mr_tree_string(mr_tree_find(cluster, MR_VERDICT_PATH, false));
+                   *verdict = mr_tree_find_string(cluster, MR_VERDICT_PATH);
 
         if (!why && wait->name->kind->is_task)
                 return obstacle_of_pause(cluster) ?: obstacle_of_request(cluster);

@@ -33,7 +33,7 @@ typedef struct Tracked {
         const MrKind *kind; /* NULL: no plugin knows it */
         char *ns;
         const char *name;
-        char *cluster;      /* its cluster's name; NULL: it may affect any in its namespace */
+        char *cluster; /* its cluster's name; NULL: it may affect any in its namespace */
         /* It has the status that was saved last, but see Engine.new_statuses. NULL while what is
          * stored cannot be decoded. */
         Document *document;

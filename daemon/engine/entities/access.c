@@ -81,8 +81,8 @@ static Home find_recorded(const Tenants *tenants, const MrResource *tenant, cons
 static int compare_ages(const Tracked *a, const Tracked *b) {
         static const char path[] = "metadata.creationTimestamp";
 
-        return strcmp(mr_tree_string(mr_tree_find(a->document->tree, path, false)) ?: "",
-                      mr_tree_string(mr_tree_find(b->document->tree, path, false)) ?: "");
+        return strcmp(mr_tree_find_string(a->document->tree, path) ?: "",
+                      mr_tree_find_string(b->document->tree, path) ?: "");
 }
 
 /* A team stays with the oldest cluster, or another team could stop it with a namesake. */
@@ -153,9 +153,8 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
 /* A CRD without our fields keeps only STATUS_MANAGES. */
 const char *tenant_last_cluster(const MrResource *resource) {
         return recorded_cluster(resource)
-                       ?: mr_tree_string(mr_tree_find(
-                                  resource->tree, "status." STATUS_MANAGES "." MR_TENANT_CLUSTER,
-                                  false));
+                       ?: mr_tree_find_string(resource->tree,
+                                              "status." STATUS_MANAGES "." MR_TENANT_CLUSTER);
 }
 
 System *system_of_former(Tenants *tenants, const MrResource *resource) {

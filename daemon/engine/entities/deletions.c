@@ -90,7 +90,8 @@ const char *entry_user(const System *system, const Entry *entry) {
                 const MrResource *resource = &other->document->resource;
                 const MrOperandOps *ops =
                         registry_operand_of(tenants->args->registry, resource->kind);
-                if (ops && ops->uses && ops->uses(resource, (MrEntityName){entry->kind, entry->name}) &&
+                if (ops && ops->uses &&
+                    ops->uses(resource, (MrEntityName){entry->kind, entry->name}) &&
                     !is_foreign_data(own, cluster, resource, entry->name))
                         return other->key;
         }

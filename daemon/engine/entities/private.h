@@ -129,8 +129,8 @@ struct Tenants {
         List systems;
         System *standalone;
         bool has_teams, knows_teams; /* see standalone_follow_teams() */
-        TrackedList for_clusters; /* those that have `for_cluster` */
-        size_t n_handled;         /* passes and entities since freed memory was last returned */
+        TrackedList for_clusters;    /* those that have `for_cluster` */
+        size_t n_handled;            /* passes and entities since freed memory was last returned */
         size_t n_unreadable, n_importing;
         bool import_has_failed; /* a series of failures is logged once */
 };

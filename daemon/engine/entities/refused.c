@@ -8,10 +8,6 @@
 /* A key of the result that stands for all entities. */
 #define ALL ""
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 static bool is_tenant_of(const System *system, const MrKind *kind) {
         return !mr_kind_is_binding(kind) &&
                mr_streq(kind->about_kind, system->cluster ? system->cluster->kind->name
@@ -27,8 +23,8 @@ static void add_tenant(const System *system, const MrKind *kind, const char *key
         const MrSharingOps *sharing = registry_operand_of(tenants->args->registry, kind)->sharing;
         const MrResource tenant = {
                 .kind = kind,
-                .name = text_at(written, "metadata.name"),
-                .ns = text_at(written, "metadata.namespace") ?: "default",
+                .name = mr_tree_find_string(written, "metadata.name"),
+                .ns = mr_tree_find_string(written, "metadata.namespace") ?: "default",
                 .labels = mr_pairs_of(arena, mr_tree_find(written, "metadata.labels", false)),
                 .tree = written};
 
@@ -79,7 +75,7 @@ MrTree *system_holders(const System *system) {
                 _cleanup_free_ char *name = mr_strndup(key, strcspn(key, "/"));
                 const MrKind *kind = registry_find(system->tenants->args->registry, name);
                 /* The refused spec of the cluster may protect more than its last one. */
-                if (!kind || !text_at(written, "metadata.name") ||
+                if (!kind || !mr_tree_find_string(written, "metadata.name") ||
                     (system->cluster && mr_streq(key, system->cluster->key)))
                         mr_tree_set_string(holders, ALL, key);
                 else if (is_tenant_of(system, kind))

@@ -250,8 +250,7 @@ static void close_link(System *system) {
         system->link = link_free(system->link);
         system->is_link_outdated = false;
         LIST_EACH (Write, write, &system->writes) {
-                for (size_t i = 0; i < mr_tree_size(write->changes); i++) {
-                        const MrTree *change = mr_tree_at(write->changes, i);
+                MR_TREE_EACH (change, write->changes) {
                         entry_forget(system_entry(system, change));
                         system_end_own(system, change, NULL);
                 }

@@ -189,8 +189,8 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts) {
  * here may belong to another operator, which uses the same finalizer. */
 static bool has_lost_cluster(const Tenant *tenant) {
         const EngineArgs *args = tenant->tenants->args;
-        const char *cluster = mr_tree_string(mr_tree_find(tenant->tracked->document->resource.tree,
-                                                          "status." MR_TENANT_CLUSTER, false));
+        const char *cluster = mr_tree_find_string(tenant->tracked->document->resource.tree,
+                                                  "status." MR_TENANT_CLUSTER);
 
         if (tenant->system || !cluster)
                 return false;
@@ -294,7 +294,7 @@ bool tenant_read_first(Tenant *tenant) {
 
 /* A tenant keeps its good status while its system cannot be read. */
 static const char *tenant_trouble(const Tenant *tenant, const MrTree *status) {
-        const char *ready = mr_tree_string(mr_tree_find(status, "conditions[Ready].status", false));
+        const char *ready = mr_tree_find_string(status, "conditions[Ready].status");
 
         for (size_t i = 0; mr_streq(ready, "True") && i < tenant->n_entries; i++) {
                 if (system_trouble(tenant->system))

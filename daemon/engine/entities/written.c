@@ -19,12 +19,10 @@ void system_add_written(System *system, MrFacts *facts) {
                 system->written = mr_tree_free(system->written);
         if (!system->written)
                 return;
-        for (size_t i = 0; i < mr_tree_size(system->written); i++) {
-                MrTree *times = mr_tree_at(system->written, i);
+        MR_TREE_EACH (times, system->written)
                 for (size_t k = mr_tree_size(times); k-- > 0;)
                         if (mr_tree_int(mr_tree_at(times, k), 0) < mr_facts_now(facts) - MEMORY_SEC)
                                 mr_tree_remove_at(times, k);
-        }
         _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(system->written);
         facts_store(facts, MR_WRITTEN_ENTITIES, copy);
 }

@@ -56,8 +56,7 @@ void emitter_losses(Emitter *emitter, Tracked *tracked, const Desire *desire, co
                 mr_tree_get_int(tracked->losses, GENERATION, -1) == resource->generation;
         if (!is_same_spec)
                 mr_tree_remove(tracked->losses, TOLD);
-        for (size_t i = 0; i < mr_tree_size(before); i++) {
-                const MrTree *loss = mr_tree_at(before, i);
+        MR_TREE_EACH (loss, before) {
                 const char *first = mr_tree_get_string(loss, "first") ?: message_of(loss);
                 MrTree *next = successor(loss, before, now, is_same_spec);
                 bool has_begun = mr_tree_get_bool(loss, "begun", false);

@@ -90,8 +90,7 @@ int hosts_replace(Store *store, const MrManifest *wanted, MrError *err) {
         if (r < 0)
                 return r;
         _cleanup_(mr_tree_freep) MrTree *patch = mr_replacement_patch(
-                spare.tree, dead.tree,
-                mr_tree_string(mr_tree_find(spare.tree, "status.zone", false)));
+                spare.tree, dead.tree, mr_tree_find_string(spare.tree, "status.zone"));
         spare.tree = mr_tree_merge_patch(spare.tree, patch);
         return store_update(store, spare.tree, NULL, err);
 }

@@ -282,8 +282,8 @@ static void standby_free(Standby *standby) {
 static const char *key_of(const MrTree *keys, const Tracked *host) {
         if (!host || !host->document || !host->document->resource.kind->is_machine)
                 return NULL;
-        return mr_tree_get_string(
-                keys, mr_tree_string(mr_tree_find(host->document->tree, "spec.machineId", false)));
+        return mr_tree_get_string(keys,
+                                  mr_tree_find_string(host->document->tree, "spec.machineId"));
 }
 
 static MrTree *read_keys(const Standbys *standbys) {

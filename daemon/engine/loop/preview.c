@@ -42,8 +42,7 @@ static void add_ignored(Engine *engine, const Document *document, MrTree *list) 
         _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list();
 
         ignored_warnings(document, engine->args.platform->platform, warnings);
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings) {
                 const char *path = mr_tree_get_string(warning, "path");
                 _cleanup_free_ char *message = mr_strf("%s%s%s", path ? path : "", path ? " " : "",
                                                        mr_tree_get_string(warning, "message"));
@@ -95,7 +94,7 @@ static void state_members(const Engine *engine, const Tracked *trial, MrParts *p
                                 parts, MR_LOSS_COPIES,
                                 "it loses the %s %s and its nodes, because the label %s is %s",
                                 member->kind->name, member->name, label, other ? other : "missing");
-                else if (mr_tree_int(mr_tree_find(member->tree, "spec.replicas", false), 1) > 0)
+                else if (mr_tree_find_int(member->tree, "spec.replicas", 1) > 0)
                         mr_parts_loss(parts, MR_LOSS_COPIES, "it loses the %s %s and its nodes",
                                       member->kind->name, member->name);
         }
@@ -342,8 +341,8 @@ static bool goes_with_cluster(const MrResource *resource, const MrTree *resource
                 return false;
         _cleanup_free_ char *cluster =
                 kind->about_kind
-                        ? mr_strdup(mr_tree_string(
-                                  mr_tree_find(resource->tree, "status." MR_TENANT_CLUSTER, false)))
+                        ? mr_strdup(
+                                  mr_tree_find_string(resource->tree, "status." MR_TENANT_CLUSTER))
                         : mr_strf("%s/%s", resource->ns,
                                   mr_pairs_get(&resource->labels, kind->owner_label) ?: "");
         for (size_t i = 0; cluster && i < mr_tree_size(resources); i++) {

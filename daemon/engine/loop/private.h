@@ -38,9 +38,10 @@ struct Engine {
 
         StoreSubscription *subscription;
         sd_event_source *run, *timer;
-        Tracked *current;  /* the resource whose pass runs, or NULL */
+        Tracked *current; /* the resource whose pass runs, or NULL */
         /* The resources whose status was saved during that pass, by key. Their documents get it
-         * afterwards, so that a pass reads the same status from its start to its end. May be NULL. */
+         * afterwards, so that a pass reads the same status from its start to its end. May be NULL.
+         */
         MrTree *new_statuses;
         uint64_t n_rounds; /* a round ends when no queued resource can run */
         bool had_passes, first_round_done;

@@ -23,7 +23,7 @@ static void put_counts(Samples *samples, Family family, const MrTree *counts) {
 }
 
 static const char *reason_of(const MrTree *status) {
-        return mr_tree_string(mr_tree_find(status, "conditions[Ready].reason", false));
+        return mr_tree_find_string(status, "conditions[Ready].reason");
 }
 
 static void put_verdict(Samples *samples, const char *labels, const MrTree *verdict) {
@@ -68,8 +68,7 @@ static void put_status(Samples *samples, const char *labels, const MrTree *statu
                     samples_label(samples, labels, "reason",
                                   counts.unready ? reason_of(status) : "none"),
                     !counts.unready);
-        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
-                const MrTree *condition = mr_tree_at(conditions, i);
+        MR_TREE_EACH (condition, conditions) {
                 if (mr_streq(mr_tree_get_string(condition, "type"), "Warning"))
                         count(warnings, samples_label(samples, labels, "reason",
                                                       mr_tree_get_string(condition, "reason")));

@@ -13,8 +13,7 @@ static MrTree *contact_of(const MrProbe *probe, const MrManifests *wanted) {
         if (!addresses)
                 return contact;
         MrTree *list = mr_tree_new_list();
-        for (size_t i = 0; i < mr_tree_size(addresses); i++) {
-                const MrTree *address = mr_tree_at(addresses, i);
+        MR_TREE_EACH (address, addresses) {
                 MrTree *entry = mr_tree_append(list, mr_tree_new_map());
                 mr_tree_set_string(entry, "host", mr_tree_get_string(address, "host"));
                 mr_tree_set_int(entry, "port", mr_tree_get_int(address, "port", 0));

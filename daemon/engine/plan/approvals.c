@@ -13,7 +13,7 @@ void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *fa
         /* Without its finalizer, a deleted tenant is no longer there for kubectl to annotate. */
         const bool is_gone = resource->is_deleted && resource->kind->finalizer &&
                              !mr_has_finalizer(resource->kind, resource->tree);
-        approvals_add_facts(facts, resource,                             is_gone || !planner->args->platform->platform->answer);
+        approvals_add_facts(facts, resource, is_gone || !planner->args->platform->platform->answer);
         if (!tracked->tenant)
                 (void) store_holds(planner->args->store, resource->ns, &holds, NULL);
         for (size_t i = 0; i < mr_tree_size(holds); i++)

@@ -103,8 +103,7 @@ int planner_fill_users(Planner *planner, Tracked *tracked, const Desire *desire,
         /* The last pass of a deleted user must not bring back a namespace without secrets. */
         if (tracked->tenant &&
             (!resource->is_deleted || store_has_secret(store, resource->ns, NULL)))
-                tell_cluster(tracked,
-                             desire ? desire->status : mr_resource_status(resource));
+                tell_cluster(tracked, desire ? desire->status : mr_resource_status(resource));
         if (!desire || mr_facts_stored(facts, USERS_FACT) ||
             !users_are_needed(desire->parts, facts))
                 return 0;

@@ -20,13 +20,11 @@ int records_list_aside(NodeRecords *records, const char *ns, MrTree **ret, MrErr
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the storage has not been observed yet; try again");
         *ret = mr_tree_new_list();
-        for (size_t i = 0; i < mr_tree_size(all); i++) {
-                const MrTree *entry = mr_tree_at(all, i);
+        MR_TREE_EACH (entry, all)
                 if (mr_streq(text(entry, "ns"), ns))
                         mr_tree_set_string(
                                 mr_tree_append(*ret, mr_tree_copy(entry)), "node",
                                 records_node_of(text(entry, "claim"), text(entry, "cluster")));
-        }
         return 0;
 }
 

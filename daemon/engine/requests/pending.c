@@ -34,12 +34,10 @@ static const char *run_of(const Requests *requests, const char *ns, const char *
 }
 
 static const MrTree *find(const MrTree *list, const char *action, const char *node) {
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *request = mr_tree_at(list, i);
+        MR_TREE_EACH (request, list)
                 if (mr_streq(mr_tree_get_string(request, "action"), action) &&
                     mr_streq(mr_tree_get_string(request, "node"), node))
                         return request;
-        }
         return NULL;
 }
 

@@ -163,8 +163,7 @@ static bool is_removed_by_user(const Requests *requests, const char *ns, const c
 }
 
 static void withdraw_removed(Requests *requests, MrTree *take_list) {
-        for (size_t i = 0; i < mr_tree_size(requests->withdrawable); i++) {
-                const MrTree *old = mr_tree_at(requests->withdrawable, i);
+        MR_TREE_EACH (old, requests->withdrawable) {
                 const char *ns = mr_tree_get_string(old, "ns"),
                            *name = mr_tree_get_string(old, "node");
                 if (!mr_tree_element(take_list, "key", mr_tree_get_string(old, "key")) &&

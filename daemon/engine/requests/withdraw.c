@@ -28,8 +28,7 @@ static int end_approvals(Requests *requests, const Tracked *owner, const char *n
         MrTree *status = mr_tree_get(stored.tree, "status");
         const MrTree *list = mr_tree_get(status, MR_APPROVALS_KEY);
         bool is_any = false;
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list) {
                 _cleanup_free_ char *token = mr_strdup(mr_tree_get_string(entry, "token"));
                 if (token && mr_streq(mr_tree_get_string(entry, "subject"), node))
                         is_any |= approvals_withdraw(status, token);

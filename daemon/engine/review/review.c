@@ -402,13 +402,11 @@ static void keep_other_approvals(MrTree *step) {
         const MrTree *waits = mr_tree_get(step, "waitsFor");
         _cleanup_buf_ MrBuf text = {};
 
-        for (size_t i = 0; i < mr_tree_size(waits); i++) {
-                const MrTree *wait = mr_tree_at(waits, i);
+        MR_TREE_EACH (wait, waits)
                 if (mr_tree_get(wait, "token") &&
                     !mr_streq(mr_tree_get_string(wait, "reason"), REASON))
                         mr_buf_printf(&text, "%s%s", text.size > 0 ? "; " : "",
                                       mr_tree_get_string(wait, "message"));
-        }
         mr_tree_remove(step, "waits");
         mr_tree_remove(step, "waitsFor");
         mr_tree_set_string(step, "waits", text.data);

@@ -15,8 +15,7 @@
 #define SLACK_SEC 60
 
 void aside_id(const MrResource *resource, char ret[ASIDE_ID_MAX]) {
-        const char *since =
-                mr_tree_string(mr_tree_find(resource->tree, "metadata.deletionTimestamp", false));
+        const char *since = mr_tree_find_string(resource->tree, "metadata.deletionTimestamp");
         _cleanup_free_ char *text = mr_strf("%s %s", resource->uid, since ? since : "");
         char digest[MR_DIGEST_MAX];
 

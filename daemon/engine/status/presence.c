@@ -29,8 +29,8 @@ static void look_at_nodes(const MrObservation *seen, const Tracked *tracked, Pre
 /* What a platform knows of a claim's data may go with the deletion of its resource. Then the claim
  * is older than the resource that has it now. */
 static bool has_run(const MrObservation *seen, const Tracked *tracked) {
-        const char *created = mr_tree_string(mr_tree_find(tracked->document->resource.tree,
-                                                          "metadata.creationTimestamp", false));
+        const char *created =
+                mr_tree_find_string(tracked->document->resource.tree, "metadata.creationTimestamp");
         _cleanup_free_ char *prefix = mr_strf("%s/", tracked->ns);
         char text[TIME_TEXT_MAX];
 

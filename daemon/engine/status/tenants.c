@@ -11,9 +11,9 @@
 
 /* The reason of its last NotReady, unless that was about an invalid spec. */
 static const char *last_failure(const Tracked *tracked) {
-        const char *reason = mr_tree_string(
-                mr_tree_find(tracked->document->resource.tree,
-                             "status.conditions[" CONDITION_NOT_READY "].reason", false));
+        const char *reason =
+                mr_tree_find_string(tracked->document->resource.tree,
+                                    "status.conditions[" CONDITION_NOT_READY "].reason");
 
         return mr_streq(reason, REASON_INVALID) ? NULL : reason;
 }
@@ -79,8 +79,7 @@ Standing status_tenant_standing(const Reporter *reporter, const Tracked *tracked
 }
 
 void status_note_tenant(const Tracked *tracked, const MrTree *status) {
-        const char *reason =
-                mr_tree_string(mr_tree_find(status, "conditions[Ready].reason", false));
+        const char *reason = mr_tree_find_string(status, "conditions[Ready].reason");
         const MrTree *approvals = mr_tree_get(status, MR_APPROVALS_KEY);
         unsigned needs = reason && mr_ends_with(reason, "Failed") ? TENANT_FAILED : 0;
 
@@ -109,9 +108,8 @@ MrTree *status_entity_verdicts(const Tracked *tracked) {
                                    ? MR_STOPPED
                                    : mr_verdict_name(MR_VERDICT_UNKNOWN));
         for (MrVerdict verdict = MR_VERDICT_HEALTHY; verdict <= MR_VERDICT_OFFLINE; verdict++)
-                for (size_t i = 0; i < mr_tree_size(tracked->findings); i++) {
-                        const MrTree *finding = mr_tree_at(tracked->findings, i),
-                                     *names = mr_tree_get(finding, "entities");
+                MR_TREE_EACH (finding, tracked->findings) {
+                        const MrTree *names = mr_tree_get(finding, "entities");
                         if (mr_tree_get_int(finding, "verdict", MR_VERDICT_UNKNOWN) != verdict)
                                 continue;
                         if (mr_tree_get(finding, "of_all"))

@@ -74,15 +74,13 @@ static bool shows_token(const MrTree *list, const char *field, const MrTree *app
 void status_add_approvals(const MrTree *list, MrTree *answer) {
         if (mr_tree_size(list) > 0)
                 mr_tree_set(answer, MR_APPROVALS_KEY, mr_tree_copy(list));
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list)
                 if (approval_is_awaited(entry) &&
                     !shows_token(mr_tree_get(answer, "steps"), "waits", entry) &&
                     !shows_token(mr_tree_get(answer, "warnings"), "message", entry) &&
                     !shows_token(mr_tree_get(answer, "waits"), NULL, entry) &&
                     !mr_tree_get(answer, "error"))
                         add(mr_tree_need_list(answer, "waits"), approval_message(entry));
-        }
 }
 
 void status_add_waits(Reporter *reporter, const Tracked *tracked, MrTree *answer) {

@@ -276,14 +276,11 @@ int host_table_decode(const MrField *fields, const MrTree *tree, MrArena *arena,
         int r = mr_decode(fields, tree, arena, object, warnings, err);
         if (r < 0)
                 return r;
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *w = mr_tree_at(warnings, i);
-
+        MR_TREE_EACH (w, warnings)
                 if (mr_streq(mr_tree_get_string(w, "reason"), "UnknownField"))
                         return mr_fail(err, MR_INVALID, mr_tree_get_string(w, "path"),
                                        "there is no such member here; remove it, or update "
                                        "millrace on this host");
-        }
         return 0;
 }
 

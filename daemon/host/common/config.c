@@ -231,12 +231,10 @@ MrTree *host_problem_add(MrTree *problems, const char *entry, const char *name,
 }
 
 int host_config_check(const HostConfig *config, MrError *err) {
-        for (size_t i = 0; i < mr_tree_size(config->problems); i++) {
-                const MrTree *problem = mr_tree_at(config->problems, i);
+        MR_TREE_EACH (problem, config->problems)
                 if (!mr_tree_get(problem, "entry"))
                         return mr_fail(err, MR_INVALID, NULL, "%s",
                                        mr_tree_get_string(problem, "message"));
-        }
         return 0;
 }
 

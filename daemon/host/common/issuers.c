@@ -127,13 +127,11 @@ static int fail_unknown(const HostConfig *config, const char *name, MrError *err
 }
 
 static int issuer_find(const HostConfig *config, HostSignRequest *request, MrError *err) {
-        for (size_t i = 0; i < mr_tree_size(config->problems); i++) {
-                const MrTree *problem = mr_tree_at(config->problems, i);
+        MR_TREE_EACH (problem, config->problems)
                 if (is_of_issuer(problem) &&
                     mr_streq(mr_tree_get_string(problem, "name"), request->name))
                         return mr_fail(err, MR_INVALID, NULL, "%s",
                                        mr_tree_get_string(problem, "message"));
-        }
         const HostIssuer *issuer = issuer_named(config, request->name);
         if (!issuer)
                 return fail_unknown(config, request->name, err);

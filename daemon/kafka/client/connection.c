@@ -321,8 +321,7 @@ static void on_sasl_handshake(const MrError *err, const MrTree *response, void *
 }
 
 static void connection_learn_versions(KafkaConnection *connection, const MrTree *keys) {
-        for (size_t i = 0; i < mr_tree_size(keys); i++) {
-                const MrTree *key = mr_tree_at(keys, i);
+        MR_TREE_EACH (key, keys) {
                 int64_t newest = mr_tree_get_int(key, "max_version", -1);
                 const KafkaMessage *message =
                         kafka_message((KafkaApi) mr_tree_get_int(key, "api_key", -1));

@@ -6,7 +6,7 @@ int kafka_contact_connect(sd_event *event, const MrTree *addresses, KafkaSecurit
                           KafkaClient **ret, MrError *err) {
         _cleanup_free_ KafkaAddress *list = mr_new(KafkaAddress, mr_tree_size(addresses) + 1);
 
-        TREE_EACH (address, addresses)
+        MR_TREE_EACH (address, addresses)
                 list[address_at] = (KafkaAddress){
                         .host = mr_tree_get_string(address, "host"),
                         .port = (uint16_t) mr_tree_get_int(address, "port", 0),

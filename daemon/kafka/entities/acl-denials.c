@@ -21,8 +21,8 @@ static bool reaches(const MrTree *rule, const MrTree *other) {
 
 /* `all` is {PRINCIPAL: {rules}}. */
 static bool is_alone(const MrTree *denial, const MrTree *all) {
-        TREE_EACH (body, all)
-                TREE_EACH_IN (rule, body, "rules")
+        MR_TREE_EACH (body, all)
+                MR_TREE_EACH_IN (rule, body, "rules")
                         if (has(rule, "resource", mr_tree_get_string(denial, "resource")) &&
                             (reaches(rule, denial) || reaches(denial, rule)))
                                 return false;
@@ -30,7 +30,7 @@ static bool is_alone(const MrTree *denial, const MrTree *all) {
 }
 
 static void note_alone(EntityChange *change, const MrTree *body, const MrTree *all, size_t *n) {
-        TREE_EACH_IN (rule, body, "rules")
+        MR_TREE_EACH_IN (rule, body, "rules")
                 if (has(rule, "type", "deny") && (*n)++ < DENIALS_MAX && is_alone(rule, all)) {
                         change->prepared = change->prepared ?: mr_tree_new_list();
                         mr_tree_append(change->prepared, mr_tree_share(rule));
@@ -62,7 +62,7 @@ void acl_find_lone_denials(KafkaEntities *operation, const MrTree *before) {
 }
 
 bool acl_is_lone_denial(const EntityChange *change, const MrTree *rule) {
-        TREE_EACH (denial, change->prepared)
+        MR_TREE_EACH (denial, change->prepared)
                 if (mr_tree_equal(denial, rule))
                         return true;
         return false;

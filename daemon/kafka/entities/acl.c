@@ -69,7 +69,7 @@ static const char *word_of(const RuleField *field, const MrTree *value) {
 static MrTree *reduce_resource(const MrTree *resource) {
         MrTree *reduced = mr_tree_new_map();
 
-        TREE_EACH_IN (acl, resource, "acls") {
+        MR_TREE_EACH_IN (acl, resource, "acls") {
                 MrTree *rule = tree_add(reduced, mr_tree_get_string(acl, "principal"));
                 for (const RuleField *field = fields; field < fields + MR_ELEMENTS(fields);
                      field++) {
@@ -83,13 +83,13 @@ static MrTree *reduce_resource(const MrTree *resource) {
 
 /* Adds the ACLs of an answer to `all`: {PRINCIPAL: {rules}}. `asker` may be NULL. */
 static void keep_rules(const KafkaAnswer *answer, const KafkaEntities *asker, MrTree *all) {
-        TREE_EACH_IN (resource, answer->response, "resources")
-                TREE_EACH (rules, resource) {
+        MR_TREE_EACH_IN (resource, answer->response, "resources")
+                MR_TREE_EACH (rules, resource) {
                         const char *principal = mr_tree_key(resource, rules_at);
                         if (asker && !entities_is_asked(asker, principal))
                                 continue;
                         MrTree *kept = mr_tree_need_list(mr_tree_need_map(all, principal), "rules");
-                        TREE_EACH (rule, rules)
+                        MR_TREE_EACH (rule, rules)
                                 mr_tree_append(kept, mr_tree_share(rule));
                 }
 }
@@ -143,7 +143,7 @@ static void try_brokers(KafkaJob *job) {
                 return kafka_job_stop(job);
         mr_tree_set(operation->notes, TRIED, NULL);
         mr_tree_remove(kafka_client_unseen(job->client), CHOSEN);
-        TREE_EACH (broker, operation->brokers) {
+        MR_TREE_EACH (broker, operation->brokers) {
                 KafkaRequest request =
                         request_for((int32_t) mr_tree_get_int(broker, "broker_id", 0), "User:");
                 request.timeout_usec = TRY_USEC;
@@ -205,9 +205,9 @@ static MrTree *rules_beyond(const MrTree *body, const MrTree *other) {
         _cleanup_(mr_tree_freep) MrTree *set = mr_tree_new_map();
         MrTree *rules = mr_tree_new_list();
 
-        TREE_EACH_IN (rule, other, "rules")
+        MR_TREE_EACH_IN (rule, other, "rules")
                 (void) set_add(set, rule);
-        TREE_EACH_IN (rule, body, "rules")
+        MR_TREE_EACH_IN (rule, body, "rules")
                 if (set_add(set, rule))
                         mr_tree_append(rules, mr_tree_share(rule));
         return rules;
@@ -277,7 +277,7 @@ static size_t add_rules(const EntityChange *change, Sort sort, bool is_deletion,
                    *key = is_deletion ? "principal_filter" : "principal";
         size_t before = tree_count(request, list);
 
-        TREE_EACH (rule, rules)
+        MR_TREE_EACH (rule, rules)
                 if (sort_of(change, rule) == sort)
                         fill_entry(tree_add_named(request, list, key, change->name), rule,
                                    is_deletion);
@@ -313,7 +313,7 @@ static int take_result(EntityChange *change _unused_, const MrTree *result, MrEr
                 return mr_fail(err, MR_DENIED, NULL,
                                "the cluster has no authorizer, so it cannot store ACLs; enable "
                                "authorization in the cluster, or remove the rules");
-        TREE_EACH_IN (match, result, "matching_acls")
+        MR_TREE_EACH_IN (match, result, "matching_acls")
                 if (kafka_error_code(match) != KAFKA_OK)
                         return kafka_error_check_in(match, err);
         return kafka_error_check_in(result, err);

@@ -183,7 +183,7 @@ KafkaEntities *kafka_entities_change(KafkaClient *client, Worker *worker, const 
         operation->n_changes = mr_tree_size(changes);
         operation->changes = mr_new(EntityChange, operation->n_changes + 1);
         operation->current = mr_new(EntityChange *, operation->n_changes + 1);
-        TREE_EACH (input, operation->input) {
+        MR_TREE_EACH (input, operation->input) {
                 EntityChange *change = &operation->changes[input_at];
                 (void) change_prepare(change, input, &change->error);
         }

@@ -48,7 +48,7 @@ size_t entities_count_fresh(const KafkaEntities *operation) {
         int64_t since = (int64_t) now_usec() + LAG_MAX_USEC - FRESH_USEC;
         size_t n = 0;
 
-        TREE_EACH (entry, unseen)
+        MR_TREE_EACH (entry, unseen)
                 n += mr_tree_int(mr_tree_at(entry, 0), 0) > since;
         return n;
 }

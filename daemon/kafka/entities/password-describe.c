@@ -40,14 +40,14 @@ static const MrTree *passwords_in(KafkaEntities *operation, const MrTree *respon
                 return mr_tree_get(operation->notes, PASSWORDS);
         MrTree *passwords = mr_tree_set(operation->notes, PASSWORDS, mr_tree_new_map());
         mr_tree_set(operation->notes, RESULTS, mr_tree_share(mr_tree_get(response, "results")));
-        TREE_EACH_IN (result, response, "results") {
+        MR_TREE_EACH_IN (result, response, "results") {
                 const char *user = mr_tree_get_string(result, "user");
                 if (!entities_is_asked(operation, user) ||
                     kafka_error_code(result) == KAFKA_RESOURCE_NOT_FOUND)
                         continue;
                 if (kafka_error_code(result) != KAFKA_OK)
                         entities_set_unreadable(operation, user, result);
-                TREE_EACH_IN (info, result, "credential_infos")
+                MR_TREE_EACH_IN (info, result, "credential_infos")
                         if (mr_tree_get_int(info, "mechanism", 0) == MECHANISM_SHA_512)
                                 tree_carry(passwords, user, info, "iterations");
         }
@@ -79,7 +79,7 @@ static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
                                       answer->err);
         const MrTree *passwords = passwords_in(operation, answer->response);
         MrTree *answered = mr_tree_need_map(operation->notes, ANSWERED);
-        TREE_EACH (iterations, passwords) {
+        MR_TREE_EACH (iterations, passwords) {
                 const char *name = mr_tree_key(passwords, iterations_at);
                 if (mr_tree_get(operation->found, name))
                         continue;
@@ -88,7 +88,7 @@ static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
                 if (mr_tree_size(answered) > 0)
                         mr_tree_set(body, PASSWORD_LACKING, mr_tree_copy(answered));
         }
-        TREE_EACH (body, operation->found)
+        MR_TREE_EACH (body, operation->found)
                 compare(body, broker,
                         mr_tree_get_int(passwords, mr_tree_key(operation->found, body_at), 0));
         mr_tree_set(answered, broker, NULL);
@@ -126,7 +126,7 @@ static void ask_brokers(KafkaJob *job) {
                 return kafka_job_ask(job, request, on_described);
         }
         request.timeout_usec = BROKER_TIMEOUT_USEC;
-        TREE_EACH (broker, operation->brokers) {
+        MR_TREE_EACH (broker, operation->brokers) {
                 request.target = (int32_t) mr_tree_get_int(broker, "broker_id", KAFKA_ANY);
                 request.take_body = mr_tree_share(body);
                 kafka_job_ask(job, request, on_described);
@@ -160,7 +160,7 @@ static void conclude(KafkaJob *job) {
                         mr_tree_string(mr_tree_at(mr_tree_get(operation->notes, SILENT), 0)));
         if (entities_kind_failed(job, err.message ? &err : NULL))
                 return;
-        TREE_EACH (body, operation->found)
+        MR_TREE_EACH (body, operation->found)
                 if (mr_tree_get(body, PASSWORD_LACKING) &&
                     2 * tree_count(body, PASSWORD_LACKING) <=
                             tree_count(operation->notes, ANSWERED))

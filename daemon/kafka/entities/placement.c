@@ -21,7 +21,7 @@ static MrTree *broker_of(const MrTree *brokers, const MrTree *replica) {
 static int64_t count_in_rack(const MrTree *brokers, const MrTree *replicas, const MrTree *broker) {
         int64_t n = 0;
 
-        TREE_EACH (replica, replicas)
+        MR_TREE_EACH (replica, replicas)
                 n += mr_streq(mr_tree_get_string(broker_of(brokers, replica), "rack"),
                               mr_tree_get_string(broker, "rack"));
         return n;
@@ -31,7 +31,7 @@ static bool add_replica(MrTree *brokers, MrTree *replicas) {
         MrTree *chosen = NULL;
         Rank best = {};
 
-        TREE_EACH (broker, brokers) {
+        MR_TREE_EACH (broker, brokers) {
                 if (tree_has_number(replicas, mr_tree_get_int(broker, "node_id", -1)))
                         continue;
                 Rank rank = {{-count_in_rack(brokers, replicas, broker),
@@ -52,7 +52,7 @@ static void drop_replica(MrTree *brokers, const MrTree *partition, MrTree *repli
         size_t chosen = 0;
         Rank best = {};
 
-        TREE_EACH (replica, replicas) {
+        MR_TREE_EACH (replica, replicas) {
                 const MrTree *broker = broker_of(brokers, replica);
                 int64_t id = mr_tree_int(replica, -1);
                 Rank rank = {{
@@ -74,7 +74,7 @@ static void drop_replica(MrTree *brokers, const MrTree *partition, MrTree *repli
 MrTree *placement_resize(MrTree *brokers, const MrTree *partition, size_t n_replicas) {
         MrTree *replicas = mr_tree_new_list();
 
-        TREE_EACH_IN (replica, partition, "replica_nodes")
+        MR_TREE_EACH_IN (replica, partition, "replica_nodes")
                 mr_tree_append(replicas, mr_tree_copy(replica));
         while (mr_tree_size(replicas) > n_replicas)
                 drop_replica(brokers, partition, replicas);

@@ -13,7 +13,7 @@ static MrTree *reduce_entry(const MrTree *entry) {
         MrTree *reduced = mr_tree_new_map();
 
         if (name && mr_tree_size(entity) == 1)
-                TREE_EACH_IN (value, entry, "values")
+                MR_TREE_EACH_IN (value, entry, "values")
                         tree_carry(mr_tree_need_map(reduced, name),
                                    mr_tree_get_string(value, "key"), value, "value");
         return reduced;
@@ -24,7 +24,7 @@ static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
 
         if (entities_kind_failed(job, answer->err))
                 return;
-        TREE_EACH_IN (entry, answer->response, "entries")
+        MR_TREE_EACH_IN (entry, answer->response, "entries")
                 if (entities_is_asked(operation, mr_tree_key(entry, 0)))
                         mr_tree_set(operation->found, mr_tree_key(entry, 0),
                                     mr_tree_share(mr_tree_at(entry, 0)));
@@ -49,7 +49,7 @@ static void describe(KafkaJob *job) {
 }
 
 static int prepare(EntityChange *change, MrError *err) {
-        TREE_EACH (value, change->wanted)
+        MR_TREE_EACH (value, change->wanted)
                 if (mr_tree_real(value, 0) <= 0)
                         return mr_fail(err, MR_INVALID, mr_tree_key(change->wanted, value_at),
                                        "must be a number above 0; leave it out for no limit");
@@ -61,13 +61,13 @@ static int prepare(EntityChange *change, MrError *err) {
 static size_t add_difference(EntityChange *change, MrTree *request) {
         _cleanup_(mr_tree_freep) MrTree *entry = mr_tree_new_map();
 
-        TREE_EACH (value, change->wanted) {
+        MR_TREE_EACH (value, change->wanted) {
                 const char *key = mr_tree_key(change->wanted, value_at);
                 if (!mr_tree_equal(value, mr_tree_get(change->found, key)))
                         mr_tree_set(tree_add_named(entry, "ops", "key", key), "value",
                                     mr_tree_copy(value));
         }
-        TREE_EACH (value, change->found) {
+        MR_TREE_EACH (value, change->found) {
                 const char *key = mr_tree_key(change->found, value_at);
                 if (!mr_tree_get(change->wanted, key))
                         mr_tree_set_bool(tree_add_named(entry, "ops", "key", key), "remove", true);

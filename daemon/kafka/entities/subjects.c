@@ -16,7 +16,7 @@
 static int check_all(const MrTree *response, KafkaFailure *failure) {
         int r = kafka_failure_check(response, failure);
 
-        TREE_EACH (list, response)
+        MR_TREE_EACH (list, response)
                 for (size_t i = 0; r >= 0 && i < mr_tree_size(list); i++)
                         r = kafka_failure_check(mr_tree_at(list, i), failure);
         return r;
@@ -42,7 +42,7 @@ static KafkaRequest describe_configs(int64_t type, const char *broker) {
 static KafkaRequest alter_configs(int64_t type, const char *broker, const MrTree *changes) {
         MrTree *body = mr_tree_new_map(), *resource = configs_add_resource(body, type, broker);
 
-        TREE_EACH (value, changes)
+        MR_TREE_EACH (value, changes)
                 configs_add_change(resource, mr_tree_key(changes, value_at), mr_tree_string(value));
         return (KafkaRequest){KAFKA_INCREMENTAL_ALTER_CONFIGS,
                               (int32_t) number_or(broker, KAFKA_CONTROLLER), body,
@@ -112,7 +112,7 @@ static KafkaRequest alter_quotas(const char *user, const MrTree *changes) {
 
         mr_tree_set(tree_add_named(entry, "entity", "entity_type", "user"), "entity_name",
                     *user ? mr_tree_new_string(user) : NULL);
-        TREE_EACH (value, changes)
+        MR_TREE_EACH (value, changes)
                 add_quota_change(entry, mr_tree_key(changes, value_at), mr_tree_string(value));
         return (KafkaRequest){KAFKA_ALTER_CLIENT_QUOTAS, KAFKA_CONTROLLER, body,
                               .check = check_all};
@@ -131,11 +131,11 @@ static void keep_producers(const MrTree *response, const char *broker _unused_, 
 static KafkaRequest alter_producers(const char *broker _unused_, const MrTree *changes) {
         MrTree *body = mr_tree_new_map();
 
-        TREE_EACH (value, changes) {
+        MR_TREE_EACH (value, changes) {
                 _cleanup_(mr_tree_freep) MrTree *entity =
                         mr_json_parse(mr_tree_key(changes, value_at));
                 MrTree *entry = tree_add(body, "entries");
-                TREE_EACH (name, entity)
+                MR_TREE_EACH (name, entity)
                         mr_tree_set(tree_add_named(entry, "entity", "entity_type",
                                                    mr_tree_key(entity, name_at)),
                                     "entity_name", mr_tree_copy(name));
@@ -182,7 +182,7 @@ static KafkaRequest alter_features(const char *broker _unused_, const MrTree *ch
         MrTree *body = mr_tree_new_map();
 
         mr_tree_set_int(body, "timeout_ms", TIMEOUT_MS);
-        TREE_EACH (level, changes) {
+        MR_TREE_EACH (level, changes) {
                 MrTree *update = tree_add_named(body, "feature_updates", "feature",
                                                 mr_tree_key(changes, level_at));
                 mr_tree_set_int(update, "max_version_level", number_or(mr_tree_string(level), 0));
@@ -330,8 +330,8 @@ static KafkaRequest describe_reassignments(const char *broker _unused_) {
 static int check_reassignments(const MrTree *response, KafkaFailure *failure) {
         int r = kafka_failure_check(response, failure);
 
-        TREE_EACH_IN (topic, response, "responses")
-                TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (topic, response, "responses")
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         if (r >= 0 && kafka_error_code(partition) != KAFKA_NO_REASSIGNMENT)
                                 r = kafka_failure_check(partition, failure);
         return r;
@@ -340,7 +340,7 @@ static int check_reassignments(const MrTree *response, KafkaFailure *failure) {
 static KafkaRequest alter_reassignments(const char *name, const MrTree *changes) {
         MrTree *body = mr_tree_new_map(), *topic = tree_add_named(body, "topics", "name", name);
 
-        TREE_EACH (value, changes) {
+        MR_TREE_EACH (value, changes) {
                 MrTree *partition = tree_add(topic, "partitions");
                 mr_tree_set_int(partition, "partition_index",
                                 number_or(mr_tree_key(changes, value_at), -1));
@@ -369,7 +369,7 @@ static KafkaRequest elect_in_topics(const char *broker _unused_, const MrTree *c
 
         /* Without a list, Kafka would elect in all topics. */
         (void) mr_tree_need_list(body, "topic_partitions");
-        TREE_EACH (indexes, topics)
+        MR_TREE_EACH (indexes, topics)
                 mr_tree_set(tree_add_named(body, "topic_partitions", "topic",
                                            mr_tree_key(topics, indexes_at)),
                             "partitions", mr_tree_copy(indexes));
@@ -388,8 +388,8 @@ static KafkaRequest elect_survivors(const char *name, const MrTree *changes) {
 static int check_directories(const MrTree *response, KafkaFailure *failure) {
         int r = 0;
 
-        TREE_EACH_IN (topic, response, "results")
-                TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (topic, response, "results")
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         if (r >= 0 && kafka_error_code(partition) != KAFKA_REPLICA_NOT_AVAILABLE)
                                 r = kafka_failure_check(partition, failure);
         return r;
@@ -404,7 +404,7 @@ static MrTree *need_named(MrTree *map, const char *list, const char *key, const 
 static KafkaRequest alter_directories(const char *broker, const MrTree *changes) {
         MrTree *body = mr_tree_new_map();
 
-        TREE_EACH (path, changes) {
+        MR_TREE_EACH (path, changes) {
                 const char *key = mr_tree_key(changes, path_at), *dash = strrchr(key, '-');
                 if (!dash || !mr_tree_string(path))
                         continue;

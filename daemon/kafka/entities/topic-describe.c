@@ -24,7 +24,7 @@ static bool is_removed_option(const char *key, const MrTree *entry) {
 void topic_set_configs(MrTree *body, const MrTree *result) {
         MrTree *config = mr_tree_set(body, "config", mr_tree_new_map());
 
-        TREE_EACH_IN (entry, result, "configs") {
+        MR_TREE_EACH_IN (entry, result, "configs") {
                 const char *key = mr_tree_get_string(entry, "name");
                 if (is_removed_option(key, entry))
                         mr_tree_set_bool(mr_tree_need_map(body, "obsolete"), key, true);
@@ -38,8 +38,8 @@ void topic_set_configs(MrTree *body, const MrTree *result) {
 void topic_note_moves(KafkaEntities *operation, const MrTree *response) {
         MrTree *moves = mr_tree_need_map(operation->notes, "moves");
 
-        TREE_EACH_IN (topic, response, "topics")
-                TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (topic, response, "topics")
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         mr_tree_set(mr_tree_need_map(moves, mr_tree_get_string(topic, "name")),
                                     NUMBER_KEY(mr_tree_get_int(partition, "partition_index", 0)),
                                     mr_tree_share(partition));
@@ -79,13 +79,13 @@ static MrTree *reduce_topic(const MrTree *topic) {
                 tree_carry(body, "error_code", topic, "error_code");
                 return reduced;
         }
-        TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (partition, topic, "partitions")
                 if (partition_at == 0 || tree_count(partition, "replica_nodes") < replicas)
                         replicas = tree_count(partition, "replica_nodes");
-        TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (partition, topic, "partitions")
                 tree_increase(mr_tree_need_map(body, "factors"),
                               NUMBER_KEY((int64_t) tree_count(partition, "replica_nodes")), 1);
-        TREE_EACH_IN (partition, topic, "partitions") {
+        MR_TREE_EACH_IN (partition, topic, "partitions") {
                 kafka_count_offline(partition, body);
                 if (tree_count(partition, "isr_nodes") < tree_count(partition, "replica_nodes"))
                         tree_increase(body, "under_replicated", 1);
@@ -115,7 +115,7 @@ static void on_metadata(KafkaJob *job, const KafkaAnswer *answer) {
                 (void) entities_kind_failed(job, &err);
                 return;
         }
-        TREE_EACH_IN (topic, answer->response, "topics") {
+        MR_TREE_EACH_IN (topic, answer->response, "topics") {
                 const char *name = mr_tree_key(topic, 0);
                 int64_t code = kafka_error_code(mr_tree_at(topic, 0));
                 if (!entities_is_asked(operation, name))
@@ -155,7 +155,7 @@ static void on_configs(KafkaJob *job, const KafkaAnswer *answer) {
 
         if (entities_kind_failed(job, answer->err))
                 return;
-        TREE_EACH_IN (result, answer->response, "results") {
+        MR_TREE_EACH_IN (result, answer->response, "results") {
                 const char *name = mr_tree_get_string(result, "resource_name");
                 MrTree *body = mr_tree_get(operation->found, name);
                 if (!body)
@@ -187,7 +187,7 @@ static void ask_configs(KafkaJob *job) {
 static void on_confirmed(KafkaJob *job, const KafkaAnswer *answer) {
         if (entities_kind_failed(job, answer->err))
                 return;
-        TREE_EACH_IN (result, answer->response, "results") {
+        MR_TREE_EACH_IN (result, answer->response, "results") {
                 const char *name = mr_tree_get_string(result, "name");
                 int64_t code = kafka_error_code(result);
                 if (code == KAFKA_INVALID_PARTITIONS)
@@ -217,7 +217,7 @@ static void confirm_missing(KafkaJob *job) {
 static void complete(KafkaJob *job) {
         KafkaEntities *operation = job->owner;
 
-        TREE_EACH (body, operation->found) {
+        MR_TREE_EACH (body, operation->found) {
                 const char *name = mr_tree_key(operation->found, body_at);
                 const MrTree *moves = topic_moves(operation, name), *move = mr_tree_at(moves, 0);
                 if (mr_tree_get(body, "error"))

@@ -57,8 +57,8 @@ void topic_fail_where(KafkaEntities *operation, bool (*applies)(const EntityChan
 static MrTree *reduce_to_load(const MrTree *topic) {
         MrTree *load = mr_tree_new_map();
 
-        TREE_EACH_IN (partition, topic, "partitions")
-                TREE_EACH_IN (replica, partition, "replica_nodes")
+        MR_TREE_EACH_IN (partition, topic, "partitions")
+                MR_TREE_EACH_IN (replica, partition, "replica_nodes")
                         tree_increase(load, NUMBER_KEY(mr_tree_int(replica, -1)), 1);
         return load;
 }
@@ -68,11 +68,11 @@ static void on_load(KafkaJob *job, const KafkaAnswer *answer) {
         MrTree *brokers = mr_tree_need_map(operation->notes, "brokers");
 
         topic_fail_where(operation, is_involved, answer->err);
-        TREE_EACH_IN (broker, answer->response, "brokers")
+        MR_TREE_EACH_IN (broker, answer->response, "brokers")
                 mr_tree_set(brokers, NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)),
                             mr_tree_copy(broker));
-        TREE_EACH_IN (load, answer->response, "topics")
-                TREE_EACH (n, load)
+        MR_TREE_EACH_IN (load, answer->response, "topics")
+                MR_TREE_EACH (n, load)
                         tree_increase(mr_tree_get(brokers, mr_tree_key(load, n_at)), "load",
                                       mr_tree_int(n, 0));
 }
@@ -90,7 +90,7 @@ static void on_layouts(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaEntities *operation = job->owner;
 
         topic_fail_where(operation, is_involved, answer->err);
-        TREE_EACH_IN (topic, answer->response, "topics")
+        MR_TREE_EACH_IN (topic, answer->response, "topics")
                 mr_tree_set(mr_tree_need_map(operation->notes, "layouts"),
                             mr_tree_get_string(topic, "name"), mr_tree_share(topic));
         for (size_t i = 0; i < operation->n_current; i++) {
@@ -143,7 +143,7 @@ static void planner_done(Planner *planner) {
 /* Any old replica may become the source of the copy. The new ones are its followers. */
 static void list_throttled(Planner *planner, const MrTree *partition, const MrTree *move,
                            const MrTree *replicas) {
-        TREE_EACH (replica, replicas) {
+        MR_TREE_EACH (replica, replicas) {
                 int64_t id = mr_tree_int(replica, -1);
                 bool is_old = tree_has_number(mr_tree_get(partition, "replica_nodes"), id) &&
                               !tree_has_number(mr_tree_get(move, "adding_replicas"), id);
@@ -212,7 +212,7 @@ static void plan_topic(KafkaEntities *operation, EntityChange *change) {
 
         change->prepared = mr_tree_new_map();
         change->needs_reading = true;
-        TREE_EACH_IN (partition, layout, "partitions")
+        MR_TREE_EACH_IN (partition, layout, "partitions")
                 if (plan_partition(&planner, partition, &change->error) < 0)
                         return;
         if (tree_count(change->prepared, "partitions") > 0)
@@ -238,7 +238,7 @@ static size_t add_throttle(EntityChange *change, MrTree *request) {
         if (!throttle)
                 return 0;
         MrTree *resource = configs_add_resource(request, CONFIGS_OF_TOPIC, change->name);
-        TREE_EACH (value, throttle)
+        MR_TREE_EACH (value, throttle)
                 configs_add_change(resource, mr_tree_key(throttle, value_at),
                                    mr_tree_string(value));
         return mr_tree_size(throttle);
@@ -255,7 +255,7 @@ static size_t add_reassignment(EntityChange *change, MrTree *request) {
 
 /* A move may finish just before it is cancelled. The next describe then shows the other factor. */
 static int take_reassignment(EntityChange *change _unused_, const MrTree *result, MrError *err) {
-        TREE_EACH_IN (partition, result, "partitions")
+        MR_TREE_EACH_IN (partition, result, "partitions")
                 if (kafka_error_code(partition) != KAFKA_OK &&
                     kafka_error_code(partition) != KAFKA_NO_REASSIGNMENT) {
                         int r = kafka_error_check_in(partition, err);

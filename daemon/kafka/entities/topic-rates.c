@@ -54,7 +54,7 @@ static void on_rates_read(KafkaJob *job, const KafkaAnswer *answer) {
         const MrTree *configs = mr_tree_find(answer->response, "results[0].configs", false);
         MrTree *resource = configs_add_resource(
                 body, CONFIGS_OF_BROKER,
-                mr_tree_string(mr_tree_find(answer->request, "resources[0].resource_name", false)));
+                mr_tree_find_string(answer->request, "resources[0].resource_name"));
 
         for (size_t i = 0; i < MR_ELEMENTS(rate_keys); i++)
                 if (!is_foreign(mr_tree_element(configs, "name", rate_keys[i])))
@@ -69,7 +69,7 @@ static void on_rates_read(KafkaJob *job, const KafkaAnswer *answer) {
 static void write_rates(KafkaJob *job) {
         const KafkaEntities *operation = job->owner;
 
-        TREE_EACH_IN (broker, operation->notes, "brokers") {
+        MR_TREE_EACH_IN (broker, operation->notes, "brokers") {
                 int32_t id = (int32_t) mr_tree_get_int(broker, "node_id", 0);
                 MrTree *body = mr_tree_new_map();
                 (void) configs_add_resource(body, CONFIGS_OF_BROKER, NUMBER_KEY(id));
@@ -90,7 +90,7 @@ static void on_brokers(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaEntities *operation = job->owner;
 
         on_answer(job, answer);
-        TREE_EACH_IN (broker, answer->response, "brokers")
+        MR_TREE_EACH_IN (broker, answer->response, "brokers")
                 tree_carry(tree_add(operation->notes, "brokers"), "node_id", broker, "broker_id");
 }
 

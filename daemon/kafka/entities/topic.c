@@ -50,7 +50,7 @@ static int prepare_config(EntityChange *change, MrError *err) {
 
         if (mr_tree_type(wanted) != MR_TREE_NULL && mr_tree_type(wanted) != MR_TREE_MAP)
                 return mr_fail(err, MR_INVALID, "config", "must be a map");
-        TREE_EACH (value, wanted) {
+        MR_TREE_EACH (value, wanted) {
                 _cleanup_buf_ MrBuf text = {};
                 const char *key = mr_tree_key(wanted, value_at);
                 const char *found = mr_tree_get_string(mr_tree_get(change->found, "config"), key);
@@ -96,7 +96,7 @@ static size_t add_creation(EntityChange *change, MrTree *request) {
                         mr_tree_get_int(change->now, "partitions", BROKER_DEFAULT));
         mr_tree_set_int(topic, "replication_factor",
                         mr_tree_get_int(change->now, "replicas", BROKER_DEFAULT));
-        TREE_EACH (value, config)
+        MR_TREE_EACH (value, config)
                 mr_tree_set(tree_add_named(topic, "configs", "name", mr_tree_key(config, value_at)),
                             "value", mr_tree_copy(value));
         return 1 + mr_tree_size(config) + (size_t) mr_tree_get_int(change->now, "partitions", 1);
@@ -125,7 +125,7 @@ static int take_creation(EntityChange *change, const MrTree *result, MrError *er
         }
         tree_carry(change->now, "partitions", result, "num_partitions");
         tree_carry(change->now, "replicas", result, "replication_factor");
-        TREE_EACH_IN (entry, result, "configs")
+        MR_TREE_EACH_IN (entry, result, "configs")
                 tree_carry(mr_tree_get(change->now, "config"), mr_tree_get_string(entry, "name"),
                            entry, "value");
         return 0;
@@ -152,14 +152,14 @@ static size_t add_configs(EntityChange *change, MrTree *request) {
             (mr_tree_equal(found, wanted) || mr_tree_size(found) + mr_tree_size(wanted) == 0))
                 return 0;
         MrTree *resource = configs_add_resource(request, CONFIGS_OF_TOPIC, change->name);
-        TREE_EACH (value, obsolete)
+        MR_TREE_EACH (value, obsolete)
                 if (!mr_tree_get(wanted, mr_tree_key(obsolete, value_at)))
                         configs_add_change(resource, mr_tree_key(obsolete, value_at), NULL);
-        TREE_EACH (value, wanted)
+        MR_TREE_EACH (value, wanted)
                 if (!mr_tree_equal(value, mr_tree_get(found, mr_tree_key(wanted, value_at))))
                         configs_add_change(resource, mr_tree_key(wanted, value_at),
                                            mr_tree_string(value));
-        TREE_EACH (value, found)
+        MR_TREE_EACH (value, found)
                 if (!mr_tree_get(wanted, mr_tree_key(found, value_at)))
                         configs_add_change(resource, mr_tree_key(found, value_at), NULL);
         change->needs_reading = true;
@@ -190,7 +190,7 @@ static int take_partitions(EntityChange *change, const MrTree *result, MrError *
 
 /* Keys that this change did not touch may have been changed by another client. */
 static bool is_config_visible(const MrTree *keys, const EntityChange *change, const MrTree *seen) {
-        TREE_EACH (value, keys) {
+        MR_TREE_EACH (value, keys) {
                 const char *key = mr_tree_key(keys, value_at);
                 const char *now = mr_tree_get_string(mr_tree_get(change->now, "config"), key);
                 if (!mr_streq(now, mr_tree_get_string(mr_tree_get(change->found, "config"), key)) &&

@@ -9,7 +9,7 @@
 
 /* With ZooKeeper a former controller reports its state in each result, not at the top. */
 static int check_controller(const MrTree *response, KafkaFailure *failure) {
-        TREE_EACH (list, response)
+        MR_TREE_EACH (list, response)
                 if (kafka_error_code(mr_tree_at(list, 0)) == KAFKA_NOT_CONTROLLER)
                         return kafka_failure_check(mr_tree_at(list, 0), failure);
         return kafka_failure_check(response, failure);
@@ -23,7 +23,7 @@ static bool is_refused_whole(const MrError *err, const MrTree *results) {
 
         if (err)
                 return err->kind == MR_INVALID;
-        TREE_EACH (result, results)
+        MR_TREE_EACH (result, results)
                 if (kafka_error_code(result) != code ||
                     !mr_streq(mr_tree_get_string(result, "error_message"),
                               mr_tree_get_string(first, "error_message")))
@@ -42,7 +42,7 @@ static int judge(const EntityWrite *write, EntityChange *change, const MrTree *r
 }
 
 static const char *text_at(const MrTree *tree, const char *path) {
-        return path ? mr_tree_string(mr_tree_find(tree, path, false)) : NULL;
+        return path ? mr_tree_find_string(tree, path) : NULL;
 }
 
 static void take_results(KafkaEntities *operation, const EntityWrite *write,
@@ -50,9 +50,9 @@ static void take_results(KafkaEntities *operation, const EntityWrite *write,
         _cleanup_(mr_tree_freep) MrTree *places = mr_tree_new_map();
         const MrTree *results = mr_tree_get(answer->response, write->results);
 
-        TREE_EACH (result, results)
+        MR_TREE_EACH (result, results)
                 mr_tree_set_int(places, text_at(result, write->result_key), (int64_t) result_at);
-        TREE_EACH_IN (entry, answer->request, write->entries) {
+        MR_TREE_EACH_IN (entry, answer->request, write->entries) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 EntityChange *change =
                         operation->current[mr_tree_int(mr_tree_at(operation->owners, entry_at), 0)];

@@ -48,13 +48,11 @@ static void add_hidden(const MrTree *entry, const char *broker, MrTree *view) {
 static const char *value_from(const MrTree *entry, int64_t source) {
         const MrTree *synonyms = mr_tree_get(entry, "synonyms");
 
-        for (size_t i = 0; i < mr_tree_size(synonyms); i++) {
-                const MrTree *synonym = mr_tree_at(synonyms, i);
+        MR_TREE_EACH (synonym, synonyms)
                 if (mr_tree_get_int(synonym, "source", 0) == source &&
                     mr_streq(mr_tree_get_string(synonym, "name"),
                              mr_tree_get_string(entry, "name")))
                         return mr_tree_get_string(synonym, "value");
-        }
         return NULL;
 }
 
@@ -87,8 +85,7 @@ void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view)
         MrTree *kept = mr_tree_need_map(mr_tree_need_map(view, "configs"), broker);
 
         mr_tree_need_map(mr_tree_need_map(view, "overrides"), broker);
-        for (size_t i = 0; i < mr_tree_size(configs); i++) {
-                const MrTree *entry = mr_tree_at(configs, i);
+        MR_TREE_EACH (entry, configs) {
                 const char *name = mr_tree_get_string(entry, "name"),
                            *value = mr_tree_get_string(entry, "value");
                 /* Kafka calls these read-only, too. */
@@ -114,8 +111,7 @@ void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view)
 void kafka_view_defaults(const MrTree *configs, const char *broker, MrTree *view) {
         MrTree *defaults = mr_tree_need_map(mr_tree_need_map(view, "overrides"), broker);
 
-        for (size_t i = 0; i < mr_tree_size(configs); i++) {
-                const MrTree *entry = mr_tree_at(configs, i);
+        MR_TREE_EACH (entry, configs) {
                 const char *name = mr_tree_get_string(entry, "name"),
                            *value = mr_tree_get_string(entry, "value");
                 /* Kafka hides the value of an option that it does not know. */
@@ -130,8 +126,7 @@ void kafka_view_defaults(const MrTree *configs, const char *broker, MrTree *view
 void kafka_view_loggers(const MrTree *configs, const char *broker, MrTree *view) {
         MrTree *loggers = mr_tree_need_map(view, "loggers");
 
-        for (size_t i = 0; i < mr_tree_size(configs); i++) {
-                const MrTree *entry = mr_tree_at(configs, i);
+        MR_TREE_EACH (entry, configs) {
                 const char *name = mr_tree_get_string(entry, "name");
                 if (name)
                         mr_tree_set_string(mr_tree_need_map(loggers, broker), name,

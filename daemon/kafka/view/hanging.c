@@ -21,7 +21,7 @@
 static int64_t highest(const MrTree *view, const char *option) {
         int64_t most = 0, value;
 
-        TREE_EACH_IN (options, view, "fixed")
+        MR_TREE_EACH_IN (options, view, "fixed")
                 if (mr_parse_int(mr_tree_get_string(options, option) ?: "", &value) == 0 &&
                     value > most && value <= INT32_MAX)
                         most = value;
@@ -42,7 +42,7 @@ static int64_t deadline_ms(const KafkaHanging *hanging) {
 }
 
 static bool has_older(const MrTree *known, int64_t ms) {
-        TREE_EACH (transaction, known)
+        MR_TREE_EACH (transaction, known)
                 if (mr_tree_get_int(transaction, "since_ms", 0) < ms)
                         return true;
         return false;
@@ -68,7 +68,7 @@ MrTree *kafka_hanging_choose(const KafkaHanging *hanging) {
         size_t n = 0;
 
         /* Both maps are made anew, so that deleted topics leave them. */
-        TREE_EACH_IN (topic, hanging->metadata, "topics") {
+        MR_TREE_EACH_IN (topic, hanging->metadata, "topics") {
                 const char *name = mr_tree_get_string(topic, "name") ?: "";
                 MrTree *known = mr_tree_get(mr_tree_get(memory, "open"), name);
                 bool waits = begins || mr_tree_get(mr_tree_get(memory, "waiting"), name);
@@ -97,11 +97,11 @@ static void note_partition(const KafkaHanging *hanging, const MrTree *survey, co
 
         /* What could not be read has neither ended nor become late. */
         if (!open && kafka_survey_unstable(survey, topic, index) != 0)
-                TREE_EACH (transaction, known)
+                MR_TREE_EACH (transaction, known)
                         if (mr_tree_get_int(transaction, "index", -1) == index)
                                 mr_tree_set(kept, mr_tree_key(known, transaction_at),
                                             mr_tree_share(transaction));
-        TREE_EACH (producer, open) {
+        MR_TREE_EACH (producer, open) {
                 _cleanup_free_ char *key =
                         mr_strf("%" PRId64 " %s %" PRId64, index, mr_tree_key(open, producer_at),
                                 mr_tree_get_int(producer, "producer_id", -1));
@@ -117,11 +117,11 @@ static void note_partition(const KafkaHanging *hanging, const MrTree *survey, co
 }
 
 void kafka_hanging_note(const KafkaHanging *hanging, const MrTree *survey) {
-        TREE_EACH_IN (topic, survey, "topics") {
+        MR_TREE_EACH_IN (topic, survey, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
                 const char *name = mr_tree_get_string(topic, "name");
                 MrTree *kept = mr_tree_new_map();
-                TREE_EACH (partition, partitions)
+                MR_TREE_EACH (partition, partitions)
                         note_partition(hanging, survey, name,
                                        mr_tree_get_int(partition, "partition_index", 0), kept);
                 mr_tree_set(mr_tree_need_map(hanging->memory, "open"), name, kept);
@@ -131,8 +131,8 @@ void kafka_hanging_note(const KafkaHanging *hanging, const MrTree *survey) {
 void kafka_view_hanging(const MrTree *memory, MrTree *view) {
         const MrTree *open = mr_tree_get(memory, "open");
 
-        TREE_EACH (topic, open)
-                TREE_EACH (transaction, topic) {
+        MR_TREE_EACH (topic, open)
+                MR_TREE_EACH (transaction, topic) {
                         if (!mr_tree_get(transaction, "is_late") ||
                             tree_count(view, "hanging") == SHOWN_MAX)
                                 continue;

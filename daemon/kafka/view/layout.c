@@ -13,7 +13,7 @@ static void pack_number(MrBuf *text, int64_t number) {
 
 static void pack_list(MrBuf *text, const MrTree *list) {
         pack_number(text, (int64_t) mr_tree_size(list));
-        TREE_EACH (item, list)
+        MR_TREE_EACH (item, list)
                 pack_number(text, mr_tree_int(item, -1));
 }
 
@@ -30,7 +30,7 @@ static MrTree *pack_topic(const MrTree *topic) {
         _cleanup_buf_ MrBuf text = {};
         MrTree *packed = mr_tree_new_map();
 
-        TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (partition, topic, "partitions")
                 sorted[partition_at] = partition;
         qsort(sorted, n, sizeof(*sorted), compare_partitions);
         for (size_t i = 0; i < n; i++) {

@@ -35,7 +35,7 @@ MrTree *kafka_view_leaders(const MrTree *metadata) {
         MrTree *leaders = mr_tree_new_map();
 
         (void) mr_tree_need_map(leaders, "displaced");
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
                 const char *name = mr_tree_get_string(topic, "name");
                 for (size_t i = 0; name && i < mr_tree_size(partitions); i++)

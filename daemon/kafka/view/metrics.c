@@ -121,7 +121,7 @@ static void add_topic(KafkaMetrics *metrics, const char *outer, const MrTree *to
         _cleanup_free_ char *labels = metric_label_add(outer, "topic", name);
 
         put(metrics, PARTITIONS, labels, (int64_t) mr_tree_size(partitions));
-        TREE_EACH (partition, partitions)
+        MR_TREE_EACH (partition, partitions)
                 add_partition(metrics, labels, name, partition);
 }
 
@@ -132,7 +132,7 @@ static void add_consumed(KafkaMetrics *metrics, const char *outer, const MrTree 
         _cleanup_free_ char *of_topic = metric_label_add(outer, "topic", topic);
         uint64_t committed_sum = 0, lag_sum = 0; /* unsigned: a client can commit any number */
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 int64_t index = mr_tree_get_int(partition, "partition_index", 0);
                 int64_t committed = kafka_survey_number(group, "committed", topic, index);
                 int64_t lag = kafka_survey_lag(metrics->survey, group, topic, index);
@@ -180,11 +180,11 @@ void kafka_metrics_add(KafkaMetrics *metrics, const char *ns, const char *cluste
         put(metrics, UP, labels, brokers && !mr_tree_get(survey, "problems"));
         if (brokers)
                 put(metrics, BROKERS, labels, (int64_t) mr_tree_size(brokers));
-        TREE_EACH (broker, brokers)
+        MR_TREE_EACH (broker, brokers)
                 add_broker(metrics, labels, broker);
-        TREE_EACH_IN (topic, survey, "topics")
+        MR_TREE_EACH_IN (topic, survey, "topics")
                 add_topic(metrics, labels, topic);
-        TREE_EACH (group, groups)
+        MR_TREE_EACH (group, groups)
                 add_group(metrics, labels, mr_tree_key(groups, group_at), group);
 }
 
@@ -207,15 +207,15 @@ void kafka_metrics_add_traffic(KafkaMetrics *metrics, const char *ns, const char
         _cleanup_free_ char *second = metric_label_add(first, "resource_namespace", ns);
         _cleanup_free_ char *outer = metric_label_add(second, "strimzi_io_cluster", cluster);
 
-        TREE_EACH_IN (row, report, "brokers")
+        MR_TREE_EACH_IN (row, report, "brokers")
                 add_writes(metrics, BROKER_BYTES,
                            metric_label_add(outer, "broker",
                                             NUMBER_KEY(mr_tree_get_int(row, "id", -1))),
                            row);
-        TREE_EACH (row, topics)
+        MR_TREE_EACH (row, topics)
                 add_writes(metrics, TOPIC_BYTES,
                            metric_label_add(outer, "topic", mr_tree_get_string(row, "name")), row);
-        TREE_EACH (row, groups) {
+        MR_TREE_EACH (row, groups) {
                 _cleanup_free_ char *labels =
                         metric_label_add(outer, "consumergroup", mr_tree_get_string(row, "name"));
                 put_known(metrics, GROUP_LAG, labels, mr_tree_get_int(row, "lag", -1));

@@ -23,7 +23,7 @@ struct KafkaCensus {
 static void digest_unordered(const MrTree *list, char ret[MR_DIGEST_MAX]) {
         _cleanup_(mr_tree_freep) MrTree *sorted = mr_tree_new_map();
 
-        TREE_EACH (item, list) {
+        MR_TREE_EACH (item, list) {
                 mr_tree_digest(item, ret);
                 mr_tree_set(sorted, ret, NULL);
         }
@@ -58,16 +58,16 @@ static void on_entities(void *userdata, MrTree *take_result) {
         KafkaCensus *census = userdata;
 
         tree_carry(census->tree, "error", result, "error");
-        TREE_EACH_IN (error, result, "errors")
+        MR_TREE_EACH_IN (error, result, "errors")
                 mr_tree_set_string(census->tree, "error", mr_tree_string(error));
-        TREE_EACH (topic, topics) {
+        MR_TREE_EACH (topic, topics) {
                 tree_carry(census->tree, "error", topic, "error");
                 if (mr_tree_get(topic, "moving"))
                         mr_tree_set_string(census->tree, "moving", mr_tree_key(topics, topic_at));
                 add(census, FROZEN_LISTED_CONFIG, mr_tree_key(topics, topic_at),
                     mr_tree_get(topic, "config"));
         }
-        TREE_EACH (acl, acls) {
+        MR_TREE_EACH (acl, acls) {
                 tree_carry(census->tree, "error", acl, "error");
                 add(census, FROZEN_LISTED_ACL, mr_tree_key(acls, acl_at),
                     mr_tree_get(acl, "rules"));
@@ -82,7 +82,7 @@ static MrTree *reduce_topic(const MrTree *topic) {
         char digest[MR_DIGEST_MAX];
 
         tree_carry(lasting, "id", topic, "topic_id");
-        TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (partition, topic, "partitions")
                 tree_carry(lasting, NUMBER_KEY(mr_tree_get_int(partition, "partition_index", 0)),
                            partition, "replica_nodes");
         mr_tree_digest(lasting, digest);
@@ -95,14 +95,14 @@ static void on_topics(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaCensus *census = answered(job, answer);
 
         add(census, FROZEN_LISTED_CLUSTER, "id", mr_tree_get(answer->response, "cluster_id"));
-        TREE_EACH_IN (topic, answer->response, "topics")
+        MR_TREE_EACH_IN (topic, answer->response, "topics")
                 add(census, FROZEN_LISTED_TOPIC, mr_tree_get_string(topic, "name"), topic);
 }
 
 static void on_passwords(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaCensus *census = answered(job, answer);
 
-        TREE_EACH_IN (result, answer->response, "results")
+        MR_TREE_EACH_IN (result, answer->response, "results")
                 if (tree_count(result, "credential_infos") > 0)
                         add(census, FROZEN_LISTED_SCRAM, mr_tree_get_string(result, "user"),
                             mr_tree_get(result, "credential_infos"));
@@ -125,7 +125,7 @@ static void add_quota(KafkaCensus *census, const MrTree *entry) {
 static void on_quotas(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaCensus *census = answered(job, answer);
 
-        TREE_EACH_IN (entry, answer->response, "entries")
+        MR_TREE_EACH_IN (entry, answer->response, "entries")
                 if (tree_count(entry, "values") > 0)
                         add_quota(census, entry);
 }
@@ -134,7 +134,7 @@ static void on_options(KafkaJob *job, const KafkaAnswer *answer) {
         const MrTree *options = mr_tree_find(answer->response, "results[0].configs", false);
         KafkaCensus *census = answered(job, answer);
 
-        TREE_EACH (option, options)
+        MR_TREE_EACH (option, options)
                 add(census, FROZEN_LISTED_OPTION, mr_tree_get_string(option, "name"),
                     mr_tree_get(option, "value"));
 }
@@ -189,7 +189,7 @@ static KafkaRequest to_controller(size_t index, KafkaRequest request) {
 static void ask_controllers(KafkaJob *job) {
         const KafkaCensus *census = job->owner;
 
-        TREE_EACH (address, census->input) {
+        MR_TREE_EACH (address, census->input) {
                 KafkaRequest versions = kafka_subject_of_scope("feature/")->describe("");
                 kafka_job_ask_with(job, to_controller(address_at, versions), on_versions,
                                    mr_tree_get_string(address, "node"));

@@ -111,13 +111,13 @@ static void add_racks(MrTree *partitions, const Partition *partition, const MrTr
         int64_t spare = (int64_t) partition->n_in_sync - (int64_t) partition->n_leaving -
                         (partition->minimum > 1 ? partition->minimum : 1);
 
-        TREE_EACH_IN (replica, partition->tree, "replica_nodes") {
+        MR_TREE_EACH_IN (replica, partition->tree, "replica_nodes") {
                 const char *id = NUMBER_KEY(mr_tree_int(replica, -1)),
                            *rack = mr_tree_get_string(racks, id);
                 if (rack)
                         count(mr_tree_need_map(by_rack, rack), id);
         }
-        TREE_EACH (ids, by_rack) {
+        MR_TREE_EACH (ids, by_rack) {
                 _cleanup_buf_ MrBuf key = {};
                 if (mr_tree_size(ids) < 2)
                         continue;
@@ -159,7 +159,7 @@ static void add_partition(MrTree *partitions, const char *topic, const MrTree *t
         };
 
         partition.move = moves ? mr_tree_get(moves, NUMBER_KEY(partition.index)) : NULL;
-        TREE_EACH_IN (id, partition.move, "removing_replicas")
+        MR_TREE_EACH_IN (id, partition.move, "removing_replicas")
                 partition.n_leaving +=
                         tree_has_number(mr_tree_get(tree, "isr_nodes"), mr_tree_int(id, -1));
         count(partitions, "total");
@@ -190,13 +190,12 @@ MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
                 mr_tree_set_int(partitions, counts[i], 0);
         for (size_t i = 0; i < MR_ELEMENTS(maps); i++)
                 (void) mr_tree_need_map(partitions, maps[i]);
-        TREE_EACH_IN (broker, metadata, "brokers")
+        MR_TREE_EACH_IN (broker, metadata, "brokers")
                 if (!mr_is_empty(mr_tree_get_string(broker, "rack")))
                         tree_carry(mr_tree_need_map(partitions, "racks"),
                                    NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)), broker,
                                    "rack");
-        for (size_t i = 0; i < mr_tree_size(topics); i++) {
-                const MrTree *topic = mr_tree_at(topics, i);
+        MR_TREE_EACH (topic, topics) {
                 _cleanup_(mr_tree_freep) MrTree *list = kafka_layout_partitions(topic);
                 const char *name = mr_tree_get_string(topic, "name");
                 int64_t minimum = name ? mr_tree_get_int(minimums, name, 1) : 1;
@@ -209,7 +208,7 @@ MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
 
 /* The leader reports the present as its own fetch time, so no other clock takes part. */
 static bool is_silent(const MrTree *voters, const MrTree *replica) {
-        TREE_EACH (voter, voters) {
+        MR_TREE_EACH (voter, voters) {
                 int64_t now = mr_tree_get_int(voter, "last_fetch_timestamp", -1);
                 if (now > 0 &&
                     now - SILENT_MSEC > mr_tree_get_int(replica, "last_fetch_timestamp", -1))
@@ -230,8 +229,7 @@ MrTree *kafka_view_quorum(const MrTree *describe_quorum) {
         for (size_t i = 0; i < mr_tree_size(list); i++)
                 if (mr_tree_get_int(mr_tree_at(list, i), "replica_id", -2) == leader)
                         end = mr_tree_get_int(mr_tree_at(list, i), "log_end_offset", 0);
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *voter = mr_tree_at(list, i);
+        MR_TREE_EACH (voter, list) {
                 int64_t offset = mr_tree_get_int(voter, "log_end_offset", -1);
                 _cleanup_free_ char *id =
                         mr_strf("%lld", (long long) mr_tree_get_int(voter, "replica_id", -1));
@@ -250,9 +248,8 @@ MrTree *kafka_view_log_dirs(const MrTree *describe_log_dirs) {
         const MrTree *results = mr_tree_get(describe_log_dirs, "results");
         MrTree *dirs = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_tree_size(results); i++) {
-                const MrTree *result = mr_tree_at(results, i),
-                             *topics = mr_tree_get(result, "topics");
+        MR_TREE_EACH (result, results) {
+                const MrTree *topics = mr_tree_get(result, "topics");
                 const char *path = mr_tree_get_string(result, "log_dir");
                 int64_t n = 0;
                 for (size_t k = 0; k < mr_tree_size(topics); k++)
@@ -269,8 +266,7 @@ MrTree *kafka_view_features(const MrTree *api_versions) {
         const MrTree *list = mr_tree_get(api_versions, "finalized_features");
         MrTree *all = mr_tree_new_map(), *features = mr_tree_need_map(all, "");
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *feature = mr_tree_at(list, i);
+        MR_TREE_EACH (feature, list) {
                 const char *name = mr_tree_get_string(feature, "name");
                 _cleanup_free_ char *level = mr_strf(
                         "%lld", (long long) mr_tree_get_int(feature, "max_version_level", 0));
@@ -297,12 +293,10 @@ static bool is_former(const MrTree *replicas, const MrTree *replica) {
         int64_t id = mr_tree_get_int(replica, "replica_id", -1),
                 asked = mr_tree_get_int(replica, "last_fetch_timestamp", -1);
 
-        for (size_t i = 0; i < mr_tree_size(replicas); i++) {
-                const MrTree *other = mr_tree_at(replicas, i);
+        MR_TREE_EACH (other, replicas)
                 if (mr_tree_get_int(other, "replica_id", -1) == id &&
                     mr_tree_get_int(other, "last_fetch_timestamp", -1) > asked)
                         return true;
-        }
         return false;
 }
 
@@ -314,16 +308,14 @@ void kafka_view_members(const MrTree *describe_quorum, MrTree *view) {
                *following = mr_tree_need_map(view, "observers");
         int64_t end = mr_tree_get_int(partition, "high_watermark", 0);
 
-        for (size_t i = 0; i < mr_tree_size(voters); i++) {
-                const MrTree *voter = mr_tree_at(voters, i);
+        MR_TREE_EACH (voter, voters) {
                 _cleanup_free_ char *key =
                         mr_strf("%lld/%s", (long long) mr_tree_get_int(voter, "replica_id", -1),
                                 directory_of(voter));
                 if (directory_of(voter))
                         mr_tree_set_string(voting, key, "votes");
         }
-        for (size_t i = 0; i < mr_tree_size(observers); i++) {
-                const MrTree *observer = mr_tree_at(observers, i);
+        MR_TREE_EACH (observer, observers) {
                 _cleanup_free_ char *id =
                         mr_strf("%lld", (long long) mr_tree_get_int(observer, "replica_id", -1));
                 int64_t offset = is_silent(voters, observer)
@@ -343,8 +335,7 @@ MrTree *kafka_view_registrations(const MrTree *describe_cluster) {
         const MrTree *brokers = mr_tree_get(describe_cluster, "brokers");
         MrTree *result = mr_tree_new_map(), *all = mr_tree_need_map(result, "");
 
-        for (size_t i = 0; i < mr_tree_size(brokers); i++) {
-                const MrTree *broker = mr_tree_at(brokers, i);
+        MR_TREE_EACH (broker, brokers) {
                 _cleanup_free_ char *id =
                         mr_strf("%lld", (long long) mr_tree_get_int(broker, "broker_id", -1));
                 if (mr_tree_get_bool(broker, "is_fenced", false))

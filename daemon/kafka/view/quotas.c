@@ -33,13 +33,13 @@ MrTree *kafka_view_quotas(const MrTree *describe_client_quotas) {
 MrTree *kafka_view_producers(const MrTree *describe_client_quotas) {
         MrTree *all = mr_tree_new_map();
 
-        TREE_EACH_IN (entry, describe_client_quotas, "entries") {
+        MR_TREE_EACH_IN (entry, describe_client_quotas, "entries") {
                 const MrTree *rate = mr_tree_get(
                         mr_tree_element(mr_tree_get(entry, "values"), "key", "producer_byte_rate"),
                         "value");
                 _cleanup_(mr_tree_freep) MrTree *entity = mr_tree_new_map();
                 _cleanup_buf_ MrBuf key = {};
-                TREE_EACH_IN (part, entry, "entity")
+                MR_TREE_EACH_IN (part, entry, "entity")
                         mr_tree_set(entity, mr_tree_get_string(part, "entity_type") ?: "",
                                     mr_tree_new_string(mr_tree_get_string(part, "entity_name")));
                 mr_json_write(entity, 0, &key);

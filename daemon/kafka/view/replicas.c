@@ -16,7 +16,7 @@ static void add_sizes(MrTree *sizes, const MrTree *topic, bool of_futures) {
                 return;
         if (mr_tree_get(sizes, name))
                 mr_buf_puts(&text, mr_tree_get_string(sizes, name));
-        TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (partition, topic, "partitions")
                 if (mr_tree_get_bool(partition, "is_future_key", false) == of_futures)
                         mr_buf_printf(&text, " %" PRId64 " %" PRId64,
                                       mr_tree_get_int(partition, "partition_index", -1),
@@ -40,9 +40,9 @@ static void add_space(MrTree *sums, const MrTree *dir) {
 void kafka_view_sizes(const MrTree *describe_log_dirs, const char *broker, MrTree *view) {
         MrTree *disks = mr_tree_need_map(mr_tree_need_map(view, "disks"), broker);
 
-        TREE_EACH_IN (dir, describe_log_dirs, "results") {
+        MR_TREE_EACH_IN (dir, describe_log_dirs, "results") {
                 const char *path = mr_tree_get_string(dir, "log_dir");
-                TREE_EACH_IN (topic, dir, "topics")
+                MR_TREE_EACH_IN (topic, dir, "topics")
                         add_sizes(mr_tree_need_map(disks, "sizes"), topic, false);
                 add_space(disks, dir);
                 if (!path)
@@ -51,7 +51,7 @@ void kafka_view_sizes(const MrTree *describe_log_dirs, const char *broker, MrTre
                 add_space(own, dir);
                 if (tree_count(describe_log_dirs, "results") == 1)
                         continue;
-                TREE_EACH_IN (topic, dir, "topics") {
+                MR_TREE_EACH_IN (topic, dir, "topics") {
                         add_sizes(mr_tree_need_map(own, "sizes"), topic, false);
                         add_sizes(mr_tree_need_map(own, "futures"), topic, true);
                 }
@@ -61,7 +61,7 @@ void kafka_view_sizes(const MrTree *describe_log_dirs, const char *broker, MrTre
 void kafka_view_space(const MrTree *describe_log_dirs, const char *broker, MrTree *view) {
         MrTree *paths = mr_tree_need_map(mr_tree_need_map(view, "space"), broker);
 
-        TREE_EACH_IN (dir, describe_log_dirs, "results") {
+        MR_TREE_EACH_IN (dir, describe_log_dirs, "results") {
                 const char *path = mr_tree_get_string(dir, "log_dir");
                 if (path && kafka_error_code(dir) == KAFKA_STORAGE_ERROR)
                         mr_tree_set_bool(
@@ -77,7 +77,7 @@ void kafka_view_space(const MrTree *describe_log_dirs, const char *broker, MrTre
 static void add_bytes(MrTree *topics, const MrTree *topic) {
         MrTree *sizes = mr_tree_need_map(topics, mr_tree_get_string(topic, "name") ?: "");
 
-        TREE_EACH_IN (partition, topic, "partitions") {
+        MR_TREE_EACH_IN (partition, topic, "partitions") {
                 const char *key = NUMBER_KEY(mr_tree_get_int(partition, "partition_index", -1));
                 const int64_t bytes = mr_tree_get_int(partition, "partition_size", 0);
                 if (bytes >= mr_tree_get_int(sizes, key, 0))
@@ -88,9 +88,9 @@ static void add_bytes(MrTree *topics, const MrTree *topic) {
 void kafka_view_topic_bytes(const MrTree *describe_log_dirs, const char *broker, MrTree *view) {
         MrTree *all = mr_tree_need_map(view, "topic_bytes"), *paths = mr_tree_need_map(all, broker);
 
-        TREE_EACH_IN (dir, describe_log_dirs, "results") {
+        MR_TREE_EACH_IN (dir, describe_log_dirs, "results") {
                 MrTree *own = mr_tree_need_map(paths, mr_tree_get_string(dir, "log_dir") ?: "");
-                TREE_EACH_IN (topic, dir, "topics") {
+                MR_TREE_EACH_IN (topic, dir, "topics") {
                         add_bytes(own, topic);
                         add_bytes(mr_tree_need_map(all, "largest"), topic);
                 }
@@ -100,15 +100,15 @@ void kafka_view_topic_bytes(const MrTree *describe_log_dirs, const char *broker,
 void kafka_view_reassignments(const MrTree *response, const char *broker _unused_, MrTree *view) {
         MrTree *all = mr_tree_need_map(view, "reassignments");
 
-        TREE_EACH_IN (topic, response, "topics")
-                TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (topic, response, "topics")
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         mr_tree_set(mr_tree_need_map(all, mr_tree_get_string(topic, "name")),
                                     NUMBER_KEY(mr_tree_get_int(partition, "partition_index", -1)),
                                     mr_tree_copy(partition));
 }
 
 void kafka_view_topic_options(const MrTree *result, MrTree *view) {
-        TREE_EACH_IN (entry, result, "configs")
+        MR_TREE_EACH_IN (entry, result, "configs")
                 if (mr_tree_get_int(entry, "config_source", 0) == SOURCE_TOPIC)
                         mr_tree_set_string(
                                 mr_tree_need_map(mr_tree_need_map(view, "topic_options"),
@@ -121,7 +121,7 @@ void kafka_view_replicas(const MrTree *metadata, const MrTree *minimums, MrTree 
         MrTree *all = mr_tree_need_map(view, "replicas");
 
         mr_tree_set(view, "minimums", mr_tree_copy(minimums));
-        TREE_EACH_IN (topic, metadata, "topics")
+        MR_TREE_EACH_IN (topic, metadata, "topics")
                 if (mr_tree_get_string(topic, "name"))
                         tree_carry(all, mr_tree_get_string(topic, "name"), topic, "partitions");
 }

@@ -26,10 +26,10 @@ void kafka_count_offline(const MrTree *partition, MrTree *counts) {
 MrTree *kafka_view_stranded(const MrTree *metadata) {
         MrTree *all = mr_tree_new_map();
 
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
                 const char *name = mr_tree_get_string(topic, "name");
-                TREE_EACH (partition, partitions) {
+                MR_TREE_EACH (partition, partitions) {
                         if (!name || !kafka_partition_is_stranded(partition))
                                 continue;
                         MrTree *entry = mr_tree_need_map(
@@ -51,9 +51,9 @@ static int64_t index_at(const MrTree *topic, size_t i) {
 MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker, int64_t timestamp) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
 
-        TREE_EACH (topic, stranded) {
+        MR_TREE_EACH (topic, stranded) {
                 MrTree *asked = NULL;
-                TREE_EACH (partition, topic) {
+                MR_TREE_EACH (partition, topic) {
                         if (mr_tree_get_int(partition, "leader", -1) == broker ||
                             !tree_has_number(mr_tree_get(partition, "replicas"), broker))
                                 continue;
@@ -77,8 +77,8 @@ static MrTree *partition_of(MrTree *stranded, const MrTree *topic, const MrTree 
 }
 
 void kafka_view_ends(const MrTree *list_offsets, int64_t broker, MrTree *stranded) {
-        TREE_EACH_IN (topic, list_offsets, "topics")
-                TREE_EACH_IN (result, topic, "partitions") {
+        MR_TREE_EACH_IN (topic, list_offsets, "topics")
+                MR_TREE_EACH_IN (result, topic, "partitions") {
                         MrTree *partition = partition_of(stranded, topic, result);
                         int64_t code = kafka_error_code(result);
                         if (partition && (code == KAFKA_OK || code == KAFKA_STORAGE_ERROR))
@@ -90,8 +90,8 @@ void kafka_view_ends(const MrTree *list_offsets, int64_t broker, MrTree *strande
 }
 
 void kafka_view_epochs(const MrTree *list_offsets, int64_t broker, MrTree *stranded) {
-        TREE_EACH_IN (topic, list_offsets, "topics")
-                TREE_EACH_IN (result, topic, "partitions") {
+        MR_TREE_EACH_IN (topic, list_offsets, "topics")
+                MR_TREE_EACH_IN (result, topic, "partitions") {
                         MrTree *partition = partition_of(stranded, topic, result);
                         if (partition)
                                 mr_tree_set_int(
@@ -107,7 +107,7 @@ static void add_lagging(MrTree *all, const char *topic, const MrTree *partition,
         const int64_t leader = mr_tree_get_int(partition, "leader_id", -1),
                       index = mr_tree_get_int(partition, "partition_index", -1);
 
-        TREE_EACH_IN (replica, partition, "replica_nodes") {
+        MR_TREE_EACH_IN (replica, partition, "replica_nodes") {
                 const int64_t id = mr_tree_int(replica, -1);
                 if (tree_has_number(mr_tree_get(partition, "isr_nodes"), id) || leader < 0 ||
                     !mr_tree_get(brokers, NUMBER_KEY(id)))
@@ -124,9 +124,9 @@ static void add_lagging(MrTree *all, const char *topic, const MrTree *partition,
 MrTree *kafka_view_lagging(const MrTree *metadata, const MrTree *brokers) {
         MrTree *all = mr_tree_new_map();
 
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
-                TREE_EACH (partition, partitions)
+                MR_TREE_EACH (partition, partitions)
                         add_lagging(all, mr_tree_get_string(topic, "name") ?: "", partition,
                                     brokers);
         }
@@ -153,8 +153,8 @@ MrTree *kafka_view_behind(const MrTree *lagging) {
         _cleanup_(mr_tree_freep) MrTree *unknown = mr_tree_new_map();
         MrTree *sums = mr_tree_new_map();
 
-        TREE_EACH (topic, lagging)
-                TREE_EACH (partition, topic)
+        MR_TREE_EACH (topic, lagging)
+                MR_TREE_EACH (partition, topic)
                         add_behind(sums, unknown, partition);
         for (size_t i = 0; i < mr_tree_size(unknown); i++)
                 mr_tree_remove(sums, mr_tree_key(unknown, i));

@@ -11,7 +11,7 @@ static void on_listed(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaSurvey *survey = job->owner;
 
         (void) survey_call_failed(survey, answer);
-        TREE_EACH_IN (listed, answer->response, "groups") {
+        MR_TREE_EACH_IN (listed, answer->response, "groups") {
                 const char *id = mr_tree_get_string(listed, "group_id");
                 const char *type = mr_tree_get_string(listed, "group_type");
                 if (!survey->args.wants_group(survey->args.userdata, id))
@@ -29,7 +29,7 @@ void survey_list_groups(KafkaJob *job) {
         _cleanup_(mr_tree_freep) MrTree *bodies = mr_tree_new_map();
         KafkaSurvey *survey = job->owner;
 
-        TREE_EACH_IN (broker, survey->result, "brokers")
+        MR_TREE_EACH_IN (broker, survey->result, "brokers")
                 mr_tree_need_map(bodies, NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)));
         if (survey->args.wants_group)
                 survey_ask(survey, (KafkaRequest){KAFKA_LIST_GROUPS}, bodies, on_listed);
@@ -94,20 +94,20 @@ static void add_member(KafkaSurvey *survey, MrTree *group, const MrTree *describ
         if (mr_streq(mr_tree_get_string(described, "protocol_type"), "consumer"))
                 read_classic_assignment(survey, group,
                                         mr_tree_get_string(member, "member_assignment"));
-        TREE_EACH_IN (topic, mr_tree_get(member, "assignment"), "topic_partitions")
-                TREE_EACH_IN (partition, topic, "partitions")
+        MR_TREE_EACH_IN (topic, mr_tree_get(member, "assignment"), "topic_partitions")
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         assign(survey, group, mr_tree_get_string(topic, "topic_name"),
                                mr_tree_int(partition, 0));
 }
 
 static void on_members(KafkaJob *job, const KafkaAnswer *answer) {
         (void) survey_call_failed(job->owner, answer);
-        TREE_EACH_IN (described, answer->response, "groups") {
+        MR_TREE_EACH_IN (described, answer->response, "groups") {
                 MrTree *group = group_of(job->owner, described);
                 if (!group)
                         continue;
                 mr_tree_need_list(group, "members");
-                TREE_EACH_IN (member, described, "members")
+                MR_TREE_EACH_IN (member, described, "members")
                         add_member(job->owner, group, described, member);
         }
 }
@@ -118,7 +118,7 @@ static void keep_commits(KafkaSurvey *survey, MrTree *group, const MrTree *topic
 
         if (!mr_tree_get(mr_tree_get(survey->result, "topics"), name))
                 return;
-        TREE_EACH_IN (partition, topic, "partitions") {
+        MR_TREE_EACH_IN (partition, topic, "partitions") {
                 int64_t offset = mr_tree_get_int(
                                 partition, is_share ? "start_offset" : "committed_offset", -1),
                         index = mr_tree_get_int(partition, "partition_index", 0),
@@ -134,9 +134,9 @@ static void keep_commits(KafkaSurvey *survey, MrTree *group, const MrTree *topic
 
 static void on_commits(KafkaJob *job, const KafkaAnswer *answer) {
         (void) survey_call_failed(job->owner, answer);
-        TREE_EACH_IN (fetched, answer->response, "groups") {
+        MR_TREE_EACH_IN (fetched, answer->response, "groups") {
                 MrTree *group = group_of(job->owner, fetched);
-                TREE_EACH_IN (topic, group ? fetched : NULL, "topics")
+                MR_TREE_EACH_IN (topic, group ? fetched : NULL, "topics")
                         keep_commits(job->owner, group, topic);
         }
 }

@@ -11,7 +11,7 @@ static MrTree *keep_open(const MrTree *partition) {
 
         tree_carry(kept, "partition_index", partition, "partition_index");
         tree_carry(kept, "error_code", partition, "error_code");
-        TREE_EACH_IN (producer, partition, "active_producers") {
+        MR_TREE_EACH_IN (producer, partition, "active_producers") {
                 int64_t offset = mr_tree_get_int(producer, "current_txn_start_offset", -1);
                 if (offset >= 0)
                         mr_tree_set(open, NUMBER_KEY(offset), mr_tree_copy(producer));
@@ -24,9 +24,9 @@ static void on_producers(KafkaJob *job, const KafkaAnswer *answer) {
         MrTree *all = mr_tree_need_map(survey->result, "transactions");
 
         (void) survey_call_failed(survey, answer);
-        TREE_EACH_IN (topic, answer->response, "topics") {
+        MR_TREE_EACH_IN (topic, answer->response, "topics") {
                 const char *name = mr_tree_get_string(topic, "name");
-                TREE_EACH_IN (partition, topic, "partitions")
+                MR_TREE_EACH_IN (partition, topic, "partitions")
                         if (!survey_entry_failed(survey, name, partition))
                                 tree_carry(mr_tree_need_map(all, name),
                                            NUMBER_KEY(mr_tree_get_int(partition, "partition_index",
@@ -52,7 +52,7 @@ static size_t add_topic(const KafkaSurvey *survey, MrTree *bodies, const MrTree 
         const char *name = mr_tree_get_string(topic, "name");
         size_t n = 0;
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 int64_t index = mr_tree_get_int(partition, "partition_index", 0);
                 if (kafka_survey_unstable(survey->result, name, index) <= 0)
                         continue;

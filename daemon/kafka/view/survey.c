@@ -81,7 +81,7 @@ bool survey_entry_failed(KafkaSurvey *survey, const char *name, const MrTree *en
 
 void survey_ask(KafkaSurvey *survey, KafkaRequest request, const MrTree *bodies,
                 KafkaAnswered answered) {
-        TREE_EACH (body, bodies) {
+        MR_TREE_EACH (body, bodies) {
                 const char *broker = mr_tree_key(bodies, body_at);
                 int64_t id;
                 if (mr_tree_get(survey->silent, broker) || mr_parse_int(broker, &id) < 0 || id < 0)
@@ -97,7 +97,7 @@ static void keep_metadata(KafkaSurvey *survey, const MrTree *metadata) {
         const KafkaSurveyArgs *args = &survey->args;
 
         tree_carry(survey->result, "brokers", metadata, "brokers");
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 const char *name = mr_tree_get_string(topic, "name");
                 if (name && (!args->wants_topic || args->wants_topic(args->userdata, name)) &&
                     !survey_entry_failed(survey, name, topic))
@@ -132,9 +132,9 @@ static void on_offsets(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaSurvey *survey = job->owner;
 
         (void) survey_call_failed(survey, answer);
-        TREE_EACH_IN (topic, answer->response, "topics") {
+        MR_TREE_EACH_IN (topic, answer->response, "topics") {
                 const char *name = mr_tree_get_string(topic, "name");
-                TREE_EACH_IN (partition, topic, "partitions") {
+                MR_TREE_EACH_IN (partition, topic, "partitions") {
                         int64_t index = mr_tree_get_int(partition, "partition_index", 0);
                         if (survey_entry_failed(survey, name, partition))
                                 continue;
@@ -162,7 +162,7 @@ static size_t add_topic(MrTree *bodies, const MrTree *topic, int64_t time) {
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
         const char *name = mr_tree_get_string(topic, "name");
 
-        TREE_EACH (partition, partitions) {
+        MR_TREE_EACH (partition, partitions) {
                 MrTree *entry =
                         tree_add(survey_topic_at_leader(bodies, name, partition), "partitions");
                 tree_carry(entry, "partition_index", partition, "partition_index");
@@ -184,7 +184,7 @@ static void ask_offsets(KafkaJob *job) {
                 n += add_topic(bodies, mr_tree_at(topics, job->cursor++), time);
         if (job->cursor < mr_tree_size(topics))
                 kafka_job_repeat(job, 0);
-        TREE_EACH (body, bodies) {
+        MR_TREE_EACH (body, bodies) {
                 mr_tree_set_int(body, "replica_id", AS_CONSUMER);
                 mr_tree_set_int(body, "isolation_level", position->isolation);
         }
@@ -207,7 +207,7 @@ static void ask_sizes(KafkaJob *job) {
         if (!survey->args.wants_sizes)
                 return;
         mr_tree_set_int(survey->result, "sized_ms", (int64_t) (now_usec() / 1000));
-        TREE_EACH_IN (broker, survey->result, "brokers")
+        MR_TREE_EACH_IN (broker, survey->result, "brokers")
                 mr_tree_set(mr_tree_need_map(bodies,
                                              NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1))),
                             "topics", NULL);

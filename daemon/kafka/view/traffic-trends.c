@@ -53,7 +53,7 @@ void traffic_add_disks(const KafkaTraffic *traffic, const MrTree *survey, MrTree
         Slope own = follow(mr_tree_need_map(trends, logs), mr_tree_get(traffic->trends, logs),
                            mr_tree_get_int(broker, "size", 0), traffic->read_ms, DISK_WINDOW_MS);
 
-        TREE_EACH (space, paths) {
+        MR_TREE_EACH (space, paths) {
                 _cleanup_free_ char *key = mr_strf("disk %s %s", id, mr_tree_key(paths, space_at));
                 int64_t available = mr_tree_get_int(space, "free", 0);
                 Slope slope =
@@ -76,7 +76,7 @@ static bool add_lag(const MrTree *survey, const MrTree *group, MrTree *row) {
         const MrTree *topics = mr_tree_get(group, "committed");
         bool is_complete = mr_tree_size(topics) > 0;
 
-        TREE_EACH (commits, topics) {
+        MR_TREE_EACH (commits, topics) {
                 const char *topic = mr_tree_key(topics, commits_at);
                 const MrTree *ends = mr_tree_get(mr_tree_get(survey, "newest"), topic);
                 for (size_t i = 0; i < mr_tree_size(commits); i++)
@@ -98,7 +98,7 @@ MrTree *traffic_group_rows(const KafkaTraffic *traffic, const MrTree *survey, Mr
         const MrTree *groups = mr_tree_get(survey, "groups");
         MrTree *rows = mr_tree_new_list();
 
-        TREE_EACH (group, groups) {
+        MR_TREE_EACH (group, groups) {
                 MrTree *row = mr_tree_append(rows, mr_tree_new_map());
                 mr_tree_set_string(row, "name", mr_tree_key(groups, group_at));
                 tree_carry(row, "state", group, "state");

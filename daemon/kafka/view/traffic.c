@@ -66,7 +66,7 @@ MrTree *kafka_traffic_top(const MrTree *rows, const char *key, size_t n) {
         _cleanup_free_ Ranked *ranked = mr_new(Ranked, mr_tree_size(rows) + 1);
         MrTree *top = mr_tree_new_list();
 
-        TREE_EACH (row, rows)
+        MR_TREE_EACH (row, rows)
                 ranked[row_at] = (Ranked){row, mr_tree_real(mr_tree_get(row, key), 0)};
         qsort(ranked, mr_tree_size(rows), sizeof(*ranked), compare_ranked);
         for (size_t i = 0; i < n && i < mr_tree_size(rows); i++)
@@ -105,7 +105,7 @@ static void set_written(MrTree *row, KafkaWritten written) {
 static void read_sizes(Tally *tally, const char *topic, KafkaLog *logs, size_t n) {
         const MrTree *disks = mr_tree_get(tally->survey, "disks");
 
-        TREE_EACH (disk, disks) {
+        MR_TREE_EACH (disk, disks) {
                 const char *text = mr_tree_get_string(mr_tree_get(disk, "sizes"), topic),
                            *id = mr_tree_key(disks, disk_at);
                 int64_t broker = strtoll(id, NULL, 10);
@@ -122,7 +122,7 @@ static void read_sizes(Tally *tally, const char *topic, KafkaLog *logs, size_t n
 static KafkaLog *read_logs(Tally *tally, const char *name, const MrTree *partitions) {
         KafkaLog *logs = mr_new(KafkaLog, mr_tree_size(partitions) + 1);
 
-        TREE_EACH (partition, partitions)
+        MR_TREE_EACH (partition, partitions)
                 logs[partition_at] = (KafkaLog){
                         mr_tree_get_int(partition, "leader_id", -1),
                         kafka_survey_number(tally->survey, "oldest", name, (int64_t) partition_at),
@@ -171,7 +171,7 @@ static MrTree *step_topics(KafkaTraffic *traffic, Tally *tally) {
         MrTree *rows = mr_tree_new_list(), *places = mr_tree_new_map();
 
         traffic->n_partitions = 0;
-        TREE_EACH (topic, found) {
+        MR_TREE_EACH (topic, found) {
                 const char *name = mr_tree_key(found, topic_at);
                 int64_t place = mr_tree_get_int(traffic->places, name, -1);
                 TrafficTopic before = place < 0 ? (TrafficTopic){} : traffic->topics[place];
@@ -215,7 +215,7 @@ static void add_brokers(KafkaTraffic *traffic, const Tally *tally, MrTree *trend
         MrTree *total = mr_tree_need_map(report, "total"),
                *rows = mr_tree_need_list(report, "brokers");
 
-        TREE_EACH_IN (broker, tally->survey, "brokers")
+        MR_TREE_EACH_IN (broker, tally->survey, "brokers")
                 ids[broker_at] = mr_tree_get_int(broker, "node_id", -1);
         qsort(ids, n, sizeof(*ids), compare_ids);
         for (size_t i = 0; i < n; i++) {
@@ -265,7 +265,7 @@ MrTree *kafka_traffic_add(KafkaTraffic *traffic, const MrTree *survey, int64_t t
         add_brokers(traffic, &tally, trends, report);
         mr_tree_free(traffic->trends);
         traffic->trends = trends;
-        TREE_EACH (group, groups)
+        MR_TREE_EACH (group, groups)
                 if (mr_tree_get(group, "lag"))
                         tree_increase(total, "lag", mr_tree_get_int(group, "lag", 0));
         mr_tree_set(report, "topics", kafka_traffic_top(topics, "bytesPerSecond", ROWS_MAX));

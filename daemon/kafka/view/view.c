@@ -94,7 +94,7 @@ static void count_partitions(KafkaJob *job) {
 /* Without a topic's minimum any broker would seem free to stop, so an error fails the whole view.
  * Only a topic that was just deleted may be missing. */
 static int check_minimums(const MrTree *response, KafkaFailure *failure) {
-        TREE_EACH_IN (result, response, "results")
+        MR_TREE_EACH_IN (result, response, "results")
                 if (kafka_error_code(result) != KAFKA_OK &&
                     kafka_error_code(result) != KAFKA_UNKNOWN_TOPIC)
                         return kafka_failure_check(result, failure);
@@ -110,7 +110,7 @@ static void on_minimums(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaView *view = job->owner;
 
         (void) has_failed(view, answer->err);
-        TREE_EACH_IN (result, answer->response, "results") {
+        MR_TREE_EACH_IN (result, answer->response, "results") {
                 const char *topic = mr_tree_get_string(result, "resource_name"),
                            *value = value_of(result, MINIMUM);
                 int64_t minimum;
@@ -167,8 +167,8 @@ static void on_stored(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaView *view = job->owner;
 
         (void) has_failed(view, answer->err);
-        TREE_EACH_IN (result, answer->response, "results")
-                TREE_EACH_IN (entry, result, "configs")
+        MR_TREE_EACH_IN (result, answer->response, "results")
+                MR_TREE_EACH_IN (entry, result, "configs")
                         tree_carry(mr_tree_need_map(mr_tree_get(view->tree, "stored"),
                                                     mr_tree_get_string(result, "resource_name")),
                                    mr_tree_get_string(entry, "name"), entry, "value");
@@ -260,7 +260,7 @@ static void ask_ends(KafkaJob *job) {
                 return;
         const MrTree *stranded =
                 mr_tree_set(view->tree, "stranded", kafka_view_stranded(view->metadata));
-        TREE_EACH_IN (broker, view->metadata, "brokers") {
+        MR_TREE_EACH_IN (broker, view->metadata, "brokers") {
                 int64_t id = mr_tree_get_int(broker, "node_id", -1);
                 MrTree *body = kafka_ends_request(stranded, id, KAFKA_LOG_END);
                 if (!body)
@@ -284,7 +284,7 @@ static void ask_lagging(KafkaJob *job) {
         if (tree_count(mr_tree_get(view->tree, "partitions"), "not_in_sync") == 0)
                 return;
         view->lagging = kafka_view_lagging(view->metadata, answered);
-        TREE_EACH_IN (broker, view->metadata, "brokers") {
+        MR_TREE_EACH_IN (broker, view->metadata, "brokers") {
                 int64_t id = mr_tree_get_int(broker, "node_id", -1);
                 MrTree *body = mr_tree_get(answered, NUMBER_KEY(id))
                                        ? kafka_ends_request(view->lagging, id, KAFKA_LOG_END)
@@ -403,7 +403,7 @@ static void on_metadata(KafkaJob *job, const KafkaAnswer *answer) {
         tree_carry(view->metadata, "brokers", answer->response, "brokers");
         tree_carry(view->tree, "cluster_id", answer->response, "cluster_id");
         tree_carry(view->tree, "controller", answer->response, "controller_id");
-        TREE_EACH_IN (broker, answer->response, "brokers") {
+        MR_TREE_EACH_IN (broker, answer->response, "brokers") {
                 MrTree *entry =
                         mr_tree_need_map(mr_tree_need_map(view->tree, "brokers"),
                                          NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)));

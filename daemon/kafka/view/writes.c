@@ -57,9 +57,9 @@ static void add_topic(Estimate *estimate, const char *topic, const char *sizes) 
 MrTree *kafka_view_writes(const MrTree *survey, KafkaWindow window, const MrTree *disks) {
         Estimate estimate = {survey, window, mr_tree_new_map()};
 
-        TREE_EACH (broker, disks) {
+        MR_TREE_EACH (broker, disks) {
                 const MrTree *topics = mr_tree_get(broker, "sizes");
-                TREE_EACH (sizes, topics)
+                MR_TREE_EACH (sizes, topics)
                         add_topic(&estimate, mr_tree_key(topics, sizes_at), mr_tree_string(sizes));
         }
         if (estimate.n_unknown * 10 <= estimate.n_replicas)

@@ -224,7 +224,7 @@ static MrTree *describe_item(const World *world, const Item *item) {
                 before_add(report, MR_UNKNOWN, NULL,
                            "the old files lack its %s; add that to both sides", kind->owner_kind);
         else if (!item->next && cluster->next &&
-                 mr_tree_int(mr_tree_find(item->old->tree, "spec.replicas", false), 1) > 0)
+                 mr_tree_find_int(item->old->tree, "spec.replicas", 1) > 0)
                 before_add(report, "losses", "Copies", "the cluster loses the %s %s and its nodes",
                            kind->name, item->any->name);
         else if (cluster != item->home.cluster)

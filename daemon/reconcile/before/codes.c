@@ -42,8 +42,7 @@ static void set_code(const MrTree *report, const char *list, MrTree *finding) {
 void before_accept(MrTree *report, MrTree *codes) {
         for (size_t k = 0; k < MR_ELEMENTS(failing); k++) {
                 const MrTree *list = mr_tree_get(report, failing[k]);
-                for (size_t i = 0; i < mr_tree_size(list); i++) {
-                        MrTree *finding = mr_tree_at(list, i);
+                MR_TREE_EACH (finding, list) {
                         set_code(report, failing[k], finding);
                         const char *code = mr_tree_get_string(finding, "code");
                         mr_tree_set_bool(finding, "accepted", mr_tree_get(codes, code));

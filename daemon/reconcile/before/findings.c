@@ -334,7 +334,7 @@ void findings_of_change(const Pass *pass) {
 
 /* A class may be written with or without its package. */
 static const char *class_of(const Item *item) {
-        const char *name = mr_tree_string(mr_tree_find(item->any->tree, "spec.class", false));
+        const char *name = mr_tree_find_string(item->any->tree, "spec.class");
 
         return name && strrchr(name, '.') ? strrchr(name, '.') + 1 : name;
 }

@@ -36,7 +36,7 @@ static MrTree *contents_of(Versions side) {
 /* No API server takes such a name. One with other characters, or __NAME__, may be a placeholder. */
 static bool never_existed(Versions side) {
         const MrTree *tree = tree_at(side, 0);
-        const char *name = mr_tree_string(mr_tree_find(tree, "metadata.name", false));
+        const char *name = mr_tree_find_string(tree, "metadata.name");
 
         if (mr_tree_type(tree) < MR_TREE_LIST && !tree_at(side, 1))
                 return true;
@@ -48,13 +48,11 @@ static bool never_existed(Versions side) {
 static bool is_inherited(Versions old, const MrTree *tree, const char *path) {
         if (!old.flawed || never_existed(old))
                 return false;
-        for (size_t i = 0; i < mr_tree_size(old.flawed); i++) {
-                const MrTree *one = mr_tree_at(old.flawed, i);
+        MR_TREE_EACH (one, old.flawed)
                 if (mr_tree_element(mr_tree_get(one, "errors"), "path", path) ||
                     (*path && mr_tree_equal(mr_tree_find(mr_tree_get(one, "tree"), path, false),
                                             mr_tree_find(tree, path, false))))
                         return true;
-        }
         return false;
 }
 

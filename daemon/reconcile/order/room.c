@@ -131,8 +131,8 @@ static bool has_untried_limit(const Order *order, const MrObservedNode *node, Li
 
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
-                is_resized |= mr_streq(change->node, node->fact.node) &&
-                              change->is_limit && !is_template(change);
+                is_resized |= mr_streq(change->node, node->fact.node) && change->is_limit &&
+                              !is_template(change);
         }
         return (is_resized || node->has_fixed_limits) &&
                limits_rise(limits_read(node->next_limits), wanted);
@@ -182,7 +182,8 @@ static void spare_returning(Order *order, const MrObservedNode *node) {
 }
 
 /* `first` has its turn in this plan, and may be NULL. Returns whether this node has its turn. */
-static bool judge(Order *order, const MrWorkload *workload, Step *step, const MrObservedNode *first) {
+static bool judge(Order *order, const MrWorkload *workload, Step *step,
+                  const MrObservedNode *first) {
         const MrObservedNode *node = mr_observed_node(order->input->facts, workload->node);
         const Step *restart = step_of(order, workload->node, MR_VERB_RESTART, NULL);
         const Limits wanted = limits_of_workload(workload);

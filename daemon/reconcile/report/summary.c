@@ -268,8 +268,7 @@ MrTree *summary_lines(const MrTree *steps) {
 }
 
 void summary_print_wide(const MrTree *steps, MrBuf *out) {
-        for (size_t i = 0; i < mr_tree_size(steps); i++) {
-                const MrTree *step = mr_tree_at(steps, i);
+        MR_TREE_EACH (step, steps) {
                 const char *verb = mr_tree_get_string(step, "verb"),
                            *waits = mr_tree_get_string(step, "waits"),
                            *outcome = mr_streq(verb, "restart")

@@ -194,8 +194,7 @@ static bool has(const MrTree *list, const MrTree *item) {
 static const MrTree *same_option(const MrTree *list, const MrTree *other, const char *text) {
         size_t n = is_principal(text) ? 0 : option_size(text);
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *item = mr_tree_at(list, i);
+        MR_TREE_EACH (item, list) {
                 const char *its = mr_tree_string(item);
                 if (n > 0 && its && option_size(its) == n && strncmp(its, text, n) == 0 &&
                     !has(other, item))
@@ -207,19 +206,16 @@ static const MrTree *same_option(const MrTree *list, const MrTree *other, const 
 static void compare_items(Words *words, const char *label, const MrTree *a, const MrTree *b) {
         if (mr_tree_size(a) + mr_tree_size(b) > ITEMS_MAX)
                 return add_change(words, label, a, b);
-        for (size_t i = 0; i < mr_tree_size(b); i++) {
-                const MrTree *item = mr_tree_at(b, i);
+        MR_TREE_EACH (item, b) {
                 const MrTree *old = has(a, item) ? NULL : same_option(a, b, mr_tree_string(item));
                 if (old)
                         add_change(words, label, old, item);
                 else if (!has(a, item))
                         add_item(words, label, item, "added");
         }
-        for (size_t i = 0; i < mr_tree_size(a); i++) {
-                const MrTree *item = mr_tree_at(a, i);
+        MR_TREE_EACH (item, a)
                 if (!has(b, item) && !same_option(b, a, mr_tree_string(item)))
                         add_item(words, label, item, "removed");
-        }
 }
 
 static bool is_list_of_texts(const MrTree *list) {
@@ -419,9 +415,8 @@ static void compare_spec_maps(Words *words, const char *label, bool are_elements
 static MrTree *by_name(const MrTree *list) {
         _cleanup_(mr_tree_freep) MrTree *map = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *item = mr_tree_at(list, i),
-                             *name = mr_tree_get(item, mr_tree_get(item, "name") ? "name" : "id");
+        MR_TREE_EACH (item, list) {
+                const MrTree *name = mr_tree_get(item, mr_tree_get(item, "name") ? "name" : "id");
                 _cleanup_buf_ MrBuf key = {};
                 if (!name || !mr_tree_text(name, &key))
                         return NULL;

@@ -65,8 +65,8 @@ void left_add_steps(const MrResource *resource, const Desire *desire, Plan *plan
         for (size_t i = 0; (wanted = mr_manifests_at(desire->wanted, i)); i++) {
                 if (!mr_streq(wanted->kind, MR_SECRET_COPY) || !wanted->keep || wanted->pending)
                         continue;
-                const char *claim = mr_tree_string(
-                        mr_tree_find(wanted->body, "metadata.ownerReferences[0].uid", false));
+                const char *claim =
+                        mr_tree_find_string(wanted->body, "metadata.ownerReferences[0].uid");
                 const MrManifest *found =
                         mr_manifests_find(desire->found, wanted->kind, wanted->ns, wanted->name);
                 if (!claim || is_owned_by(wanted, resource->uid) ||

@@ -110,8 +110,7 @@ static void add_document_warnings(Conditions *list, const JudgeInput *input) {
                 add_warning(list, REASON_FILE_REMOVED,
                             mr_arena_strf(list->arena, FILE_GRACE_TEXT, end));
         ignored_warnings(input->document, input->platform, warnings);
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                const MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings) {
                 const char *path = mr_tree_get_string(warning, "path"),
                            *reason = mr_tree_get_string(warning, "reason");
                 if (mr_streq(reason, "NotYet")) {
@@ -177,8 +176,7 @@ static void add_approvals(Conditions *list, const MrTree *approvals) {
         _cleanup_buf_ MrBuf text = {};
         size_t n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(approvals); i++) {
-                const MrTree *entry = mr_tree_at(approvals, i);
+        MR_TREE_EACH (entry, approvals) {
                 if (!approval_is_awaited(entry) ||
                     shows_text(list, mr_tree_get_string(entry, "token")) || n++ >= APPROVALS_NAMED)
                         continue;

@@ -50,8 +50,7 @@ LastStatus last_status_read(MrArena *arena, const MrTree *status) {
         const MrTree *stored = mr_tree_get(status, "conditions");
         Conditions list = {arena};
 
-        for (size_t i = 0; i < mr_tree_size(stored); i++) {
-                const MrTree *one = mr_tree_at(stored, i);
+        MR_TREE_EACH (one, stored) {
                 conditions_add(&list, mr_tree_get_string(one, "type"),
                                mr_tree_get_string(one, "status"), mr_tree_get_string(one, "reason"),
                                mr_tree_get_string(one, "message"));

@@ -64,14 +64,12 @@ static const char *down_text(const Judge *judge) {
 
 /* A cluster that was never ready has nothing to lose, unless a finding names it. */
 static void judge_findings(Judge *judge, const MrTree *findings, bool was_ready) {
-        for (size_t i = 0; i < mr_tree_size(findings); i++) {
-                const MrTree *finding = mr_tree_at(findings, i);
+        MR_TREE_EACH (finding, findings)
                 if (was_ready || mr_tree_get(finding, "entities"))
                         find(judge,
                              (MrVerdict) mr_tree_get_int(finding, "verdict", MR_VERDICT_UNKNOWN),
                              mr_tree_get_string(finding, "message"),
                              mr_tree_get(finding, "entities"));
-        }
         if (judge->worst.verdict < MR_VERDICT_REDUNDANCY_LOST)
                 return;
         const char *cause = down_text(judge);

@@ -29,7 +29,7 @@ bool act_needs_recreation(const Act *act, const MrError *err) {
 bool act_needs_new_route(const Object *former, const MrManifest *manifest) {
         if (!former || !mr_streq(manifest->kind, "Route"))
                 return false;
-        const char *host = mr_tree_string(mr_tree_find(manifest->body, "spec.host", false));
+        const char *host = mr_tree_find_string(manifest->body, "spec.host");
         if (!host)
                 return mr_tree_find(former->body, "spec.host", false);
         return !mr_streq(host, mr_tree_get_string(former->state, "named")) &&

@@ -19,7 +19,7 @@ bool act_may_keep_size(const Act *act, unsigned status) {
         if (act->size_refusal || !manifest || !claim || !mr_tree_get(claim->state, "capacity") ||
             (status != 400 && status != 403 && status != 422))
                 return false;
-        const char *text = mr_tree_string(mr_tree_find(manifest->body, REQUESTS ".storage", false));
+        const char *text = mr_tree_find_string(manifest->body, REQUESTS ".storage");
         return text && mr_parse_bytes(text, &size) >= 0 &&
                (int64_t) size != mr_tree_get_int(claim->state, "size", 0);
 }
@@ -30,7 +30,7 @@ void act_keep_size(const Act *act, MrTree *object) {
 
         if (!act->size_refusal || !claim)
                 return;
-        const char *old = mr_tree_string(mr_tree_find(claim->body, REQUESTS ".storage", false));
+        const char *old = mr_tree_find_string(claim->body, REQUESTS ".storage");
         if (old)
                 mr_tree_set_string(mr_tree_find(object, REQUESTS, false), "storage", old);
         else

@@ -203,8 +203,7 @@ static bool has_owners(const Act *act, const MrTree *body) {
         const MrTree *owners = mr_tree_get(mr_tree_get(body, "metadata"), "ownerReferences");
         const Follow *follow = act->batch->platform->follow;
 
-        for (size_t i = 0; i < mr_tree_size(owners); i++) {
-                const MrTree *owner = mr_tree_at(owners, i);
+        MR_TREE_EACH (owner, owners) {
                 if (mr_streq(mr_tree_get_string(owner, "kind"), "PersistentVolumeClaim"))
                         continue;
                 const Watched *watched =

@@ -16,8 +16,7 @@ static bool selects(const Object *budget, const MrTree *labels) {
         const MrTree *selector = mr_tree_find(budget->body, "spec.selector.matchLabels", false),
                      *rules = mr_tree_find(budget->body, "spec.selector.matchExpressions", false);
 
-        for (size_t i = 0; i < mr_tree_size(rules); i++) {
-                const MrTree *rule = mr_tree_at(rules, i);
+        MR_TREE_EACH (rule, rules) {
                 const char *value =
                         mr_tree_get_string(labels, mr_tree_get_string(rule, "key") ?: "");
                 if (value && mr_tree_has_string(mr_tree_get(rule, "values"), value))

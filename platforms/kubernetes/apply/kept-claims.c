@@ -94,8 +94,7 @@ int kept_claims_look(sd_event_source *source _unused_, uint64_t usec _unused_, v
 void kept_claims_note(MrPlatform *platform, Watched *watched, const MrTree *status) {
         if (!watched->storages)
                 return;
-        const char *reason =
-                mr_tree_string(mr_tree_find(status, "conditions[Ready].reason", false));
+        const char *reason = mr_tree_find_string(status, "conditions[Ready].reason");
         watched->may_lack_plan = mr_streq(reason, "InvalidResource") || mr_streq(reason, "Error");
         timer_after(platform->keep_claims, 0);
 }

@@ -159,8 +159,7 @@ static void complete(MrTree *containers, const MrTree *old) {
         for (size_t i = 0; i < mr_tree_size(containers); i++)
                 add_missing(mr_tree_at(containers, i), "requests",
                             mr_tree_find(mr_tree_at(containers, i), "resources.limits", false));
-        for (size_t i = 0; i < mr_tree_size(old); i++) {
-                const MrTree *former = mr_tree_at(old, i);
+        MR_TREE_EACH (former, old) {
                 MrTree *own =
                         mr_tree_element(containers, "name", mr_tree_get_string(former, "name"))
                                 ?: mr_tree_append(containers, mr_tree_copy(former));

@@ -105,11 +105,9 @@ static int check_mode(const MrTree *tree, MrError *err) {
 static const MrTree *extension_of(const MrTree *cluster) {
         const MrTree *extensions = mr_tree_get(cluster, "extensions");
 
-        for (size_t i = 0; i < mr_tree_size(extensions); i++) {
-                const MrTree *entry = mr_tree_at(extensions, i);
+        MR_TREE_EACH (entry, extensions)
                 if (mr_streq(mr_tree_get_string(entry, "name"), GROUP "/exec"))
                         return mr_tree_get(entry, "extension");
-        }
         return NULL;
 }
 

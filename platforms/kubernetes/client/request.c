@@ -87,8 +87,7 @@ static MrErrorKind kind_of(unsigned status) {
 static void add_causes(const MrTree *answer, MrBuf *out) {
         const MrTree *causes = mr_tree_find(answer, "details.causes", false);
 
-        for (size_t i = 0; i < mr_tree_size(causes); i++) {
-                const MrTree *cause = mr_tree_at(causes, i);
+        MR_TREE_EACH (cause, causes) {
                 const char *field = mr_tree_get_string(cause, "field");
                 if (field)
                         mr_buf_printf(out, "%s%s: %s", out->size > 0 ? "; " : "", field,

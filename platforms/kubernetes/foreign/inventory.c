@@ -289,10 +289,8 @@ bool inventory_has_saved_node(const Inventory *inventory) {
 const char *inventory_companion(const Inventory *inventory) {
         const MrTree *pods = inventory_all(inventory, "Pod");
 
-        for (size_t i = 0; i < mr_tree_size(pods); i++) {
-                const MrTree *pod = mr_tree_at(pods, i);
+        MR_TREE_EACH (pod, pods)
                 if (foreign_is(pod) && !foreign_tag(pod, "labels", MR_FOREIGN_POD_LABEL))
                         return foreign_name(pod);
-        }
         return NULL;
 }

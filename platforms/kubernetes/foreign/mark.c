@@ -9,8 +9,7 @@
 static MrTree *owners_to_keep(const Follow *follow, const ApiKind *kind, const MrTree *owners) {
         MrTree *kept = mr_tree_new_list();
 
-        for (size_t i = 0; i < mr_tree_size(owners); i++) {
-                const MrTree *owner = mr_tree_at(owners, i);
+        MR_TREE_EACH (owner, owners) {
                 const Followed *of = follow_find_kind(follow, mr_tree_get_string(owner, "kind"));
                 if (!of || (!of->kind->owner_kind && kind->rank != RANK_CLAIM))
                         mr_tree_append(kept, mr_tree_copy(owner));

@@ -136,7 +136,7 @@ static bool can_go_back(const Report *report, ForeignNode node) {
 /* A webhook may have put sidecars before the container that the entry names. The caller frees the
  * copy. */
 static MrTree *without_injected(const MrTree *pod, const MrTree *entry) {
-        const char *own = mr_tree_string(mr_tree_find(entry, "spec.containers[0].name", false));
+        const char *own = mr_tree_find_string(entry, "spec.containers[0].name");
         MrTree *copy = pod ? mr_tree_copy(pod) : NULL,
                *containers = mr_tree_find(copy, "spec.containers", false);
 

@@ -94,15 +94,13 @@ static void select_by(const Adopting *adopting, const char *set, MrPair label, c
 static void take_objects(const Adopting *adopting, const char *serves, MrVerb verb) {
         const MrTree *objects = mr_tree_get(adopting->survey, "objects");
 
-        for (size_t i = 0; i < mr_tree_size(objects); i++) {
-                const MrTree *object = mr_tree_at(objects, i);
+        MR_TREE_EACH (object, objects)
                 if (mr_streq(mr_tree_get_string(object, "serves"), serves))
                         add(adopting, verb,
                             transfer(mr_tree_get_string(object, "kind"),
                                      mr_tree_get_string(object, "name"), MR_TRANSFER_TAKE),
                             verb == MR_VERB_REMOVE ? "only " MR_FOREIGN_OPERATOR " needed it"
                                                    : "it is labelled as millrace's");
-        }
 }
 
 /* --- forward */

@@ -191,13 +191,12 @@ static int rank_of(const Lowering *lowering, const MrGuard *guard) {
 }
 
 static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int rank) {
-        return mr_manifests_add(lowering->out,
-                                (MrManifest){.kind = "PodDisruptionBudget",
-                                             .ns = lowering->ns,
-                                             .name = mr_tree_string(mr_tree_find(
-                                                     take_body, "metadata.name", false)),
-                                             .rank = rank,
-                                             .body = take_body});
+        return mr_manifests_add(
+                lowering->out, (MrManifest){.kind = "PodDisruptionBudget",
+                                            .ns = lowering->ns,
+                                            .name = mr_tree_find_string(take_body, "metadata.name"),
+                                            .rank = rank,
+                                            .body = take_body});
 }
 
 static const char *second_name(const Lowering *lowering, const MrGuard *guard) {

@@ -50,12 +50,10 @@ static MrTree *container_new(const Lowering *lowering, const char *name, const c
 static void add_asked(MrTree *container, const MrTree *asked, const char *key, const char *id) {
         const MrTree *list = mr_tree_get(asked, key);
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
+        MR_TREE_EACH (entry, list)
                 if (!mr_tree_element(mr_tree_get(container, key), id,
                                      mr_tree_get_string(entry, id)))
                         mr_tree_append(mr_tree_need_list(container, key), mr_tree_copy(entry));
-        }
 }
 
 static void apply_asked(MrTree *container, const MrTree *asked) {

@@ -9,12 +9,10 @@
 
 /* The list entry with the same value at `key`. A NULL `key` compares whole entries. */
 static const MrTree *find_like(const MrTree *list, const MrTree *entry, const char *key) {
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *other = mr_tree_at(list, i);
+        MR_TREE_EACH (other, list)
                 if (key ? mr_tree_equal(mr_tree_get(other, key), mr_tree_get(entry, key))
                         : mr_tree_equal(other, entry))
                         return other;
-        }
         return NULL;
 }
 
@@ -164,9 +162,8 @@ static MrTree *join_services(const MrManifest *wanted, const MrManifest *found) 
 }
 
 static const char *host_of(const MrManifest *route) {
-        return mr_tree_string(mr_tree_find(
-                route->body, mr_streq(route->kind, "Route") ? "spec.host" : "spec.hostnames[0]",
-                false));
+        return mr_tree_find_string(
+                route->body, mr_streq(route->kind, "Route") ? "spec.host" : "spec.hostnames[0]");
 }
 
 /* A node that has not restarted has only the old host in its certificate. So the route keeps that
@@ -182,7 +179,7 @@ static MrTree *join_routes(const MrManifest *wanted, const MrManifest *found) {
 /* The files that a node has, with only the first port in its readiness check. That one is for its
  * peers, so the old and the new process both have it. */
 static MrTree *join_files(const MrManifest *found) {
-        const char *line = mr_tree_string(mr_tree_find(found->body, "data.launch", false));
+        const char *line = mr_tree_find_string(found->body, "data.launch");
         _cleanup_buf_ MrBuf text = {};
 
         if (!line)

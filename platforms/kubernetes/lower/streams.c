@@ -108,8 +108,7 @@ void stream_fill_set(const Lowering *lowering, const MrWorkload *workload, const
                      const char *kept, MrTree *set) {
         const MrTree *before = mr_tree_find(set, "spec.template.spec.initContainers", false);
 
-        for (size_t i = 0; i < mr_tree_size(before); i++) {
-                MrTree *container = mr_tree_at(before, i);
+        MR_TREE_EACH (container, before) {
                 const char *own =
                         resolve(lowering, workload, mr_tree_get_string(container, "image"));
                 if (own)

@@ -70,13 +70,11 @@ static MrTree *extract(const MrTree *value, const MrTree *fields) {
 static const MrTree *our_fields(const MrTree *object) {
         const MrTree *managers = mr_tree_get(mr_tree_get(object, "metadata"), "managedFields");
 
-        for (size_t i = 0; i < mr_tree_size(managers); i++) {
-                const MrTree *entry = mr_tree_at(managers, i);
+        MR_TREE_EACH (entry, managers)
                 if (mr_streq(mr_tree_get_string(entry, "manager"), FIELD_MANAGER) &&
                     mr_streq(mr_tree_get_string(entry, "operation"), "Apply") &&
                     !mr_tree_get(entry, "subresource"))
                         return mr_tree_get(entry, "fieldsV1");
-        }
         return NULL;
 }
 

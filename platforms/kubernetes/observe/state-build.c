@@ -82,7 +82,7 @@ static void read_build(MrTree *run, const MrTree *status) {
                    *message = mr_tree_get_string(status, "message"),
                    *log = mr_tree_get_string(status, "logSnippet"),
                    *name = mr_tree_get_string(status, "outputDockerImageReference"),
-                   *digest = mr_tree_string(mr_tree_find(status, "output.to.imageDigest", false));
+                   *digest = mr_tree_find_string(status, "output.to.imageDigest");
 
         set_ended(run, mr_tree_get_string(status, "completionTimestamp"));
         if (mr_streq(phase, "Complete"))

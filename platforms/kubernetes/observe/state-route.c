@@ -37,8 +37,7 @@ void state_of_route(MrTree *state, const MrTree *route) {
         mr_tree_set_string(state, "named", named);
         if (mr_streq(mr_tree_get_string(annotations, "openshift.io/host.generated"), "true"))
                 mr_tree_set_bool(state, "generated", true);
-        for (size_t i = 0; i < mr_tree_size(routers); i++) {
-                const MrTree *router = mr_tree_at(routers, i);
+        MR_TREE_EACH (router, routers) {
                 const MrTree *answer =
                         mr_tree_element(mr_tree_get(router, "conditions"), "type", "Admitted");
                 const char *host = mr_tree_get_string(router, "host"),
@@ -54,7 +53,7 @@ void state_of_route(MrTree *state, const MrTree *route) {
 
 void state_of_tls_route(MrTree *state, const MrTree *route) {
         const MrTree *parents = mr_tree_get(mr_tree_get(route, "status"), "parents");
-        const char *named = mr_tree_string(mr_tree_find(route, "spec.hostnames[0]", false));
+        const char *named = mr_tree_find_string(route, "spec.hostnames[0]");
         int64_t generation = mr_tree_get_int(mr_tree_get(route, "metadata"), "generation", 0);
 
         mr_tree_set_string(state, "named", named);

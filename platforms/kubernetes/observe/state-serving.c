@@ -108,8 +108,7 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
         bool is_bound =
                 mr_tree_get_bool(own, "ready", false) ||
                 (mr_tree_get(container, "startupProbe") && mr_tree_get_bool(own, "started", false));
-        const int64_t since =
-                seconds_of(mr_tree_string(mr_tree_find(own, "state.running.startedAt", false)));
+        const int64_t since = seconds_of(mr_tree_find_string(own, "state.running.startedAt"));
 
         if (since > 0)
                 mr_tree_set_int(state, MR_BEGAN_KEY, since);

@@ -49,8 +49,7 @@ static bool is_resized_by_other(const MrTree *metadata) {
         const MrTree *managers = mr_tree_get(metadata, "managedFields");
         int64_t ours = 0, others = -1;
 
-        for (size_t i = 0; i < mr_tree_size(managers); i++) {
-                const MrTree *entry = mr_tree_at(managers, i);
+        MR_TREE_EACH (entry, managers) {
                 int64_t time = seconds_of(mr_tree_get_string(entry, "time")),
                         *last = mr_streq(mr_tree_get_string(entry, "manager"), FIELD_MANAGER)
                                         ? &ours

@@ -130,8 +130,7 @@ static MrTree *claims_of(const MrTree *pod_spec) {
                      *mounts = mr_tree_get(own_container(pod_spec), "volumeMounts");
         MrTree *claims = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes) {
                 const char *claim = mr_tree_get_string(mr_tree_get(volume, "persistentVolumeClaim"),
                                                        "claimName");
                 const MrTree *mount =
@@ -145,8 +144,7 @@ static MrTree *claims_of(const MrTree *pod_spec) {
 
 /* Only the pod can tell: its pool may be gone, or ask for claims by now. */
 static void note_ephemeral(MrTree *state, const MrTree *volumes) {
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes) {
                 const char *name = mr_tree_get_string(volume, "name") ?: "";
                 if (mr_tree_get(volume, "emptyDir") && mr_starts_with(name, "data") &&
                     mr_matches(name, "data(-[0-9]+)?"))

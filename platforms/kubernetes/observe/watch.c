@@ -148,8 +148,7 @@ static void drop(Watch *watch, const MrTree *object) {
 static void put_items(Watch *watch, const MrTree *list) {
         const MrTree *items = mr_tree_get(list, "items");
 
-        for (size_t i = 0; i < mr_tree_size(items); i++) {
-                MrTree *item = mr_tree_at(items, i);
+        MR_TREE_EACH (item, items) {
                 mr_tree_set_string(item, "apiVersion", api_version(watch->args.kind));
                 mr_tree_set_string(item, "kind", watch->args.kind->kind);
                 put(watch, item);

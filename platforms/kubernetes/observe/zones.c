@@ -24,12 +24,10 @@ void zones_read(MrTree *state, const MrTree *slice) {
         const MrTree *endpoints = mr_tree_get(slice, "endpoints");
         MrTree *zones = mr_tree_need_map(state, "zones");
 
-        for (size_t i = 0; i < mr_tree_size(endpoints); i++) {
-                const MrTree *endpoint = mr_tree_at(endpoints, i);
+        MR_TREE_EACH (endpoint, endpoints)
                 if (pod_of(endpoint))
                         mr_tree_set_string(zones, pod_of(endpoint),
                                            mr_tree_get_string(endpoint, "zone"));
-        }
         /* Any of its sets tells which cluster a change concerns. */
         const char *pod = mr_tree_key(zones, 0) ?: "", *dash = strrchr(pod, '-');
         _cleanup_free_ char *set = dash ? mr_strndup(pod, (size_t) (dash - pod)) : NULL;

@@ -56,8 +56,8 @@ static bool may_hide_parts(const Followed *kind) {
         return owners && owners->n > 0 && kind->n_missing < n_versions(kind->kind);
 }
 
-/* Whether plans of other kinds depend on this kind. A missing right for any other kind must not stop
- * the clusters. */
+/* Whether plans of other kinds depend on this kind. A missing right for any other kind must not
+ * stop the clusters. */
 static bool is_needed(const Followed *kind) {
         const Follow *follow = kind->follow;
         const char *name = kind->kind->name;

@@ -35,8 +35,7 @@ static void report_gone(Reference *reference) {
 /* A task knows its own ConfigMap by the owner reference. */
 static bool is_of_task(const Reference *reference, const MrTree *metadata) {
         const Followed *owner = follow_find_kind(
-                reference->group->follow,
-                mr_tree_string(mr_tree_find(metadata, "ownerReferences[0].kind", false)));
+                reference->group->follow, mr_tree_find_string(metadata, "ownerReferences[0].kind"));
 
         return owner && owner->kind->is_task;
 }

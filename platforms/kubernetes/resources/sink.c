@@ -76,8 +76,7 @@ static void fill(Watched *watched, const MrTree *resource) {
                 watched->orphans_objects = true;
         watched->has_status =
                 status &&
-                !mr_streq(mr_tree_string(mr_tree_find(status, "conditions[Ready].reason", false)),
-                          "Creating");
+                !mr_streq(mr_tree_find_string(status, "conditions[Ready].reason"), "Creating");
         watched->status = status_digest(status);
         mr_tree_free(watched->storages);
         watched->storages =

@@ -49,7 +49,7 @@ static const char *spec_text(const MrTree *document, const char *key) {
 }
 
 static const char *name_of(const MrTree *document) {
-        return mr_tree_string(mr_tree_find(document, "metadata.name", false));
+        return mr_tree_find_string(document, "metadata.name");
 }
 
 static int64_t port_of(const MrTree *document) {
@@ -117,8 +117,8 @@ static Member *update_member(Member *member, const char *name, const MrTree *doc
 
 static bool is_older(const MrTree *documents, size_t a, size_t b) {
         static const char path[] = "metadata.creationTimestamp";
-        const char *x = mr_tree_string(mr_tree_find(mr_tree_at(documents, a), path, false)),
-                   *y = mr_tree_string(mr_tree_find(mr_tree_at(documents, b), path, false));
+        const char *x = mr_tree_find_string(mr_tree_at(documents, a), path),
+                   *y = mr_tree_find_string(mr_tree_at(documents, b), path);
         int order = x && y ? strcmp(x, y) : 0;
 
         return order != 0 ? order < 0 : a < b;

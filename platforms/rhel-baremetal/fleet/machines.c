@@ -284,7 +284,8 @@ static void note_twin(const Merge *merge, const char *key, MrNodeState state) {
                                   "/etc/millrace/nodes/%s and any storage of it away",
                                   first.fact.host, merge->machine->name, hint,
                                   strchr(key, '/') + 1));
-        mr_tree_set(merge->out->nodes, key, mr_node_write(&(MrObservedNode){.fact = first.fact, .foreign = first.foreign}));
+        mr_tree_set(merge->out->nodes, key,
+                    mr_node_write(&(MrObservedNode){.fact = first.fact, .foreign = first.foreign}));
 }
 
 /* A successor gets the claims of a node before it gets the unit. */

@@ -34,8 +34,7 @@ static bool requirements_hold(const MrTree *list, bool of_fields, const PlaceMac
                               MrBuf *why) {
         bool holds = true;
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *requirement = mr_tree_at(list, i);
+        MR_TREE_EACH (requirement, list) {
                 const char *key = or_empty(mr_tree_get_string(requirement, "key")),
                            *value = !of_fields ? mr_tree_get_string(machine->labels, key)
                                     : mr_streq(key, "metadata.name") ? machine->name
@@ -114,8 +113,7 @@ static bool is_tolerated(const MrTree *tolerations, const MrTree *taint) {
 
 static void read_taints(const MrTree *pod, const PlaceMachine *machine, Fit *fit, MrBuf *why) {
         fit->is_tolerated = true;
-        for (size_t i = 0; i < mr_tree_size(machine->taints); i++) {
-                const MrTree *taint = mr_tree_at(machine->taints, i);
+        MR_TREE_EACH (taint, machine->taints) {
                 const char *value = text_of(taint, "value");
                 if (is_tolerated(mr_tree_get(pod, "tolerations"), taint))
                         continue;

@@ -37,13 +37,11 @@ static void read_node(MrArena *arena, const MrTree *traits, PlaceNode *node) {
         node->pod = mr_tree_get(traits, "pod");
         node->memory = (uint64_t) mr_tree_get_int(traits, "memory", 0);
         node->disks = disks;
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *disk = mr_tree_at(list, i);
+        MR_TREE_EACH (disk, list)
                 if (mr_tree_get_string(disk, "class"))
                         disks[node->n_disks++] =
                                 (PlaceDisk){.storage_class = mr_tree_get_string(disk, "class"),
                                             .size = (uint64_t) mr_tree_get_int(disk, "size", 0)};
-        }
 }
 
 void traits_read(const Housing *housing, PlaceInput *board) {

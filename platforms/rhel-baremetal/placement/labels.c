@@ -42,8 +42,7 @@ static bool selector_holds(const MrTree *selector, const MrPairs *labels) {
                         return false;
         }
         const MrTree *expressions = mr_tree_get(selector, "matchExpressions");
-        for (size_t i = 0; i < mr_tree_size(expressions); i++) {
-                const MrTree *requirement = mr_tree_at(expressions, i);
+        MR_TREE_EACH (requirement, expressions) {
                 const char *key = mr_tree_get_string(requirement, "key");
                 if (!key || !requirement_holds(requirement, mr_pairs_get(labels, key)))
                         return false;

@@ -87,21 +87,18 @@ static void read_affinity(Reader *reader, const PlaceNode *node, bool attracts) 
                                         .source = mr_tree_at(required, i),
                                         .siblings = attracts ? required : NULL,
                                         .owner = node});
-        for (size_t i = 0; i < mr_tree_size(preferred); i++) {
-                const MrTree *preference = mr_tree_at(preferred, i);
+        MR_TREE_EACH (preference, preferred)
                 add_term(reader,
                          (Term){.kind = TERM_WEIGHED,
                                 .source = mr_tree_get(preference, "podAffinityTerm"),
                                 .owner = node,
                                 .weight = preference_weight(preference) * (attracts ? 1 : -1)});
-        }
 }
 
 static void read_spread(Reader *reader, const PlaceNode *node) {
         const MrTree *constraints = mr_tree_get(node->pod, "topologySpreadConstraints");
 
-        for (size_t i = 0; i < mr_tree_size(constraints); i++) {
-                const MrTree *source = mr_tree_at(constraints, i);
+        MR_TREE_EACH (source, constraints) {
                 bool is_soft =
                         mr_streq(mr_tree_get_string(source, "whenUnsatisfiable"), "ScheduleAnyway");
                 add_term(reader, (Term){.kind = is_soft ? TERM_SOFT_SPREAD : TERM_SPREAD,

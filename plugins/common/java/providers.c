@@ -86,12 +86,10 @@ void providers_warn_of_aliases(MrParts *parts, const MrPairs *options, const MrT
 
         for (size_t i = 0; i < options->n; i++)
                 warn_of_variables(parts, options->items[i].key, options->items[i].value);
-        for (size_t i = 0; i < mr_tree_size(others); i++) {
-                const MrTree *map = mr_tree_at(others, i);
+        MR_TREE_EACH (map, others)
                 for (size_t k = 0; k < mr_tree_size(map); k++)
                         warn_of_variables(parts, mr_tree_key(map, k),
                                           mr_tree_string(mr_tree_at(map, k)));
-        }
         for (size_t i = 0; i < MR_ELEMENTS(usual); i++) {
                 const char *key = provider_key(arena, usual[i]);
                 if (!mr_pairs_get(options, key) &&

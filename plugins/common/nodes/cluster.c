@@ -28,8 +28,7 @@ const char *cluster_key(MrArena *arena, const MrResource *resource) {
 /* A finish leaves the request to migrate in place. As in Strimzi, the status then decides. */
 static bool is_switched_to_kraft(const MrResource *resource) {
         const char *asked = mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION),
-                   *state = mr_tree_get_string(mr_resource_status(resource),
-                                               "kafkaMetadataState");
+                   *state = mr_tree_get_string(mr_resource_status(resource), "kafkaMetadataState");
 
         return mr_streq(asked, "enabled") ||
                (mr_streq(asked, "migration") && mr_streq(state, "KRaft"));
@@ -52,13 +51,11 @@ static void add_claims(MrArena *arena, MrStrings *claims, const MrTree *storage,
         if (!mr_streq(type, "jbod"))
                 return;
         const MrTree *volumes = mr_tree_get(storage, "volumes");
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes)
                 if (mr_streq(mr_tree_get_string(volume, "type"), "persistent-claim"))
                         mr_strings_add(arena, claims,
                                        mr_arena_strf(arena, "data-%" PRId64 "-%s",
                                                      mr_tree_get_int(volume, "id", 0), node));
-        }
 }
 
 /* spec.kafka or spec.zookeeper: nodes numbered from 0. */
@@ -147,7 +144,7 @@ int cluster_identity(const MrResource *resource, const MrFacts *facts, bool of_z
                 }
         }
         id = id ?: id_on_other_claims(resource, facts, of_zookeeper, true, arena);
-        id = id ?: mr_tree_string(mr_tree_find(resource->tree, "spec.inherited.clusterId", false));
+        id = id ?: mr_tree_find_string(resource->tree, "spec.inherited.clusterId");
         id = id || of_zookeeper ? id : id_in_status(resource);
         id = id ?: id_on_other_claims(resource, facts, of_zookeeper, false, arena);
         if (id && strlen(id) < MR_KAFKA_ID_MAX)

@@ -78,9 +78,8 @@ EnsembleTls ensemble_tls(const MrResource *resource, const MrFacts *facts, MrAre
                 return (EnsembleTls){ENSEMBLE_ONLY_TLS, .for_probes = true, .for_brokers = true};
         if (mr_has_effect(facts, NULL, MR_EFFECT_FOREIGN_NODES))
                 return (EnsembleTls){};
-        bool is_asked = mr_streq(mr_tree_string(mr_tree_find(
-                                         resource->tree, "spec.inherited.internalTraffic", false)),
-                                 "mtls");
+        bool is_asked = mr_streq(
+                mr_tree_find_string(resource->tree, "spec.inherited.internalTraffic"), "mtls");
         EnsembleStage goal = is_asked ? ENSEMBLE_ONLY_TLS : ENSEMBLE_PLAIN;
         Survey survey = take_survey(resource, facts, arena);
 

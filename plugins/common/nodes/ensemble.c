@@ -130,8 +130,7 @@ static const char *forbidden(const MrFacts *facts) {
 }
 
 static const char *find_hold(EnsemblePlan *plan, const MrResource *resource, const MrFacts *facts) {
-        const char *storage =
-                mr_tree_string(mr_tree_find(resource->tree, "spec.zookeeper.storage.type", false));
+        const char *storage = mr_tree_find_string(resource->tree, "spec.zookeeper.storage.type");
 
         if (!confirm(plan, resource))
                 return "millrace has no record of that number in the spec, as after an upgrade or "
@@ -148,8 +147,7 @@ static const char *find_hold(EnsemblePlan *plan, const MrResource *resource, con
 
 EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
         EnsemblePlan plan = {
-                .asked = mr_tree_int(mr_tree_find(resource->tree, "spec.zookeeper.replicas", false),
-                                     0),
+                .asked = mr_tree_find_int(resource->tree, "spec.zookeeper.replicas", 0),
         };
         Census census = take_census(resource, facts);
         int64_t spread = greatest(census.longest, census.made) - census.shortest;

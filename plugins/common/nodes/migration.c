@@ -181,8 +181,7 @@ Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena
                 !(m.controllers[MODE_KRAFT] &&
                   mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION), "migration"));
         if (!m.is_active || !m.version || !kafka_version(m.version, true))
-                m.version =
-                        mr_tree_string(mr_tree_find(resource->tree, "spec.kafka.version", false));
+                m.version = mr_tree_find_string(resource->tree, "spec.kafka.version");
         return m;
 }
 

@@ -39,7 +39,7 @@ typedef struct Assignment {
 } Assignment;
 
 static int64_t pool_replicas(const MrResource *pool) {
-        int64_t replicas = mr_tree_int(mr_tree_find(pool->tree, "spec.replicas", false), 0);
+        int64_t replicas = mr_tree_find_int(pool->tree, "spec.replicas", 0);
         return replicas < 0 ? 0 : replicas > 1000 ? 1000 : replicas;
 }
 
@@ -367,5 +367,5 @@ int64_t pool_brokers(const MrResource *kafka, const MrFacts *facts) {
                 return 0;
         return mr_facts_members(facts, POOL_KIND, kafka->name, &pools) > 0
                        ? pool_role_count(kafka->name, facts, "broker")
-                       : mr_tree_int(mr_tree_find(kafka->tree, "spec.kafka.replicas", false), 0);
+                       : mr_tree_find_int(kafka->tree, "spec.kafka.replicas", 0);
 }

@@ -27,8 +27,8 @@ int storage_admit_limit(const MrResource *resource, MrError *err) {
 }
 
 static int64_t recorded_size(const MrResource *cluster, const MrFacts *facts, const char *claim) {
-        return mr_tree_get_int(mr_tree_get(mr_resource_status(cluster), SPECIFIED_SIZES_KEY),
-                               claim, -1);
+        return mr_tree_get_int(mr_tree_get(mr_resource_status(cluster), SPECIFIED_SIZES_KEY), claim,
+                               -1);
 }
 
 /* Without a status, as after a restore, only the pool's limit explains a larger claim. */

@@ -74,7 +74,7 @@ static const char *begin_task_restart(const Acting *acting, const char *what, co
 
 /* NULL: the spec has no valid name there. */
 static const char *config_map_at(const Connector *connector, const char *path) {
-        const char *name = mr_tree_string(mr_tree_find(connector->spec, path, false));
+        const char *name = mr_tree_find_string(connector->spec, path);
 
         return name && mr_is_object_name(name) ? name : NULL;
 }

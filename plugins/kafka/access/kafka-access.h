@@ -50,8 +50,7 @@ static inline void kafka_access_set(KafkaAccess *access, const char *key, const 
 static inline AccessState kafka_access_lacks(KafkaAccess *access, AccessState state,
                                              const char *reason, const char *text) {
         /* A plan shows only warnings, so a new resource also has its mistakes there. */
-        if (reason && !mr_streq(reason, REASON_MISSING) &&
-            !mr_resource_status(access->resource))
+        if (reason && !mr_streq(reason, REASON_MISSING) && !mr_resource_status(access->resource))
                 mr_parts_warn(access->out->parts, reason, "%s", text);
         mr_wait(access->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, reason, text});
         return state;

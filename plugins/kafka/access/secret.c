@@ -87,8 +87,7 @@ int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesi
                               .out = ret,
                               .arena = mr_parts_arena(ret->parts)};
         const char *name = mr_is_empty(access.spec->secret) ? resource->name : access.spec->secret,
-                   *last = mr_tree_string(
-                           mr_tree_find(resource->tree, "status.binding.name", false)),
+                   *last = mr_tree_find_string(resource->tree, "status.binding.name"),
                    *former = mr_streq(last, name) ? NULL : last;
 
         access.published = last ?: name;

@@ -19,8 +19,8 @@
 #define RECORD_MAX ((size_t) 512 * 1024)
 
 const MrTree *leftovers_record(const KafkaCluster *cluster) {
-        return mr_tree_find(mr_resource_status(cluster->resource),
-                            EFFECT_RECORD "." RECORD_KEY, false);
+        return mr_tree_find(mr_resource_status(cluster->resource), EFFECT_RECORD "." RECORD_KEY,
+                            false);
 }
 
 static MrTree *need_record(MrDesired *out) {

@@ -32,7 +32,8 @@ static bool has_pool(const KafkaCluster *cluster, const char *node, int64_t id) 
                         return true;
         if (n > 0 || !mr_streq(node, name_in(cluster, "kafka", id)))
                 return false;
-        const MrTree *specified = mr_tree_get(mr_resource_status(cluster->resource), MR_SPECIFIED_KEY);
+        const MrTree *specified =
+                mr_tree_get(mr_resource_status(cluster->resource), MR_SPECIFIED_KEY);
         return !specified || mr_tree_has_string(specified, kafka_id_text(cluster, id)) ||
                !mr_facts_node(cluster->facts, node) ||
                mr_facts_node(cluster->facts, node)->state == MR_NODE_ABSENT;

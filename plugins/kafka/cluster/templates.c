@@ -37,9 +37,8 @@ MrTree *tiered_note_of(const MrTree *told) {
 static MrTree *joined(const MrTree *old, const MrTree *asked, const char *id) {
         MrTree *list = mr_tree_new_list();
 
-        for (size_t i = 0; i < mr_tree_size(old); i++) {
-                const MrTree *one = mr_tree_at(old, i),
-                             *new = mr_tree_element(asked, id, mr_tree_get_string(one, id));
+        MR_TREE_EACH (one, old) {
+                const MrTree *new = mr_tree_element(asked, id, mr_tree_get_string(one, id));
                 mr_tree_append(list, mr_tree_copy(new &&mr_tree_size(one) == 1 ? new : one));
         }
         for (size_t i = 0; i < mr_tree_size(asked); i++)

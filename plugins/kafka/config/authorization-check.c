@@ -90,9 +90,7 @@ static const char *login_of(const KafkaCluster *cluster, const char *user) {
 
         return resource && mr_streq(mr_pairs_get(&resource->labels, "strimzi.io/cluster"),
                                     cluster->resource->name)
-                       ? mr_tree_string(
-                                 mr_tree_find(resource->tree, "spec.authentication.type", false))
-                                 ?: ""
+                       ? mr_tree_find_string(resource->tree, "spec.authentication.type") ?: ""
                        : "";
 }
 

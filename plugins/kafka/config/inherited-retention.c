@@ -36,10 +36,9 @@ static const char *value_wanted(const KafkaCluster *cluster, const KafkaNode *no
  * for the time when the broker is not seen. That record leaves out Kafka's defaults. */
 static const char *value_lost(const KafkaCluster *cluster, const KafkaNode *node,
                               const Retention *option, const char *to, MrTree *status) {
-        const MrTree *old =
-                mr_tree_get(mr_tree_find(mr_resource_status(cluster->resource),
-                                         EFFECT_RECORD "." STATUS_KEY, false),
-                            node->name);
+        const MrTree *old = mr_tree_get(mr_tree_find(mr_resource_status(cluster->resource),
+                                                     EFFECT_RECORD "." STATUS_KEY, false),
+                                        node->name);
         const char *value = kafka_reported_options(cluster, node)
                                     ? overrides_value_lost(cluster, node, option, to) ?: to
                             : old ? mr_tree_get_string(old, option->key) ?: option->usual

@@ -26,8 +26,8 @@ static bool is_stated_here(const KafkaCluster *cluster, const Option *option) {
 }
 
 static const MrTree *recorded(const KafkaCluster *cluster) {
-        return mr_tree_find(mr_resource_status(cluster->resource),
-                            EFFECT_RECORD "." STATUS_KEY, false);
+        return mr_tree_find(mr_resource_status(cluster->resource), EFFECT_RECORD "." STATUS_KEY,
+                            false);
 }
 
 /* The static options of a broker. NULL for another node, or a new one. */

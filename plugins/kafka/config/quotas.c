@@ -222,8 +222,7 @@ static bool is_slowed(const KafkaCluster *cluster, Limit limit) {
         const double seen = text ? strtod(text, NULL) : 0;
 
         return mr_streq(limit.key, SLOW_QUOTA) && !(limit.value < seen) &&
-               slowed_own(cluster->arena, mr_resource_status(cluster->resource), NULL,
-                          seen);
+               slowed_own(cluster->arena, mr_resource_status(cluster->resource), NULL, seen);
 }
 
 void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {

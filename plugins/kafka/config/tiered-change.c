@@ -207,8 +207,7 @@ static void hide_secret_variables(MrArena *arena, MrTree *note) {
         const MrTree *variables = mr_tree_get(note, "env");
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        for (size_t i = 0; i < mr_tree_size(variables); i++) {
-                MrTree *one = mr_tree_at(variables, i);
+        MR_TREE_EACH (one, variables) {
                 const char *name = mr_tree_get_string(one, "name"),
                            *value = mr_tree_get_string(one, "value");
                 if (!name || !setting_is_masked(setting_recorded(arena, name, value)))

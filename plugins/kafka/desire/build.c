@@ -133,7 +133,7 @@ int kafka_cluster_make(KafkaCluster *given, MrError *err) {
                 .parts = given->parts,
                 .arena = arena,
                 .stays_on = given->stays_on,
-                .image = mr_tree_string(mr_tree_find(resource->tree, "spec.kafka.image", false)),
+                .image = mr_tree_find_string(resource->tree, "spec.kafka.image"),
                 .version = kafka_version_wanted(arena, version,
                                                 migration.is_active || migration.has_zookeeper,
                                                 resource, facts),

@@ -28,8 +28,7 @@ static const MrTree *written_storage(const KafkaCluster *cluster, const KafkaNod
                      : mr_tree_find(cluster->resource->tree, "spec.kafka.storage", false);
         const MrTree *volumes = mr_tree_get(storage, "volumes");
 
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes) {
                 const char *own = mr_arena_strf(cluster->arena, "data-%lld",
                                                 (long long) mr_tree_get_int(volume, "id", 0));
                 if (mr_streq(own, name))

@@ -72,8 +72,7 @@ static void check_keytab(const KafkaCluster *cluster, const KafkaNode *node, con
                 const MrTree *volume =
                         mr_tree_element(mr_tree_get(pod, "templatedVolumes"), "name", name)
                                 ?: mr_tree_element(mr_tree_get(pod, "volumes"), "name", name);
-                const char *secret =
-                        mr_tree_string(mr_tree_find(volume, "secret.secretName", false));
+                const char *secret = mr_tree_find_string(volume, "secret.secretName");
                 if (!key || !secret)
                         continue;
                 check.secret = template_host(cluster->arena, secret, node->id, node->name);

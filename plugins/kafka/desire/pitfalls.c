@@ -36,8 +36,8 @@ static bool has_claim(const KafkaNode *node) {
 
 /* Partitions on claims are of no use without the metadata that names them. */
 static void warn_of_ephemeral_metadata(const KafkaCluster *cluster, MrParts *parts) {
-        const char *type = mr_tree_string(
-                mr_tree_find(cluster->resource->tree, "spec.zookeeper.storage.type", false));
+        const char *type =
+                mr_tree_find_string(cluster->resource->tree, "spec.zookeeper.storage.type");
         size_t n_ephemeral = 0;
         bool has_claims = false;
 
@@ -111,8 +111,7 @@ static void warn_of_image(const KafkaCluster *cluster, MrParts *parts) {
 
 static void warn_of_other_version(const KafkaCluster *cluster, MrPair keys, const char *wanted,
                                   MrParts *parts) {
-        const char *runs =
-                mr_tree_get_string(mr_resource_status(cluster->resource), keys.key);
+        const char *runs = mr_tree_get_string(mr_resource_status(cluster->resource), keys.key);
 
         if (runs && wanted && !mr_streq(runs, wanted))
                 mr_parts_warn(parts, "TakeOverRisk",

@@ -206,8 +206,7 @@ static const char *unread_text(const Upgrade *u) {
         if (!concerns_topics(u) || stored_topics(u) || mr_assumed(cluster->facts))
                 return NULL;
         if (!u->has_running &&
-            (u->has_begun ||
-             !mr_tree_get(mr_resource_status(cluster->resource), "clusterId")))
+            (u->has_begun || !mr_tree_get(mr_resource_status(cluster->resource), "clusterId")))
                 return NULL;
         if (u->has_running || !u->has_failed)
                 return "the options that the topics store are read first";

@@ -238,8 +238,7 @@ static void add_remote_topics(const KafkaCluster *cluster, MrParts *parts) {
 static void warn_of_transactions(const KafkaCluster *cluster, MrParts *parts) {
         const MrTree *hanging = mr_tree_get(mr_facts_view(cluster->facts, KAFKA_PROBE), "hanging");
 
-        for (size_t i = 0; i < mr_tree_size(hanging); i++) {
-                const MrTree *one = mr_tree_at(hanging, i);
+        MR_TREE_EACH (one, hanging) {
                 const char *topic = mr_tree_get_string(one, "topic");
                 const int64_t index = mr_tree_get_int(one, "index", -1);
                 mr_parts_warn(parts, "HangingTransaction",

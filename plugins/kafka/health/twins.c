@@ -83,8 +83,7 @@ static void report(const KafkaCluster *cluster, const KafkaNode *node, MrParts *
 }
 
 void twins_report(const KafkaCluster *cluster, MrDesired *out) {
-        const MrTree *stored =
-                mr_tree_get(mr_resource_status(cluster->resource), STATUS_KEY);
+        const MrTree *stored = mr_tree_get(mr_resource_status(cluster->resource), STATUS_KEY);
         const int64_t now = mr_facts_now(cluster->facts);
 
         /* The nodes of a relocation have addresses outside, and may run on its other side. */

@@ -49,8 +49,7 @@ static const char *former_name_on(const KafkaCluster *cluster, const Listener *l
 
 /* The listener's entry in the last status, while a running broker has another name or type. */
 static const MrTree *kept_entry(const KafkaCluster *cluster, const Listener *listener) {
-        const MrTree *all =
-                mr_tree_get(mr_resource_status(cluster->resource), "listeners");
+        const MrTree *all = mr_tree_get(mr_resource_status(cluster->resource), "listeners");
 
         if (!needs_names(cluster, listener))
                 return NULL;
@@ -91,10 +90,10 @@ const char *listener_former_host(const KafkaCluster *cluster, const Listener *li
 
         if (!needs_names(cluster, listener))
                 return NULL;
-        const char *host = one.settings && !former_name_on(cluster, listener, &one)
-                                   ? mr_tree_get_string(one.settings, host_key(cluster, listener))
-                                   : mr_tree_string(mr_tree_find(kept_entry(cluster, listener),
-                                                                 "addresses[0].host", false));
+        const char *host =
+                one.settings && !former_name_on(cluster, listener, &one)
+                        ? mr_tree_get_string(one.settings, host_key(cluster, listener))
+                        : mr_tree_find_string(kept_entry(cluster, listener), "addresses[0].host");
         return host && mr_matches(host, "[A-Za-z0-9.:-]{1,253}")
                        ? mr_arena_strdup(cluster->arena, host)
                        : NULL;

@@ -266,8 +266,7 @@ void teams_report_options(const KafkaCluster *cluster, MrTree *shared, MrDesired
         const bool is_new = mr_tree_get(survey, "usage") && !cluster->spec->teams->fault;
         const MrTree *teams =
                 is_new ? mr_tree_get(survey, KEPT)
-                       : mr_tree_get(mr_resource_status(cluster->resource),
-                                     MR_TEAMS_KEY);
+                       : mr_tree_get(mr_resource_status(cluster->resource), MR_TEAMS_KEY);
 
         for (size_t i = 0; i < mr_tree_size(teams); i++) {
                 const char *ns = mr_tree_key(teams, i);

@@ -127,8 +127,7 @@ KafkaPolicy policy_of(const MrResource *kafka, const MrTree *standalone, MrArena
 
 /* In a review, the resource is a file and has no status. */
 static void add_chosen(KafkaPolicy *policy, const MrFacts *facts, MrArena *arena) {
-        const MrTree *status =
-                mr_resource_status(policy->kafka);
+        const MrTree *status = mr_resource_status(policy->kafka);
         const MrPairs chosen = mr_pairs_of(arena, mr_tree_get(status, KAFKA_CHOSEN_KEY));
 
         policy->has_chosen_minimum = mr_streq(mr_pairs_get(&chosen, "min.insync.replicas"), "2");
@@ -242,7 +241,7 @@ void policy_warn_of_patterns(const MrResource *kafka, MrParts *parts) {
                                             "spec.entityOperator.userOperator.watchedNamespace"};
 
         for (size_t i = 0; i < MR_ELEMENTS(paths); i++) {
-                const char *ns = mr_tree_string(mr_tree_find(kafka->tree, paths[i], false));
+                const char *ns = mr_tree_find_string(kafka->tree, paths[i]);
                 if (!mr_is_empty(ns) && !mr_is_object_name(ns))
                         mr_parts_warn(parts, "WatchedNamespace",
                                       "%s: matches nothing, because it takes one name; for a list "

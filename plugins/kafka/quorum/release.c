@@ -222,8 +222,7 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                         cluster->version->name, asked ?: wanted->name, oldest->name);
         /* Until Kafka has answered once, the status only repeats an earlier spec. */
         const bool has_run =
-                level >= 0 ||
-                mr_tree_get(mr_resource_status(cluster->resource), "clusterId");
+                level >= 0 || mr_tree_get(mr_resource_status(cluster->resource), "clusterId");
         const KafkaMetadata *found = has_run ? metadata_found(cluster, own) : own;
         if (found->level < own->level && !cluster->version->is_ahead &&
             is_kept(cluster, found->name, own->name, asked))

@@ -252,13 +252,13 @@ static int64_t bytes_left(const Job *job) {
 /* --- the status and the ConfigMap */
 
 static int64_t percent_of(const MrTaskReport *task) {
-        return mr_tree_int(mr_tree_find(task->status, "progress.percent", false), 0);
+        return mr_tree_find_int(task->status, "progress.percent", 0);
 }
 
 /* Returns the minutes left, or -1 if this pass does not know them. */
 static int64_t note_progress(const Job *job, const MrTaskReport *task) {
         const MrProcedure *procedure = job->mover->procedure;
-        int64_t total = mr_tree_int(mr_tree_find(task->status, "proposal.bytes", false), 0),
+        int64_t total = mr_tree_find_int(task->status, "proposal.bytes", 0),
                 left = procedure->bytes_left;
 
         if (is_in(task, READY)) {
@@ -353,11 +353,9 @@ static void report(const Job *job) {
         MrArena *arena = job->cluster->arena;
 
         for (MrTaskReport *task = job->out->tasks; task; task = task->next) {
-                const char *ignored = mr_tree_string(
-                                   mr_tree_find(task->status, "handled.ignoredIn", false)),
+                const char *ignored = mr_tree_find_string(task->status, "handled.ignoredIn"),
                            *unused = request_find_unused(task->resource->spec),
-                           *weakness = mr_tree_string(
-                                   mr_tree_find(task->status, "proposal.weakness", false));
+                           *weakness = mr_tree_find_string(task->status, "proposal.weakness");
                 if (mr_tree_get(task->status, "brokerLoad"))
                         add_config(job, task, note_progress(job, task));
                 if (is_in(task, PENDING))

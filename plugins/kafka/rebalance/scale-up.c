@@ -25,8 +25,8 @@ bool auto_has_mode(const KafkaCluster *cluster, const char *mode) {
 }
 
 static const char *template_name(const KafkaCluster *cluster, const char *mode) {
-        return mr_tree_string(mr_tree_find(mr_tree_element(modes_of(cluster), "mode", mode),
-                                           "template.name", false));
+        return mr_tree_find_string(mr_tree_element(modes_of(cluster), "mode", mode),
+                                   "template.name");
 }
 
 const RebalanceSpec *auto_template(const KafkaCluster *cluster, const char *mode) {
@@ -173,8 +173,7 @@ void auto_report_state(const KafkaCluster *cluster, MrDesired *out) {
                 return;
         MrTree *status = mr_tree_need_map(out->status, AUTO_STATUS_KEY);
         const MrTree *modes = mr_tree_get(status, "modes"),
-                     *old = mr_tree_get(mr_resource_status(cluster->resource),
-                                        AUTO_STATUS_KEY);
+                     *old = mr_tree_get(mr_resource_status(cluster->resource), AUTO_STATUS_KEY);
         const char *state = mr_tree_element(modes, "mode", REMOVE) ? "RebalanceOnScaleDown"
                             : mr_tree_element(modes, "mode", ADD)  ? "RebalanceOnScaleUp"
                             : modes                                ? "RebalanceOnImbalance"

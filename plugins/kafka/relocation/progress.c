@@ -17,8 +17,8 @@ static bool goes_back(RelocationPhase phase) {
 /* A replica that is being copied is on both sides, so only those on the side that leaves count. */
 void progress_record(Pass *p) {
         const Relocation *r = p->r;
-        const MrTree *old = mr_tree_get(mr_resource_status(p->cluster->resource),
-                                        MR_RELOCATION_KEY);
+        const MrTree *old =
+                mr_tree_get(mr_resource_status(p->cluster->resource), MR_RELOCATION_KEY);
         const int64_t left_before = mr_tree_get_int(old, "replicasLeft", 0);
         const bool leaves = relocation_is_target(p->cluster) == goes_back(r->phase);
 

@@ -173,8 +173,7 @@ void old_forms_explain(const MrTree *document, MrTree *warnings, MrError *err) {
 
         for (MrError *one = err; one; one = one->next)
                 explain_error(document, one);
-        for (size_t i = 0; i < mr_tree_size(warnings); i++) {
-                MrTree *warning = mr_tree_at(warnings, i);
+        MR_TREE_EACH (warning, warnings) {
                 const char *path = mr_tree_get_string(warning, "path");
                 if (!path || !mr_streq(mr_tree_get_string(warning, "reason"), "UnknownField"))
                         continue;

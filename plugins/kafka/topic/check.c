@@ -26,8 +26,7 @@ const KafkaVersion *topic_version(const KafkaPolicy *policy) {
                 return NULL;
         const char *name = ((const KafkaSpec *) policy->kafka->spec)->kafka->version;
         if (!name)
-                name = mr_tree_string(
-                        mr_tree_find(policy->kafka->tree, "status.kafkaVersion", false));
+                name = mr_tree_find_string(policy->kafka->tree, "status.kafkaVersion");
         return kafka_version(name, cluster_has_zookeeper(policy->kafka));
 }
 

@@ -98,10 +98,8 @@ static const char *follow_procedure(const ReplicasChange *change, bool differs,
         const MrTree *found = change->found, *factors = mr_tree_get(found, "factors");
         MrArena *arena = mr_parts_arena(change->out->parts);
         int64_t moving = mr_tree_get_int(found, "moving", 0),
-                last = mr_tree_int(
-                        mr_tree_find(change->old, "replicasChange.targetReplicas", false), 0),
-                target = mr_tree_int(mr_tree_find(change->resource->tree, "spec.replicas", false),
-                                     last);
+                last = mr_tree_find_int(change->old, "replicasChange.targetReplicas", 0),
+                target = mr_tree_find_int(change->resource->tree, "spec.replicas", last);
         const char *lack =
                 factor_lacks_brokers(change->facts, change->name, target, arena)
                         ?: mr_tree_get_string(MR_GET(record->notes, FACTOR_PURPOSE).lacks,

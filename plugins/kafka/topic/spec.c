@@ -80,7 +80,7 @@ static const MrColumn columns[] = {
 
 /* Kafka allows '_' and capitals in a name, and Kubernetes does not. */
 static void explain_name(const MrTree *document, MrTree *warnings _unused_, MrError *err) {
-        const char *name = mr_tree_string(mr_tree_find(document, "metadata.name", false));
+        const char *name = mr_tree_find_string(document, "metadata.name");
 
         if (mr_is_empty(name) || name[strspn(name, TOPIC_NAME_CHARACTERS)] ||
             strlen(name) > NAME_LENGTH_MAX)

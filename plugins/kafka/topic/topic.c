@@ -216,8 +216,8 @@ static const char *minimum_is_held(const Topic *topic, const TopicMerge *merge) 
         MinimumWrite write = {
                 topic->name,
                 value,
-                .metadata_version = mr_tree_get_string(
-                        kafka ? mr_resource_status(kafka) : NULL, "kafkaMetadataVersion"),
+                .metadata_version = mr_tree_get_string(kafka ? mr_resource_status(kafka) : NULL,
+                                                       "kafkaMetadataVersion"),
                 .is_users = !mr_streq(value, mr_pairs_get(&merge->agreed, MINIMUM_OPTION)),
                 .is_standalone = !kafka,
         };

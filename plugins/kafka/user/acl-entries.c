@@ -33,8 +33,7 @@ static char *pattern_key(const MrTree *entry, bool is_prefix, const char *name) 
 static MrTree *patterns_of(const MrTree *entries) {
         MrTree *patterns = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_tree_size(entries); i++) {
-                const MrTree *entry = mr_tree_at(entries, i);
+        MR_TREE_EACH (entry, entries) {
                 _cleanup_free_ char *key = pattern_key(entry, has(entry, "pattern", "prefix"),
                                                        mr_tree_get_string(entry, "name") ?: "");
                 mr_tree_set_bool(patterns, key, true);

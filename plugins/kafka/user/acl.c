@@ -165,8 +165,8 @@ static bool takes_ranges(const KafkaPolicy *policy) {
                 return true;
         const MrTree *kafka = policy->kafka->tree;
         const KafkaMetadata *metadata = kafka_metadata(
-                mr_tree_string(mr_tree_find(kafka, "status.kafkaMetadataVersion", false))
-                        ?: mr_tree_string(mr_tree_find(kafka, "spec.kafka.metadataVersion", false))
+                mr_tree_find_string(kafka, "status.kafkaMetadataVersion")
+                        ?: mr_tree_find_string(kafka, "spec.kafka.metadataVersion")
                         ?: version->metadata_version);
         return !metadata || metadata->level >= kafka_metadata(RANGES_SINCE)->level;
 }

@@ -18,7 +18,7 @@ static const char *wait_text(const User *user) {
 }
 
 static bool has_waited(const User *user) {
-        return mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].reason", false)),
+        return mr_streq(mr_tree_find_string(user->old, "conditions[Ready].reason"),
                         MR_REASON_EXISTING_PASSWORD);
 }
 

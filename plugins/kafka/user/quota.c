@@ -11,8 +11,7 @@
 /* The user's rate before producers were slowed, or NULL. */
 static const MrTree *unslowed_rate(const User *user, const MrTree *found) {
         return slowed_own(user->arena,
-                          user->policy.kafka ? mr_resource_status(user->policy.kafka)
-                                             : NULL,
+                          user->policy.kafka ? mr_resource_status(user->policy.kafka) : NULL,
                           user->name, mr_tree_real(mr_tree_get(found, SLOW_QUOTA), 0));
 }
 

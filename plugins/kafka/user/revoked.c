@@ -51,7 +51,7 @@ static const char *certificate_of(const User *user) {
 }
 
 static bool has_acls(const User *user) {
-        return mr_streq(mr_tree_string(mr_tree_find(user->old, STATUS_MANAGES ".acls", false)),
+        return mr_streq(mr_tree_find_string(user->old, STATUS_MANAGES ".acls"),
                         user_principal(user));
 }
 

@@ -302,7 +302,7 @@ static void overwrite_key(User *user) {
 
 bool user_awaits_confirmation(const User *user) {
         return user->resource->is_deleted &&
-               mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].reason", false)),
+               mr_streq(mr_tree_find_string(user->old, "conditions[Ready].reason"),
                         "UnconfirmedDeletion");
 }
 

@@ -33,8 +33,7 @@ static MrListed listed(const User *user, size_t i, const char *name) {
 /* A team can change the label of a user that has every right in another cluster. So the record
  * counts only for the cluster that it was made in. */
 static const MrTree *record_in(const MrResource *kafka, const MrResource *user) {
-        const MrTree *status = mr_resource_status(user),
-                     *record = mr_tree_get(status, "manages");
+        const MrTree *status = mr_resource_status(user), *record = mr_tree_get(status, "manages");
         const char *cluster = mr_tree_get_string(record, MR_TENANT_CLUSTER)
                                       ?: mr_tree_get_string(status, MR_TENANT_CLUSTER);
 

@@ -33,8 +33,7 @@ static const char *password_revision(const User *user) {
 }
 
 bool user_was_ready(const User *user) {
-        return mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].status", false)),
-                        "True");
+        return mr_streq(mr_tree_find_string(user->old, "conditions[Ready].status"), "True");
 }
 
 /* Strimzi writes the Secret and Kafka together, and then reports the user as ready. Outside an

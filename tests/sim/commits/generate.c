@@ -93,8 +93,8 @@ static void draw_setting(Draw *d, const Setting *row, MrTree *settings) {
 }
 
 static bool has_namesakes(const MrTree *settings) {
-        TREE_EACH (a, settings)
-                TREE_EACH (b, settings)
+        MR_TREE_EACH (a, settings)
+                MR_TREE_EACH (b, settings)
                         if (a_at < b_at && is_listener(mr_tree_key(settings, b_at)) &&
                             strncmp(mr_tree_string(a), mr_tree_string(b),
                                     strcspn(mr_tree_string(a), "/") + 1) == 0)
@@ -133,7 +133,7 @@ static void move_to(Draw *d, MrTree *take_settings) {
         for (size_t i = 0; i < mr_tree_size(d->settings); i++)
                 if (!mr_tree_get(take_settings, mr_tree_key(d->settings, i)))
                         mr_buf_printf(&d->line, " %s=-", mr_tree_key(d->settings, i));
-        TREE_EACH (value, take_settings) {
+        MR_TREE_EACH (value, take_settings) {
                 const char *key = mr_tree_key(take_settings, value_at);
                 if (!mr_tree_equal(value, mr_tree_get(d->settings, key)))
                         mr_buf_printf(&d->line, " %s=%s", key, mr_tree_string(value));

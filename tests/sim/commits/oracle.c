@@ -75,7 +75,7 @@ static bool serves(const MrTree *set, Endpoint endpoint, Login login, const SimA
 }
 
 static bool all_serve(const Oracle *o, Endpoint endpoint, Login login, const SimApplication *a) {
-        TREE_EACH (set, o->sets)
+        MR_TREE_EACH (set, o->sets)
                 if (!serves(set, endpoint, login, a))
                         return false;
         return true;
@@ -83,7 +83,7 @@ static bool all_serve(const Oracle *o, Endpoint endpoint, Login login, const Sim
 
 /* A certificate outlasts its KafkaUser. */
 static bool any_has_credentials(const Oracle *o, Login login) {
-        TREE_EACH (set, o->sets)
+        MR_TREE_EACH (set, o->sets)
                 if (set_has_user(set, login))
                         return true;
         return !login.is_scram;
@@ -92,7 +92,7 @@ static bool any_has_credentials(const Oracle *o, Login login) {
 static bool goes(const Oracle *o, Login login) {
         bool was_there = false;
 
-        TREE_EACH (set, o->sets) {
+        MR_TREE_EACH (set, o->sets) {
                 if (was_there && !set_has_user(set, login))
                         return true;
                 was_there = set_has_user(set, login);
@@ -101,7 +101,7 @@ static bool goes(const Oracle *o, Login login) {
 }
 
 static bool admits_anonymous(const MrTree *set) {
-        TREE_EACH (listener, set_listeners(set))
+        MR_TREE_EACH (listener, set_listeners(set))
                 if (!mr_tree_get(listener, "authentication"))
                         return true;
         return false;
@@ -113,7 +113,7 @@ static bool any_authorizes(const Oracle *o, const Credentials *credentials, cons
         _cleanup_free_ char *key = mr_strf("KafkaUser/%s", credentials->login.resource ?: "");
         bool has_copy = credentials->has_copy;
 
-        TREE_EACH (set, o->sets) {
+        MR_TREE_EACH (set, o->sets) {
                 const bool has_user = mr_tree_get(set, key);
                 has_copy |= has_user && !credentials->login.is_scram;
                 if (set_authorizes(set, name, a->topic, a->reads) &&
@@ -128,7 +128,7 @@ static bool any_serves(const Oracle *o, Endpoint endpoint, const Credentials *cr
                        const SimApplication *a, bool in_one) {
         if (!any_has_credentials(o, credentials->login))
                 return false;
-        TREE_EACH (set, o->sets) {
+        MR_TREE_EACH (set, o->sets) {
                 const char *name = set_authenticates(set, endpoint, credentials->login);
                 if (name && any_authorizes(o, credentials, name, a, in_one))
                         return true;
@@ -141,13 +141,13 @@ static bool all_serve_by_name(const Oracle *o, const MrTree *listener, Login log
                               const SimApplication *a) {
         const char *name = mr_tree_get_string(listener, "name");
 
-        TREE_EACH (set, o->sets) {
+        MR_TREE_EACH (set, o->sets) {
                 const MrTree *own = mr_tree_element(set_listeners(set), "name", name);
                 if (!own || !mr_streq(endpoint_of(own).protocol, endpoint_of(listener).protocol) ||
                     !serves(set, endpoint_of(own), login, a))
                         return false;
-                TREE_EACH (other, o->sets)
-                        TREE_EACH (one, set_listeners(other))
+                MR_TREE_EACH (other, o->sets)
+                        MR_TREE_EACH (one, set_listeners(other))
                                 if (endpoint_of(one).port == endpoint_of(own).port &&
                                     !mr_streq(mr_tree_get_string(one, "name"), name))
                                         return false;
@@ -158,7 +158,7 @@ static bool all_serve_by_name(const Oracle *o, const MrTree *listener, Login log
 /* Whether all sets serve the application at a listener that this one offers. That listener may
  * change its name or its port. */
 static bool keeps_offer(const Oracle *o, const MrTree *set, Login login, const SimApplication *a) {
-        TREE_EACH (listener, set_listeners(set))
+        MR_TREE_EACH (listener, set_listeners(set))
                 if (set_offers_access(set, login, listener) &&
                     (all_serve(o, endpoint_of(listener), login, a) ||
                      all_serve_by_name(o, listener, login, a)))
@@ -167,7 +167,7 @@ static bool keeps_offer(const Oracle *o, const MrTree *set, Login login, const S
 }
 
 static bool serves_by_access(const MrTree *set, Login login, const SimApplication *a) {
-        TREE_EACH (listener, set_listeners(set))
+        MR_TREE_EACH (listener, set_listeners(set))
                 if (set_offers_access(set, login, listener))
                         return serves(set, endpoint_of(listener), login, a);
         return false;
@@ -176,7 +176,7 @@ static bool serves_by_access(const MrTree *set, Login login, const SimApplicatio
 static bool all_serve_by_access(const Oracle *o, Login login, const SimApplication *a) {
         const bool keeps_listener = o->accessed && all_serve(o, o->accessed->endpoint, login, a);
 
-        TREE_EACH (set, o->sets)
+        MR_TREE_EACH (set, o->sets)
                 if (!serves_by_access(set, login, a) ||
                     (set_at > 0 && !keeps_listener && !keeps_offer(o, set, login, a)))
                         return false;
@@ -394,9 +394,9 @@ void oracle_add_mix(Oracle *o, const MrTree *set, const MrTree *before) {
         for (size_t i = 0; i < MR_ELEMENTS(topics); i++)
                 add_limits(o, set, i, before);
         mr_tree_append(o->sets, mr_tree_copy(set));
-        TREE_EACH (listener, set_listeners(set))
+        MR_TREE_EACH (listener, set_listeners(set))
                 need_address(o, listener);
-        TREE_EACH (document, set)
+        MR_TREE_EACH (document, set)
                 if (mr_streq(mr_tree_get_string(document, "kind"), "KafkaUser"))
                         need_login(o, login_of(o->arena, document))->has_copy |=
                                 mr_streq(mr_tree_string(mr_tree_find(
@@ -415,7 +415,7 @@ static void read_addresses(Oracle *o, const MrTree *set) {
                                         *access = secret_of(o, "access");
 
         o->accessed = NULL;
-        TREE_EACH (listener, set_listeners(set)) {
+        MR_TREE_EACH (listener, set_listeners(set)) {
                 Address *address = need_address(o, listener);
                 const char *servers =
                         mr_tree_get_string(mr_tree_element(mr_tree_get(status, "listeners"), "name",

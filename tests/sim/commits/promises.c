@@ -52,7 +52,7 @@ static bool is_named(const MrTree *document, const char *name) {
 
 /* Each resource has a password of its own, but a certificate has only a name. */
 bool set_has_user(const MrTree *set, Login login) {
-        TREE_EACH (document, set)
+        MR_TREE_EACH (document, set)
                 if (is_named(document, login.name) &&
                     (!login.is_scram ||
                      mr_streq(text_at(document, "metadata.name"), login.resource)))
@@ -61,7 +61,7 @@ bool set_has_user(const MrTree *set, Login login) {
 }
 
 const char *set_authenticates(const MrTree *set, Endpoint endpoint, Login login) {
-        TREE_EACH (listener, set_listeners(set)) {
+        MR_TREE_EACH (listener, set_listeners(set)) {
                 const Endpoint own = endpoint_of(listener);
                 if (own.port != endpoint.port || !mr_streq(own.protocol, endpoint.protocol))
                         continue;
@@ -114,8 +114,8 @@ bool set_authorizes(const MrTree *set, const char *name, const char *topic, bool
 
         if (!authorization || mr_tree_has_string(mr_tree_get(authorization, "superUsers"), name))
                 return true;
-        TREE_EACH (user, set)
-                TREE_EACH (rule, find(user, "spec.authorization.acls")) {
+        MR_TREE_EACH (user, set)
+                MR_TREE_EACH (rule, find(user, "spec.authorization.acls")) {
                         has_rules |= is_about(rule, topic);
                         if (!is_about(rule, topic) || !covers(rule, reads) || !is_named(user, name))
                                 continue;

@@ -26,7 +26,7 @@ static MrTree *next_set(Case *c, char *words) {
         settings_edit(c->settings, words);
 
         MrTree *set = set_of(c->cluster, c->settings);
-        TREE_EACH (document, set) {
+        MR_TREE_EACH (document, set) {
                 _cleanup_error_ MrError err = {};
                 if (!slip_is_admitted(c->slip.sim->registry, document, &err))
                         sim_violated(c->slip.sim, "the set is invalid: %s", err.message);
@@ -46,7 +46,7 @@ static MrTree *differences(const Case *c, const MrTree *set) {
         const MrTree *old = c->slip.documents;
         MrTree *keys = mr_tree_new_map();
 
-        TREE_EACH (document, set)
+        MR_TREE_EACH (document, set)
                 if (!mr_tree_equal(document, mr_tree_get(old, mr_tree_key(set, document_at))))
                         insert_anywhere(c->slip.sim, keys, mr_tree_key(set, document_at));
         for (size_t i = 0; i < mr_tree_size(old); i++)
@@ -79,7 +79,7 @@ static void commit(Case *c, char *words) {
         _cleanup_buf_ MrBuf yaml = {};
 
         oracle_add(c->oracle, set);
-        TREE_EACH (key, keys) {
+        MR_TREE_EACH (key, keys) {
                 const MrTree *document = mr_tree_get(set, mr_tree_string(key));
                 if (!document)
                         continue;
@@ -89,7 +89,7 @@ static void commit(Case *c, char *words) {
         }
         if (yaml.size > 0)
                 apply_file(c->slip.sim, &yaml);
-        TREE_EACH (key, keys)
+        MR_TREE_EACH (key, keys)
                 if (!mr_tree_get(set, mr_tree_string(key)))
                         delete_resource(c, mr_tree_string(key));
 }
@@ -99,7 +99,7 @@ static void trickle(Case *c, char *words) {
                                         *before = mr_tree_copy(c->slip.documents);
 
         oracle_add(c->oracle, set);
-        TREE_EACH (key, keys) {
+        MR_TREE_EACH (key, keys) {
                 const MrTree *document = mr_tree_get(set, mr_tree_string(key));
                 if (key_at > 0)
                         sim_run(c->slip.sim, GAP_USEC);
@@ -169,7 +169,7 @@ static void run_step(Case *c, char *step) {
 static void approve_returned_users(Case *c) {
         _cleanup_(mr_tree_freep) MrTree *open = slip_open_approvals(&c->slip);
 
-        TREE_EACH (approval, open)
+        MR_TREE_EACH (approval, open)
                 if (mr_streq(mr_tree_get_string(approval, "reason"), "RevokedCertificate"))
                         (void) sim_give_approval(c->slip.sim, "KafkaUser",
                                                  mr_tree_get_string(approval, "subject"),

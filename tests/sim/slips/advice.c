@@ -195,7 +195,7 @@ char *advice_for_good(const char *text, const MrTree *taken, const Slip *slip) {
                              : NULL;
 
         for (size_t i = 0; !back && i < MR_ELEMENTS(ways_out); i++)
-                TREE_EACH_IN (subject, slip->lasting, ways_out[i].fault) {
+                MR_TREE_EACH_IN (subject, slip->lasting, ways_out[i].fault) {
                         _cleanup_free_ char *step =
                                 mr_strf("%s %s", ways_out[i].step, mr_tree_string(subject));
                         if (!mr_tree_get(taken, step) &&

@@ -114,7 +114,7 @@ MrTree *slip_documents(const SlipCluster *cluster) {
 
         if (mr_yaml_read(yaml, strlen(yaml), cluster->name, &list, NULL, NULL) < 0)
                 abort();
-        TREE_EACH (document, list) {
+        MR_TREE_EACH (document, list) {
                 _cleanup_free_ char *key =
                         mr_strf("%s/%s", mr_tree_get_string(document, "kind"),
                                 mr_tree_get_string(mr_tree_get(document, "metadata"), "name"));
@@ -148,7 +148,7 @@ static void create(Slip *slip, bool has_past) {
         _cleanup_(mr_tree_freep) MrTree *first =
                 mr_tree_copy(mr_tree_get(slip->original, "Kafka/c"));
 
-        TREE_EACH (document, slip->original)
+        MR_TREE_EACH (document, slip->original)
                 if (mr_streq(mr_tree_get_string(document, "kind"), "KafkaNodePool"))
                         slip_apply(slip, document);
         slip_put(first, "spec.kafka.config", NULL);
@@ -156,7 +156,7 @@ static void create(Slip *slip, bool has_past) {
         settle(slip->sim);
         if (has_past)
                 live_past(slip);
-        TREE_EACH (document, slip->original) {
+        MR_TREE_EACH (document, slip->original) {
                 slip_apply(slip, document);
                 settle(slip->sim);
         }
@@ -226,7 +226,7 @@ void slip_adopt(Slip *slip, size_t n_nodes) {
         Sim *sim = slip->sim;
         const size_t n_processes = sim->kafka->processes.n + n_nodes;
 
-        TREE_EACH (document, slip->original)
+        MR_TREE_EACH (document, slip->original)
                 slip_apply(slip, document);
         for (int i = 0; i < 1000 && sim->kafka->processes.n < n_processes; i++)
                 sim_run(sim, 100 * SIM_MSEC);

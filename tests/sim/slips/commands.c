@@ -128,7 +128,7 @@ static void approve(Slip *slip, const char *key, char *token) {
         const char *name = strchr(key, '/') + 1;
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, kind, name);
 
-        TREE_EACH_IN (approval, status, "approvals") {
+        MR_TREE_EACH_IN (approval, status, "approvals") {
                 const char *own = mr_tree_get_string(approval, "token");
                 if (token && !mr_streq(token, own))
                         continue;

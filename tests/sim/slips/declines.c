@@ -15,11 +15,11 @@ MrTree *slip_open_approvals(const Slip *slip) {
         const MrTree *all = slip->sim->kafka->documents;
         MrTree *open = mr_tree_new_map();
 
-        TREE_EACH (document, all) {
+        MR_TREE_EACH (document, all) {
                 const char *kind = mr_tree_get_string(document, "kind"),
                            *name = strchr(mr_tree_key(all, document_at), '/') + 1;
                 _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, kind, name);
-                TREE_EACH_IN (approval, status, "approvals") {
+                MR_TREE_EACH_IN (approval, status, "approvals") {
                         if (mr_tree_get(approval, "approvedBy"))
                                 continue;
                         MrTree *entry = mr_tree_set(open, mr_tree_get_string(approval, "token"),
@@ -80,13 +80,13 @@ void slip_decline(Slip *slip) {
         _cleanup_(mr_tree_freep) MrTree *open = slip_open_approvals(slip),
                                         *before = served_now(sim);
 
-        TREE_EACH (approval, open)
+        MR_TREE_EACH (approval, open)
                 decline_one(slip, approval);
         sim_run(sim, SETTLE_USEC);
         (void) slip_calm(sim, true);
 
         _cleanup_(mr_tree_freep) MrTree *after = served_now(sim);
-        TREE_EACH (partition, before)
+        MR_TREE_EACH (partition, before)
                 if (!mr_tree_has_string(after, mr_tree_string(partition)))
                         sim_violated(sim, "Declining: clients have lost %s",
                                      mr_tree_string(partition));

@@ -51,7 +51,7 @@ static bool says_it_cannot(const Slip *slip, const Experiment *experiment) {
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
         bool says = false;
 
-        TREE_EACH_IN (condition, status, "conditions") {
+        MR_TREE_EACH_IN (condition, status, "conditions") {
                 const char *reason = mr_tree_get_string(condition, "reason") ?: "",
                            *message = mr_tree_get_string(condition, "message") ?: "";
                 sim_note(sim, "the user reads: %s: %s", reason, message);

@@ -162,7 +162,7 @@ static void walk_fields(const Walk *walk, const MrField *fields, const char *pat
                 _cleanup_(mr_tree_freep) MrTree *values = values_of(field, value);
                 mr_buf_puts(&own, path);
                 mr_tree_path_key(&own, field->name);
-                TREE_EACH (other, values)
+                MR_TREE_EACH (other, values)
                         add_step(walk, before, own.data, other);
                 if (value && !*before)
                         add_step(walk, before, own.data, NULL);
@@ -212,7 +212,7 @@ static void walk_options(const Walk *walk, const char *path, bool is_of_topic) {
                                                      options[i].value));
         }
         /* An option is removed, or replaced by its equal in another unit. */
-        TREE_EACH (value, config) {
+        MR_TREE_EACH (value, config) {
                 const char *key = mr_tree_key(config, value_at);
                 add_text(walk->near, mr_strf("set %s %s[\"%s\"]", walk->key, path, key));
                 for (size_t i = 0; !is_of_topic && mr_ends_with(key, ".ms") && i < 2; i++)
@@ -224,7 +224,7 @@ static void walk_options(const Walk *walk, const char *path, bool is_of_topic) {
 }
 
 void slips_of_fields(const Registry *registry, const MrTree *documents, MrTree *near, MrTree *far) {
-        TREE_EACH (document, documents) {
+        MR_TREE_EACH (document, documents) {
                 _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
                 const MrKind *kind = registry_find(registry, mr_tree_get_string(document, "kind"));
                 const Walk walk = {registry, mr_tree_key(documents, document_at), document, near,

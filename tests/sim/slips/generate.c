@@ -63,9 +63,9 @@ static void add_fields(const Generator *g, const Registry *registry) {
         _cleanup_(mr_tree_freep) MrTree *near = mr_tree_new_list(), *far = mr_tree_new_list();
 
         slips_of_fields(registry, g->documents, near, far);
-        TREE_EACH (change, near)
+        MR_TREE_EACH (change, near)
                 add_change(g, mr_tree_string(change), is_written(g, mr_tree_string(change)), false);
-        TREE_EACH (change, far)
+        MR_TREE_EACH (change, far)
                 add(g, false, "%s; crash %s", mr_tree_string(change), g->cluster->brokers[0]);
 }
 

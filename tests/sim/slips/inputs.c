@@ -179,7 +179,7 @@ static void delete_inputs(Slip *slip, const char *ca, char *rest _unused_) {
 }
 
 static void add_probed_port(Slip *slip, const char *port, char *rest _unused_) {
-        TREE_EACH (files, objects_of(slip->sim->kafka, "ConfigMap")) {
+        MR_TREE_EACH (files, objects_of(slip->sim->kafka, "ConfigMap")) {
                 MrTree *data = mr_tree_get(files, "data");
                 _cleanup_free_ char *text =
                         mr_strf("%sready %s\n", mr_tree_get_string(data, "launch"), port);

@@ -69,7 +69,7 @@ static void old_names(Slip *slip, const char *first _unused_, char *rest _unused
                 return;
         _cleanup_(mr_tree_freep) MrTree *kafka =
                 mr_tree_copy(mr_tree_get(slip->documents, "Kafka/c"));
-        TREE_EACH (edit, slip->edits)
+        MR_TREE_EACH (edit, slip->edits)
                 if (mr_tree_find(edit, "spec.kafka.listeners[0].configuration", false))
                         tree_carry(mr_tree_find(kafka, "spec.kafka", false), "listeners",
                                    mr_tree_find(edit, "spec.kafka", false), "listeners");

@@ -23,7 +23,7 @@ static void add_listener(Slip *slip, const char *first _unused_, char *rest _unu
 }
 
 static void create(Slip *slip, const char *first _unused_, char *rest _unused_) {
-        TREE_EACH (document, slip->original)
+        MR_TREE_EACH (document, slip->original)
                 if (!mr_streq(mr_tree_get_string(document, "kind"), "Kafka"))
                         slip_apply(slip, document);
         add_listener(slip, NULL, NULL);
@@ -39,7 +39,7 @@ static void take_number(Slip *slip, const char *port, char *rest _unused_) {
 }
 
 static bool names_port(const MrTree *status) {
-        TREE_EACH_IN (condition, status, "conditions")
+        MR_TREE_EACH_IN (condition, status, "conditions")
                 if (strstr(mr_tree_get_string(condition, "message") ?: "", " is taken"))
                         return true;
         return false;

@@ -11,13 +11,9 @@
 /* The user gives nothing up before that. */
 #define HOPE_SEC 40
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 bool slip_is_ready(const MrTree *status) {
-        return mr_streq(text_at(status, "conditions[Ready].status"), "True") &&
-               !mr_streq(text_at(status, "conditions[Reconciling].status"), "True");
+        return mr_streq(mr_tree_find_string(status, "conditions[Ready].status"), "True") &&
+               !mr_streq(mr_tree_find_string(status, "conditions[Reconciling].status"), "True");
 }
 
 static void add_line(MrBuf *out, const char *text) {
@@ -34,9 +30,9 @@ static void read_topics(const Slip *slip, MrBuf *out) {
                 if (!name || slip_is_ready(status))
                         continue;
                 mr_buf_printf(out, "%s: %s\n", key,
-                              text_at(status, "conditions[Ready].message") ?: "");
-                TREE_EACH_IN (approval, status, "approvals")
-                        add_line(out, text_at(approval, "command"));
+                              mr_tree_find_string(status, "conditions[Ready].message") ?: "");
+                MR_TREE_EACH_IN (approval, status, "approvals")
+                        add_line(out, mr_tree_find_string(approval, "command"));
         }
 }
 
@@ -50,25 +46,26 @@ static char *read_state(const Slip *slip) {
 
         /* A cluster stays ready while it only lacks its redundancy. */
         const bool is_whole =
-                !slip->lasting || mr_streq(text_at(status, "verdict.state"), "Healthy");
+                !slip->lasting || mr_streq(mr_tree_find_string(status, "verdict.state"), "Healthy");
 
         read_topics(slip, &text);
         if (text.size == 0 && is_whole && slip_is_ready(status) && !obstacle &&
             !mr_tree_get(plan, "error") &&
             tree_count(plan, "steps") + tree_count(plan, "waits") == 0)
                 return NULL;
-        add_line(&text, text_at(status, "verdict.message") ?: "there is no verdict");
-        add_line(&text, text_at(status, "verdict.details"));
-        add_line(&text, text_at(status, "conditions[Ready].message"));
-        add_line(&text, text_at(plan, "error"));
-        TREE_EACH_IN (wait, plan, "waits")
+        add_line(&text, mr_tree_find_string(status, "verdict.message") ?: "there is no verdict");
+        add_line(&text, mr_tree_find_string(status, "verdict.details"));
+        add_line(&text, mr_tree_find_string(status, "conditions[Ready].message"));
+        add_line(&text, mr_tree_find_string(plan, "error"));
+        MR_TREE_EACH_IN (wait, plan, "waits")
                 add_line(&text, mr_tree_string(wait));
-        TREE_EACH_IN (step, plan, "steps")
-                if (text_at(step, "waits"))
-                        mr_buf_printf(&text, "%s waits: %s\n", text_at(step, "subject") ?: "",
-                                      text_at(step, "waits"));
-        TREE_EACH_IN (approval, status, "approvals")
-                add_line(&text, text_at(approval, "command"));
+        MR_TREE_EACH_IN (step, plan, "steps")
+                if (mr_tree_find_string(step, "waits"))
+                        mr_buf_printf(&text, "%s waits: %s\n",
+                                      mr_tree_find_string(step, "subject") ?: "",
+                                      mr_tree_find_string(step, "waits"));
+        MR_TREE_EACH_IN (approval, status, "approvals")
+                add_line(&text, mr_tree_find_string(approval, "command"));
         return mr_buf_take(&text);
 }
 
@@ -88,11 +85,11 @@ static char *advice_with_explanations(const Slip *slip, const char *text, const 
         _cleanup_buf_ MrBuf all = {};
 
         mr_buf_puts(&all, text);
-        slip_explain(slip->sim, text_at(status, "verdict.state") ?: "", &all);
-        TREE_EACH_IN (condition, status, "conditions")
-                if (mr_matches(text_at(condition, "type"), "Warning|Ready") &&
-                    text_at(condition, "reason"))
-                        slip_explain(slip->sim, text_at(condition, "reason"), &all);
+        slip_explain(slip->sim, mr_tree_find_string(status, "verdict.state") ?: "", &all);
+        MR_TREE_EACH_IN (condition, status, "conditions")
+                if (mr_matches(mr_tree_find_string(condition, "type"), "Warning|Ready") &&
+                    mr_tree_find_string(condition, "reason"))
+                        slip_explain(slip->sim, mr_tree_find_string(condition, "reason"), &all);
         return advice_for_good(mr_buf_text(&all), taken, slip);
 }
 
@@ -100,9 +97,9 @@ static char *advice_of(const Slip *slip, const char *text, const MrTree *taken) 
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, "Kafka", "c");
         _cleanup_buf_ MrBuf warnings = {};
 
-        TREE_EACH_IN (condition, status, "conditions")
-                if (mr_streq(text_at(condition, "type"), "Warning"))
-                        add_line(&warnings, text_at(condition, "message"));
+        MR_TREE_EACH_IN (condition, status, "conditions")
+                if (mr_streq(mr_tree_find_string(condition, "type"), "Warning"))
+                        add_line(&warnings, mr_tree_find_string(condition, "message"));
         return advice_next(text, mr_buf_text(&warnings), taken, slip);
 }
 

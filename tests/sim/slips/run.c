@@ -75,7 +75,7 @@ static void run_on(const SlipCluster *cluster, const MrTree *slips, SlipOptions 
         _cleanup_free_ char *prefix = mr_strf("%s;", cluster->name);
         _cleanup_(slip_done) Slip slip = {};
 
-        TREE_EACH (item, slips) {
+        MR_TREE_EACH (item, slips) {
                 if (!mr_starts_with(mr_tree_string(item), prefix))
                         continue;
                 if (!slip.sim) {

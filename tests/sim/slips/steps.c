@@ -124,7 +124,7 @@ static void set_host(Slip *slip, const char *node, char *host) {
         MrTree *config = mr_tree_get(entry, "config");
 
         mr_tree_set_string(entry, "host", host);
-        TREE_EACH (value, config) {
+        MR_TREE_EACH (value, config) {
                 _cleanup_free_ char *text = mr_strdup(mr_tree_string(value));
                 for (char *at = text; (at = strstr(at, "://h")); at++)
                         at[strlen("://h")] = host[1];
@@ -256,7 +256,7 @@ void slip_step(Slip *slip, char *step) {
 }
 
 static bool has_waits(const MrTree *plan) {
-        TREE_EACH_IN (step, plan, "steps")
+        MR_TREE_EACH_IN (step, plan, "steps")
                 if (mr_tree_get(step, "waits"))
                         return true;
         return tree_count(plan, "waits") > 0 || mr_tree_get(plan, "error");
@@ -272,11 +272,11 @@ static void check_end(Sim *sim) {
                                         *plan = sim_plan(sim, "Kafka", "c");
         const MrTree *conditions = mr_tree_get(status, "conditions");
 
-        TREE_EACH_IN (condition, status, "conditions")
+        MR_TREE_EACH_IN (condition, status, "conditions")
                 sim_note(sim, "%s is %s: %s", mr_tree_get_string(condition, "type"),
                          mr_tree_get_string(condition, "status"),
                          mr_tree_get_string(condition, "message") ?: "");
-        TREE_EACH_IN (step, plan, "steps")
+        MR_TREE_EACH_IN (step, plan, "steps")
                 sim_note(sim, "to do: %s %s; %s", mr_tree_get_string(step, "verb") ?: "",
                          mr_tree_get_string(step, "subject") ?: "",
                          mr_tree_get_string(step, "waits") ?: "");

@@ -116,7 +116,7 @@ static void start_nodes(Sim *sim) {
         }
         if (!sim->kafka->kubernetes)
                 return;
-        TREE_EACH (item, objects_of(sim->kafka, SET)) {
+        MR_TREE_EACH (item, objects_of(sim->kafka, SET)) {
                 MrTree *set = mr_tree_at(objects_of(sim->kafka, SET), item_at);
                 mr_tree_set_int(mr_tree_get(set, "spec"), "replicas", 1);
                 object_changed(sim->kafka, SET, set, NULL);

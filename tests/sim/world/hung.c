@@ -73,7 +73,7 @@ void sim_hung_observe(const Sim *sim, const SimMachine *machine, MrTree *answer)
         MrTree *host = mr_tree_get(answer, "host"), *instances = mr_tree_get(answer, "instances"),
                *places = mr_tree_need_list(host, "silent");
 
-        TREE_EACH (since, all) {
+        MR_TREE_EACH (since, all) {
                 const char *claim = mr_tree_key(all, since_at);
                 if (!is_silent(sim, since))
                         continue;

@@ -17,11 +17,11 @@ const char *sim_ports_refusal(const Sim *sim, const MrTree *object) {
 
         if (!taken)
                 return NULL;
-        TREE_EACH_IN (port, object, "ready_ports")
+        MR_TREE_EACH_IN (port, object, "ready_ports")
                 why = why ?: mr_tree_get_string(taken, NUMBER_KEY(mr_tree_int(port, 0)));
-        TREE_EACH_IN (option, object, "jvm_options")
+        MR_TREE_EACH_IN (option, object, "jvm_options")
                 why = why ?: mr_tree_get_string(taken, NUMBER_KEY(port_of_option(option)));
-        TREE_EACH (port, mr_tree_find(object, "spec.ports", false))
+        MR_TREE_EACH (port, mr_tree_find(object, "spec.ports", false))
                 why = why
                               ?: mr_tree_get_string(
                                          taken, NUMBER_KEY(mr_tree_get_int(port, "nodePort", 0)));
@@ -56,9 +56,9 @@ void sim_ports_observe(const Sim *sim, const struct SimMachine *machine, MrTree 
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 if (sim->nodes[i]->machine != machine || sim->nodes[i]->state != SIM_RUNNING)
                         continue;
-                TREE_EACH_IN (port, sim->nodes[i]->running, "ready_ports")
+                MR_TREE_EACH_IN (port, sim->nodes[i]->running, "ready_ports")
                         mr_tree_set_bool(listening, NUMBER_KEY(mr_tree_int(port, 0)), true);
-                TREE_EACH_IN (option, sim->nodes[i]->running, "jvm_options")
+                MR_TREE_EACH_IN (option, sim->nodes[i]->running, "jvm_options")
                         if (port_of_option(option) > 0)
                                 mr_tree_set_bool(listening, NUMBER_KEY(port_of_option(option)),
                                                  true);

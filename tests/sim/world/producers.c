@@ -13,7 +13,7 @@ MrTree *sim_producers(Sim *sim) {
 
         if (usual)
                 mr_tree_set_int(all, "{\"user\":null}", (int64_t) strtod(usual, NULL));
-        TREE_EACH (user, users) {
+        MR_TREE_EACH (user, users) {
                 _cleanup_free_ char *key =
                         mr_strf("{\"user\":\"%s\"}", mr_tree_key(users, user_at));
                 if (mr_tree_get(user, RATE))

@@ -63,7 +63,7 @@ const char *sim_batch_obstacle(Sim *sim, const SimNode *node) {
         }
         if (sim_quorum_has(sim, node) && n_voters <= sim_quorum_size(sim) / 2)
                 return "the voters outside the batch are not a majority";
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (!is_spared(sim, partition, node))
                         return "a partition has too few replicas in sync outside the batch";
         return NULL;

@@ -44,7 +44,7 @@ static int64_t rate_of(const Sim *sim, int64_t id) {
 size_t sim_count_moving(const Sim *sim) {
         size_t n = 0;
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 n += mr_tree_get(partition, "to") != NULL;
         return n;
 }
@@ -81,7 +81,7 @@ static void check_move(Sim *sim, const MrTree *partition) {
                 sim_violated(sim, "a move changes the replication factor of %s", topic);
         if ((int64_t) tree_count(partition, "on") < minimum_of(sim, topic))
                 sim_violated(sim, "%s refuses writes while it moves", topic);
-        TREE_EACH_IN (item, partition, "to") {
+        MR_TREE_EACH_IN (item, partition, "to") {
                 int64_t id = mr_tree_int(item, -1);
                 if (!has(partition, "on", id) && !is_throttled(sim, partition, id))
                         sim_violated(sim, "%s moves without a throttle", topic);
@@ -101,11 +101,11 @@ static void show_factor(Sim *sim, const char *topic) {
                 return;
         mr_tree_remove(entity, "moving");
         mr_tree_remove(entity, "factors");
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 size_t n = tree_count(partition, "on");
                 if (!mr_streq(mr_tree_get_string(partition, "topic"), topic))
                         continue;
-                TREE_EACH_IN (id, partition, "to")
+                MR_TREE_EACH_IN (id, partition, "to")
                         n += !has(partition, "on", mr_tree_int(id, -1));
                 fewest = n < fewest ? n : fewest;
                 target = target ?: tree_count(partition, "to");
@@ -138,13 +138,13 @@ static void fail_over(const Sim *sim, MrTree *partition) {
 
         if (!mr_tree_get(sim->replicas, "keeps_leaders") || is_well(sim, leader))
                 return;
-        TREE_EACH_IN (id, partition, "on")
+        MR_TREE_EACH_IN (id, partition, "on")
                 if (is_well(sim, id))
                         return (void) mr_tree_set(partition, "leader", mr_tree_copy(id));
 }
 
 static void elect(Sim *sim, const char *topic, int index) {
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (mr_streq(mr_tree_get_string(partition, "topic"), topic) &&
                     mr_tree_get_int(partition, "index", -1) == index)
                         mr_tree_remove(partition, "leader");
@@ -155,8 +155,8 @@ static void elect_in_topics(Sim *sim, const char *json) {
 
         if (mr_tree_get(sim->replicas, "refuses_elections"))
                 return;
-        TREE_EACH (indexes, topics)
-                TREE_EACH (index, indexes)
+        MR_TREE_EACH (indexes, topics)
+                MR_TREE_EACH (index, indexes)
                         elect(sim, mr_tree_key(topics, indexes_at), (int) mr_tree_int(index, -1));
 }
 
@@ -164,7 +164,7 @@ static void copy(Sim *sim, MrTree *partition) {
         int64_t rate = mr_tree_get_int(partition, "bytes", 0); /* if no replica is new */
 
         check_move(sim, partition);
-        TREE_EACH_IN (id, partition, "to") {
+        MR_TREE_EACH_IN (id, partition, "to") {
                 if (!is_well(sim, id))
                         return;
                 if (!has(partition, "on", mr_tree_int(id, -1)))
@@ -174,7 +174,7 @@ static void copy(Sim *sim, MrTree *partition) {
         if (mr_tree_get_int(partition, "copied", 0) < mr_tree_get_int(partition, "bytes", 0))
                 return;
         end_move(partition);
-        TREE_EACH_IN (id, partition, "on")
+        MR_TREE_EACH_IN (id, partition, "on")
                 tree_increase(sim->replicas, "stalled",
                               is_listed(sim, partition, mr_tree_int(id, -1)));
         show_factor(sim, mr_tree_get_string(partition, "topic"));
@@ -185,7 +185,7 @@ static void note_drained(Sim *sim) {
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 SimNode *node = sim->nodes[i];
                 node->is_drained = mr_streq(node->role, "kafka");
-                TREE_EACH_IN (partition, sim->replicas, "partitions")
+                MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                         node->is_drained &=
                                 !has(partition, "on", node->id) && !has(partition, "to", node->id);
         }
@@ -194,10 +194,10 @@ static void note_drained(Sim *sim) {
 static void tick(Sim *sim, void *data _unused_) {
         if (sim->is_ending)
                 return;
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (mr_tree_get(partition, "to") && !mr_tree_get(partition, "foreign"))
                         copy(sim, partition);
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 fail_over(sim, partition);
         sim_volumes_tick(sim);
         note_drained(sim);
@@ -241,7 +241,7 @@ static bool is_kraft(const Sim *sim) {
 static void cancel_move(const Sim *sim, MrTree *partition) {
         MrTree *left = mr_tree_new_list();
 
-        TREE_EACH_IN (id, partition, "to")
+        MR_TREE_EACH_IN (id, partition, "to")
                 if (has(partition, "on", mr_tree_int(id, -1)))
                         mr_tree_append(left, mr_tree_copy(id));
         for (size_t i = 0; mr_tree_size(left) < tree_count(partition, "on"); i++) {
@@ -256,14 +256,14 @@ static void cancel_move(const Sim *sim, MrTree *partition) {
 }
 
 static bool only_reorders(const MrTree *partition) {
-        TREE_EACH_IN (id, partition, "to")
+        MR_TREE_EACH_IN (id, partition, "to")
                 if (!has(partition, "on", mr_tree_int(id, -1)))
                         return false;
         return tree_count(partition, "to") == tree_count(partition, "on");
 }
 
 static void reassign(Sim *sim, const char *topic, int index, const char *target) {
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 if (!mr_streq(mr_tree_get_string(partition, "topic"), topic) ||
                     mr_tree_get_int(partition, "index", -1) != index)
                         continue;
@@ -338,12 +338,12 @@ static void describe(const Sim *sim, const MrTree *partition, MrTree *metadata, 
         MrTree *entry = add_entry(metadata, partition),
                *move = mr_tree_get(partition, "to") ? add_entry(moves, partition) : NULL;
 
-        TREE_EACH_IN (id, partition, "to") {
+        MR_TREE_EACH_IN (id, partition, "to") {
                 append(entry, "replica_nodes", id);
                 if (!has(partition, "on", mr_tree_int(id, -1)))
                         append(move, "adding_replicas", id);
         }
-        TREE_EACH_IN (id, partition, "on") {
+        MR_TREE_EACH_IN (id, partition, "on") {
                 if (is_well(sim, id) &&
                     !sim_replica_is_offline(sim, partition, (int) mr_tree_int(id, -1)))
                         append(entry, "isr_nodes", id);
@@ -369,7 +369,7 @@ static void see_disk(const Sim *sim, const char *id, MrTree *view) {
         mr_tree_set_int(dir, "total_bytes", INT64_C(1) << 40);
         mr_tree_set_int(dir, "usable_bytes",
                         mr_tree_get_int(sim->replicas, "usable", INT64_C(1) << 40));
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (has(partition, "on", atoi(id)) || has(partition, "to", atoi(id)))
                         tree_carry(add_entry(dir, partition), "partition_size", partition,
                                    has(partition, "on", atoi(id)) ? "bytes" : "copied");
@@ -398,13 +398,13 @@ void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
                                         *packed = mr_tree_new_map(), *minimums = mr_tree_new_map();
         if (!sim->replicas)
                 describe_fixed(sim, metadata);
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 describe(sim, partition, metadata, moves);
-        TREE_EACH_IN (rack, sim->replicas, "racks")
+        MR_TREE_EACH_IN (rack, sim->replicas, "racks")
                 mr_tree_set_int(tree_add_named(metadata, "brokers", "rack", mr_tree_string(rack)),
                                 "node_id",
                                 atoi(mr_tree_key(mr_tree_get(sim->replicas, "racks"), rack_at)));
-        TREE_EACH_IN (topic, metadata, "topics") {
+        MR_TREE_EACH_IN (topic, metadata, "topics") {
                 const char *name = mr_tree_get_string(topic, "name");
                 mr_tree_append(mr_tree_need_list(packed, "topics"),
                                kafka_layout_filter.reduce(topic));
@@ -423,7 +423,7 @@ void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
         if (is_asked) {
                 kafka_view_replicas(packed, minimums, view);
                 tree_carry(view, "reassignments", moves, "reassignments");
-                TREE_EACH_IN (broker, view, "brokers") {
+                MR_TREE_EACH_IN (broker, view, "brokers") {
                         const char *id = mr_tree_key(mr_tree_get(view, "brokers"), broker_at);
                         tree_carry(broker, "rack", mr_tree_get(sim->replicas, "racks"), id);
                         see_disk(sim, id, view);

@@ -45,7 +45,7 @@ static int64_t size_on(const MrTree *partition, int broker) {
 static size_t count(const Sim *sim, int broker, const char *key, const char *words) {
         size_t n = 0;
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 n += strstr(mr_tree_get_string(replica_of(partition, broker), key) ?: "", words) !=
                      NULL;
         return n;
@@ -79,7 +79,7 @@ static const MrTree *of_path(const Sim *sim, const char *name, int broker, const
 static int64_t used_in(const Sim *sim, int broker, const char *words) {
         int64_t bytes = 0;
 
-        TREE_EACH_IN (partition, sim->replicas, "partitions")
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (strstr(mr_tree_get_string(replica_of(partition, broker), "path") ?: "", words))
                         bytes += size_on(partition, broker);
         return bytes;
@@ -171,7 +171,7 @@ void sim_volumes_tick(Sim *sim) {
                 _cleanup_(mr_tree_freep) MrTree *dirs = dirs_of(sim, node);
                 if (!dirs)
                         continue;
-                TREE_EACH_IN (partition, sim->replicas, "partitions") {
+                MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                         place(sim, node->id, dirs, partition);
                         MrTree *replica = replica_of(partition, node->id);
                         if (replica && !mr_tree_get(dirs, mr_tree_get_string(replica, "path")))
@@ -190,7 +190,7 @@ void sim_volumes_alter(Sim *sim, int broker, const char *name, const char *path)
         /* ReplicaManager.alterReplicaLogDirs(): the folder of a copy is NAME.UUID-future. */
         if (strlen(name) + strlen(".") + 32 + strlen("-future") > 255)
                 return sim_violated(sim, "Kafka refuses a directory for the long name %s", name);
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 _cleanup_free_ char *own =
                         mr_strf("%s-%" PRId64, mr_tree_get_string(partition, "topic"),
                                 mr_tree_get_int(partition, "index", 0));
@@ -220,7 +220,7 @@ static void describe(const Sim *sim, int broker, const char *path, MrTree *respo
         }
         mr_tree_set_int(dir, "total_bytes", INT64_C(1) << 40);
         mr_tree_set_int(dir, "usable_bytes", usable_in(sim, broker, path));
-        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+        MR_TREE_EACH_IN (partition, sim->replicas, "partitions") {
                 const MrTree *replica = replica_of(partition, broker);
                 bool is_future = mr_streq(mr_tree_get_string(replica, "future"), path);
                 if (!is_future && !mr_streq(mr_tree_get_string(replica, "path"), path))

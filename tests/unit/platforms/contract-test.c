@@ -91,8 +91,7 @@ static const char *breach_of_observation(World *w) {
                 return mr_arena_strf(w->arena, "it does not report %s", omitted);
         if (node.fact.state != MR_NODE_RUNNING)
                 return "a running node has another state";
-        if (!mr_claim_has_data(claim) || !claim.ephemeral.no ||
-            !claim.kept.yes)
+        if (!mr_claim_has_data(claim) || !claim.ephemeral.no || !claim.kept.yes)
                 return "a persistent claim with data is not reported so";
         if (!volume || !mr_streq(volume->owner, RIG_OWNER))
                 return "the found volume has no identity or owner, or is not kept";

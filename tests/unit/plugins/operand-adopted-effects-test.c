@@ -32,7 +32,7 @@ static World *adopting(const char *spec) {
 
         world_see_host(world, "{\"services\": {}}");
         store_fact(world->facts, MR_PROCEDURE_KEY,
-                       "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
+                   "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
         return world;
 }
 

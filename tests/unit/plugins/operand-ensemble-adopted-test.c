@@ -222,7 +222,7 @@ static void an_adoption_freezes_the_size_and_tls_of_the_ensemble(void **state _u
 
         store_status(world_find(world, "Kafka", "c"), "{\"quorum\": {\"zookeeperSizes\": [3]}}");
         store_fact(world->facts, MR_PROCEDURE_KEY,
-                       "{\"kind\": \"Adoption\", \"phase\": \"Adopted\"}");
+                   "{\"kind\": \"Adoption\", \"phase\": \"Adopted\"}");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         assert_false(is_wanted(parts, "c-zookeeper-3"));
         assert_null(setting_of(parts, "c-zookeeper-0", "secureClientPort"));

@@ -36,7 +36,7 @@ static World *adopting(void) {
         World *world = in_pods(CLUSTER("3"));
 
         store_fact(world->facts, MR_PROCEDURE_KEY,
-                       "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
+                   "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
         world_see_nodes(world, "{" MEMBER("0", FOREIGN) "," MEMBER("1", FOREIGN) "," MEMBER(
                                        "2", FOREIGN) "}");
         world_see_view(world, "zookeeper",

@@ -54,7 +54,7 @@ static World *edited(const char *from, const char *to) {
 
 static void adopt(World *world) {
         store_fact(world->facts, MR_PROCEDURE_KEY,
-                       "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
+                   "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
 }
 
 /* Lets a node run with what these parts give it. */
@@ -170,7 +170,7 @@ static void the_metadata_version_rises_only_after_the_adoption(void **state _unu
         _cleanup_(world_freep) World *world = later("", "");
 
         store_status(world_find(world, "Kafka", "c"),
-                       "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
+                     "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
         world_see_view(world, "kafka", OVERRIDES);
         assert_true(writes(world, "feature/", "metadata.version"));
         adopt(world);

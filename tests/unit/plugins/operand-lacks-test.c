@@ -368,7 +368,7 @@ static void what_has_no_way_back_is_told_before(void **state _unused_) {
         assert_true(is_warned(back, "UpgradeNotFinal", "rises from 4.1-IV1 to 4.2-IV1"));
         assert_true(is_warned(twice, "UpgradeNotFinal", "protocol rises from 3.8 to 3.9"));
         store_status(world_find(protocol, "Kafka", "c"),
-                       "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
+                     "{\"upgrade\": {\"kafkaVersion\": \"3.9.1\"}}");
         _cleanup_(mr_parts_freep) MrParts *due = parts_of(protocol);
         assert_true(is_warned(due, "NoWayBack", "to speak protocol 3.9 instead of 3.8"));
 }

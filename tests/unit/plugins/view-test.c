@@ -121,7 +121,7 @@ static void the_table_reads_all_that_the_probes_write_except_a_few_named_keys(vo
         _cleanup_(mr_tree_freep) MrTree *lost = mr_tree_new_map();
         const KafkaWorld *world = *state;
 
-        TREE_EACH (view, world->view) {
+        MR_TREE_EACH (view, world->view) {
                 _cleanup_(mr_tree_freep) MrTree *again =
                         mr_fact_write(view_fields, view_read(view, arena), mr_tree_new_map());
                 mr_tree_diff(view, again, note_lost, lost);
@@ -147,9 +147,9 @@ static void a_probe_writes_each_key_that_the_table_reads(void **state) {
         _cleanup_(mr_tree_freep) MrTree *rows = mr_tree_new_map();
         const KafkaWorld *world = *state;
 
-        TREE_EACH (view, world->view)
+        MR_TREE_EACH (view, world->view)
                 note_rows(view_fields, view, rows);
-        TREE_EACH (key, rows)
+        MR_TREE_EACH (key, rows)
                 if (mr_tree_string(key))
                         fail_msg("no probe writes \"%s\"", mr_tree_string(key));
 }

@@ -144,8 +144,8 @@ static void an_undo_ends_a_hand_back_whose_request_is_removed(void **state _unus
 
         facts_set_host(facts, host);
         store_fact(facts, MR_PROCEDURE_KEY,
-                       "{\"kind\": \"HandBack\", \"version\": 1, \"phase\": \"Stopping\", "
-                       "\"since\": 1, \"data\": {}}");
+                   "{\"kind\": \"HandBack\", \"version\": 1, \"phase\": \"Stopping\", "
+                   "\"since\": 1, \"data\": {}}");
         see(observed, (MrManifest){.kind = "StatefulSet", .name = "c-0", .lingers = true});
         mr_pairs_set(usual->arena, &resource.annotations, MR_PROCEDURE_ANNOTATION, "undo");
         _cleanup_(desire_freep) Desire *desire =

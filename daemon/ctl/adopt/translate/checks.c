@@ -109,7 +109,7 @@ const char *directory_obstacle(Survey *survey, const char *path) {
 }
 
 static void check_directories(Survey *survey, const Found *node) {
-        TREE_EACH (dir, node->log_dirs) {
+        MR_TREE_EACH (dir, node->log_dirs) {
                 const char *path =
                         mr_arena_strf(survey->arena, "%s/meta.properties", mr_tree_string(dir));
                 const char *obstacle = directory_obstacle(survey, mr_tree_string(dir));
@@ -129,7 +129,7 @@ static void check_process(Survey *survey, const Found *node) {
         for (size_t i = 0; i < MR_ELEMENTS(obstacles); i++)
                 if (obstacles[i])
                         survey_block(survey, node->title, "%s", obstacles[i]);
-        TREE_EACH (obstacle, host_obstacles(node))
+        MR_TREE_EACH (obstacle, host_obstacles(node))
                 survey_block(survey, node->title, "%s", mr_tree_string(obstacle) ?: "");
         if (!path)
                 return survey_block(survey, node->title,
@@ -194,14 +194,14 @@ static void check_members(Survey *survey) {
                              survey, found_option(survey->broker, "controller.quorum.voters"), ','),
                      *live = mr_tree_get(survey->args->live, "nodes");
 
-        TREE_EACH (voter, voters) {
+        MR_TREE_EACH (voter, voters) {
                 const char *text = mr_tree_string(voter), *at = strchr(text, '@');
                 if (at)
                         require_node(survey,
                                      mr_arena_strndup(survey->arena, text, (size_t) (at - text)),
                                      endpoint_read(survey, at + 1).host);
         }
-        TREE_EACH (address, live)
+        MR_TREE_EACH (address, live)
                 require_node(survey, mr_tree_key(live, address_at), mr_tree_string(address));
 }
 
@@ -244,8 +244,8 @@ void survey_check(Survey *survey) {
 void survey_check_consents(Survey *survey) {
         bool is_blocked = mr_tree_size(survey->out.blockers) > 0;
 
-        TREE_EACH (host, survey->args->hosts)
-                TREE_EACH_IN (item, host, "withheld") {
+        MR_TREE_EACH (host, survey->args->hosts)
+                MR_TREE_EACH_IN (item, host, "withheld") {
                         const char *service = mr_tree_string(item) ?: "",
                                    *who = mr_tree_get_string(host, "name") ?: "this host";
                         (is_blocked ? survey_block : survey_note)(

@@ -50,8 +50,7 @@ static bool has_name(Survey *survey, const Found *member, const char *name) {
         if (mr_matches(name, LOOPBACK))
                 return member->host == survey->broker->host;
         for (size_t i = 0; i < MR_ELEMENTS(paths); i++)
-                if (strcasecmp(mr_tree_string(mr_tree_find(member->host, paths[i], false)) ?: "",
-                               name) == 0)
+                if (strcasecmp(mr_tree_find_string(member->host, paths[i]) ?: "", name) == 0)
                         return true;
         FOUND_EACH (other, survey->members)
                 if (mr_starts_with(server_of(survey, member, other->id) ?: "",
@@ -61,7 +60,7 @@ static bool has_name(Survey *survey, const Found *member, const char *name) {
 }
 
 static const Found *find_any_member(Survey *survey, const MrTree *addresses) {
-        TREE_EACH (address, addresses) {
+        MR_TREE_EACH (address, addresses) {
                 Endpoint wanted = endpoint_read(survey, mr_tree_string(address));
                 FOUND_EACH (member, survey->members)
                         if (client_endpoint(survey, member).port ==
@@ -90,7 +89,7 @@ static size_t count_servers(Survey *survey, const Found *member, const Found *ot
 }
 
 static const char *member_obstacle(Survey *survey, const Found *member) {
-        TREE_EACH (item, member->options) {
+        MR_TREE_EACH (item, member->options) {
                 const char *key = mr_tree_key(member->options, item_at),
                            *value = mr_tree_string(item);
                 if (survey_is_secret(key, value) ||
@@ -148,7 +147,7 @@ static void add_member(Survey *survey, Found *member, MrTree *section, MrTree *i
 
         found_note_changes(survey, member);
         add_server(survey, member, entry);
-        TREE_EACH (item, member->options) {
+        MR_TREE_EACH (item, member->options) {
                 const char *key = mr_tree_key(member->options, item_at),
                            *value = mr_tree_string(item);
                 MrTree *place = !founds_agree(survey->members, key, value, false) ? entry
@@ -180,7 +179,7 @@ static const MrTree *set_connect(Survey *survey, MrTree *inherited) {
                 const char *text = found_option(node, "zookeeper.connect") ?: "";
                 const MrTree *addresses = survey_split(
                         survey, mr_arena_strndup(survey->arena, text, strcspn(text, "/")), ',');
-                TREE_EACH (address, addresses)
+                MR_TREE_EACH (address, addresses)
                         if (!mr_tree_has_string(all, mr_tree_string(address)))
                                 mr_tree_append(all, mr_tree_copy(address));
         }

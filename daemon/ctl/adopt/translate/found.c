@@ -28,7 +28,7 @@ const char *found_property(const Found *node, const char *name) {
         _cleanup_free_ char *prefix = mr_strf("-D%s=", name);
         const char *value = NULL;
 
-        TREE_EACH_IN (word, node->process, "options")
+        MR_TREE_EACH_IN (word, node->process, "options")
                 if (mr_starts_with(mr_tree_string(word) ?: "", prefix))
                         value = mr_tree_string(word) + strlen(prefix);
         return value;
@@ -40,7 +40,7 @@ const char *found_path(Survey *survey, const Found *node, const char *path) {
         const MrTree *names =
                 survey_split(survey, mr_arena_strf(survey->arena, "%s/%s", cwd ?: "", path), '/');
 
-        TREE_EACH (name, names)
+        MR_TREE_EACH (name, names)
                 if (!mr_matches(mr_tree_string(name), "\\.\\.?"))
                         mr_tree_append(kept, mr_tree_copy(name));
                 else if (mr_streq(mr_tree_string(name), "..") && mr_tree_size(kept) > 0)
@@ -108,7 +108,7 @@ MrTree *found_entry(Survey *survey, const Found *node, const char *role, MrTree 
 }
 
 static void read_overrides(Survey *survey, Found *node) {
-        TREE_EACH_IN (argument, node->process, "arguments") {
+        MR_TREE_EACH_IN (argument, node->process, "arguments") {
                 const char *word = mr_tree_string(argument) ?: "";
                 if (mr_starts_with(word, "--override="))
                         word += strlen("--override=");
@@ -121,7 +121,7 @@ static void read_overrides(Survey *survey, Found *node) {
 
 /* kafka_2.13-3.6.0.redhat-00005.jar is 3.6.0. Confluent's suffixes stay, for checks.c. */
 static const char *read_version(Survey *survey, const Found *node) {
-        TREE_EACH_IN (jar, node->process, "jars") {
+        MR_TREE_EACH_IN (jar, node->process, "jars") {
                 const char *name = mr_tree_string(jar) ?: "";
                 if (!mr_matches(name, "kafka_2\\.[0-9]+-[0-9]+\\.[0-9]+\\.[0-9]+([.-].*)?\\.jar"))
                         continue;
@@ -145,7 +145,7 @@ static void read_kafka(Survey *survey, Found *node) {
         node->is_broker = !node->is_kraft || mr_tree_has_string(roles, "broker");
         node->log_dirs = survey_split(survey, found_option(node, "log.dirs") ?: found_option(node, "log.dir") ?: "/tmp/kafka-logs", ',');
         node->id = survey_number(found_option(node, "node.id") ?: found_option(node, "broker.id"));
-        TREE_EACH (dir, node->log_dirs) {
+        MR_TREE_EACH (dir, node->log_dirs) {
                 const MrTree *meta = found_properties(
                         survey, node,
                         mr_arena_strf(survey->arena, "%s/meta.properties", mr_tree_string(dir)));
@@ -208,11 +208,11 @@ static void read_process(Survey *survey, const MrTree *host, const MrTree *proce
 }
 
 void survey_find(Survey *survey) {
-        TREE_EACH (host, survey->args->hosts) {
+        MR_TREE_EACH (host, survey->args->hosts) {
                 if (mr_tree_get_string(host, "error"))
                         survey_block(survey, mr_tree_get_string(host, "name"), "%s",
                                      mr_tree_get_string(host, "error"));
-                TREE_EACH_IN (process, host, "processes")
+                MR_TREE_EACH_IN (process, host, "processes")
                         read_process(survey, host, process);
         }
 }

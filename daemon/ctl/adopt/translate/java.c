@@ -26,7 +26,7 @@ static bool is_secret(Survey *survey, const char *word) {
 }
 
 const char *found_secret_property(Survey *survey, const Found *node) {
-        TREE_EACH_IN (word, node->process, "options")
+        MR_TREE_EACH_IN (word, node->process, "options")
                 if (is_secret(survey, mr_tree_string(word) ?: ""))
                         return name_of(survey, mr_tree_string(word) + 2);
         return NULL;
@@ -82,9 +82,9 @@ static void read_word(Survey *survey, Found *node, const char *word, MrTree *jav
 MrTree *found_java(Survey *survey, Found *node) {
         MrTree *java = survey_own(survey, mr_tree_new_map());
 
-        TREE_EACH_IN (word, node->process, "options")
+        MR_TREE_EACH_IN (word, node->process, "options")
                 read_word(survey, node, mr_tree_string(word) ?: "", java);
-        TREE_EACH_IN (name, node->process, "variables")
+        MR_TREE_EACH_IN (name, node->process, "variables")
                 if (mr_matches(mr_tree_string(name) ?: "", VARIABLES))
                         survey_note(survey, node->title, "the environment variable %s is dropped",
                                     mr_tree_string(name));

@@ -35,7 +35,7 @@ const char *listener_protocol(Survey *survey, const Found *node, const char *nam
         const MrTree *pairs =
                 survey_split(survey, found_option(node, "listener.security.protocol.map"), ',');
 
-        TREE_EACH (pair, pairs) {
+        MR_TREE_EACH (pair, pairs) {
                 const MrTree *sides = survey_split(survey, mr_tree_string(pair), ':');
                 if (mr_tree_size(sides) == 2 &&
                     strcasecmp(mr_tree_string(mr_tree_at(sides, 0)), name) == 0)
@@ -96,7 +96,7 @@ void survey_add_listeners(Survey *survey) {
         const MrTree *texts = survey_split(survey, found_option(survey->broker, "listeners"), ',');
         MrTree *names = mr_tree_need_map(survey->inherited, "listeners");
 
-        TREE_EACH (text, texts) {
+        MR_TREE_EACH (text, texts) {
                 Endpoint old = endpoint_read(survey, mr_tree_string(text));
                 /* No client uses that of an earlier millrace, so it closes with the move to a new
                  * CA. */

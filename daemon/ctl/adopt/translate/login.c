@@ -48,12 +48,10 @@ static void add_address(Survey *survey, const Found *node, const char *listener)
                 survey,
                 found_option(node, "advertised.listeners") ?: found_option(node, "listeners"), ',');
 
-        TREE_EACH (text, texts) {
+        MR_TREE_EACH (text, texts) {
                 Endpoint endpoint = endpoint_read(survey, mr_tree_string(text));
-                const char *host =
-                        *endpoint.host
-                                ? endpoint.host
-                                : mr_tree_string(mr_tree_find(node->host, "host.fqdn", false));
+                const char *host = *endpoint.host ? endpoint.host
+                                                  : mr_tree_find_string(node->host, "host.fqdn");
                 if (host && strcasecmp(endpoint.name, listener) == 0)
                         mr_tree_set_int(
                                 tree_add_named(survey->out.login, "addresses", "host", host),

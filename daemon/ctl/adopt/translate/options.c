@@ -24,7 +24,7 @@ static void merge_dynamic(Survey *survey, Found *node) {
         const MrTree *dynamic =
                 mr_tree_get(mr_tree_get(survey->args->live, "options"), NUMBER_KEY(node->id));
 
-        TREE_EACH (item, dynamic) {
+        MR_TREE_EACH (item, dynamic) {
                 const char *key = mr_tree_key(dynamic, item_at), *value = mr_tree_string(item);
                 if (!value || mr_streq(value, found_option(node, key)) ||
                     mr_matches(key, ".*\\.throttled\\.rate|replica\\.alter\\..*"))
@@ -76,7 +76,7 @@ static void prepare(Survey *survey, Found *node) {
         merge_dynamic(survey, node);
         _cleanup_(mr_tree_freep) MrTree *options = mr_tree_copy(node->options);
 
-        TREE_EACH (item, options) {
+        MR_TREE_EACH (item, options) {
                 const char *key = mr_tree_key(options, item_at), *value = mr_tree_string(item);
                 if (!mr_matches(key, "listeners|[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)+")) {
                         /* It may be the rest of a password, after a missing backslash. */
@@ -151,7 +151,7 @@ static void add_node(Survey *survey, const Found *node) {
         MrTree *entry =
                 found_entry(survey, node, role, mr_tree_need_list(survey->inherited, "nodes"));
 
-        TREE_EACH (dir, node->log_dirs)
+        MR_TREE_EACH (dir, node->log_dirs)
                 add_once(entry, "logDirs", found_path(survey, node, mr_tree_string(dir)));
         if (metadata && node->is_kraft)
                 mr_tree_set_string(entry, "metadataLogDir", found_path(survey, node, metadata));

@@ -36,7 +36,7 @@ static size_t list_disks(Survey *survey, const Found *node, MrTree **ret) {
         *ret = survey_own(survey, mr_tree_copy(node->log_dirs));
         if (!metadata)
                 return 0;
-        TREE_EACH (dir, node->log_dirs)
+        MR_TREE_EACH (dir, node->log_dirs)
                 if (mr_streq(found_path(survey, node, mr_tree_string(dir)),
                              found_path(survey, node, metadata)))
                         return dir_at;
@@ -50,7 +50,7 @@ static MrTree *storage_of(const Found *node, const MrTree *disks, size_t metadat
         MrTree *storage = mr_tree_new_map();
 
         mr_tree_set_string(storage, "type", "jbod");
-        TREE_EACH (disk, disks) {
+        MR_TREE_EACH (disk, disks) {
                 MrTree *volume = mr_tree_append(mr_tree_need_list(storage, "volumes"),
                                                 found_volume(node, mr_tree_string(disk)));
                 mr_tree_set_int(volume, "id", (int64_t) disk_at);

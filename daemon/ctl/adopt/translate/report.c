@@ -52,7 +52,7 @@ const char *survey_join(Survey *survey, const MrTree *tree, const char *separato
 static void put_findings(const char *title, const MrTree *map, MrBuf *out) {
         if (mr_tree_size(map) > 0)
                 mr_buf_printf(out, "%s:\n", title);
-        TREE_EACH (who, map) {
+        MR_TREE_EACH (who, map) {
                 mr_buf_puts(out, "  - ");
                 put_text(mr_tree_key(map, who_at), out);
                 mr_buf_puts(out, mr_tree_size(who) > 0 ? "\n    (" : "");

@@ -215,8 +215,7 @@ static void look_at_all(const Look *look) {
         const MrTree *volumes = mr_tree_get(look->unit->properties, "volumes");
 
         host_permissions_observe(look->unit, look->faults);
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes) {
                 const char *adopted = mr_tree_get_string(volume, "directory");
                 if (adopted)
                         look_at_adopted(look, volume, adopted);

@@ -14,8 +14,7 @@ void host_look_save(const char *root, const MrTree *look) {
         const MrTree *claims = mr_tree_get(copy, "claims");
 
         /* A claim may get data while no hostd runs, so the file never says that one has none. */
-        for (size_t i = 0; i < mr_tree_size(claims); i++) {
-                MrTree *claim = mr_tree_at(claims, i);
+        MR_TREE_EACH (claim, claims) {
                 if (!mr_tree_get_bool(claim, "prepared", true) ||
                     mr_tree_get_bool(claim, "lost", false) || mr_tree_get(claim, "no_log"))
                         return;

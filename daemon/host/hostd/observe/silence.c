@@ -151,8 +151,7 @@ bool host_silence_check(const char *root, const HostConfig *config, const MrTree
         const MrTree *volumes = mr_tree_get(properties, "volumes");
         bool has_avoided = false;
 
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
+        MR_TREE_EACH (volume, volumes) {
                 const char *claim = mr_tree_get_string(volume, "claim");
                 const HostStorageClass *class = host_config_storage_class(
                         config, mr_tree_get_string(volume, "storage_class") ?: "");

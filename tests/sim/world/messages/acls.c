@@ -49,7 +49,7 @@ static void describe(const MrTree *acl, MrTree *resource, MrTree *entry) {
 void acls_describe(const SimRequest *r) {
         if (!has_authorizer(r->process))
                 return (void) mr_tree_set_int(r->response, "error_code", KAFKA_SECURITY_DISABLED);
-        TREE_EACH (acl, r->cluster->acls)
+        MR_TREE_EACH (acl, r->cluster->acls)
                 if (passes(acl, r->body)) {
                         MrTree *resource = tree_add(r->response, "resources");
                         describe(acl, resource, tree_add(resource, "acls"));
@@ -78,7 +78,7 @@ static void note(const SimRequest *r, const MrTree *acl, const char *verb) {
 }
 
 static bool is_stored(const SimCluster *cluster, const MrTree *wanted) {
-        TREE_EACH (acl, cluster->acls)
+        MR_TREE_EACH (acl, cluster->acls)
                 if (mr_tree_equal(acl, wanted))
                         return true;
         return false;
@@ -86,7 +86,7 @@ static bool is_stored(const SimCluster *cluster, const MrTree *wanted) {
 
 void acls_create(const SimRequest *r) {
         r->cluster->acls = r->cluster->acls ?: mr_tree_new_list();
-        TREE_EACH_IN (acl, r->body, "creations")
+        MR_TREE_EACH_IN (acl, r->body, "creations")
                 if (accepts(r, tree_add(r->response, "results")) && !is_stored(r->cluster, acl))
                         note(r, mr_tree_append(r->cluster->acls, mr_tree_copy(acl)), "gets");
 }
@@ -104,7 +104,7 @@ static void delete_matching(const SimRequest *r, const MrTree *filter, MrTree *r
 }
 
 void acls_delete(const SimRequest *r) {
-        TREE_EACH_IN (filter, r->body, "filters") {
+        MR_TREE_EACH_IN (filter, r->body, "filters") {
                 MrTree *result = tree_add(r->response, "filter_results");
                 if (accepts(r, result))
                         delete_matching(r, filter, result);
@@ -147,7 +147,7 @@ bool acls_allow(const SimProcess *process, const char *principal, const char *to
 
         if (!has_authorizer(process) || is_super_user(process, principal))
                 return true;
-        TREE_EACH (acl, process->cluster->acls) {
+        MR_TREE_EACH (acl, process->cluster->acls) {
                 if (!is_about(acl, topic))
                         continue;
                 has_acls = true;

@@ -23,14 +23,14 @@ void aliases_assign_address(SimKafka *kafka, MrTree *service, const MrTree *form
 }
 
 static const MrTree *service_at(const SimKafka *kafka, const char *address) {
-        TREE_EACH (service, objects_of(kafka, "Service"))
+        MR_TREE_EACH (service, objects_of(kafka, "Service"))
                 if (mr_streq(text_at(service, "spec.clusterIPs[0]"), address))
                         return service;
         return NULL;
 }
 
 const MrTree *aliases_resolve(const SimKafka *kafka, const char *host, const char *service) {
-        TREE_EACH (slice, objects_of(kafka, "EndpointSlice"))
+        MR_TREE_EACH (slice, objects_of(kafka, "EndpointSlice"))
                 if (mr_streq(text_at(slice, "endpoints[0].hostname"), host) &&
                     mr_streq(text_at(slice, "metadata.labels[\"kubernetes.io/service-name\"]"),
                              service))

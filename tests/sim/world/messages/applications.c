@@ -48,7 +48,7 @@ static int64_t port_reached(const SimKafka *kafka, const char *address, const Si
 
         if (!address_leads_to(kafka, address, process))
                 return 0;
-        TREE_EACH (port, mr_tree_find(service, "spec.ports", false))
+        MR_TREE_EACH (port, mr_tree_find(service, "spec.ports", false))
                 if (mr_tree_get_int(port, "port", 0) == port_of(address))
                         return container_port(pod_of(kafka, process->name),
                                               mr_tree_get(port, "targetPort")

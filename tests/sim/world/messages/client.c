@@ -99,7 +99,7 @@ static bool is_beyond_split(const KafkaClient *client, const SimProcess *process
 }
 
 static SimProcess *first_answering(const SimKafka *kafka, const KafkaClient *client) {
-        TREE_EACH (address, client->addresses)
+        MR_TREE_EACH (address, client->addresses)
                 RUNNING_EACH (process, kafka)
                         if (process->is_ready && process->cluster && !process->is_frozen &&
                             !process->is_refused && !is_beyond_split(client, process) &&

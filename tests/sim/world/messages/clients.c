@@ -26,7 +26,7 @@ static bool is_endpoint(const MrTree *service, const MrTree *pod) {
                      *selector = mr_tree_get(spec, "selector"),
                      *labels = mr_tree_find(pod, "metadata.labels", false);
 
-        TREE_EACH (value, selector)
+        MR_TREE_EACH (value, selector)
                 if (!mr_tree_equal(value, mr_tree_get(labels, mr_tree_key(selector, value_at))))
                         return false;
         return selector && (mr_tree_get_bool(spec, "publishNotReadyAddresses", false) ||
@@ -123,7 +123,7 @@ MrTree *sim_clients_served(const Sim *sim, const MrTree *status) {
         MrTree *served = mr_tree_new_list();
 
         /* While a listener waits for a new address, its clients keep the former one. */
-        TREE_EACH_IN (listener, status, "listeners") {
+        MR_TREE_EACH_IN (listener, status, "listeners") {
                 const char *servers = mr_tree_get_string(listener, "bootstrapServers");
                 is_reached |= mr_is_empty(servers) || can_bootstrap(kafka, cluster, servers);
         }
@@ -140,7 +140,7 @@ char *sim_clients_obstacle(const Sim *sim, const MrTree *status) {
         const SimKafka *kafka = sim->kafka;
         const SimCluster *cluster = cluster_of_clients(kafka);
 
-        TREE_EACH_IN (listener, status, "listeners")
+        MR_TREE_EACH_IN (listener, status, "listeners")
                 if (!can_bootstrap(kafka, cluster,
                                    mr_tree_get_string(listener, "bootstrapServers")))
                         return mr_strf("no broker is at the bootstrap address of %s",
@@ -162,7 +162,7 @@ static bool is_behind_bootstrap(const SimKafka *kafka, const SimProcess *process
         /* A listener keeps the number in its name when its port changes. */
         const int number = atoi(strchr(strstr(own, "://") + strlen("://"), ':') + 1);
 
-        TREE_EACH (port, mr_tree_find(service, "spec.ports", false))
+        MR_TREE_EACH (port, mr_tree_find(service, "spec.ports", false))
                 if (mr_tree_get_int(port, "port", 0) == number)
                         return is_endpoint(service, pod_of(kafka, process->name));
         return false;

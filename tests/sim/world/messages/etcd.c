@@ -43,7 +43,7 @@ static void keep_progress(MrTree *pod, const MrTree *present) {
 }
 
 static void put_back(SimKafka *kafka, const char *kind, const MrTree *restored) {
-        TREE_EACH (old, restored) {
+        MR_TREE_EACH (old, restored) {
                 const char *name = mr_tree_key(restored, old_at);
                 const MrTree *present = mr_tree_get(objects_of(kafka, kind), name);
                 if (mr_tree_equal(old, present))

@@ -14,11 +14,11 @@ static bool selects(const MrTree *budget, const MrTree *pod) {
         const MrTree *labels = find(pod, "metadata.labels"),
                      *wanted = find(budget, "spec.selector.matchLabels");
 
-        TREE_EACH (value, wanted)
+        MR_TREE_EACH (value, wanted)
                 if (!mr_tree_equal(value, mr_tree_get(labels, mr_tree_key(wanted, value_at))))
                         return false;
-        TREE_EACH (rule, find(budget, "spec.selector.matchExpressions"))
-                TREE_EACH_IN (value, rule, "values")
+        MR_TREE_EACH (rule, find(budget, "spec.selector.matchExpressions"))
+                MR_TREE_EACH_IN (value, rule, "values")
                         if (mr_tree_equal(value,
                                           mr_tree_get(labels, mr_tree_get_string(rule, "key"))))
                                 return false;
@@ -26,7 +26,7 @@ static bool selects(const MrTree *budget, const MrTree *pod) {
 }
 
 static const MrTree *budget_of(const SimKafka *kafka, const MrTree *pod) {
-        TREE_EACH (budget, objects_of(kafka, BUDGET))
+        MR_TREE_EACH (budget, objects_of(kafka, BUDGET))
                 if (selects(budget, pod))
                         return budget;
         return NULL;
@@ -35,7 +35,7 @@ static const MrTree *budget_of(const SimKafka *kafka, const MrTree *pod) {
 size_t evictions_count_budgets(const SimKafka *kafka, const MrTree *pod) {
         size_t n = 0;
 
-        TREE_EACH (budget, objects_of(kafka, BUDGET))
+        MR_TREE_EACH (budget, objects_of(kafka, BUDGET))
                 n += selects(budget, pod);
         return n;
 }
@@ -43,7 +43,7 @@ size_t evictions_count_budgets(const SimKafka *kafka, const MrTree *pod) {
 int64_t evictions_count_pods(const SimKafka *kafka, const MrTree *budget) {
         int64_t n = 0;
 
-        TREE_EACH (pod, objects_of(kafka, POD))
+        MR_TREE_EACH (pod, objects_of(kafka, POD))
                 n += selects(budget, pod);
         return n;
 }
@@ -64,7 +64,7 @@ static bool evictions_allow(const SimKafka *kafka, const MrTree *pod) {
         if (evictions_count_budgets(kafka, pod) > 1 ||
             (!find(budget, "spec.minAvailable") && !find(budget, "spec.maxUnavailable")))
                 return false;
-        TREE_EACH (other, objects_of(kafka, POD))
+        MR_TREE_EACH (other, objects_of(kafka, POD))
                 if (selects(budget, other)) {
                         n++;
                         n_healthy += is_healthy(other);
@@ -88,7 +88,7 @@ bool evictions_refuse_restart(const SimKafka *kafka, const MrTree *pod) {
 const char *sim_kubernetes_held_drain(const Sim *sim) {
         const MrTree *all = sim->kafka->kubernetes->neighbours;
 
-        TREE_EACH (neighbours, all)
+        MR_TREE_EACH (neighbours, all)
                 if (mr_tree_get(neighbours, "drain"))
                         return mr_tree_key(all, neighbours_at);
         return NULL;
@@ -97,7 +97,7 @@ const char *sim_kubernetes_held_drain(const Sim *sim) {
 void evictions_review(SimKafka *kafka) {
         const MrTree *all = kafka->kubernetes->neighbours;
 
-        TREE_EACH (neighbours, all) {
+        MR_TREE_EACH (neighbours, all) {
                 MrTree *pod = pod_of(kafka, mr_tree_key(all, neighbours_at));
                 if (!mr_tree_get(neighbours, "drain") || (pod && !evictions_allow(kafka, pod)))
                         continue;

@@ -36,7 +36,7 @@ static bool lacks(const SimKafka *kafka, const char *kind, const MrTree *source)
 static bool fails_to_pull(const SimKafka *kafka, const MrTree *spec) {
         if (strstr(mr_tree_get_string(spec, "image") ?: "", "/missing:"))
                 return true;
-        TREE_EACH_IN (login, spec, "imagePullSecrets") {
+        MR_TREE_EACH_IN (login, spec, "imagePullSecrets") {
                 MrTree *pulled = objects_of(kafka, PULLED);
                 const char *name = mr_tree_get_string(login, "name");
                 if (!mr_tree_get(pulled, name) && lacks(kafka, "Secret", login))
@@ -47,7 +47,7 @@ static bool fails_to_pull(const SimKafka *kafka, const MrTree *spec) {
 }
 
 bool files_block_pod(const SimKafka *kafka, const MrTree *spec) {
-        TREE_EACH (inner, spec)
+        MR_TREE_EACH (inner, spec)
                 if (files_block_pod(kafka, inner))
                         return true;
         return fails_to_pull(kafka, spec) ||
@@ -60,7 +60,7 @@ bool files_block_pod(const SimKafka *kafka, const MrTree *spec) {
 static bool is_projected(const MrTree *pod, const char *file) {
         const MrTree *volume = mr_tree_element(find(pod, "spec.volumes"), "name", "millrace-node");
 
-        TREE_EACH (source, find(volume, "projected.sources"))
+        MR_TREE_EACH (source, find(volume, "projected.sources"))
                 if (mr_tree_element(mr_tree_get(mr_tree_at(source, 0), "items"), "path", file))
                         return true;
         return false;

@@ -36,7 +36,7 @@ static void review_claim(SimKafka *kafka, const char *name, MrTree *claim) {
 }
 
 static bool has_disk(const MrTree *claims, size_t number) {
-        TREE_EACH (claim, claims)
+        MR_TREE_EACH (claim, claims)
                 if (mr_tree_get_int(claim, "disk", -1) == (int64_t) number)
                         return true;
         return false;
@@ -45,7 +45,7 @@ static bool has_disk(const MrTree *claims, size_t number) {
 void sim_hosts_review(SimKafka *kafka) {
         Sim *sim = kafka->sim;
 
-        TREE_EACH (claim, sim->claims)
+        MR_TREE_EACH (claim, sim->claims)
                 review_claim(kafka, mr_tree_key(sim->claims, claim_at), claim);
         SIM_EACH (disk, kafka->disks) {
                 const bool is_gone = disk->is_in_pod ? disk->is_gone
@@ -89,7 +89,7 @@ static SimProcess *launch(Sim *sim, const SimNode *node) {
         if (!files_suffice_on_host(sim, node, launch.properties) ||
             tree_count(mr_tree_get(sim->instances, node->instance), START_FAULTS) > 0)
                 return NULL;
-        TREE_EACH_IN (volume, node->running, "volumes") {
+        MR_TREE_EACH_IN (volume, node->running, "volumes") {
                 const char *name = mr_tree_get_string(volume, "claim");
                 MrTree *claim = mr_tree_get(sim->claims, name);
                 if (!claim || mr_tree_get_bool(claim, "lost", false) ||

@@ -132,7 +132,7 @@ static void lose_owner(SimKafka *kafka, const char *kind, MrTree *object, const 
 void kubernetes_collect(SimKafka *kafka, const char *owner_uid) {
         const MrTree *kinds = kafka->kubernetes->objects;
 
-        TREE_EACH (objects, kinds)
+        MR_TREE_EACH (objects, kinds)
                 for (size_t i = mr_tree_size(objects); i-- > 0;)
                         lose_owner(kafka, mr_tree_key(kinds, objects_at), mr_tree_at(objects, i),
                                    owner_uid);
@@ -174,8 +174,8 @@ void sim_kubernetes_regain_rights(Sim *sim) {
 
         sim_note(sim, "the daemon has all its rights");
         sim_watch_regain_rights(sim->kafka->kubernetes->watch);
-        TREE_EACH (objects, kinds)
-                TREE_EACH (object, objects)
+        MR_TREE_EACH (objects, kinds)
+                MR_TREE_EACH (object, objects)
                         if (!mr_streq(mr_tree_key(kinds, objects_at), PULLED))
                                 object_changed(sim->kafka, mr_tree_key(kinds, objects_at), object,
                                                NULL);
@@ -183,7 +183,7 @@ void sim_kubernetes_regain_rights(Sim *sim) {
 
 /* Argo CD prunes what has its label, is not in Git and has no owner. */
 void sim_kubernetes_prune(Sim *sim) {
-        TREE_EACH (claim, objects_of(sim->kafka, CLAIM)) {
+        MR_TREE_EACH (claim, objects_of(sim->kafka, CLAIM)) {
                 const MrTree *metadata = mr_tree_get(claim, "metadata");
                 const char *options = mr_tree_get_string(mr_tree_get(metadata, "annotations"),
                                                          "argocd.argoproj.io/sync-options");

@@ -87,7 +87,7 @@ bool sim_origin_has_vanished(const Sim *sim, const char *node) {
 size_t sim_origins_count(const Sim *sim, const char *flag) {
         size_t n = 0;
 
-        TREE_EACH (origin, all_origins(sim))
+        MR_TREE_EACH (origin, all_origins(sim))
                 n += is(origin, flag);
         return n;
 }
@@ -97,7 +97,7 @@ void sim_origins_observe(Sim *sim, MrTree *answer) {
                 return;
         MrTree *all = mr_tree_need_map(mr_tree_get(answer, "host"), "origins");
 
-        TREE_EACH (origin, all_origins(sim)) {
+        MR_TREE_EACH (origin, all_origins(sim)) {
                 const char *name = mr_tree_key(all_origins(sim), origin_at);
                 mr_tree_set_bool(mr_tree_need_map(mr_tree_get(answer, "host"), "consents"),
                                  mr_tree_get_string(origin, "service"), true);
@@ -138,7 +138,7 @@ static void prepare(MrTree *origin, const MrTree *step) {
         mr_tree_set_bool(origin, "recorded", true);
         mr_tree_set_string(origin, "owner", text(step, "owner"));
         mr_tree_set_string(origin, "cluster_id", text(step, "cluster_id"));
-        TREE_EACH_IN (volume, step, "volumes")
+        MR_TREE_EACH_IN (volume, step, "volumes")
                 mr_tree_set_string(mr_tree_need_map(origin, "directories"), text(volume, "claim"),
                                    text(volume, "directory"));
 }

@@ -62,7 +62,7 @@ static bool report_neighbours(const SimKafka *kafka, const MrTree *pod, MrTree *
 /* --- claims */
 
 static bool is_in_use(const SimKafka *kafka, const SimDisk *disk) {
-        TREE_EACH (pod, objects_of(kafka, POD)) {
+        MR_TREE_EACH (pod, objects_of(kafka, POD)) {
                 const MrTree *disks = find(pod, "sim.disks");
                 for (size_t i = 0; i < mr_tree_size(disks); i++)
                         if (disk_of(kafka, disks, mr_tree_key(disks, i)) == disk)
@@ -159,7 +159,7 @@ static void set_status(SimKafka *kafka, MrTree *pod, MrTree *take_status) {
         if (mr_tree_equal(status, find(pod, "sim.status")))
                 return;
         mr_tree_set(hidden(pod), "status", mr_tree_copy(status));
-        TREE_EACH_IN (condition, status, "conditions")
+        MR_TREE_EACH_IN (condition, status, "conditions")
                 date_condition(condition, pod);
         mr_tree_set(pod, "status", TAKE(status));
         object_changed(kafka, POD, pod, NULL);
@@ -239,7 +239,7 @@ static bool schedule(SimKafka *kafka, MrTree *pod) {
                                                                  : "no match");
                 return false;
         }
-        TREE_EACH (volume, find(pod, "spec.volumes")) {
+        MR_TREE_EACH (volume, find(pod, "spec.volumes")) {
                 const char *name = mr_tree_string(find(volume, "persistentVolumeClaim.claimName"));
                 const MrTree *claim = name ? mr_tree_get(objects_of(kafka, CLAIM), name) : NULL;
                 _cleanup_free_ char *why = name ? sizes_refuse_claim(kafka, name) : NULL;
@@ -249,7 +249,7 @@ static bool schedule(SimKafka *kafka, MrTree *pod) {
                 }
                 tree_carry(disks, mr_tree_get_string(volume, "name"), find(claim, "sim"), "disk");
         }
-        TREE_EACH (volume, find(pod, "spec.volumes")) {
+        MR_TREE_EACH (volume, find(pod, "spec.volumes")) {
                 const char *name = mr_tree_get_string(volume, "name");
                 if (!mr_tree_get(volume, "emptyDir") || !mr_starts_with(name, "data"))
                         continue;
@@ -306,7 +306,7 @@ static int launch(SimKafka *kafka, MrTree *pod) {
             !files_give_zone(pod, mr_tree_get_string(files, "launch")) ||
             !files_suffice_in_pod(kafka, pod, launch.properties))
                 return 1;
-        TREE_EACH (mount, find(pod, "spec.containers[0].volumeMounts")) {
+        MR_TREE_EACH (mount, find(pod, "spec.containers[0].volumeMounts")) {
                 const char *path = mr_tree_get_string(mount, "mountPath");
                 SimDisk *disk =
                         disk_of(kafka, find(pod, "sim.disks"), mr_tree_get_string(mount, "name"));
@@ -353,7 +353,7 @@ static void follow_spec(SimKafka *kafka, MrTree *pod) {
 void kubernetes_restart_kubelet(SimKafka *kafka, const char *node, int64_t sec) {
         if (!kafka->kubernetes || kafka->kubernetes->tells_zone)
                 return;
-        TREE_EACH (pod, objects_of(kafka, POD))
+        MR_TREE_EACH (pod, objects_of(kafka, POD))
                 if (!node || mr_streq(node, node_of(pod)))
                         mr_tree_set_int(hidden(pod), "unprobed",
                                         (int64_t) (kafka->sim->now + (uint64_t) sec * SIM_SEC));
@@ -486,7 +486,7 @@ void sim_kubernetes_delete_pod(Sim *sim, const char *name) {
         if (!node_of(pod))
                 return;
         sim_kafka_take_down(sim, node_of(pod), true);
-        TREE_EACH (claim, objects_of(kafka, CLAIM)) {
+        MR_TREE_EACH (claim, objects_of(kafka, CLAIM)) {
                 SimDisk *disk = disk_of(kafka, find(claim, "sim"), "disk");
                 if (object_is_deleted(claim) && disk && mr_streq(disk->node, node_of(pod)))
                         sim_kafka_wipe(sim, disk);

@@ -110,7 +110,7 @@ static void configure_zookeeper(SimProcess *process) {
         process->id = atoi(strrchr(process->name, '-') + 1) + 1;
         process->is_voter = process->uses_zookeeper = true;
         process->listed = mr_tree_new_map();
-        TREE_EACH (value, process->file) {
+        MR_TREE_EACH (value, process->file) {
                 const char *key = mr_tree_key(process->file, value_at);
                 if (mr_starts_with(key, "server.") &&
                     !mr_ends_with(mr_tree_string(value), ":observer"))
@@ -154,7 +154,7 @@ static void open_dirs(SimProcess *process, const SimLaunch *launch) {
 
 /* Takes "NAME VALUE" and "NAME=VALUE". */
 static const char *argument(const MrTree *arguments, const char *name) {
-        TREE_EACH (item, arguments) {
+        MR_TREE_EACH (item, arguments) {
                 const char *text = mr_tree_string(item);
                 if (mr_streq(text, name))
                         return mr_tree_string(mr_tree_at(arguments, item_at + 1));

@@ -139,7 +139,7 @@ static bool knows_address_of(const SimProcess *process, const SimProcess *other)
         _cleanup_free_ char *list =
                 mr_strdup(mr_tree_get_string(process->file, "controller.quorum.bootstrap.servers"));
 
-        TREE_EACH (voter, process->listed)
+        MR_TREE_EACH (voter, process->listed)
                 if (process_listens(other, mr_tree_get_string(voter, "address")))
                         return true;
         for (char *rest = list, *address; (address = strsep(&rest, ","));)

@@ -11,8 +11,8 @@
 static uint64_t mebibytes_of(const MrTree *pod) {
         uint64_t most = 0;
 
-        TREE_EACH (list, mr_tree_get(pod, "spec"))
-                TREE_EACH (container, list) {
+        MR_TREE_EACH (list, mr_tree_get(pod, "spec"))
+                MR_TREE_EACH (container, list) {
                         const uint64_t own =
                                 sizes_request(mr_tree_get(container, "resources"), "memory") >> 20;
                         most = own > most ? own : most;
@@ -36,7 +36,7 @@ static void add_quota(MrTree *list, const char *name, const char *resource, uint
 static uint64_t mebibytes_used(const SimKafka *kafka) {
         uint64_t sum = 0;
 
-        TREE_EACH (pod, objects_of(kafka, POD))
+        MR_TREE_EACH (pod, objects_of(kafka, POD))
                 sum += mebibytes_of(pod);
         return sum;
 }

@@ -75,7 +75,7 @@ static void add_topics(const SimRequest *r) {
                 SIM_EACH (partition, topic->partitions)
                         add_partition(partition, entry);
         }
-        TREE_EACH (topic, wanted) {
+        MR_TREE_EACH (topic, wanted) {
                 const char *name = mr_tree_get_string(topic, "name");
                 if (!topic_find(r->cluster, name))
                         mr_tree_set_int(tree_add_named(r->response, "topics", "name", name),
@@ -147,7 +147,7 @@ static void describe_quorum(const SimRequest *r) {
         mr_tree_set_int(entry, "leader_id", cluster->leader->id);
         mr_tree_set_int(entry, "leader_epoch", cluster->epoch);
         mr_tree_set_int(entry, "high_watermark", METADATA_END);
-        TREE_EACH (voter, voters) {
+        MR_TREE_EACH (voter, voters) {
                 const char *id = mr_tree_key(voters, voter_at);
                 add_fetcher(tree_add(entry, "current_voters"), atoi(id),
                             mr_tree_get_string(voter, "directory"),
@@ -163,14 +163,14 @@ static void describe_quorum(const SimRequest *r) {
 }
 
 static void api_versions(const SimRequest *r) {
-        TREE_EACH (level, r->cluster->features)
+        MR_TREE_EACH (level, r->cluster->features)
                 mr_tree_set(tree_add_named(r->response, "finalized_features", "name",
                                            mr_tree_key(r->cluster->features, level_at)),
                             "max_version_level", mr_tree_copy(level));
 }
 
 static void describe_configs(const SimRequest *r) {
-        TREE_EACH_IN (resource, r->body, "resources") {
+        MR_TREE_EACH_IN (resource, r->body, "resources") {
                 const char *name = mr_tree_get_string(resource, "resource_name");
                 const int64_t type = mr_tree_get_int(resource, "resource_type", 0);
                 const SimKafkaTopic *topic =
@@ -244,7 +244,7 @@ static void list_offsets(const SimRequest *r) {
                 const MrTree *topic = mr_tree_element(mr_tree_get(r->body, "topics"), "name",
                                                       partition->topic->name);
                 const SimLog *log = log_find(partition, r->process);
-                TREE_EACH_IN (asked, topic, "partitions") {
+                MR_TREE_EACH_IN (asked, topic, "partitions") {
                         if (mr_tree_get_int(asked, "partition_index", -1) != partition->index)
                                 continue;
                         MrTree *entry = add_entry(r->response, partition);
@@ -267,7 +267,7 @@ static void describe_quotas(const SimRequest *r) {
         MrTree *entry = tree_add(r->response, "entries");
 
         mr_tree_set(tree_add_named(entry, "entity", "entity_type", "user"), "entity_name", NULL);
-        TREE_EACH (value, r->cluster->quotas)
+        MR_TREE_EACH (value, r->cluster->quotas)
                 mr_tree_set(tree_add_named(entry, "values", "key",
                                            mr_tree_key(r->cluster->quotas, value_at)),
                             "value", mr_tree_copy(value));

@@ -46,12 +46,12 @@ static void review_route(SimKafka *kafka, MrTree *route) {
 }
 
 void routers_review(SimKafka *kafka) {
-        TREE_EACH (route, objects_of(kafka, ROUTE))
+        MR_TREE_EACH (route, objects_of(kafka, ROUTE))
                 review_route(kafka, route);
 }
 
 const char *routers_service(const SimKafka *kafka, const char *host) {
-        TREE_EACH (route, objects_of(kafka, ROUTE))
+        MR_TREE_EACH (route, objects_of(kafka, ROUTE))
                 if (mr_streq(mr_tree_string(mr_tree_find(route, "status.ingress[0].host", false)),
                              host) &&
                     !is_held_by_another(kafka, route))

@@ -30,7 +30,7 @@ static unsigned answer(const ApiCall *call, const MrTree *object) {
 /* --- admission */
 
 static void mirror_images(const MrTree *containers) {
-        TREE_EACH (container, containers) {
+        MR_TREE_EACH (container, containers) {
                 _cleanup_free_ char *image =
                         mr_strf(MIRROR "%s", mr_tree_get_string(container, "image"));
                 if (!mr_starts_with(image, MIRROR MIRROR))
@@ -65,7 +65,7 @@ static unsigned try_pod(const ApiCall *call) {
 
 /* A strategic patch finds a container by its name. */
 static void resize(MrTree *pod, const MrTree *patch) {
-        TREE_EACH (wanted, find(patch, "spec.containers")) {
+        MR_TREE_EACH (wanted, find(patch, "spec.containers")) {
                 MrTree *own = mr_tree_element(find(pod, "spec.containers"), "name",
                                               mr_tree_get_string(wanted, "name"));
                 mr_tree_set(own, "resources",

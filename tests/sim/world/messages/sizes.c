@@ -41,7 +41,7 @@ static const char *refusal_for(const SimKafka *kafka, const MrTree *pod) {
 }
 
 bool sizes_are_refused(const SimKafka *kafka, const MrTree *pod) {
-        TREE_EACH (other, objects_of(kafka, POD))
+        MR_TREE_EACH (other, objects_of(kafka, POD))
                 if (has_neighbour(kafka, NULL, "sharing") && find(other, "sim.granted") &&
                     mr_streq(refusal_for(kafka, other), "Deferred"))
                         return true;
@@ -80,7 +80,7 @@ const MrTree *sizes_grant(const SimKafka *kafka, MrTree *pod) {
         MrTree *granted =
                 mr_tree_set(own, "granted", asked ? mr_tree_copy(asked) : mr_tree_new_map());
         const MrTree *limits = mr_tree_get(asked, "limits");
-        TREE_EACH (limit, limits)
+        MR_TREE_EACH (limit, limits)
                 if (!mr_tree_get(mr_tree_get(asked, "requests"), mr_tree_key(limits, limit_at)))
                         mr_tree_set(mr_tree_need_map(granted, "requests"),
                                     mr_tree_key(limits, limit_at), mr_tree_copy(limit));

@@ -84,9 +84,9 @@ static void describe(const SimRequest *r, const char *name) {
 }
 
 void users_describe(const SimRequest *r) {
-        TREE_EACH_IN (user, r->body, "users")
+        MR_TREE_EACH_IN (user, r->body, "users")
                 describe(r, mr_tree_get_string(user, "name"));
-        TREE_EACH (user, r->cluster->users)
+        MR_TREE_EACH (user, r->cluster->users)
                 if (tree_count(r->body, "users") == 0 &&
                     has_credential(user, r->process->passwords_lost_before))
                         describe(r, mr_tree_key(r->cluster->users, user_at));
@@ -173,11 +173,11 @@ static void add_result(const SimRequest *r, const char *name, int code) {
 }
 
 void users_alter(const SimRequest *r) {
-        TREE_EACH_IN (entry, r->body, "deletions")
+        MR_TREE_EACH_IN (entry, r->body, "deletions")
                 add_result(r, mr_tree_get_string(entry, "name"), check_deletion(r, entry));
-        TREE_EACH_IN (entry, r->body, "upsertions")
+        MR_TREE_EACH_IN (entry, r->body, "upsertions")
                 add_result(r, mr_tree_get_string(entry, "name"), KAFKA_OK);
-        TREE_EACH_IN (result, r->response, "results") {
+        MR_TREE_EACH_IN (result, r->response, "results") {
                 const char *name = mr_tree_get_string(result, "user");
                 const MrTree *credential =
                         mr_tree_element(mr_tree_get(r->body, "upsertions"), "name", name);

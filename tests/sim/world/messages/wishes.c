@@ -11,17 +11,14 @@ static const MrTree *document(const SimKafka *kafka, const char *kind, const cha
         return mr_tree_get(kafka->documents, key);
 }
 
-static const char *text_at(const MrTree *tree, const char *path) {
-        return mr_tree_string(mr_tree_find(tree, path, false));
-}
-
 static bool is_deleted(const MrTree *resource) {
-        return text_at(resource, "metadata.deletionTimestamp");
+        return mr_tree_find_string(resource, "metadata.deletionTimestamp");
 }
 
 static bool is_about(const MrTree *resource, const SimKafkaTopic *topic) {
         return mr_streq(mr_tree_get_string(resource, "kind"), "KafkaTopic") &&
-               mr_streq(text_at(resource, "spec.topicName") ?: text_at(resource, "metadata.name"),
+               mr_streq(mr_tree_find_string(resource, "spec.topicName")
+                                ?: mr_tree_find_string(resource, "metadata.name"),
                         topic->name);
 }
 
@@ -29,7 +26,7 @@ static bool is_about(const MrTree *resource, const SimKafkaTopic *topic) {
 MrTree *wishes_as_text(const MrTree *config) {
         MrTree *texts = mr_tree_new_map();
 
-        TREE_EACH (value, config) {
+        MR_TREE_EACH (value, config) {
                 _cleanup_buf_ MrBuf text = {};
                 if (mr_tree_text(value, &text))
                         mr_tree_set_string(texts, mr_tree_key(config, value_at),
@@ -42,7 +39,7 @@ static SimOptions wished_options(const SimKafka *kafka, const SimKafkaTopic *top
         SimOptions options = {
                 .file = mr_tree_get(document(kafka, "Kafka", topic->cluster->owner), "options")};
 
-        TREE_EACH (resource, kafka->documents)
+        MR_TREE_EACH (resource, kafka->documents)
                 if (is_about(resource, topic) && !is_deleted(resource))
                         options.topic = mr_tree_get(resource, "options");
         return options;
@@ -57,8 +54,8 @@ bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster) {
 }
 
 static bool asks_to_stop(const SimKafka *kafka) {
-        return mr_streq(text_at(document(kafka, "Kafka", "c"),
-                                "metadata.annotations[\"millrace.io/stop\"]"),
+        return mr_streq(mr_tree_find_string(document(kafka, "Kafka", "c"),
+                                            "metadata.annotations[\"millrace.io/stop\"]"),
                         "default/c");
 }
 
@@ -105,8 +102,8 @@ bool wishes_rest(const SimKafka *kafka, const SimProcess *process) {
 
         if (!machine || !machine->is_drained)
                 return false;
-        TREE_EACH (entry, mr_tree_find(document(kafka, "Kafka", process->owner),
-                                       "spec.inherited.nodes", false))
+        MR_TREE_EACH (entry, mr_tree_find(document(kafka, "Kafka", process->owner),
+                                          "spec.inherited.nodes", false))
                 if (mr_tree_get_int(entry, "id", -1) == process->id &&
                     mr_streq(mr_tree_get_string(entry, "host"), machine->name))
                         return true;
@@ -130,11 +127,12 @@ char *sim_wishes_unmet(const Sim *sim) {
         const SimKafka *kafka = sim->kafka;
         const SimCluster *cluster = kafka->clusters.items[0];
 
-        TREE_EACH (resource, kafka->documents)
-                if (mr_streq(text_at(resource, "kind"), "KafkaTopic") && !is_deleted(resource) &&
-                    !topic_find(cluster, text_at(resource, "metadata.name")))
+        MR_TREE_EACH (resource, kafka->documents)
+                if (mr_streq(mr_tree_find_string(resource, "kind"), "KafkaTopic") &&
+                    !is_deleted(resource) &&
+                    !topic_find(cluster, mr_tree_find_string(resource, "metadata.name")))
                         return mr_strf("topic %s is not created",
-                                       text_at(resource, "metadata.name"));
+                                       mr_tree_find_string(resource, "metadata.name"));
         SIM_EACH (broker, cluster->brokers)
                 SIM_EACH (topic, cluster->topics)
                         if (broker_process(cluster, broker->id) && !topic->is_deleted &&
@@ -146,9 +144,9 @@ char *sim_wishes_unmet(const Sim *sim) {
 }
 
 bool wishes_skip_check(const SimKafka *kafka) {
-        TREE_EACH (resource, kafka->documents)
-                if (mr_streq(text_at(resource, "metadata.annotations[\"strimzi.io/"
-                                               "skip-broker-scaledown-check\"]"),
+        MR_TREE_EACH (resource, kafka->documents)
+                if (mr_streq(mr_tree_find_string(resource, "metadata.annotations[\"strimzi.io/"
+                                                           "skip-broker-scaledown-check\"]"),
                              "true"))
                         return true;
         return false;
@@ -166,7 +164,7 @@ static void review_disk(const SimKafka *kafka, SimDisk *disk) {
         const MrTree *storage = mr_tree_get(pool_of(kafka, disk->node), "storage");
 
         note_claim(disk, storage, "data");
-        TREE_EACH_IN (volume, storage, "volumes") {
+        MR_TREE_EACH_IN (volume, storage, "volumes") {
                 _cleanup_free_ char *prefix =
                         mr_strf("data-%" PRId64, mr_tree_get_int(volume, "id", -1));
                 note_claim(disk, volume, prefix);
@@ -215,7 +213,7 @@ static void note_deletion(SimKafka *kafka, const StoreEvent *event, const MrTree
                                      mr_starts_with(disk->node ?: "", prefix);
         ledger_forgive(kafka);
         if (kafka->kubernetes)
-                kubernetes_collect(kafka, text_at(resource, "metadata.uid"));
+                kubernetes_collect(kafka, mr_tree_find_string(resource, "metadata.uid"));
 }
 
 void wishes_follow(void *userdata, const StoreEvent *event) {

@@ -39,7 +39,7 @@ static void clear_elr(const SimRequest *r, const SimKafkaTopic *topic) {
 }
 
 static void set_options(const SimRequest *r, const MrTree *changes, MrTree *options) {
-        TREE_EACH (change, changes) {
+        MR_TREE_EACH (change, changes) {
                 const char *key = text(change, "name"), *value = text(change, "value");
                 if (!mr_streq(value, text(options, key)))
                         model_changed(r->kafka, "option %s = %s", key, value ?: "(deleted)");
@@ -49,7 +49,7 @@ static void set_options(const SimRequest *r, const MrTree *changes, MrTree *opti
 }
 
 static void alter_configs(const SimRequest *r) {
-        TREE_EACH_IN (resource, r->body, "resources") {
+        MR_TREE_EACH_IN (resource, r->body, "resources") {
                 const char *name = text(resource, "resource_name");
                 const int64_t type = mr_tree_get_int(resource, "resource_type", 0);
                 const MrTree *changes = mr_tree_get(resource, "configs");
@@ -79,9 +79,9 @@ static void alter_configs(const SimRequest *r) {
 }
 
 static void alter_quotas(const SimRequest *r) {
-        TREE_EACH_IN (entry, r->body, "entries") {
+        MR_TREE_EACH_IN (entry, r->body, "entries") {
                 tree_carry(tree_add(r->response, "entries"), "entity", entry, "entity");
-                TREE_EACH_IN (op, entry, "ops") {
+                MR_TREE_EACH_IN (op, entry, "ops") {
                         mr_tree_remove(r->cluster->quotas, text(op, "key"));
                         if (!mr_tree_get_bool(op, "remove", false))
                                 tree_carry(r->cluster->quotas, text(op, "key"), op, "value");
@@ -92,7 +92,7 @@ static void alter_quotas(const SimRequest *r) {
 /* --- topics */
 
 static void create_topics(const SimRequest *r) {
-        TREE_EACH_IN (wanted, r->body, "topics") {
+        MR_TREE_EACH_IN (wanted, r->body, "topics") {
                 const char *name = text(wanted, "name");
                 const int n = abs((int) mr_tree_get_int(wanted, "num_partitions", 1)),
                           factor = abs((int) mr_tree_get_int(wanted, "replication_factor", 1));
@@ -111,7 +111,7 @@ static void create_topics(const SimRequest *r) {
 }
 
 static void delete_topics(const SimRequest *r) {
-        TREE_EACH_IN (wanted, r->body, "topics") {
+        MR_TREE_EACH_IN (wanted, r->body, "topics") {
                 const char *id = text(wanted, "topic_id");
                 MrTree *result = tree_add_named(r->response, "responses", "topic_id", id);
                 fail(result, KAFKA_UNKNOWN_TOPIC_ID);
@@ -126,7 +126,7 @@ static void delete_topics(const SimRequest *r) {
 }
 
 static void create_partitions(const SimRequest *r) {
-        TREE_EACH_IN (wanted, r->body, "topics") {
+        MR_TREE_EACH_IN (wanted, r->body, "topics") {
                 SimKafkaTopic *topic = topic_find(r->cluster, text(wanted, "name"));
                 const int n = (int) mr_tree_get_int(wanted, "count", 0);
                 MrTree *result =
@@ -159,7 +159,7 @@ static int begin(const SimRequest *r, SimAssignment *a, const MrTree *list) {
         const bool checks_cordons = strcmp(r->process->version, "4.3.2") >= 0;
         SimIds target = {};
 
-        TREE_EACH (id, list) {
+        MR_TREE_EACH (id, list) {
                 if (!broker_find(r->cluster, (int) mr_tree_int(id, -1)) ||
                     (checks_cordons && broker_is_cordoned(r->cluster, (int) mr_tree_int(id, -1))))
                         return INVALID_ASSIGNMENT;
@@ -210,10 +210,10 @@ void sim_kafka_move_singles(Sim *sim, const char *node) {
 }
 
 static void alter_reassignments(const SimRequest *r) {
-        TREE_EACH_IN (topic, r->body, "topics") {
+        MR_TREE_EACH_IN (topic, r->body, "topics") {
                 const char *name = text(topic, "name");
                 MrTree *results = tree_add_named(r->response, "responses", "name", name);
-                TREE_EACH_IN (wanted, topic, "partitions") {
+                MR_TREE_EACH_IN (wanted, topic, "partitions") {
                         const MrTree *index = mr_tree_get(wanted, "partition_index");
                         MrTree *result = tree_add(results, "partitions");
                         mr_tree_set(result, "partition_index", mr_tree_copy(index));
@@ -224,8 +224,8 @@ static void alter_reassignments(const SimRequest *r) {
 }
 
 static void elect_leaders(const SimRequest *r) {
-        TREE_EACH_IN (topic, r->body, "topic_partitions")
-                TREE_EACH_IN (index, topic, "partitions") {
+        MR_TREE_EACH_IN (topic, r->body, "topic_partitions")
+                MR_TREE_EACH_IN (index, topic, "partitions") {
                         SimPartition *partition = partition_of(r, text(topic, "topic"), index);
                         if (!partition)
                                 continue;
@@ -254,11 +254,11 @@ static int move_log(const SimRequest *r, const SimPartition *partition, const ch
 }
 
 static void alter_log_dirs(const SimRequest *r) {
-        TREE_EACH_IN (dir, r->body, "dirs")
-                TREE_EACH_IN (topic, dir, "topics") {
+        MR_TREE_EACH_IN (dir, r->body, "dirs")
+                MR_TREE_EACH_IN (topic, dir, "topics") {
                         const char *name = text(topic, "name");
                         MrTree *result = tree_add_named(r->response, "results", "topic_name", name);
-                        TREE_EACH_IN (index, topic, "partitions")
+                        MR_TREE_EACH_IN (index, topic, "partitions")
                                 fail(tree_add(result, "partitions"),
                                      move_log(r, partition_of(r, name, index), text(dir, "path")));
                 }
@@ -269,7 +269,7 @@ static void alter_log_dirs(const SimRequest *r) {
 static void make_dynamic(const SimRequest *r) {
         MrTree *voters = mr_tree_copy(r->cluster->leader->listed);
 
-        TREE_EACH (voter, voters) {
+        MR_TREE_EACH (voter, voters) {
                 const SimProcess *process =
                         quorum_voter(r->kafka, r->cluster, mr_tree_key(voters, voter_at));
                 mr_tree_set_string(voter, "directory", process ? process->home->directory : NULL);
@@ -299,7 +299,7 @@ static bool refuse_level(const SimRequest *r, int64_t level) {
 }
 
 static void update_features(const SimRequest *r) {
-        TREE_EACH_IN (update, r->body, "feature_updates") {
+        MR_TREE_EACH_IN (update, r->body, "feature_updates") {
                 const char *name = text(update, "feature");
                 if (mr_streq(name, "metadata.version") &&
                     refuse_level(r, mr_tree_get_int(update, "max_version_level", 0)))

@@ -147,7 +147,7 @@ static void create_many(World *world, const char *script, const char *outcome) {
                 mr_buf_printf(&text, "- {kind: Topic, name: t%zu, wanted: {}}\n", i);
         play(world, mr_buf_text(&text), script);
         assert_int_equal(mr_tree_size(world->result), 3000);
-        TREE_EACH (result, world->result)
+        MR_TREE_EACH (result, world->result)
                 assert_non_null(mr_tree_get(result, outcome));
 }
 
@@ -194,7 +194,7 @@ static void malformed_changes_send_nothing(void **state) {
                           "a}, 7]",
              "{}");
         assert_int_equal(mr_tree_size(world->result), 8);
-        TREE_EACH (result, world->result)
+        MR_TREE_EACH (result, world->result)
                 assert_true(mr_tree_get_bool(result, "invalid", false));
         assert_int_equal(fake_broker_accepted(world->broker), 0);
 }
@@ -280,7 +280,7 @@ static void passwords_are_hashed_before_their_turn_and_not_mixed_up(void **state
                 assert_true(sd_event_run(world->event, 60 * 1000 * 1000) >= 0);
         const MrTree *request = mr_tree_get(world->requests, "AlterUserScramCredentials");
         assert_int_equal(tree_count(request, "upsertions"), n);
-        TREE_EACH_IN (sent, request, "upsertions")
+        MR_TREE_EACH_IN (sent, request, "upsertions")
                 expect_hash(sent);
 }
 

@@ -47,7 +47,7 @@ static void new_replicas_spread_evenly(void **state _unused_) {
 
         for (size_t i = 0; i < 30; i++)
                 mr_tree_free(placement_resize(brokers, partition, 3));
-        TREE_EACH (broker, brokers)
+        MR_TREE_EACH (broker, brokers)
                 assert_int_equal(mr_tree_get_int(broker, "load", 0), 22);
 }
 

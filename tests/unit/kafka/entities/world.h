@@ -42,7 +42,7 @@ typedef struct World {
 static inline MrTree *create_topics(const MrTree *request) {
         MrTree *answer = mr_tree_new_map();
 
-        TREE_EACH_IN (topic, request, "topics") {
+        MR_TREE_EACH_IN (topic, request, "topics") {
                 MrTree *result =
                         tree_add_named(answer, "topics", "name", mr_tree_get_string(topic, "name"));
                 mr_tree_set_int(result, "error_code", tree_count(request, "topics") > 100 ? 44 : 0);

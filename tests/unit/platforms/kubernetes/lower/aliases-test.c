@@ -46,8 +46,7 @@ static KubeWorld voter(const char *host) {
 }
 
 static void adopt(KubeWorld *w) {
-        store_fact(w->facts, MR_PROCEDURE_KEY,
-                       "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
+        store_fact(w->facts, MR_PROCEDURE_KEY, "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
 }
 
 static void an_alias_has_a_slice_for_each_ip_family(void **state _unused_) {

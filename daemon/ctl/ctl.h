@@ -127,6 +127,7 @@ int verb_adopt(Ctl *ctl);
 int verb_apply(Ctl *ctl);
 int verb_approve(Ctl *ctl);
 int verb_withdraw(Ctl *ctl);
+int verb_decline(Ctl *ctl);
 int verb_backup(Ctl *ctl);
 int verb_restore(Ctl *ctl);
 int verb_review(Ctl *ctl);

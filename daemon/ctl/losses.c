@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "ctl-api.h"
 #include "previews.h"
+#include "internal/tenants.h"
 #include "sdk/alloc.h"
 #include "sdk/loss.h"
 #include "sdk/str.h"
@@ -150,7 +151,8 @@ static void print(Losses *losses, const MrTree *answer) {
                 print_list(losses, mr_tree_at(previews, i), "losses", NULL);
                 /* These become a loss only with their approval. */
                 print_list(losses, mr_tree_at(previews, i), "warnings", MR_HIDE_STATE);
-                print_list(losses, mr_tree_at(previews, i), "approvals", "DeleteInCluster");
+                print_list(losses, mr_tree_at(previews, i), "warnings", MR_UNCONFIRMED_DELETION);
+                print_list(losses, mr_tree_at(previews, i), "warnings", MR_IN_USE);
                 if (!mr_streq(losses->write, "delete"))
                         print_news(losses, mr_tree_at(previews, i));
         }

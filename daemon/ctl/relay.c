@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "io/command-name.h"
+#include "model/annotations.h"
 #include "model/protections.h"
 #include "model/refused.h"
 #include "sdk/alloc.h"
@@ -154,6 +155,10 @@ int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *b
         for (int tries = 1;; tries++, (void) usleep(COPY_PAUSE_USEC)) {
                 api_reply_done(ret);
                 int r = api_get(ctl, path, &ret->body, tries == COPY_TRIES ? err : NULL);
+                /* The change has ended a deletion. */
+                if (r == -ENOENT && tries < COPY_TRIES &&
+ mr_tree_get(mr_tree_find(change, "metadata.annotations", false), ANNOTATION_CONFIRM))
+                        return 0;
                 if (tries == COPY_TRIES || (r >= 0 && has_patch(ret->body, change)))
                         return r < 0 ? r : check_in_force(ret->body, change, err);
         }

@@ -2,8 +2,11 @@
 
 /* What the core and the operands share about tenants, and about the records in a status. */
 
+#include "approval.h"
 #include "facts.h"
 #include "resource.h"
+#include "str.h"
+#include "tenant.h"
 
 /* A field of a tenant's status: a map of the entities that go when the spec no longer has them. A
  * right that is granted without this record could never be revoked. */
@@ -26,6 +29,32 @@ static inline bool mr_has_finalizer(const MrKind *kind, const MrTree *document) 
 /* A key in the MR_SYSTEM_VIEW of a cluster whose tenants own the entities, if its operand has
  * `is_owner`. It has what an owner would see, but the core does not wait for these entities. */
 #define MR_OF_TENANTS "of_tenants"
+
+/* --- Deletions; see reconcile/deletion.h. */
+
+/* A field of a cluster's status, which the core writes: the log of recent deletions. */
+#define MR_DELETIONS_KEY "recentDeletions"
+/* The reasons of the approvals: for the entities of a deleted tenant, and the other way round. */
+#define MR_DELETE_IN_CLUSTER "DeleteInCluster"
+#define MR_DELETE_RESOURCE "DeleteResource"
+/* Reasons of the condition Ready. */
+#define MR_UNCONFIRMED_DELETION "UnconfirmedDeletion"
+#define MR_IN_USE "InUse"
+
+/* The entry of its deletion in status.approvals, or NULL. It may be approved. */
+static inline const MrTree *mr_deletion_approval(const MrResource *tenant) {
+        return mr_tree_element(mr_tree_get(mr_resource_status(tenant), MR_APPROVALS_KEY), "reason",
+                               tenant->is_deleted ? MR_DELETE_IN_CLUSTER : MR_DELETE_RESOURCE);
+}
+
+/* Whether its deletion waits for the user. A status from before approvals has only the reason. */
+static inline bool mr_deletion_waits(const MrResource *tenant) {
+        const MrTree *status = mr_resource_status(tenant), *entry = mr_deletion_approval(tenant);
+
+        if (mr_tree_get(status, MR_APPROVALS_KEY))
+                return entry && !mr_tree_get(entry, "approvedBy");
+        return mr_streq(mr_tree_find_string(status, "conditions[Ready].reason"), MR_UNCONFIRMED_DELETION);
+}
 
 /* --- A status may be older than the system, as after a restore. Where the system differs from what
  * the status recorded, a write that destroys or revives something waits for an approval. */

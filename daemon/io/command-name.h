@@ -10,7 +10,7 @@
 
 /* Patterns of verbs: those that need the user's kubectl, and all that the plugin takes. */
 #define VERBS_WITH_KUBECTL                                                                         \
-        "annotate|apply|delete|edit|logs|migrate|pause|procedure|resume|scale|start|stop"
+        "annotate|apply|decline|delete|edit|logs|migrate|pause|procedure|resume|scale|start|stop"
 #define VERBS_OF_PLUGIN                                                                            \
         VERBS_WITH_KUBECTL                                                                         \
         "|approve|bundle|crd|delete-data|describe|explain|get|help|hold|kafka"                     \

@@ -161,7 +161,8 @@ const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts,
         **list = (Asked){.id = id,
                          .reason = mr_arena_strdup(arena, approval.reason),
                          .subject = mr_arena_strdup(arena, approval.subject ?: ""),
-                         .loss = bounded(arena, approval.loss)};
+                         .loss = bounded(arena, approval.loss),
+.causes = mr_arena_strdup(arena, approval.causes)};
         decide(arena, facts, fact, *list);
         return *list;
 }
@@ -196,6 +197,7 @@ void approvals_list(const Asked *asked, MrTree *list) {
                 mr_tree_set_string(entry, "reason", asked->reason);
                 mr_tree_set_string(entry, "subject", asked->subject);
                 mr_tree_set_string(entry, "loss", asked->loss);
+                mr_tree_set_string(entry, "causes", asked->causes);
                 mr_tree_set_string(entry, "command", asked->command);
                 mr_tree_set_string(entry, APPROVED_BY, asked->approved_by);
         }

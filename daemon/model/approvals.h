@@ -17,7 +17,7 @@ bool approval_is_optional(const char *reason);
 typedef struct Asked {
         struct Asked *next;
         const char *id; /* a digest of the resource, reason, subject and identity */
-        const char *token, *reason, *subject, *loss;
+        const char *token, *reason, *subject, *loss, *causes;
         const char *command;     /* that approves it; NULL in an offline plan */
         const char *message;     /* of the wait; NULL: it is approved */
         const char *approved_by; /* "command", "annotation" or NULL */

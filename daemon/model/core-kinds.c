@@ -218,6 +218,7 @@ static const MrField approval_rows[] = {
         {.name = "reason", .type = MR_TYPE_STRING, .doc = "The kind of loss, in one word."},
         {.name = "subject", .type = MR_TYPE_STRING, .doc = "The node, claim or other object."},
         {.name = "loss", .type = MR_TYPE_STRING, .doc = "What would be lost."},
+        {.name = "causes", .type = MR_TYPE_STRING, .doc = "Why a deletion waits, as words with commas between."},
         {.name = "command", .type = MR_TYPE_STRING, .doc = "The command that approves it."},
         {.name = "approvedBy",
          .type = MR_TYPE_STRING,

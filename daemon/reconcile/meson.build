@@ -1,4 +1,5 @@
 core_sources += files(
+  'deletion.c',
   'desire.c',
   'diff.c',
   'entities.c',

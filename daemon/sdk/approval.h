@@ -20,6 +20,7 @@ typedef struct MrApproval {
         /* Tells this loss from a later one, and never changes by itself. May be NULL. */
         const char *identity;
         const char *loss; /* what would be lost, in words; the token does not depend on it */
+        const char *causes; /* the status keeps this text for later passes; may be NULL */
 } MrApproval;
 
 /* NULL if the user has approved exactly this. Otherwise the status lists it, and the result is the

@@ -286,4 +286,9 @@ struct MrPlatformOps {
          * later daemons; `release` ends it. Returns 1 once this status is recorded, and 0 if
          * `changed` is called later. After an error, `hold` and `has_status` apply as usual. */
         int (*record)(MrPlatform *platform, const MrTree *resource);
+        /* May be NULL. Whether all resources of a kind in a namespace are being deleted, with the
+         * namespace or with the kind. Returns false until it has an answer from after `since_usec`,
+         * by the monotonic clock. Then `ret` is a static clause that says which, or NULL. */
+        bool (*find_closing)(MrPlatform *platform, const char *kind, const char *ns, uint64_t since_usec,
+                             const char **ret);
 };

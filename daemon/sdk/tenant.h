@@ -54,6 +54,13 @@ char *mr_entity_hide(const char *text, const MrTree *hidden);
 /* A key beside "error" in a body: true if the node that answered lacks a recent change. */
 #define MR_ENTITY_BEHIND "behind"
 
+/* A kind that is only described, by the names of entities that hold data. The body is {messages,
+ * bytes, end, written, groups, error}. `end` changes with each write, `written` says that a message
+ * is from the last MR_USAGE_SEC, and `groups` is the set of those that read it now. What could not be
+ * read is absent, and `error` says why. */
+#define MR_USAGE "Usage"
+#define MR_USAGE_SEC 60
+
 /* What becomes of a stray: an entity without a tenant. */
 typedef enum MrStrayFate {
         MR_STRAY_IGNORE,
@@ -89,9 +96,10 @@ typedef struct MrTenantOps {
          * such a tenant in memory, and adds it to the facts of its cluster. */
         bool (*concerns_cluster)(const MrResource *tenant);
         bool deletes_at_once; /* a deletion loses no data, so it needs no guard */
-        /* The kind of entity that holds data; NULL: none. It outlasts a removed file for a while.
-         */
+        /* The kind of entity that holds data; NULL: none. It outlasts a removed file for a while,
+         * and the protocol describes its MR_USAGE. */
         const char *data_entity;
         /* The kind of cluster whose tenants a standalone daemon serves; NULL: none. */
         const char *standalone_kind;
+        bool confirms_pruning; /* the removal of even one stray needs an approval */
 } MrTenantOps;

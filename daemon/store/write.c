@@ -7,6 +7,7 @@
 #include <sys/random.h>
 
 #include "base/clock.h"
+#include "internal/tenants.h"
 #include "model/approvals.h"
 #include "model/file-grace.h"
 #include "model/overrides.h"
@@ -269,18 +270,27 @@ int store_update(Store *store, const MrTree *object, StoreResource *ret, MrError
         return finish(store, r, &write, &stored, ret, err);
 }
 
+/* Whether the deletion of a tenant waits, and has removed nothing. */
+static bool deletion_is_held(const StoreResource *stored) {
+        const MrResource tenant = {.is_deleted = true, .tree = stored->tree};
+
+        return stored->is_deleting && !mr_streq(stored->source, STORE_SOURCE_PLATFORM) &&
+               (mr_deletion_waits(&tenant) ||
+                mr_streq(mr_tree_find_string(stored->tree, "status.conditions[Ready].reason"), MR_IN_USE));
+}
+
 /* Like write_change(), for an apply. An empty `stored` means that the resource is new. */
 static int write_apply(const Store *store, const char *manager, const MrTree *object,
                        const ObjectKey *key, const StoreResource *stored, Write *ret,
                        MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *merged = NULL;
-        bool has_left_file = file_grace_end(stored->tree);
-        Writer writer = {.source = has_left_file ? "api" : stored->source,
-                         .takes_over = has_left_file,
+        const bool returns = file_grace_end(stored->tree) || deletion_is_held(stored);
+        Writer writer = {.source = returns ? "api" : stored->source,
+                         .takes_over = returns,
                          .manager = manager,
                          .applied = object};
 
-        if (stored->is_deleting && !has_left_file)
+        if (stored->is_deleting && !returns)
                 return fail_exists(stored, err);
         if (!stored->tree) {
                 *ret = write_new(store, object, key, "api");

@@ -470,6 +470,14 @@ int kubernetes_record(MrPlatform *platform, const MrTree *resource) {
         return watched ? watched_record(watched, resource) : -ENOENT;
 }
 
+bool kubernetes_find_closing(MrPlatform *platform, const char *kind, const char *ns, uint64_t since_usec,
+                             const char **ret) {
+        Followed *followed = platform->follow ? follow_find_kind(platform->follow, kind) : NULL;
+
+        *ret = NULL;
+        return !followed || closing_find(followed, ns, since_usec, ret);
+}
+
 int kubernetes_edit(MrPlatform *platform, MrVerb verb, const MrTree *resource, MrApplied done,
                     void *userdata, MrError *err) {
         return edit_begin(platform->follow, verb, resource, done, userdata, err);

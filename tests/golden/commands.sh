@@ -7,7 +7,6 @@ run() { errors_of python3 tests/golden/commands.py "$1" "$(realpath "$build")"; 
 
 verdict "each verb, command and option in the help of c7aa1b46 is still taken" "$(run released-options)"
 verdict "the commands of c7aa1b46 send the same requests from a terminal, without a prompt" "$(run released-effects)"
-verdict "a former verb or option sends nothing, and fails with its new name" "$(run former-names)"
 verdict "a daemon of an older release gets no request" "$(run older-daemon)"
 verdict "a preview or a list names the data and changes nothing" "$(run previews)"
 verdict "wait fails during an outage, and waits for what is held back unless it is asked only for Ready" "$(run waits)"

@@ -5,6 +5,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/names.h"
 #include "ctl/verbs/approvals.h"
+#include "ctl/verbs/deletions.h"
 #include "ctl/verbs/list.h"
 #include "model/approvals.h"
 
@@ -78,6 +79,8 @@ static int list_all(Ctl *ctl, MrError *err) {
                 r = mr_kind_is_planned(kind) ? list_kind(ctl, kind, NULL, err) : 0;
                 n += r > 0;
         }
+        if (r >= 0 && n > 0)
+                r = deletions_print_commands(ctl, err);
         return r < 0 ? r : n;
 }
 
@@ -115,6 +118,8 @@ int verb_approve(Ctl *ctl) {
         MrStrings tokens = {};
         Name name = {};
 
+        if (ctl->options.n_arguments > 0 && mr_streq(ctl->options.arguments[0], "deletions"))
+                return deletions_answer(ctl, approve_one);
         int r = ctl->options.n_arguments > 0 ? read_resource(ctl, &name, &tokens, arena, &err) : 0;
         for (size_t i = 0; r >= 0 && i < tokens.n; i++)
                 r = approve_one(ctl, &name, tokens.items[i], &err);

@@ -251,6 +251,9 @@ static int delete_all(Ctl *ctl, Target *targets, size_t n) {
                 has_rest |= targets[i].rank > RANK_CLUSTER;
         }
         warn_of_losses(ctl, targets, n);
+        /* kubectl does the rest of the dry run. */
+        if (ctl->relay.command && ctl->options.dry_run)
+                return CTL_OK;
         Deletion deletion = {ctl,
                              targets,
                              n,

@@ -9,6 +9,7 @@ ctl_sources += files(
   'crd.c',
   'create.c',
   'delete.c',
+  'deletions.c',
   'describe.c',
   'edit.c',
   'get.c',

@@ -244,6 +244,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         system_follow_starts(system, desire, facts, view);
         follow_creation(system, desire);
         system_retry_own(system);
+        system_expire_deletions(system);
 }
 
 void system_sweep_soon(System *system) {

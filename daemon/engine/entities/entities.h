@@ -17,7 +17,6 @@
 #include "protocols/look.h"
 
 #define REASON_STRAYS "UnmanagedEntries"
-#define REASON_UNCONFIRMED "UnconfirmedDeletion"
 
 typedef struct Tenants Tenants;
 
@@ -91,6 +90,10 @@ bool tenant_look_again(Tenants *tenants, const MrResource *resource);
 /* Holds back a plan that deletes. Returns the reason for its status, or NULL. */
 const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const MrFacts *facts,
                                   Plan *plan);
+
+/* Warns if the deletion in a preview would wait. */
+void tenant_preview_deletion(Tenants *tenants, const Tracked *trial, const Desire *desire,
+                             const MrFacts *facts, Plan *plan);
 
 /* For a deleted tenant: adds the steps that save its kept secrets from a garbage collector. */
 void tenant_keep_secrets(Tenant *tenant, const Desire *desire, const MrFacts *facts, Plan *plan);

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "internal/sharing.h"
+#include "internal/tenants.h"
 #include "sdk/str.h"
 #include "sdk/tenant.h"
 
@@ -13,6 +14,9 @@
 static void entry_free(Entry *entry) {
         entry_forget(entry);
         free(entry->own);
+        if (entry->usage)
+                mr_tree_free(entry->usage->body);
+        free(entry->usage);
         if (entry->n_owners > 1)
                 free(entry->owners);
         free(entry);
@@ -109,6 +113,23 @@ bool entry_see(Entry *entry, const MrTree *body) {
                 entry->answer = mr_tree_free(entry->answer);
         }
         return true;
+}
+
+/* Clients choose the timestamps of their messages, so a log that has grown counts as written too. */
+void entry_see_usage(Entry *entry, MrTree *take_body) {
+        const uint64_t now = now_usec(), recent = MR_USAGE_SEC * UINT64_C(1000000);
+        Usage *usage = entry->usage = entry->usage ?: mr_new(Usage, 1);
+
+        if (!usage->body || now > usage->seen_usec + 2 * recent)
+                usage->first_usec = now;
+        else if (mr_tree_get(usage->body, "messages") && mr_tree_get(take_body, "messages") &&
+                 !mr_tree_equal(mr_tree_get(usage->body, "end"), mr_tree_get(take_body, "end")))
+                usage->grown_usec = now;
+        if (usage->grown_usec > 0 && now < usage->grown_usec + recent)
+                mr_tree_set_bool(take_body, "written", true);
+        mr_tree_free(usage->body);
+        usage->body = take_body;
+        usage->seen_usec = now;
 }
 
 void entry_write(Entry *entry, const MrTree *body, const char *revision, const MrTree *answer) {

@@ -12,12 +12,20 @@ typedef struct OwnWrite {
         char error[];
 } OwnWrite;
 
+/* The last reading of MR_USAGE. */
+typedef struct Usage {
+        MrTree *body;
+        uint64_t first_usec, seen_usec; /* of the readings without a long gap */
+        uint64_t grown_usec;            /* when two of them last differed; 0: never */
+} Usage;
+
 typedef struct Entry {
         const char *name;
         char *json;         /* its body, as text to save memory; NULL: it does not exist */
         char *revision;     /* see MR_ENTITY_REVISION */
         MrTree *answer;     /* see MR_ENTITY_ANSWER */
         OwnWrite *own;      /* NULL: the cluster itself is not writing it, and has not failed to */
+        Usage *usage;       /* NULL: never read */
         uint64_t seen_usec; /* 0: never read */
         uint64_t written_usec;
         union {
@@ -47,6 +55,7 @@ void inventory_trim(Inventory *inventory);
 
 /* `body` NULL: it does not exist. entry_see() returns whether the entry changed. */
 bool entry_see(Entry *entry, const MrTree *body);
+void entry_see_usage(Entry *entry, MrTree *take_body);
 void entry_write(Entry *entry, const MrTree *body, const char *revision, const MrTree *answer);
 /* Whether a write by the cluster is under way, or has failed and is not due again. */
 bool entry_is_awaited(const Entry *entry);

@@ -2,6 +2,7 @@
  * garbage collector would delete their copies with the resource, so the copies lose their owner. In
  * a foreground deletion the collector is faster, and the copies are created again. */
 
+#include "internal/tenants.h"
 #include "model/annotations.h"
 #include "model/facts.h"
 #include "private.h"
@@ -17,7 +18,7 @@ static bool may_create(Tenant *tenant) {
 
         tenant->gives_up_copy |= workqueue_failures(tenant->tracked) >= FAILURES_MAX;
         return !tenant->gives_up_copy &&
-               (mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) ||
+               (mr_deletion_waits(resource) ||
                 mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "false"));
 }
 

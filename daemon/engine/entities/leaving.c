@@ -61,8 +61,8 @@ int tenant_end_leaving(Tenant *tenant, const Desire *desire, MrTree **ret, MrErr
         /* A token that stays in an annotation must not approve the next departure. */
         mr_tree_set_int(mr_tree_need_map(status, APPROVAL_RECORD_KEY), "round",
                         mr_tree_get_int(approvals, "round", 0) + 1);
-        tenant->burst_usec = 0;
-        tenant->was_held = tenant->is_kept = false;
+        tenant->deleted_usec = 0;
+        tenant->is_kept = false;
         workqueue_add(tenant->tracked, WORK_READ, "it has left its former cluster");
         return 0;
 }

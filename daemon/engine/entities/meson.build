@@ -1,6 +1,7 @@
 core_sources += files(
   'access.c',
   'arrival.c',
+  'deletion-log.c',
   'deletions.c',
   'gather.c',
   'inventory.c',
@@ -15,6 +16,7 @@ core_sources += files(
   'stalled.c',
   'standalone.c',
   'starts.c',
+  'state-users.c',
   'strays.c',
   'system.c',
   'teams.c',

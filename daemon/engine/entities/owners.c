@@ -66,6 +66,8 @@ static void note_rank(Tenant *tenant, const MrResource *resource) {
         tenant->is_certified =
                 mr_tree_find(resource->tree, "status." STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
         tenant->has_lost = mr_streq(resource_last_reason(resource), MR_REASON_CONFLICT);
+        tenant->needs_usage = resource->is_deleted &&
+                              !mr_matches(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM) ?: "", "true|false");
         free(tenant->tracked->cluster);
         tenant->tracked->cluster =
                 mr_strdup(mr_pairs_get(&resource->labels, tenant->tracked->kind->about_label));
@@ -119,6 +121,13 @@ bool tenant_index(Tenant *tenant) {
                 entry_add_owner(entries[i], tenant);
         }
         return true;
+}
+
+Entry *tenant_data_entry(const Tenant *tenant) {
+        for (size_t i = 0; i < tenant->n_entries; i++)
+                if (mr_streq(tenant->entries[i]->kind, tenant->system->ops->data_entity))
+                        return tenant->entries[i];
+        return NULL;
 }
 
 static bool has_in_mask(const Tenant *tenant, unsigned mask, const Entry *entry) {
@@ -225,6 +234,8 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
                 mr_tree_set_string(view, "unknown", "the cluster has not been read yet");
         else if (body)
                 mr_tree_set(view, "found", TAKE(body));
+        if (is_deleted && entry->usage)
+                mr_tree_set(view, MR_USAGE, mr_tree_share(entry->usage->body));
         if (mr_tree_get(system->disabled, entry->kind))
                 mr_tree_set_bool(view, MR_DISABLED, true);
         if (mr_tree_get(body, MR_ENTITY_BEHIND))
@@ -294,16 +305,25 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         facts_set_listing(facts, system_listing(system));
 }
 
+static bool is_recent(uint64_t usec) {
+        return usec > 0 && now_usec() <= usec + FRESH_USEC;
+}
+
 bool tenant_look_again(Tenants *tenants, const MrResource *resource) {
         System *system = system_of_tenant(tenants, resource);
         Entry *entries[MR_OWNED_MAX];
         size_t n = entries_of(system, resource, entries).owned.n;
         bool is_fresh = true;
 
-        for (size_t i = 0; i < n && !system_trouble(system); i++)
-                if (entries[i]->seen_usec == 0 || now_usec() > entries[i]->seen_usec + FRESH_USEC) {
-                        system_request(system, entries[i]);
-                        is_fresh = false;
-                }
+        for (size_t i = 0; i < n && !system_trouble(system); i++) {
+                const Entry *entry = entries[i];
+                const bool needs_usage = resource->is_deleted && mr_streq(entry->kind, system->ops->data_entity);
+                if (is_recent(entry->seen_usec) && (!needs_usage || (entry->usage && is_recent(entry->usage->seen_usec))))
+                        continue;
+                system_request(system, entry->kind, entry->name);
+                if (needs_usage)
+                        system_request(system, MR_USAGE, entry->name);
+                is_fresh = false;
+        }
         return is_fresh;
 }

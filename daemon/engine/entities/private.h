@@ -6,6 +6,7 @@
 #include "inventory.h"
 #include "leaving.h"
 #include "protocols/table.h"
+#include "reconcile/deletion.h"
 
 /* More new tenants in one request are read and logged in bulk. */
 #define TENANTS_MANY 100U
@@ -40,12 +41,10 @@ struct Tenant {
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
                 is_behind;   /* its last pass could not read an entity; because a node lags */
-        uint64_t burst_usec; /* when its burst of deletions began; 0: it is in none */
-        bool is_one_of_many; /* that burst is large */
-        bool was_held;       /* its deletion has waited for an approval */
+        uint64_t deleted_usec; /* when this daemon first judged its deletion; 0: it has not */
+        bool needs_usage;
         bool gives_up_copy;  /* see tenant_keep_secrets() */
-        bool is_kept; /* it is deleted, and the system has permanently refused to remove its entity
-                       */
+        bool is_kept; /* it is deleted, and its entities stay */
 };
 
 /* Who manages the entities of tenants, as far as an adoption or a relocation decides it. */
@@ -95,7 +94,10 @@ struct System {
         bool is_listed;        /* a read has succeeded since it was last down */
         uint64_t sweep_usec;   /* when the next sweep is due; 0: none is */
         int64_t sweep_ms;      /* see MrDesired */
-        MrTree *bursts;        /* see deletions.c */
+        MrTree *deletions, *bursts; /* see deletion-log.c; may be NULL */
+        uint64_t deleted_usec;      /* the latest one of its tenants */
+        int64_t expired_sec;
+        bool has_new_deletions; /* they are not saved yet */
         bool has_new_strays;
         char *strays;     /* the warning about them; NULL: none */
         MrTree *pruning;  /* {identity, loss, approved} while their removal waits; else NULL */
@@ -188,6 +190,18 @@ void tenant_unindex(Tenant *tenant);
  * whether those have changed. */
 bool tenant_index(Tenant *tenant);
 
+/* Its entry of the kind that holds data, or NULL. */
+Entry *tenant_data_entry(const Tenant *tenant);
+
+/* Enters its deletion into the log, and sets the counts and the time that it has waited. */
+void tenant_count_deletion(Tenant *tenant, DeletionFacts *facts);
+void tenant_uncount_deletion(const Tenant *tenant);
+/* Sets the counts that would follow from the deletions of a preview. */
+void system_count_proposed(System *system, const Documents *proposed, DeletionFacts *facts);
+void system_expire_deletions(System *system);
+/* Call it between passes. */
+void system_save_deletions(System *system);
+
 /* The key of a resource that keeps its state in the entity, or NULL. */
 const char *entry_user(const System *system, const Entry *entry);
 
@@ -204,7 +218,7 @@ bool system_is_busy(const System *system);
 void system_connect(System *system, MrTree *take_access, const char *down);
 /* The entry that a change is about. */
 Entry *system_entry(System *system, const MrTree *change);
-void system_request(System *system, const Entry *entry);
+void system_request(System *system, const char *kind, const char *name);
 /* Suspends a tenant until its changes are sent. */
 void tenant_await_write(Tenant *tenant);
 /* Does nothing before `gathered` is due. */

@@ -2,6 +2,7 @@
 
 #include "base/message-ids.h"
 #include "internal/tenant-notes.h"
+#include "internal/tenants.h"
 #include "private.h"
 
 /* A sweep costs as much as all entities, so a large system is swept less often. */
@@ -120,6 +121,16 @@ static void see_all(System *system, const char *kind, const MrTree *found) {
         system_wake_limited(system);
 }
 
+static void see_usage(System *system, const MrTree *names, const MrTree *found, const char *error) {
+        for (size_t i = 0; i < mr_tree_size(names); i++) {
+                const MrTree *seen = mr_tree_get(found, mr_tree_key(names, i));
+                MrTree *body = seen ? mr_tree_copy(seen) : mr_tree_new_map();
+                if (!seen)
+                        mr_tree_set_string(body, "error", error ?: "the cluster did not describe it");
+                entry_see_usage(inventory_need(&system->inventory, system->ops->data_entity, mr_tree_key(names, i)), body);
+        }
+}
+
 void system_described(void *userdata, MrTree *take_result) {
         System *system = userdata;
         _cleanup_(mr_tree_freep) MrTree *result = take_result, *query = TAKE(system->request);
@@ -141,7 +152,12 @@ void system_described(void *userdata, MrTree *take_result) {
         for (size_t i = 0; i < mr_tree_size(query); i++) {
                 const char *kind = mr_tree_key(query, i);
                 const MrTree *found = mr_tree_get(mr_tree_get(result, "found"), kind);
+                const char *error = mr_tree_get_string(mr_tree_get(result, "errors"), kind);
                 bool is_named = mr_tree_type(mr_tree_at(query, i)) == MR_TREE_MAP;
+                if (mr_streq(kind, MR_USAGE)) {
+                        see_usage(system, mr_tree_at(query, i), found, error);
+                        continue;
+                }
                 if (found)
                         system_note_disabled(system, kind,
                                              mr_tree_get(mr_tree_get(result, MR_DISABLED), kind),
@@ -151,8 +167,7 @@ void system_described(void *userdata, MrTree *take_result) {
                 if (found && (!is_named || system->protocol->lists_all))
                         see_all(system, kind, found);
                 if (is_named)
-                        see_named(system, kind, mr_tree_at(query, i), found,
-                                  mr_tree_get_string(mr_tree_get(result, "errors"), kind));
+                        see_named(system, kind, mr_tree_at(query, i), found, error);
         }
         schedule_sweep(system);
 }

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "engine/monitor/monitor.h"
+#include "internal/tenants.h"
 #include "private.h"
 
 /* Bounds the memory of one request, and the time that the next one waits. */
@@ -19,8 +20,7 @@ System *system_new(Tenants *tenants, Tracked *cluster, const MrTenantOps *ops) {
                            .protocol = protocol_find(tenants->args->registry, ops->protocol),
                            .own = mr_tree_new_list(),
                            .disabled = mr_tree_new_map(),
-                           .swept = mr_tree_new_map(),
-                           .bursts = mr_tree_new_map()};
+                           .swept = mr_tree_new_map()};
         list_append(&tenants->systems, &system->entry);
         return system;
 }
@@ -52,6 +52,7 @@ void system_free(System *system) {
         mr_tree_free(system->access);
         mr_tree_free(system->query);
         mr_tree_free(system->request);
+        mr_tree_free(system->deletions);
         mr_tree_free(system->bursts);
         mr_tree_free(system->written);
         mr_tree_free(system->pruning);
@@ -110,9 +111,9 @@ Entry *system_entry(System *system, const MrTree *change) {
                               mr_tree_get_string(change, "name"));
 }
 
-void system_request(System *system, const Entry *entry) {
+void system_request(System *system, const char *kind, const char *name) {
         system->query = system->query ? system->query : mr_tree_new_map();
-        mr_tree_set(mr_tree_need_map(system->query, entry->kind), entry->name, NULL);
+        mr_tree_set(mr_tree_need_map(system->query, kind), name, NULL);
         workqueue_wake(system->tenants->queue);
 }
 
@@ -162,7 +163,7 @@ static void begin_write(System *system) {
 /* A list is much cheaper than many names, but may lag or hide what is denied. That does no harm to
  * new tenants of entities that were never seen: their creation fails and is retried. */
 static bool may_list(System *system, const MrTree *query) {
-        if (!system->is_listed || system->reading.n <= TENANTS_MANY)
+        if (!system->is_listed || system->reading.n <= TENANTS_MANY || mr_tree_get(query, MR_USAGE))
                 return false;
         LIST_EACH (Tenant, tenant, &system->reading)
                 if (tenant->has_status)
@@ -195,7 +196,9 @@ static void choose_readers(System *system) {
                 if (!workqueue_is_asked(tenant->tracked) && n_routine++ >= ROUTINE_READS_MAX)
                         continue;
                 for (size_t i = 0; i < tenant->n_entries; i++)
-                        system_request(system, tenant->entries[i]);
+                        system_request(system, tenant->entries[i]->kind, tenant->entries[i]->name);
+                if (tenant->needs_usage && tenant_data_entry(tenant))
+                        system_request(system, MR_USAGE, tenant_data_entry(tenant)->name);
                 workqueue_clear_read(tenant->tracked);
                 tenant_suspend(tenant, &system->reading, "its cluster to answer a read");
         }

@@ -180,7 +180,7 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts) {
                 return false;
         bool will_pass =
                 system_trouble(tenant->system) || facts_entities_have(facts, MR_ENTITY_BEHIND);
-        return mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) ||
+        return mr_deletion_waits(resource) ||
                (will_pass && tenant->system->custody < CUSTODY_MOVING &&
                 resource_is_said_in_force(resource));
 }
@@ -283,7 +283,7 @@ bool tenant_read_first(Tenant *tenant) {
 
         assert(!tenant->entry.in);
         workqueue_clear_read(tenant->tracked);
-        /* Deletions keep their order, so that all of a burst are counted before the first runs. */
+        /* Deletions keep their order, so that all of one command are counted before the first runs. */
         if (tenant->is_deleted || !resource_is_said_seen(&tenant->tracked->document->resource))
                 workqueue_set_asked(tenant->tracked, !tenant->is_deleted);
         if (tenant->n_entries == 0 || !(is_new || (is_stale && !system_trouble(tenant->system))))

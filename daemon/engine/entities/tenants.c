@@ -209,6 +209,7 @@ void tenants_send(Tenants *tenants, bool has_more) {
         if (observer_trouble(tenants->observer))
                 return;
         LIST_EACH (System, system, &tenants->systems) {
+                system_save_deletions(system);
                 system_end_gathering(system);
                 if (!has_more || system->to_write.n >= WRITE_EARLY ||
                     (system->to_read.n + system->to_write.n > 0 &&

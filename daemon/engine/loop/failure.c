@@ -1,6 +1,7 @@
 /* Reports a failed pass or batch, and goes on looking at a cluster that cannot be planned. */
 
 #include "base/clock.h"
+#include "internal/tenants.h"
 #include "private.h"
 
 /* The longest backoff of a cluster whose failed passes still bring its verdict up to date. */
@@ -29,10 +30,8 @@ void engine_fail(Engine *engine, Tracked *tracked, Failure failure) {
         if (stand_in)
                 note_running(engine, tracked, stand_in, facts);
         (void) engine_load(engine, tracked, NULL);
-        /* Only the status remembers that a deletion needs a confirmation. */
-        if (tracked->document &&
-            mr_streq(resource_last_reason(&tracked->document->resource), REASON_UNCONFIRMED))
-                failure.reason = REASON_UNCONFIRMED;
+        if (tracked->document && mr_deletion_waits(&tracked->document->resource))
+                failure.reason = MR_UNCONFIRMED_DELETION;
         meter_count_pass(engine->meter, tracked->kind, true);
         emitter_failure(engine->emitter, tracked, &failure);
         status_report_failure(&engine->reporter, tracked, &failure, planner_would_renew(tracked),

@@ -259,6 +259,10 @@ bool observer_has_status(const Observer *observer, const MrResource *resource) {
                                                    resource->ns, resource->name);
 }
 
+bool observer_has_saved(const Observer *observer, const MrResource *resource) {
+        return observer_has_status(observer, resource) && store_sync(observer->args->store, NULL) >= 0;
+}
+
 MrPlatform *observer_platform(const Observer *observer) {
         return observer->platform;
 }

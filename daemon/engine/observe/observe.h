@@ -45,6 +45,8 @@ uint64_t observer_since_usec(const Observer *observer);
 /* Whether the platform has the latest status of the resource, or stores none. An action that relies
  * on a status waits for this, because the next daemon may know only what the platform has. */
 bool observer_has_status(const Observer *observer, const MrResource *resource);
+/* Whether that status also survives a power cut of this host. */
+bool observer_has_saved(const Observer *observer, const MrResource *resource);
 MrPlatform *observer_platform(const Observer *observer);
 const MrObservation *observer_last(const Observer *observer);
 /* Never NULL. It is decoded once for each observation. */

@@ -97,6 +97,10 @@ static void confirm_deletions(Planner *planner _unused_, Guarded *g) {
         g->reason = tenant_guard_deletion(g->tracked->tenant, g->desire, g->facts, g->plan);
 }
 
+static void preview_deletions(Planner *planner, Guarded *g) {
+        tenant_preview_deletion(planner->tenants, g->tracked, g->desire, g->facts, g->plan);
+}
+
 static void await_new_cluster(Planner *planner _unused_, Guarded *g) {
         tenant_await_nodes(g->tracked->tenant, g->plan);
 }
@@ -125,6 +129,7 @@ const Guard guards[] = {
         {"pruning", confirm_pruning, IN_REPORT | OF_CLUSTER | IF_ANY},
         {"teams", confirm_excess, IN_REPORT | OF_CLUSTER | IF_ANY},
         {"deletions", confirm_deletions, IN_REPORT | OF_TENANT | IF_ANY},
+        {"deletions in a preview", preview_deletions, IN_PREVIEW | OF_TENANT | IF_DELETED, .only_notes = true},
         {"new cluster", await_new_cluster, IN_REPORT | OF_TENANT | IF_LIVE},
         {},
 };

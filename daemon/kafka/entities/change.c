@@ -165,7 +165,7 @@ static int change_prepare(EntityChange *change, const MrTree *input, MrError *er
                 r = read_body(input, "found", &change->found, err);
         if (r < 0)
                 return r;
-        if (!kind)
+        if (!kind || !kind->prepare)
                 return mr_fail(err, MR_INVALID, NULL, "Kafka has no such kind of entity");
         if (mr_is_empty(change->name))
                 return mr_fail(err, MR_INVALID, NULL, "the name is empty");

@@ -6,7 +6,7 @@
 
 /* A new user gets its limits before its rights, and can log in only when it has both. */
 static const EntityKind *const kinds[] = {&entity_topic, &entity_quota, &entity_acl,
-                                          &entity_password, &entity_setting};
+                                          &entity_password, &entity_setting, &entity_usage};
 
 const EntityKind *entity_kind_at(size_t i) {
         return i < MR_ELEMENTS(kinds) ? kinds[i] : NULL;
@@ -44,6 +44,7 @@ KafkaEntities *kafka_entities_free(KafkaEntities *operation) {
                 return NULL;
         kafka_job_done(&operation->job);
         kafka_entities_free(operation->reading);
+        kafka_survey_free(operation->survey);
         if (operation->worker)
                 worker_cancel(operation->worker, operation);
         for (size_t i = 0; i < operation->n_changes; i++) {

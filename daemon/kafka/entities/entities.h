@@ -29,6 +29,7 @@
  *      one, the result and describes give the body {error}.
  * Quota, by user name ("CN=ann"); never the default user
  *      {producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate}
+ * Usage, by topic name; it is only described, and only by name. See MR_USAGE in sdk/tenant.h
  * Setting, by "SCOPE/KEY"; read from a view, and not read back after a change
  *      {scope, key, value}. A wanted body without a value unsets the key. The scopes:
  *      "broker/ID", "broker/"  a dynamic option of one broker, or the default of all

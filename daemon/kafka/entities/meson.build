@@ -14,5 +14,6 @@ core_sources += files(
   'topic-move.c',
   'topic-rates.c',
   'topic.c',
+  'usage.c',
   'write.c',
 )

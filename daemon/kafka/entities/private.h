@@ -6,6 +6,7 @@
 #include "kafka/client/job.h"
 #include "kafka/entities/entities.h"
 #include "kafka/trees.h"
+#include "kafka/view/survey.h"
 #include "kafka/wire/errors.h"
 #include "sdk/tenant.h"
 
@@ -53,6 +54,7 @@ struct KafkaEntities {
         const MrTree *names; /* NULL: all */
         MrTree *found;       /* of the current kind */
         MrTree *brokers;     /* as DescribeCluster lists them */
+        KafkaSurvey *survey; /* of a usage */
 
         /* change */
         EntityChange *changes;
@@ -88,7 +90,7 @@ typedef struct EntityWrite {
         bool despite_failure; /* also for a change that failed in an earlier stage */
 } EntityWrite;
 
-extern const EntityKind entity_topic, entity_acl, entity_password, entity_quota, entity_setting;
+extern const EntityKind entity_topic, entity_acl, entity_password, entity_quota, entity_setting, entity_usage;
 
 /* NULL beyond the end, and for an unknown name. */
 const EntityKind *entity_kind_at(size_t i);

@@ -7,7 +7,7 @@
 #include "internal/tenants.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
-#include "model/deletions.h"
+#include "reconcile/deletion.h"
 #include "model/facts.h"
 #include "private.h"
 #include "reconcile/report/removals.h"
@@ -101,22 +101,22 @@ void findings_of_plan(const Pass *pass) {
 
 /* --- deletions */
 
-static const char *why_guarded(const Pass *pass) {
-        const MrResource *resource = pass->item->any;
+/* The files do not tell whether clients use a topic, or whether it has messages. */
+static void add_approval(const Pass *pass, MrTree *report) {
+        const Registry *registry = pass->world->args->registry;
+        const MrResource *resource = &pass->document.resource;
         const MrTree *counts = before_world_siblings(pass->world, pass->item);
 
-        if (mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "true"))
-                return NULL;
-        if (mr_facts_remembered(pass->facts, MR_STATE_USER_FACT))
-                return "another resource keeps its state there";
-        if (mr_pairs_get(&resource->labels, LABEL_IMPORTED))
-                return "the resource was imported";
-        if (registry_missed_switch(pass->world->args->registry, resource))
-                return "an annotation is misspelled or misplaced";
-        return deletions_are_many((size_t) mr_tree_get_int(counts, "deleted", 0),
-                                  (size_t) mr_tree_get_int(counts, "total", 0))
-                       ? "many resources are deleted at once"
-                       : NULL;
+        if (pass->item->next || !deletion_needs_verdict(registry, resource, pass->plan))
+                return;
+        DeletionFacts facts = deletion_facts(registry, resource, pass->facts, pass->desire->parts, pass->plan);
+        const size_t in_namespace = (size_t) mr_tree_get_int(mr_tree_get(counts, "namespaces"), resource->ns, 0);
+        facts.n_with_data = in_namespace;
+        facts.count = (DeletionCount){facts.has_data ? in_namespace : (size_t) mr_tree_get_int(counts, "deleted", 0),
+                                      (size_t) mr_tree_get_int(counts, "total", 0)};
+        const DeletionVerdict verdict = deletion_judge(&facts, plan_arena(pass->plan));
+        if (verdict.fate == DELETION_ASKS)
+                before_add(report, "approvals", verdict.approval.reason, "the deletion waits, because %s", verdict.why);
 }
 
 static void add_removals(const Pass *pass, MrTree *report) {
@@ -131,11 +131,8 @@ static void add_removals(const Pass *pass, MrTree *report) {
                 else if (!pass->item->next || step->manifest->carrier == MR_CARRIER_STORE)
                         before_add(report, "losses", "Trust", "%s",
                                    removals_of_access(pass->item->any, pass->desire->parts));
-                if (!pass->item->next && step->manifest->carrier == MR_CARRIER_SYSTEM &&
-                    why_guarded(pass))
-                        before_add(report, "approvals", "DeleteInCluster",
-                                   "the deletion waits, because %s", why_guarded(pass));
         }
+        add_approval(pass, report);
 }
 
 static bool restarts(const Plan *plan, const char *node) {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "model/annotations.h"
 #include "annotation.h"
 #include "internal/tenants.h"
 #include "private.h"
@@ -53,9 +54,13 @@ MrTree *before_world_siblings(const World *world, const Item *tenant) {
 }
 
 void before_world_count_deletion(const World *world, const Item *tenant) {
-        MrTree *counts = before_world_siblings(world, tenant);
+        MrTree *counts = before_world_siblings(world, tenant), *each = mr_tree_need_map(counts, "namespaces");
 
+        if (mr_pairs_get(&tenant->any->annotations, ANNOTATION_CONFIRM) ||
+            mr_streq(mr_pairs_get(&tenant->any->annotations, "strimzi.io/managed"), "false"))
+                return;
         mr_tree_set_int(counts, "deleted", mr_tree_get_int(counts, "deleted", 0) + 1);
+        mr_tree_set_int(each, tenant->any->ns, mr_tree_get_int(each, tenant->any->ns, 0) + 1);
 }
 
 static void index_item(const World *world, Item *item) {

@@ -2,6 +2,7 @@
 
 #include "claim-fact.h"
 #include "internal/tenant-notes.h"
+#include "reconcile/deletion.h"
 #include "reconcile/diff.h"
 #include "str.h"
 #include "verdict.h"
@@ -13,12 +14,13 @@ const char *removals_of_access(const MrResource *tenant, MrParts *parts) {
 }
 
 static void add(const MrTenantOps *ops, const MrResource *tenant, const MrManifest *removed,
-                MrParts *parts, MrTree *report) {
+                const MrFacts *facts, MrParts *parts, MrTree *report) {
         MrArena *arena = mr_parts_arena(parts);
+        const char *usage = deletion_usage_text(deletion_usage(facts, removed->kind, removed->name), arena);
 
         if (mr_streq(removed->kind, ops->data_entity))
                 worst_add_loss(report, "Messages",
-                               mr_arena_strf(arena, LOSS_OF_DATA, diff_subject(arena, removed)));
+                               mr_arena_strf(arena, LOSS_OF_DATA "%s%s%s", diff_subject(arena, removed), usage ? " (" : "", usage ?: "", usage ? ")" : ""));
         else
                 worst_add_loss(report, "Trust", removals_of_access(tenant, parts));
 }
@@ -53,7 +55,7 @@ void removals_find(const Registry *registry, const MrResource *resource, const M
                 worst_add_loss(report, "Trust", removals_of_access(resource, parts));
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (plan_at(plan, i)->verb == MR_VERB_REMOVE && plan_at(plan, i)->manifest)
-                        add(ops, resource, plan_at(plan, i)->manifest, parts, report);
+                        add(ops, resource, plan_at(plan, i)->manifest, facts, parts, report);
         /* What cannot be read now has no step, but goes once the cluster answers. */
         ops->owns(resource, plan_arena(plan), &owned);
         for (size_t i = 0; !owned.is_passive && i < owned.n; i++) {
@@ -61,6 +63,6 @@ void removals_find(const Registry *registry, const MrResource *resource, const M
                                            .name = owned.items[i].name};
                 const MrEntityFact fact = mr_facts_entity(facts, entity.kind, entity.name);
                 if (fact.unknown && !fact.owner)
-                        add(ops, resource, &entity, parts, report);
+                        add(ops, resource, &entity, facts, parts, report);
         }
 }

@@ -361,6 +361,7 @@ int follow_new(sd_event *event, Client *client, const MrPlatformArgs *args,
 }
 
 static void followed_done(Followed *kind) {
+        closings_done(kind);
         drop_watches(kind);
         for (size_t i = 0; i < kind->n; i++)
                 watched_free(kind->items[i]);

@@ -89,6 +89,7 @@ struct Followed {
         Watched **items; /* sorted by namespace and name */
         size_t n, allocated;
         size_t n_reading; /* resources that wait for their pruned fields */
+        List closings; /* see closing.c */
 };
 
 /* Priorities, highest first. */
@@ -257,3 +258,7 @@ void edits_done(Follow *follow);
 int references_new(Follow *follow, MrError *err) _must_check_;
 void references_done(Follow *follow);
 int references_set(Follow *follow, const char *referrer, const MrStrings *names, MrError *err);
+
+/* closing.c; see MrPlatformOps.find_closing */
+bool closing_find(Followed *kind, const char *ns, uint64_t since_usec, const char **ret);
+void closings_done(Followed *kind);

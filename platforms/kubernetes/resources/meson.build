@@ -1,5 +1,6 @@
 kubernetes_sources += files(
   'adoption.c',
+  'closing.c',
   'edit.c',
   'follow.c',
   'foreign.c',

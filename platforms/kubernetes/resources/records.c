@@ -124,7 +124,7 @@ void record_note_status(Record *record, const MrTree *status) {
         const MrTree *approvals = mr_tree_get(status, MR_APPROVALS_KEY);
         _cleanup_buf_ MrBuf json = {};
 
-        record->is_held = mr_tree_size(approvals) > 0;
+        record->is_held = mr_tree_element(approvals, "reason", MR_DELETE_IN_CLUSTER);
         if (!record->is_held)
                 return;
         _cleanup_(mr_tree_freep) MrTree *resource = mr_json_parse(record->text);

@@ -200,4 +200,5 @@ const MrTenantOps connector_tenant_ops = {
         .is_owner = is_owner,
         .concerns_cluster = concerns_cluster,
         .deletes_at_once = true,
+        .confirms_pruning = true,
 };

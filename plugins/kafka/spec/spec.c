@@ -4,6 +4,7 @@
 #include "plugins/common/safe-defaults.h"
 
 #include "cron.h"
+#include "internal/tenants.h"
 #include "internal/kafka-rules.h"
 #include "plugins/common/nodes/cluster.h"
 #include "probe.h"
@@ -405,6 +406,8 @@ static const MrField kafka_status_fields[] = {
                 .doc = "No request to migrate is left from an earlier version of millrace."),
         MR_OBJECT("autoRebalance", MrUnread, object, MrUnread, rebalance_status_fields,
                   .doc = "How partitions move when brokers come, go or are uneven."),
+        MR_TREE(MR_DELETIONS_KEY, MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "When topics with messages and users were deleted, for the last ten minutes."),
         MR_TREE("clusterSecurity", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "How traffic between the nodes is secured."),
         {},

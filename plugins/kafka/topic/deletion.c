@@ -4,10 +4,8 @@
 
 #include "desired.h"
 #include "internal/kafka-rules.h"
+#include "internal/tenant-notes.h"
 #include "internal/tenants.h"
-#include "sdk/approval.h"
-
-#define DELETION_ANNOTATION "millrace.io/confirm-deletion"
 
 /* A crash right after the creation leaves a finalizer and no status. While the deletion goes on, an
  * empty `sync` remembers that. */
@@ -18,44 +16,19 @@ static bool is_unrecorded(const Topic *topic) {
                                   topic_kind.finalizer);
 }
 
-/* This is the approval that the core asks for in a mass deletion, so one answer serves both. */
-static bool is_confirmed(const Topic *topic, const char *doubt) {
-        if (mr_streq(mr_pairs_get(&topic->resource->annotations, DELETION_ANNOTATION), "true"))
-                return true;
-        const char *loss = mr_arena_strf(topic->arena,
-                                         "topic %s would be deleted, but %s; the "
-                                         "annotation " DELETION_ANNOTATION "=false keeps the topic",
-                                         topic->name, doubt);
-        const char *waits = mr_approval_wait(
-                topic->out->parts, topic->facts,
-                (MrApproval){"DeleteInCluster", topic->resource->name, .loss = loss});
-        mr_wait(topic->out->parts,
-                (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedDeletion", waits, MR_ENDS_BY_USER});
-        return !waits;
-}
-
-/* A restored or copied resource looks the same, and may name another's topic. So the user decides.
- */
-static bool may_delete_unrecorded(const Topic *topic) {
-        return topic_spec_agrees(topic, topic_fields(topic->fact.found, topic->arena)) &&
-               is_confirmed(topic, "no status shows that this resource has managed it");
-}
-
 /* An old state may have a deletion that was declined later. For a topic with state, which has
  * options beside the record, the core asks anyway. */
-static bool may_delete_known(const Topic *topic) {
+static const char *doubt_of_known(const Topic *topic) {
         const MrTree *sync = mr_tree_get(topic->old, "sync");
 
         if (!topic_has_base(topic) || mr_facts_remembered(topic->facts, MR_STATE_USER_FACT))
-                return true;
+                return NULL;
         MrPairs agreed = mr_pairs_of(topic->arena, mr_tree_get(sync, "agreed"));
         const char *drift = topic_drift(
                 (TopicMerge){topic_alterable(topic, agreed), topic_fields_in_kafka(topic)}, sync,
                 topic->arena);
-        return !drift ||
-               is_confirmed(topic,
-                            mr_arena_strf(topic->arena,
-                                          "it has changed since this resource saw it (%s)", drift));
+        return drift ? mr_arena_strf(topic->arena, "it has changed since this resource saw it (%s)", drift)
+                     : NULL;
 }
 
 void topic_delete(const Topic *topic) {
@@ -71,10 +44,13 @@ void topic_delete(const Topic *topic) {
         if (!topic->fact.found || own_topic_find(topic->name) ||
             mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
                 return;
-        if (is_unrecorded(topic) ? may_delete_unrecorded(topic)
-                                 : topic_is_known(topic) && !topic_is_recreated(topic) &&
-                                           may_delete_known(topic))
-                topic_add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
+        if (is_unrecorded(topic) ? !topic_spec_agrees(topic, topic_fields(topic->fact.found, topic->arena))
+                                 : !topic_is_known(topic) || topic_is_recreated(topic))
+                return;
+        /* A restored or copied resource looks like an unrecorded one, and may name another's topic. */
+        mr_parts_notes(topic->out->parts)->doubt =
+                is_unrecorded(topic) ? "no status shows that this resource has managed it" : doubt_of_known(topic);
+        topic_add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
 }
 
 /* A resource that has changed meanwhile wins, and the topic is created again. */

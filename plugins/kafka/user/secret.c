@@ -301,9 +301,7 @@ static void overwrite_key(User *user) {
 }
 
 bool user_awaits_confirmation(const User *user) {
-        return user->resource->is_deleted &&
-               mr_streq(mr_tree_find_string(user->old, "conditions[Ready].reason"),
-                        "UnconfirmedDeletion");
+        return user->resource->is_deleted && mr_deletion_waits(user->resource);
 }
 
 static void desire_password(User *user) {

@@ -238,7 +238,16 @@ static void list_reassignments(const SimRequest *r) {
         }
 }
 
-/* Only as a debugging client asks it: for the end of any replica's log. */
+/* A log starts at 0. Of a time, it tells only whether the last message is as new. */
+static int64_t offset_at(const SimPartition *partition, const SimLog *log, int64_t time) {
+        const int last = partition->n_acknowledged - 1;
+
+        if (time < 0)
+                return time == -2 ? 0 : log->end;
+        return last >= 0 && last < SIM_MESSAGES_MAX && partition->times[last] * 1000 >= time ? log->end - 1 : -1;
+}
+
+/* Any replica answers, as for a debugging client. */
 static void list_offsets(const SimRequest *r) {
         PARTITION_EACH (partition, r->cluster) {
                 const MrTree *topic = mr_tree_element(mr_tree_get(r->body, "topics"), "name",
@@ -253,7 +262,7 @@ static void list_offsets(const SimRequest *r) {
                         else if (!log)
                                 mr_tree_set_int(entry, "error_code", NOT_LEADER);
                         else
-                                mr_tree_set_int(entry, "offset", log->end);
+                                mr_tree_set_int(entry, "offset", offset_at(partition, log, mr_tree_get_int(asked, "timestamp", -1)));
                         /* Only the record with the newest timestamp comes with its own epoch. */
                         mr_tree_set_int(entry, "leader_epoch",
                                         log && mr_tree_get_int(asked, "timestamp", -1) == -3

@@ -30,6 +30,11 @@ static inline bool mr_has_finalizer(const MrKind *kind, const MrTree *document) 
  * `is_owner`. It has what an owner would see, but the core does not wait for these entities. */
 #define MR_OF_TENANTS "of_tenants"
 
+/* The label of a tenant that was made from its entity. */
+#define MR_IMPORTED_LABEL "millrace.io/imported"
+/* With "true", a tenant takes over an existing entity without an approval. */
+#define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
+
 /* --- Deletions; see reconcile/deletion.h. */
 
 /* A field of a cluster's status, which the core writes: the log of recent deletions. */

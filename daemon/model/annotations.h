@@ -20,7 +20,7 @@
  * deleted tenant goes and its entities stay. */
 #define ANNOTATION_CONFIRM "millrace.io/confirm-deletion"
 /* A label of resources that the daemon created for an entity. A file may take those over. */
-#define LABEL_IMPORTED "millrace.io/imported"
+
 
 /* On a Secret: reissue its certificate, or replace an authority's key. */
 #define ANNOTATION_RENEW "strimzi.io/force-renew"

@@ -104,7 +104,7 @@ static const char *is_misspelled(const DeletionFacts *facts, MrArena *arena) {
 }
 
 static const char *is_imported(const DeletionFacts *facts, MrArena *arena _unused_) {
-        return facts->resource->is_deleted && mr_pairs_get(&facts->resource->labels, LABEL_IMPORTED)
+        return facts->resource->is_deleted && mr_pairs_get(&facts->resource->labels, MR_IMPORTED_LABEL)
                        ? "the resource was imported, so an application may still need the data"
                        : NULL;
 }

@@ -88,8 +88,8 @@ typedef void (*MrChanged)(void *userdata, const char *ns, const char *name);
 
 /* Reports each change of the platform's copy of a generated secret, so that the daemon can recover
  * it. `secret` is NULL if it is gone, or a map: values (text; base64 for keys ending in ".p12"),
- * labels, notes (maps), signs (an authority's signing key), owner (the key of its resource), and
- * arrived (the object was created, not edited). */
+ * labels, notes (maps), signs (an authority's signing key), owner (the key of its resource),
+ * arrived (the object was created, not edited), and edited (a list of the keys whose values someone else has set). */
 typedef void (*MrKept)(void *userdata, const char *ns, const char *name, const MrTree *secret);
 /* The platform cannot continue, and earlier decisions may be stale. The core closes it soon and may
  * reopen it. */

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "internal/tenants.h"
 #include "model/annotations.h"
 #include "sdk/str.h"
 
@@ -40,7 +41,7 @@ static bool is_older(const char *path, int64_t usec) {
  * upgrade must not enforce it. */
 static int check_applied(const StoreResource *stored, int64_t since_usec, const char *path,
                          MrError *err) {
-        if (mr_tree_get(mr_tree_find(stored->tree, "metadata.labels", false), LABEL_IMPORTED) ||
+        if (mr_tree_get(mr_tree_find(stored->tree, "metadata.labels", false), MR_IMPORTED_LABEL) ||
             !is_older(path, since_usec))
                 return 0;
         return mr_fail(

@@ -58,6 +58,8 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts);
 /* Asks the platform to add or remove its finalizer. Creations of entities wait until it is there,
  * unless the platform records the tenant with this status. Returns as MrPlatformOps.record. */
 int tenant_set_finalizer(const Tenant *tenant, const MrTree *status, Plan *plan);
+/* See `needs_secret_first` in MrNotes. */
+void tenant_await_secret(const Tenant *tenant, Desire *desire, Plan *plan);
 /* Returns whether the tenant now waits for its entities to be read. A new owner always queues once
  * more, so that other owners in the queue are known before its first pass. */
 bool tenant_read_first(Tenant *tenant);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/pattern.h"
+#include "internal/tenants.h"
 #include "model/annotations.h"
 #include "private.h"
 #include "sdk/verdict.h"
@@ -71,7 +72,7 @@ static void import(System *system, Entry *entry, MrTree *resource) {
         for (size_t i = 0; i < mr_tree_size(selector); i++)
                 mr_tree_set(labels, mr_tree_key(selector, i),
                             mr_tree_copy(mr_tree_at(selector, i)));
-        mr_tree_set_string(labels, LABEL_IMPORTED, "true");
+        mr_tree_set_string(labels, MR_IMPORTED_LABEL, "true");
         make_name_unique(system, entry, resource);
         entry->is_imported = true;
         tenant_import(system->tenants, resource);

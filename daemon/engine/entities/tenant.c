@@ -229,17 +229,21 @@ static int record(const Tenant *tenant, const MrPlatformOps *ops, const MrTree *
         return ops->record(observer_platform(tenant->tenants->observer), copy);
 }
 
+static bool creates_secret(const Plan *plan) {
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (plan_at(plan, i)->verb == MR_VERB_CREATE && plan_at(plan, i)->manifest &&
+                    step_carrier(plan_at(plan, i)) != MR_CARRIER_SYSTEM)
+                        return true;
+        return false;
+}
+
 /* The order is Secret, finalizer or record, entities. A finalizer without the Secret looks like a
  * restored backup, and an entity without the finalizer could outlast its resource. */
 static int add_finalizer(const Tenant *tenant, const MrPlatformOps *ops, const MrTree *status,
                          Plan *plan) {
         const Tracked *tracked = tenant->tracked;
-        bool lacks_secret = false;
+        const bool lacks_secret = creates_secret(plan);
 
-        for (size_t i = 0; i < plan_size(plan); i++)
-                lacks_secret |= plan_at(plan, i)->verb == MR_VERB_CREATE &&
-                                plan_at(plan, i)->manifest &&
-                                step_carrier(plan_at(plan, i)) != MR_CARRIER_SYSTEM;
         const int r = lacks_secret ? -EAGAIN : record(tenant, ops, status, plan);
         if (!lacks_secret)
                 ops->hold(observer_platform(tenant->tenants->observer), tracked->kind->name,
@@ -276,6 +280,25 @@ int tenant_set_finalizer(const Tenant *tenant, const MrTree *status, Plan *plan)
         else if (tenant->n_entries > 0 || tenant->is_certified)
                 return add_finalizer(tenant, ops, status, plan);
         return -EOPNOTSUPP;
+}
+
+/* Without the record, its deletion leaves the entities too. */
+void tenant_await_secret(const Tenant *tenant, Desire *desire, Plan *plan) {
+        const MrTree *old = mr_tree_get(mr_resource_status(&tenant->tracked->document->resource), STATUS_MANAGES);
+        MrTree *record = mr_tree_get(desire->status, STATUS_MANAGES);
+
+        if (!mr_parts_notes(desire->parts)->needs_secret_first || !creates_secret(plan))
+                return;
+        for (size_t i = mr_tree_size(record); i-- > 0;)
+                for (size_t k = 0; k < tenant->n_entries; k++)
+                        if (mr_streq(mr_tree_string(mr_tree_at(record, i)), tenant->entries[k]->name) &&
+                            !mr_tree_get(old, mr_tree_key(record, i))) {
+                                mr_tree_remove_at(record, i);
+                                break;
+                        }
+        for (size_t i = 0; i < plan_size(plan); i++)
+                if (step_carrier(plan_at(plan, i)) == MR_CARRIER_SYSTEM)
+                        plan_hold_step(plan, i, plan_waitf(plan, (Wait){WAIT_STEP, "Secret"}, "the Secret is created first"));
 }
 
 bool tenant_read_first(Tenant *tenant) {

@@ -101,6 +101,10 @@ static void preview_deletions(Planner *planner, Guarded *g) {
         tenant_preview_deletion(planner->tenants, g->tracked, g->desire, g->facts, g->plan);
 }
 
+static void await_secret(Planner *planner _unused_, Guarded *g) {
+        tenant_await_secret(g->tracked->tenant, g->desire, g->plan);
+}
+
 static void await_new_cluster(Planner *planner _unused_, Guarded *g) {
         tenant_await_nodes(g->tracked->tenant, g->plan);
 }
@@ -130,6 +134,7 @@ const Guard guards[] = {
         {"teams", confirm_excess, IN_REPORT | OF_CLUSTER | IF_ANY},
         {"deletions", confirm_deletions, IN_REPORT | OF_TENANT | IF_ANY},
         {"deletions in a preview", preview_deletions, IN_PREVIEW | OF_TENANT | IF_DELETED, .only_notes = true},
+        {"secret first", await_secret, IN_REPORT | OF_TENANT | IF_LIVE},
         {"new cluster", await_new_cluster, IN_REPORT | OF_TENANT | IF_LIVE},
         {},
 };

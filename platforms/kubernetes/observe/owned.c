@@ -96,6 +96,20 @@ bool owned_image_is_changed(const MrTree *pod, const char *container) {
         return false;
 }
 
+bool owned_value_is_changed(const MrTree *secret, const char *key) {
+        _cleanup_free_ char *field = mr_strf("f:%s", key);
+        bool is_changed = false;
+
+        MR_TREE_EACH_IN (entry, mr_tree_get(secret, "metadata"), "managedFields") {
+                if (!mr_tree_get(mr_tree_get(mr_tree_get(entry, "fieldsV1"), "f:data"), field))
+                        continue;
+                if (mr_streq(mr_tree_get_string(entry, "manager"), FIELD_MANAGER))
+                        return false;
+                is_changed = true;
+        }
+        return is_changed;
+}
+
 bool owned_label_is_changed(const MrTree *pod, const char *label) {
         const MrTree *managers = mr_tree_get(mr_tree_get(pod, "metadata"), "managedFields");
         _cleanup_free_ char *key = mr_strf("f:%s", label);

@@ -17,6 +17,8 @@ bool owned_is_applied(const MrTree *object);
 bool owned_image_is_changed(const MrTree *pod, const char *container);
 /* The same for a label. */
 bool owned_label_is_changed(const MrTree *pod, const char *label);
+/* Whether another manager has set this value of a Secret, and we have not since. */
+bool owned_value_is_changed(const MrTree *secret, const char *key);
 /* Whether the core already stores this key's value as base64. */
 bool owned_is_binary(const char *key);
 /* The part of an object that we have set, as we sent it. Of a secret's values only digests are

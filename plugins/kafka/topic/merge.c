@@ -122,6 +122,17 @@ static void set(MrArena *arena, MrPairs *fields, const char *field, const char *
                 mr_pairs_set(arena, fields, field, value);
 }
 
+/* A value that the resource took from Kafka is not its author's, for as long as Kafka has it. An old
+ * file that is applied again would otherwise undo it unasked. */
+static bool note_taken(TopicMerge *merge, const MrTree *last, const char *field, bool is_taken, MrArena *arena) {
+        const char *kafka = mr_pairs_get(&merge->kafka, field) ?: "";
+
+        is_taken |= is_same(mr_tree_get_string(mr_tree_get(last, "taken"), field), kafka);
+        if (is_taken && !topic_is_count(field))
+                mr_pairs_set(arena, &merge->taken, field, kafka);
+        return is_taken && !topic_is_count(field);
+}
+
 /* The resource wins a conflict, except that Kafka cannot remove partitions. */
 static void merge_field(TopicMerge *merge, const MrTree *last, const char *field, MrArena *arena) {
         const char *spec = mr_pairs_get(&merge->spec, field),
@@ -129,6 +140,7 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
 
         if (is_same(spec, kafka) || (!spec && topic_is_count(field))) {
                 set(arena, &merge->agreed, field, kafka);
+                (void) note_taken(merge, last, field, merge->is_imported, arena);
                 return;
         }
         const char *base = merge->is_resizing && mr_streq(field, TOPIC_REPLICAS)
@@ -151,7 +163,8 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
                 set(arena, &merge->target, field, spec);
                 base = merge->is_under_review ? kafka : base;
         }
-        if (has_drifted && !merge->is_under_review)
+        const bool was_taken = note_taken(merge, last, field, mr_strings_has(&merge->taking, field), arena);
+        if ((has_drifted || was_taken) && !merge->is_under_review)
                 mr_strings_add(arena, &merge->drifted, field);
         set(arena, &merge->agreed, field, base);
 }
@@ -162,6 +175,9 @@ void topic_merge(TopicMerge *merge, const MrTree *last, MrArena *arena) {
         for (size_t i = 0; i < merge->kafka.n; i++)
                 if (!mr_pairs_get(&merge->spec, merge->kafka.items[i].key))
                         merge_field(merge, last, merge->kafka.items[i].key, arena);
+        const MrTree *taken = mr_tree_get(last, "taken");
+        for (size_t i = 0; i < mr_tree_size(taken); i++)
+                (void) note_taken(merge, last, mr_tree_key(taken, i), false, arena);
 }
 
 static void record_fields(MrTree *record, const char *key, const MrStrings *fields) {
@@ -174,6 +190,8 @@ void topic_merge_record(const TopicMerge *merge, MrTree *record) {
         mr_tree_set(record, "agreed", mr_pairs_tree(&merge->agreed));
         if (merge->target.n > 0)
                 mr_tree_set(record, "target", mr_pairs_tree(&merge->target));
+        if (merge->taken.n > 0)
+                mr_tree_set(record, "taken", mr_pairs_tree(&merge->taken));
         record_fields(record, "sending", &merge->sending);
         record_fields(record, "taking", &merge->taking);
 }

@@ -42,6 +42,8 @@ static const MrField sync_rows[] = {
         MR_STRINGS("sending", MrUnread, texts, .doc = "Fields that are being changed in Kafka."),
         MR_STRINGS("taking", MrUnread, texts,
                    .doc = "Fields that are being changed in the resource."),
+        MR_MAP("taken", MrUnread, pairs,
+               .doc = "Options that the resource took from Kafka. An edit of one that could lose messages needs an approval."),
         MR_BOOL("deletedInKafka", MrUnread, word,
                 .doc = "The topic is gone, so the resource is being deleted."),
         MR_BOOL("givenMinimum", MrUnread, word,

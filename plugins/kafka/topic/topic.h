@@ -62,6 +62,7 @@ bool topic_is_count(const char *field);
 typedef struct TopicMerge {
         MrPairs spec, kafka;
         bool is_two_way;
+        bool is_imported; /* the spec was made from Kafka, and has not been merged yet */
         bool is_resizing; /* its replicas are changing, so their number is no change by a user */
         bool is_under_review; /* see internal/tenants.h */
         /* Results: */
@@ -70,7 +71,8 @@ typedef struct TopicMerge {
         MrPairs agreed;            /* the base of the next merge */
         MrStrings sending, taking; /* fields that change in Kafka, and in the resource */
         MrStrings conflicts;       /* fields that both sides changed to different values */
-        MrStrings drifted;         /* fields where Kafka has neither the spec nor the base */
+        MrStrings drifted;         /* fields whose value in Kafka did not come from the spec */
+        MrPairs taken;             /* options that the spec has from Kafka; "" if it has unset one */
         bool shrinks;              /* the spec asks for fewer partitions than there are */
 } TopicMerge;
 

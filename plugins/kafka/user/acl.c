@@ -11,6 +11,7 @@
 #include "plugins/kafka/topic/topic.h"
 #include "sdk/loss.h"
 #include "sdk/spelling.h"
+#include "sdk/verdict.h"
 
 #define OPERATIONS                                                                                 \
         "^(Read|Write|Create|Delete|Alter|Describe|ClusterAction|AlterConfigs|DescribeConfigs|"    \
@@ -398,6 +399,16 @@ static void caution(const User *user, const MrTree *set, const MrTree *other, co
                         mr_parts_caution(user->out->parts,
                                          mr_arena_strf(user->arena, "%s %s the rule: %s",
                                                        user->name, verb, mr_tree_key(set, i)));
+}
+
+const char *user_rules_beyond_spec(const User *user, const MrTree *body) {
+        _cleanup_(mr_tree_freep)
+                MrTree *wanted = set_respell(user->arena, set_of_spec(user->spec->authorization)),
+                       *found = set_respell(user->arena, set_of_body(body));
+
+        for (size_t i = 0; i < mr_tree_size(wanted); i++)
+                mr_tree_remove(found, mr_tree_key(wanted, i));
+        return mr_tree_size(found) > 0 ? mr_names_text(user->arena, found) : NULL;
 }
 
 bool user_lacks_rules(const User *user, const MrTree *body) {

@@ -21,6 +21,7 @@
 #define SEEN "%sSeenIn"
 #define KNOWN "scramIterations"          /* Kafka's number, and during a write also the next one */
 #define REFUSED "scramIterationsRefused" /* of the Secret's password, when its wait began */
+#define GENERATED "scramGenerated" /* the Secret has a new password that Kafka has yet to get */
 #define NO_REPAIR "scramNeedsApproval"   /* see may_repair() */
 
 #define ANY_CLUSTER "unknown"
@@ -168,7 +169,18 @@ static void set_known(const User *user, const char *numbers) {
         mr_tree_remove(record_of(user), REFUSED);
 }
 
+bool user_has_new_password(const User *user) {
+        return user->generates ||
+               (mr_tree_get(mr_tree_get(user->old, STATUS_MANAGES), GENERATED) && !user->is_named && !user->chosen);
+}
+
+void user_note_new_password(const User *user) {
+        if (user->generates && !user->resource->is_deleted && !mr_assumed(user->facts))
+                mr_tree_set_string(record_of(user), GENERATED, "true");
+}
+
 void user_forget_password(const User *user) {
+        mr_tree_remove(record_of(user), GENERATED);
         mr_tree_remove(record_of(user), KNOWN);
         mr_tree_remove(record_of(user), NO_REPAIR);
         mr_tree_remove(record_of(user), REFUSED);
@@ -271,6 +283,7 @@ bool user_keeps_password(const User *user, const MrEntity *entity) {
         if (!mr_streq(found, number_in(user, entity->wanted)) && !is_known(user, found))
                 return false;
         set_known(user, found);
+        mr_tree_remove(record_of(user), GENERATED);
         return true;
 }
 
@@ -292,6 +305,14 @@ static const char *newer_text(const User *user) {
                                                 : ""));
 }
 
+/* Someone has put another password into the generated Secret, such as that of a saved copy. The usual
+ * number says nothing, because any password may have it. */
+static bool is_put_back(const User *user, const char *found) {
+        return !user->chosen && !user->is_named && !user->source && !user_has_new_password(user) &&
+               !mr_streq(found, USUAL_TEXT) && mr_streq(recorded(user, KNOWN), found) &&
+               !mr_assumed(user->facts);
+}
+
 const char *user_guard_password(const User *user, const MrEntity *entity) {
         const char *found = number_in(user, entity->found), *next = number_in(user, entity->wanted);
         bool is_restored =
@@ -303,6 +324,13 @@ const char *user_guard_password(const User *user, const MrEntity *entity) {
         }
         if (is_restored) {
                 set_known(user, NONE_KNOWN);
+        } else if (is_put_back(user, found)) {
+                return ask(user, mr_arena_strf(user->arena, "put back %s %s", found, next),
+                           mr_arena_strf(user->arena,
+                                         "the Secret %s was given another password than the one that %s has in Kafka, "
+                                         "and it may be one that was revoked; taking it locks out the clients with the "
+                                         "present one. Delete the Secret to get a new password instead",
+                                         user->secret, user->name));
         } else if (is_known(user, found) || mr_assumed(user->facts)) {
                 /* A review assumes that Kafka has the password of the old files. */
                 set_known(user, mr_arena_strf(user->arena, "%s %s", found, next));

@@ -5,6 +5,7 @@ kafka_sources += files(
   'acl.c',
   'ca-key.c',
   'drift.c',
+  'first-sync.c',
   'hand-over.c',
   'quota.c',
   'revoked.c',

@@ -163,10 +163,11 @@ static const char *jaas_text(const User *user, const char *text) {
         return mr_parts_literal(user->out->parts, user_jaas_text(user->arena, text));
 }
 
-static void add_password(const User *user, const char *password) {
+static void add_password(User *user, const char *password) {
         MrTags tags = tags_of(user);
         MrSecretPart secret = {.name = user->secret, .labels = tags.labels, .tags = tags};
 
+        user->generates = !password;
         if (password && user->source)
                 mr_pairs_set(user->arena, &secret.tags.annotations, MR_SOURCE_NOTE, user->source);
         if (user->copied_key)
@@ -312,8 +313,12 @@ static void desire_password(User *user) {
                 (void) find_password(user);
         mr_wait(user->out->parts, RESOURCE_LACKS(lacks));
         user_warn_of_copied_key(user);
+        user->generates = !lacks && !user->password;
+        user->is_unconfirmed = user_awaits_first_sync(user);
+        if (user->is_unconfirmed && !user->password)
+                user->generates = false;
         /* A Secret that the administrator wrote serves as it is. */
-        if (!lacks && !(is_written(user) && (user->password || user->resource->is_deleted)))
+        else if (!lacks && !(is_written(user) && (user->password || user->resource->is_deleted)))
                 add_password(user, user->password);
         else if (user->names_ca_key || user->copied_key)
                 overwrite_key(user);
@@ -371,7 +376,7 @@ static bool awaits_hand_over(const User *user) {
 }
 
 /* A restore keeps our finalizer and drops the status. */
-static bool is_restored(const User *user) {
+bool user_is_restored(const User *user) {
         return !mr_tree_get(user->old, "username") &&
                mr_tree_has_string(mr_tree_find(user->resource->tree, "metadata.finalizers", false),
                                   user->resource->kind->finalizer);
@@ -381,7 +386,7 @@ static bool is_restored(const User *user) {
 bool user_has_restored_password(const User *user) {
         const MrResource *kafka = user->policy.kafka;
 
-        if (!is_restored(user) || !user_has_type(user->spec, USER_SCRAM_SHA_512) ||
+        if (!user_is_restored(user) || !user_has_type(user->spec, USER_SCRAM_SHA_512) ||
             (kafka && mr_pairs_get(&kafka->annotations, JOIN_ANNOTATION)))
                 return false;
         return user->spec->authentication->password ||
@@ -394,7 +399,7 @@ bool user_has_restored_password(const User *user) {
 static int check_restored(const User *user, MrError *err) {
         const MrResource *resource = user->resource;
 
-        if (!is_restored(user) ||
+        if (!user_is_restored(user) ||
             mr_tree_find(resource->tree, "spec.authentication.password", false) ||
             mr_streq(mr_pairs_get(&resource->annotations, MR_NEW_SECRETS), "true") ||
             mr_facts_secret_keys(user->facts, user->secret, user->arena).n > 0 ||

@@ -310,12 +310,18 @@ static bool is_current_again(const User *user, const char *former) {
         return is_recorded || mr_streq(former, asked_entity(acls, user->resource, user->arena));
 }
 
+static bool lacks_record(const User *user) {
+        return !mr_tree_get(user->old, "manages") && (user_is_inherited(user) || user_is_restored(user));
+}
+
 /* A user whose name changes loses the entity of its old name first. */
 static void desire_section(User *user, const Section *section) {
         const char *asked = asked_entity(section, user->resource, user->arena),
                    *managed = managed_entity(section, user->resource);
         const bool is_deleted = user->resource->is_deleted;
 
+        if (user->is_unconfirmed && asked && !mr_streq(asked, managed))
+                return;
         if (section == acls && asked && !is_deleted && user_await_revoked(user))
                 asked = NULL;
         if (!gives_access(section) && user_gets_default_quotas(user, managed))
@@ -337,8 +343,8 @@ static void desire_section(User *user, const Section *section) {
         }
         if (asked && !is_deleted)
                 grant(user, section, asked);
-        /* The status may not have reached an API server before the daemon restarted. */
-        else if (asked && !user->policy.team && !user->foreign &&
+        /* Without any record, another operator or an earlier copy of the resource may have written it. */
+        else if (asked && lacks_record(user) && !user->policy.team && !user->foreign &&
                  !mr_tenant_is_leaving(user->resource) &&
                  mr_facts_entity(user->facts, section->kind, asked).found)
                 (void) withdraw(user, section, asked);
@@ -432,6 +438,8 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                 user_tell_cluster(&user, true);
                 return 0;
         }
+        user_note_new_password(&user);
+        user.is_unconfirmed |= user_awaits_first_sync(&user);
         user_record_origin(&user);
         user_record_certificate(&user);
         if (!resource->is_deleted)

@@ -79,6 +79,8 @@ typedef struct User {
         const char *foreign;      /* likewise: why its name gets nothing new, or NULL */
         const char *leaving;      /* a principal whose ACLs Kafka cannot delete now, or NULL */
         bool names_ca_key;
+        bool generates; /* this pass asks for a random password */
+        bool is_unconfirmed; /* see user_awaits_first_sync() */
         bool is_revoked; /* its ACLs wait, because a revoked certificate has its name */
         bool is_named;   /* the password is from its reference */
         bool asks_to_replace, replaces, manages_nothing; /* see user_guard_hand_over() */
@@ -146,6 +148,10 @@ void user_guard_creation(User *user, const UserTraces *sum);
 int64_t user_iterations(const User *user);
 /* Fills in the record of the password for a status of 0.6, or for a lost status. */
 void user_begin_record(const User *user, const char *section);
+/* Whether its password is generated in this pass, or was, and has not reached Kafka yet. */
+bool user_has_new_password(const User *user);
+/* Records that for later passes. */
+void user_note_new_password(const User *user);
 /* Whether the password in Kafka is from this resource, or is one that nobody knows. */
 bool user_has_set_password(const User *user, const MrTree *found);
 /* A user without that record takes the password in Kafka as its own, and so does one that may
@@ -182,6 +188,13 @@ void user_keep_secret(const User *user);
 const char *user_jaas_text(MrArena *arena, const char *text);
 /* secret.c: whether a Secret, which may be NULL, has values that a person wrote. */
 bool user_secret_is_written(const MrResource *secret);
+
+/* secret.c: whether the resource has come from a backup without its status. */
+bool user_is_restored(const User *user);
+
+/* first-sync.c: whether what the resource does not manage yet waits for an approval. Call it once
+ * user->password is known. */
+bool user_awaits_first_sync(const User *user);
 
 /* hand-over.c. `lacks` is why there is no password, or NULL. Returns the same after the check. Sets
  * user->asks_to_replace, and user->replaces once the owner has approved. Until then, no section of
@@ -255,6 +268,8 @@ const MrTree *user_close_acls(const User *user, const MrTree *body);
 bool user_lacks_rules(const User *user, const MrTree *body);
 bool user_allows_anything(const User *user);
 extern const MrField user_authorization_fields[];
+/* The rules of the body that the spec lacks, in words, or NULL. */
+const char *user_rules_beyond_spec(const User *user, const MrTree *body);
 /* Sets the wanted body and the reason, given the found body. */
 void user_want_acls(const User *user, MrEntity *entity);
 int user_check_acls(const MrResource *resource, MrError *err);
